@@ -30,6 +30,7 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
       "unset-variable",
       "ignored-field",
       "deployer-option",
+      "stays-out-of-sync",
     ],
     ...["release-blocked", "removed-api", "drops-values", "skipped-crds", "existing-hook", "shared-object", "same-object-twice"],
   ],

@@ -10,7 +10,7 @@ import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { isSameJson } from "../common/graph.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
-import { type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";
+import { type DeployerConfig, isSameTrackingOwner, type SettingsObjectKeys, type TrackingOwner } from "./deployer.ts";
 import { findDeployer } from "./registry.ts";
 
 interface LiveObjectLookup {
@@ -51,7 +51,8 @@ export function readDeployerConfig(
   // A chart that a controller or kubectl applies is not a release of the helm command.
   if (controller === undefined)
     return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release, upgradeFlags: chartRelease?.upgradeFlags } : {};
-  const settingsKey = getSettingsObjectKey(controller);
+  const settingsKeys = getSettingsObjectKeys(controller);
+  const readObject = (key: ObjectKey | undefined): Value | undefined => key && getUpToDateLiveObject(liveObjects.answer(target, key));
   const liveController = readLiveController(liveObjects, target, controller);
   return {
     controller,
@@ -61,10 +62,14 @@ export function readDeployerConfig(
       liveController,
       chart: chartRelease?.identity,
     }),
-    liveSpec: valueAt(liveController, "spec"),
-    settings: settingsKey && getUpToDateLiveObject(liveObjects.answer(target, settingsKey)),
+    liveController,
+    settings: readObject(settingsKeys.settings),
+    parameters: readObject(settingsKeys.parameters),
   };
 }
+
+/** What policies read of a live controller object. The rest of its status changes at each reconciliation. */
+const liveControllerParts = [["spec"], ["metadata", "annotations"], ["status", "resources"]];
 
 export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): boolean {
   const isSameRelease =
@@ -75,8 +80,11 @@ export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): bool
   return (
     a.controller === b.controller &&
     isSameJson(a.decision, b.decision) &&
-    equalValues(a.liveSpec ?? null, b.liveSpec ?? null) &&
+    liveControllerParts.every((keys) =>
+      equalValues(valueAt(a.liveController, ...keys) ?? null, valueAt(b.liveController, ...keys) ?? null),
+    ) &&
     a.settings === b.settings &&
+    a.parameters === b.parameters &&
     isSameRelease
   );
 }
@@ -87,8 +95,8 @@ export function getControllerKey({ value, name, namespace }: DeployerObject): Ob
   return apiVersion === undefined || kind === undefined || namespace === undefined ? undefined : { apiVersion, kind, namespace, name };
 }
 
-export function getSettingsObjectKey(controller: DeployerObject): ObjectKey | undefined {
-  return findDeployer({ controller })?.getSettingsObjectKey?.(controller);
+export function getSettingsObjectKeys(controller: DeployerObject): SettingsObjectKeys {
+  return findDeployer({ controller })?.getSettingsObjectKeys?.(controller) ?? {};
 }
 
 /** Reads the controller object from the cluster; undefined if it is missing or applies another folder there. */

@@ -9,7 +9,7 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { ChartIdentity, UpgradeFlags } from "../render/helm/release.ts";
 import type { UnitDiscovery } from "./discovery.ts";
-import type { FieldHandover, FieldOfObject } from "./fieldHandover.ts";
+import type { FieldHandover, FieldOfObject, SettlingEdits } from "./fieldHandover.ts";
 import type { HookRequest, HookRun, PreflightFinding, PreflightRequest } from "./preflight.ts";
 
 export interface Deployer {
@@ -56,12 +56,14 @@ export interface Deployer {
   inventory?(liveController: Value): readonly ObjectKey[];
   /** Returns the objects that are deleted along with `owner`. Undefined if there are none, or `owner` is not one of this tool's objects. */
   findCascadingDeletion?(owner: Value): CascadingDeletion | undefined;
-  /** Returns the key of the object that holds the tool's cluster-wide settings, such as argocd-cm. */
-  getSettingsObjectKey?(controller: ControllerObject): ObjectKey | undefined;
+  /** Returns the keys of the objects that hold the tool's cluster-wide settings, such as argocd-cm. */
+  getSettingsObjectKeys?(controller: ControllerObject): SettingsObjectKeys;
   /** Returns the key path at which a controller object takes Helm values; undefined if it has no single such place. */
   findHelmValuesKeyPath?(controller: Value): KeyPath | undefined;
   /** Returns the edits of a controller object that leave a field of one of its objects to another manager. */
   handOverField?(controller: Value, field: FieldOfObject): FieldHandover;
+  /** Returns the edits of a controller object that end its lasting differences in these fields of an object. */
+  listSettlingEdits?(controller: Value, object: Value, fields: readonly KeyPath[]): SettlingEdits;
   /** Returns the namespace of the Helm release Secret that a live object's labels imply, for when the controller object is unknown. */
   findHelmStorageNamespace?(liveObject: Value): string | undefined;
   /** Whether a manifest opts out of this tool's `${…}` substitution. */
@@ -139,15 +141,18 @@ export interface DeployerConfig {
   /** The Kustomization, HelmRelease or Application, as the workspace has it. */
   readonly controller?: ControllerObject | undefined;
   readonly decision?: UnitDecision | undefined;
-  /** The `spec` of the controller object in the cluster, if it could be read. */
-  readonly liveSpec?: Value | undefined;
-  /** The deployer's live settings object (see `Deployer.getSettingsObjectKey`), if it could be read. */
+  /** The controller object in the cluster, if it could be read. Only the parts that `isSameDeployerConfig` compares are kept up to date. */
+  readonly liveController?: Value | undefined;
+  /** The deployer's live settings, and the parameters that it is started with (see `Deployer.getSettingsObjectKeys`), if they could be read. */
   readonly settings?: Value | undefined;
+  readonly parameters?: Value | undefined;
   /** The Helm release, if the unit is a chart. */
   readonly release?: TrackingOwner | undefined;
   readonly lastRelease?: LastHelmRelease | undefined;
   readonly upgradeFlags?: UpgradeFlags | undefined;
 }
+
+export type SettingsObjectKeys = { readonly [Name in "settings" | "parameters"]?: ObjectKey };
 
 /** The release revision that Helm last deployed. */
 export interface LastHelmRelease {

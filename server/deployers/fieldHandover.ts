@@ -26,6 +26,14 @@ export interface FieldHandover {
   readonly ignore?: readonly ListAddition[];
 }
 
+/** The edits of a deployer's object that stop it from seeing a difference. Neither changes what is applied. */
+export interface SettlingEdits {
+  /** Makes the deployer compare by a dry run. */
+  readonly dryRun?: { readonly keys: KeyPath; readonly value: Value };
+  /** Leaves the fields out of the comparison. */
+  readonly hide?: readonly ListAddition[];
+}
+
 export function toJsonPointer(keys: KeyPath): string {
   return keys.map(String).reduce((pointer, key) => appendToPointer(pointer, key), "");
 }

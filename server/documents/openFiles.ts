@@ -1,7 +1,7 @@
 /** Tracks the open files and each one's configuration: role, target cluster and applier. */
 
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
-import { getControllerKey, getSettingsObjectKey } from "../deployers/deployedBy.ts";
+import { getControllerKey, getSettingsObjectKeys } from "../deployers/deployedBy.ts";
 import type { FileRole, WorkspaceFiles } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { ResolvedProjectConfig } from "../files/projectConfig.ts";
@@ -151,7 +151,7 @@ const maxDeployerObjectsPerFile = 10;
 export function listDeployerObjects({ target, deployers }: Pick<OpenFile, "target" | "deployers">): readonly ClusterObjectKey[] {
   const keys = deployers
     .slice(0, maxDeployerObjectsPerFile)
-    .flatMap((deployer) => [getControllerKey(deployer), getSettingsObjectKey(deployer)]);
+    .flatMap((deployer) => [getControllerKey(deployer), ...Object.values(getSettingsObjectKeys(deployer))]);
   return keys.flatMap((key) => (key === undefined ? [] : [{ target, key }]));
 }
 

@@ -25,6 +25,7 @@ import { addOrRemoveQuotes } from "./retypeValue.ts";
 import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits, toForcedSnapshot } from "./simulate.ts";
 import { useLiveOrder } from "./useLiveOrder.ts";
 import { useLiveValue } from "./useLiveValue.ts";
+import { writeAsStored } from "./writeAsStored.ts";
 
 /** All fixes in menu order: first those that adopt the live state, then those that leave a field to another manager, then force. */
 export const fixes: readonly Fix[] = [
@@ -36,6 +37,7 @@ export const fixes: readonly Fix[] = [
   useLiveOrder,
   restoreMergeKey,
   addLiveFieldsToFile,
+  writeAsStored,
   renameField,
   addOrRemoveQuotes,
   removeDuplicate,

@@ -11,6 +11,7 @@ import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../units/fix
 import type { QueryContext } from "./context.ts";
 import { listShownFindings } from "./diagnostics.ts";
 import { addLeaveFixes } from "./leaveFields.ts";
+import { addSettleFixes } from "./settleFixes.ts";
 
 export type FixQueries = Pick<Session, "fixesAt" | "getFixAll">;
 
@@ -24,7 +25,7 @@ export function createFixQueries(context: QueryContext): FixQueries {
         const otherBuildFixes: LocatedFix[] = [];
         for (const otherBuild of listBuilds(builds.listUnits(file), "candidate", "configures"))
           otherBuildFixes.push(
-            ...(await addLeaveFixes(context, file, otherBuild, range, listFixesForUnitSource(context, otherBuild, file, range, false))),
+            ...(await addRenderedFixes(context, file, otherBuild, range, listFixesForUnitSource(context, otherBuild, file, range, false))),
           );
         const isSaved = await isUnitSaved(context, file);
         const sourceArguments = isSaved && file.path !== undefined ? (["-f", file.path] as const) : undefined;
@@ -32,7 +33,7 @@ export function createFixQueries(context: QueryContext): FixQueries {
           build === undefined
             ? listFixesInRange(analysis, file, range, sourceArguments)
             : listFixesForUnitSource(context, build, file, range, isSaved);
-        const fixes = [...(await addLeaveFixes(context, file, build, range, ownFixes)), ...otherBuildFixes];
+        const fixes = [...(await addRenderedFixes(context, file, build, range, ownFixes)), ...otherBuildFixes];
         return addCopyCommandFixes(fixes, listShownFindings(context, file), file, range);
       }),
     // On save or "Fix all", typing counts as finished, so the word last typed is checked too.
@@ -49,6 +50,17 @@ export function createFixQueries(context: QueryContext): FixQueries {
         true,
       ),
   };
+}
+
+/** Adds the fixes that are tried by rendering the unit. */
+async function addRenderedFixes(
+  context: QueryContext,
+  file: OpenFile,
+  build: UnitBuild | undefined,
+  range: Range,
+  fixes: readonly LocatedFix[],
+): Promise<readonly LocatedFix[]> {
+  return addSettleFixes(context, file, build, range, await addLeaveFixes(context, file, build, range, fixes));
 }
 
 /**

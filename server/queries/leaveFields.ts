@@ -148,11 +148,24 @@ export async function addLeaveFixesToObjects(
 }
 
 function listLeavableFields(
-  { analysis, builds }: QueryContext,
+  context: QueryContext,
   file: OpenFile,
   build: UnitBuild | undefined,
   range: Range,
 ): readonly (LeavableField & { readonly finding: LocatedFinding })[] {
+  return listFindingsWithSnapshots(context, file, build, range).flatMap(({ finding, snapshot }) => {
+    const field = findLeavableField(snapshot, finding);
+    return field === undefined ? [] : [{ ...field, finding }];
+  });
+}
+
+/** The findings in a range of a file that is rendered, or that a deployer applies. */
+export function listFindingsWithSnapshots(
+  { analysis, builds }: QueryContext,
+  file: OpenFile,
+  build: UnitBuild | undefined,
+  range: Range,
+): readonly { readonly finding: LocatedFinding; readonly snapshot: Snapshot }[] {
   if (build === undefined ? file.deployers.length === 0 : builds.isStaleBuildKeptWhileTyping(build.file)) return [];
   const appliedFile = build?.file ?? file;
   const findings =
@@ -162,8 +175,8 @@ function listLeavableFields(
   return findings.flatMap((finding) => {
     const document = appliedFile.parts[finding.document];
     if (document === undefined || document.lastValidParse != null || !rangesTouch(finding.range, range)) return [];
-    const field = findLeavableField(analysis.getSnapshots(appliedFile, document)[finding.item], finding);
-    return field === undefined ? [] : [{ ...field, finding }];
+    const snapshot = analysis.getSnapshots(appliedFile, document)[finding.item];
+    return snapshot === undefined ? [] : [{ finding, snapshot }];
   });
 }
 

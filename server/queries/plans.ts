@@ -23,6 +23,7 @@ import type { QueryContext } from "./context.ts";
 import { isUnitSaved, listFixesForUnitSource } from "./fixes.ts";
 import { addLeaveFixesToObjects } from "./leaveFields.ts";
 import { planFileRewrites } from "./rewrites.ts";
+import { addSettleFixesToObjects } from "./settleFixes.ts";
 import { createFailedDryRunReport } from "./verifications.ts";
 
 export type PlanQueries = Pick<EditorQueries, "getPlans" | "objectKeyAt"> & Pick<UnitPlanner, "planUnit">;
@@ -35,7 +36,7 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
         const isSaved = options.fixes === true && (await isUnitSaved(context, file));
         const plans: Plan[] = [];
         for (const { plan, build } of planFileUnits(context, file, options, isSaved)) {
-          const objects = options.fixes && (await addLeaveFixesToObjects(context, build?.file ?? file, build, plan.objects, false));
+          const objects = options.fixes && (await addRenderedFixes(context, build?.file ?? file, build, plan.objects, false));
           plans.push(objects ? { ...plan, objects } : plan);
         }
         return plans;
@@ -59,7 +60,7 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
         for (const fragment of build === undefined
           ? [planFile(planContext, file, options)]
           : planBuildWithDeletions(planContext, build, options)) {
-          const objects = await addLeaveFixesToObjects(context, file, build, fragment.objects ?? [], options.advisesByRendering === true);
+          const objects = await addRenderedFixes(context, file, build, fragment.objects ?? [], options.advisesByRendering === true);
           fragments.push({ ...fragment, objects });
         }
       }
@@ -173,3 +174,7 @@ async function runDryRuns(
   }
   return dryRunsByPosition;
 }
+
+/** Adds the fixes that are tried by rendering the unit. */
+const addRenderedFixes: typeof addLeaveFixesToObjects = async (context, file, build, objects, advises) =>
+  addSettleFixesToObjects(context, file, build, await addLeaveFixesToObjects(context, file, build, objects, advises));

@@ -1,7 +1,7 @@
 /**
  * Runs the rules on one object, locates their findings in the text, and applies the user's severities and suppressions.
  * Invariants: only documents that parse have findings, and findings are in text order. A field has at most one finding: the first error, or
- * else the finding of the rule listed first.
+ * else the finding of the rule listed first, which a later one may extend by its `consequence`.
  */
 
 import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
@@ -95,7 +95,12 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
         rule.severity,
       );
       const finding = qualifiedFinding && createFindingUnlessSuppressed(config, rule, qualifiedFinding);
-      if (finding !== undefined && (existingFinding === undefined || finding.severity === "error")) findingsByField.set(key, finding);
+      if (finding === undefined) return;
+      const { consequence } = ruleFinding;
+      if (consequence !== undefined && existingFinding?.severity === "warning" && finding.severity !== "error")
+        findingsByField.set(key, rewordFinding(existingFinding, { detail: `${existingFinding.detail}, so ${consequence}` }));
+      else if (existingFinding === undefined || finding.severity === "error" || consequence !== undefined)
+        findingsByField.set(key, finding);
     });
   }
   return findingsByField;

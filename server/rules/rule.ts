@@ -29,6 +29,8 @@ export interface RuleFinding
   readonly severity?: Severity;
   /** The finding is about an unknown input itself, so its dependence on that input makes it no less certain. */
   readonly isAboutUnknownInput?: true;
+  /** A clause that is added to the field's other warning, if it has one: "Application shop will stay OutOfSync". */
+  readonly consequence?: string;
   /** Selects the occurrence if the path appears several times in the document. Defaults to the occurrence that kubectl sends. */
   readonly ordinal?: number;
   /** An explicit text range, if the path does not identify it. */

@@ -45,6 +45,7 @@ import { sharedObject } from "./sharedObject.ts";
 import { spelling } from "./spelling.ts";
 import { staleResourceVersion } from "./staleResourceVersion.ts";
 import { statusIgnored } from "./statusIgnored.ts";
+import { staysOutOfSync } from "./staysOutOfSync.ts";
 import { takesOver } from "./takesOver.ts";
 import { textAfterDocumentEnd, yamlDuplicateKey, yamlProblem } from "./textProblems.ts";
 import { unknownField } from "./unknownField.ts";
@@ -99,6 +100,7 @@ export const rules: readonly Rule[] = [
   unpatchedField,
   leftBehind,
   contestedField,
+  staysOutOfSync,
   editedByHand,
   movedItem,
   reordersList,

@@ -23,6 +23,8 @@ const messagePrefixesByVerdict = {
   keeps: (apply: string) => `${apply} won't `,
   changesRepeatedly: "Each apply will ",
   reverted: (apply: string) => `${apply} won't last: `,
+  /** With this verdict, the statement's `detail` starts with the unit: "Application shop will stay OutOfSync: …". */
+  unsettled: () => "",
   ignores: "Apply ignores ",
   notChecked: "Not checked: ",
   /** With this verdict there is no prefix, so the statement's `detail` is a whole sentence. */

@@ -20,6 +20,7 @@ import { applicationDiscovery } from "./discovery.ts";
 import { handOverFromApplication } from "./fieldHandover.ts";
 import { readIgnoreDifferences } from "./ignoreDifferences.ts";
 import { listResourceFilterWarnings } from "./settings.ts";
+import { listApplicationSettlingEdits } from "./settlingEdits.ts";
 import { findUnknownSyncOptions, hasSyncOption, readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
 import { findFirstSyncAnnotations, findTrackingApplication, findTrackingLabels } from "./tracking.ts";
 import { findHelmValuesKeyPath } from "./valuesKeys.ts";
@@ -44,12 +45,15 @@ export const argoApplicationDeployer: Deployer = {
   findCascadingDeletion: findArgoCascadingDeletion,
   findHelmValuesKeyPath,
   handOverField: handOverFromApplication,
+  listSettlingEdits: listApplicationSettlingEdits,
   migrationAdvice: {
     automaticMigrationNote: "Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true",
     rollbackStep: "Remove ServerSideApply=true first, and sync once.",
   },
-  getSettingsObjectKey: ({ namespace }) =>
-    namespace === undefined ? undefined : { apiVersion: "v1", kind: "ConfigMap", namespace, name: "argocd-cm" },
+  getSettingsObjectKeys({ namespace }) {
+    const toKey = (name: string): ObjectKey => ({ apiVersion: "v1", kind: "ConfigMap", namespace, name });
+    return namespace === undefined ? {} : { settings: toKey("argocd-cm"), parameters: toKey("argocd-cmd-params-cm") };
+  },
 };
 
 function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {

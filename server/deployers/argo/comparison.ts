@@ -1,10 +1,13 @@
 /** How Argo CD decides whether an object is Synced. Counterpart in Go: its `CompareAppState`. */
-import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { isMap, listAt, stringAt, type Value, type ValueList, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ComparisonPolicy } from "../../../shared/ownership/comparison/model.ts";
 import type { FieldSelector } from "../../../shared/ownership/fieldSelector.ts";
 import { argoManager } from "../../../shared/ownership/managers.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
 import { findBundledType } from "../../../shared/schema/bundled.ts";
-import { type ApplyRequest, describeController, identifyObject } from "../deployer.ts";
+import { type ApplyRequest, type DeployerConfig, describeController, identifyObject, toControllerObject } from "../deployer.ts";
 import { listIgnoreRuleSets } from "./ignoreDifferences.ts";
 import { parseYaml } from "./settings.ts";
 import { hasSyncOption, readAppSyncOptions } from "./syncOptions.ts";
@@ -18,9 +21,8 @@ export function getArgoComparison(request: ApplyRequest): ComparisonPolicy | und
   const ruleSets = listIgnoreRuleSets(request);
   const incompleteSource = ruleSets.find(({ isComplete }) => !isComplete)?.source;
   const typedFields = listKnownTypeFields(request);
-  const usesServerSideDiff = readCompareOptions(controller.value).includes("ServerSideDiff=true");
   return {
-    method: usesServerSideDiff ? "dry-run" : hasSyncOption(request, "ServerSideApply=true") ? "structured-merge" : "three-way",
+    method: chooseMethod(request),
     manager: argoManager,
     consequence: `${describeController(controller)} will stay OutOfSync`,
     ignoredFields: [...ruleSets.flatMap(({ selectors }) => selectors), ...listFieldsIgnoredByOptions(request)],
@@ -33,9 +35,47 @@ export function getArgoComparison(request: ApplyRequest): ComparisonPolicy | und
           ? "a type in knownTypeFields of argocd-cm is not modelled"
           : undefined,
     skipsEqualObjects: readAppSyncOptions(request).includes("ApplyOutOfSyncOnly=true"),
+    reportedState: readReportedState(request),
     dryRunOption: "server-side diff",
   };
 }
+
+function chooseMethod(request: ApplyRequest): ComparisonPolicy["method"] {
+  if (usesServerSideDiff(request)) return "dry-run";
+  return hasSyncOption(request, "ServerSideApply=true") ? "structured-merge" : "three-way";
+}
+
+function usesServerSideDiff({ controller, liveController, parameters }: DeployerConfig): boolean {
+  // An annotation that was added in the cluster stays there.
+  const wasApplied = stringAt(liveController, "metadata", "annotations", lastAppliedAnnotation)?.includes(compareOptionsKey) === true;
+  const isGenerated = listAt(liveController, "metadata", "ownerReferences").length > 0;
+  const writtenOptions = readCompareOptions(controller?.value);
+  const options = writtenOptions.length > 0 || wasApplied || isGenerated ? writtenOptions : readCompareOptions(liveController);
+  if (options.includes("ServerSideDiff=false")) return false;
+  return options.includes("ServerSideDiff=true") || stringAt(parameters, "data", "controller.diff.server.side")?.toLowerCase() === "true";
+}
+
+/** The object's status in the live Application, unless the commit changes how that compares. */
+function readReportedState(request: ApplyRequest): ComparisonPolicy["reportedState"] {
+  const { controller, liveController, live } = request;
+  if (liveController === undefined || live === undefined) return undefined;
+  const [rules = null, liveRules = null] = [controller?.value, liveController].map((value) => valueAt(value, "spec", "ignoreDifferences"));
+  const liveMethod = chooseMethod({ ...request, controller: toControllerObject(liveController), manifest: live.object });
+  if (!equalValues(rules, liveRules) || liveMethod !== chooseMethod(request)) return undefined;
+  const { group, kind, namespace, name } = identifyObject(request);
+  const status = indexResourceStatuses(listAt(liveController, "status", "resources")).get([group, kind, namespace, name].join("/"));
+  return status === "Synced" ? "same" : status === "OutOfSync" ? "differs" : undefined;
+}
+
+const indexResourceStatuses = memoize(
+  (resources: ValueList): ReadonlyMap<string, string | undefined> =>
+    new Map(
+      resources.map((resource) => [
+        ["group", "kind", "namespace", "name"].map((key) => stringAt(resource, key) ?? "").join("/"),
+        stringAt(resource, "status"),
+      ]),
+    ),
+);
 
 export function readCompareOptions(application: Value | undefined): readonly string[] {
   return (stringAt(application, "metadata", "annotations", compareOptionsKey) ?? "").split(",").flatMap((text) => text.trim() || []);

@@ -4,7 +4,7 @@ import { valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { type FieldHandover, type FieldOfObject, toJsonPointer, toPatchTarget } from "../fieldHandover.ts";
 
-const respectOption = "RespectIgnoreDifferences=true";
+export const respectOption = "RespectIgnoreDifferences=true";
 
 export function handOverFromApplication(application: Value, field: FieldOfObject): FieldHandover {
   const { object, keys } = field;
@@ -28,7 +28,7 @@ export function handOverFromApplication(application: Value, field: FieldOfObject
 }
 
 /** Selects list items by name, which still holds after a reordering. Undefined if an item has no name, or a key would need quoting. */
-function toJqPath({ object, keys }: FieldOfObject): string | undefined {
+export function toJqPath({ object, keys }: FieldOfObject): string | undefined {
   const steps = keys.map((key, depth) => {
     if (typeof key === "string") return /^[A-Za-z_]\w*$/.test(key) ? `.${key}` : undefined;
     const name = valueAtKeyPath(object, [...keys.slice(0, depth + 1), "name"]);

@@ -25,6 +25,7 @@ import { predictHelmHook } from "../helm/hooks.ts";
 import { findRemovedApis } from "../helm/preflight.ts";
 import { isDeletedByUninstall } from "../helm/uninstall.ts";
 import { isKind } from "../locatedFields.ts";
+import { getHelmReleaseComparison } from "./comparison.ts";
 import {
   createOwnerLabels,
   findUnknownOptions,
@@ -48,6 +49,7 @@ export const fluxHelmRelease: Deployer = {
   kind: "HelmRelease",
   manager: fieldManager,
   matchesApplier: (applier) => applier.manager === fieldManager,
+  getComparison: getHelmReleaseComparison,
   decide: decideRelease,
   mayReinstall: true,
   // Flux unlocks a pending release, sends all its values, and has its own policy for `crds/`.

@@ -15,6 +15,7 @@ import {
   toControllerObject,
 } from "../deployer.ts";
 import { isKind } from "../locatedFields.ts";
+import { getKustomizationComparison } from "./comparison.ts";
 import {
   kustomizeApiGroup as apiGroup,
   createOwnerLabels,
@@ -41,6 +42,7 @@ export const fluxKustomization: Deployer = {
   kind: "Kustomization",
   manager: fluxManager,
   matchesApplier: ({ manager }) => manager === fluxManager,
+  getComparison: getKustomizationComparison,
   decide: decideIfSuspended,
   getOrdering(controller) {
     const spec = valueAt(controller.value, "spec");
@@ -159,8 +161,8 @@ function findRecreationPolicy({ controller, manifest, live }: ApplyRequest): Obj
   return isForced ? { when: "invalid", because: `force: true in ${describeController(controller)} tells Flux to do so` } : undefined;
 }
 
-function turnsPruningOff({ controller, liveSpec }: DeployerConfig): boolean {
-  return valueAt(liveSpec, "prune") === true && valueAt(controller?.value, "spec", "prune") !== true;
+function turnsPruningOff({ controller, liveController }: DeployerConfig): boolean {
+  return valueAt(liveController, "spec", "prune") === true && valueAt(controller?.value, "spec", "prune") !== true;
 }
 
 function findNoPruneReason(config: DeployerConfig, liveObject: Value): string | undefined {

@@ -3,6 +3,7 @@
  * Invariant: a difference is reported only if it depends on no unknown schema, default, placeholder or ignore rule.
  * Counterparts in Go: `Diff` of gitops-engine's pkg/diff, `StateDiffs` of Argo CD, and `Unstructured` of Flux's ssa/jsondiff.
  */
+import { normalizeAsServerStores } from "../../apply/asStored.ts";
 import { withoutLastApplied } from "../../apply/lastApplied.ts";
 import { withoutManagedFields } from "../../apply/liveObject.ts";
 import type { ApplyRequest } from "../../apply/model.ts";
@@ -180,8 +181,9 @@ function withoutEmptyAnnotations(object: Value): Value {
 /** Adds the defaults that are compiled into a client to both sides. A custom resource gets none, since they are in its CRD. */
 function withClientDefaults(snapshot: Snapshot, live: Value, expected: Value): ComparedSides {
   if (!hasClientType(snapshot.object) || equalValues(live, expected)) return { live, expected };
-  const defaultedLive = withDefaults(snapshot, [], live).value;
-  const defaultedExpected = withDefaults(snapshot, [], expected, defaultedLive).value;
+  const { type } = snapshot.kind;
+  const defaultedLive = withDefaults(snapshot, [], normalizeAsServerStores(live, null, type)).value;
+  const defaultedExpected = withDefaults(snapshot, [], normalizeAsServerStores(expected, null, type), defaultedLive).value;
   return { live: withoutAddedTypeMeta(defaultedLive, live), expected: withoutAddedTypeMeta(defaultedExpected, expected) };
 }
 

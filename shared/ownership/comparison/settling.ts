@@ -25,10 +25,11 @@ export interface RemainingDifference extends FieldDifference {
    * - `filled`: the server replaces an empty value.
    * - `dropped`: the server does not store the field.
    * - `converted`: the server stores another value.
+   * - `kept`: the apply does not touch the live value, but a dry run would.
    * - `mutated`: the last apply sent this value, and admission changed it.
    * - `rewritten`: other managers write their own value again.
    */
-  readonly cause: "defaulted" | "filled" | "dropped" | "converted" | "mutated" | "rewritten";
+  readonly cause: "defaulted" | "filled" | "dropped" | "converted" | "kept" | "mutated" | "rewritten";
   readonly managers: readonly ManagedFieldsEntry[];
 }
 
@@ -51,6 +52,37 @@ export const listRemainingDifferences: (snapshot: Snapshot) => readonly Remainin
   return differences.filter((difference) => !currentPaths.has(printPath(difference.path)) || isNewInManifest(snapshot, difference));
 });
 
+/** A field of the manifest, with the remaining differences in it that one edit cures. */
+export interface UnsettledField extends Pick<RemainingDifference, "path" | "cause" | "managers"> {
+  readonly differences: readonly FieldDifference[];
+}
+
+export function listUnsettledFields(snapshot: Snapshot): readonly UnsettledField[] {
+  return [...indexUnsettledFields(snapshot).values()];
+}
+
+export function findUnsettledField(snapshot: Snapshot, path: FieldPath): UnsettledField | undefined {
+  return indexUnsettledFields(snapshot).get(printPath(path));
+}
+
+const indexUnsettledFields = memoize((snapshot: Snapshot): ReadonlyMap<string, UnsettledField> => {
+  const fieldsByPath = new Map<string, UnsettledField & { readonly differences: FieldDifference[] }>();
+  for (const difference of listRemainingDifferences(snapshot)) {
+    const { cause, managers } = difference;
+    const path = locateCause(snapshot, difference);
+    const field = fieldsByPath.get(printPath(path)) ?? { path, cause, managers, differences: [] };
+    if (field.cause === cause) field.differences.push(difference);
+    fieldsByPath.set(printPath(path), field);
+  }
+  return fieldsByPath;
+});
+
+/** The defaults of one list belong together, as do the parts of one field that another manager owns. */
+function locateCause(snapshot: Snapshot, { path, cause }: RemainingDifference): FieldPath {
+  if (cause === "defaulted") return getOutermostAtomicList(path) ?? path.slice(0, -1);
+  return (cause === "rewritten" && listOverwrittenFields(snapshot).find((field) => isAtOrBelow(path, field.path))?.path) || path;
+}
+
 function getDifferences(comparison: DeployerComparison | undefined): readonly FieldDifference[] {
   return comparison?.state === "differs" ? comparison.differences : [];
 }
@@ -62,7 +94,7 @@ function listDifferencesFromStored(snapshot: Snapshot, comparison: ComparisonPol
   const stored = predictStoredObject(snapshot);
   return getDifferences(stored && compareWithObject(snapshot, stored, comparison)).map((difference) => {
     const written = valueAtPath(object.value, difference.path, kind.type);
-    return { ...difference, cause: classifyDifference(difference, written), managers: [] };
+    return { ...difference, cause: comparison.method === "dry-run" ? "kept" : classifyDifference(difference, written), managers: [] };
   });
 }
 
@@ -116,7 +148,7 @@ function ownsField({ fields }: ManagedFieldsEntry, path: FieldPath): boolean {
 }
 
 /** The path of the outermost list on the path whose items have no key. */
-export function getOutermostAtomicList(path: FieldPath): FieldPath | undefined {
+function getOutermostAtomicList(path: FieldPath): FieldPath | undefined {
   const depth = path.findIndex(({ kind }) => kind === "index");
   return depth < 0 ? undefined : path.slice(0, depth);
 }

@@ -3,11 +3,11 @@ import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { isList, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
-import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { type KeyPath, parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { RenderedUnit } from "../../../catalog/renderings.ts";
 import type { FieldHandover, ListAddition } from "../../../deployers/fieldHandover.ts";
 import { findDeployer } from "../../../deployers/registry.ts";
-import { type CandidateEdit, editFile, listLeaveTitles, type RenderedField } from "./candidate.ts";
+import { type CandidateEdit, editFile, listLeaveTitles, type RenderedField, type TextsByPath } from "./candidate.ts";
 
 export function findFieldHandover({ unit: { deployer }, object, keys }: RenderedField): FieldHandover {
   return (deployer && findDeployer({ controller: deployer })?.handOverField?.(deployer.value, { object: object.value, keys })) ?? {};
@@ -29,34 +29,63 @@ export function addToController(
   const controller = unit.deployer?.value;
   const additions = wantedAdditions.filter((addition) => !readList(controller, addition).some((item) => equalValues(item, addition.item)));
   if (controller === undefined || additions.length === 0) return [candidate];
-  const files = new Set([...candidate.texts.keys(), unit.unit.declaredAt.file, ...unit.rendering.files.keys()]);
-  return [...files].flatMap((file) => {
-    const texts = editFile(unit, candidate.texts, file, (text) => writeAdditions(text, controller, additions));
+  return listControllerFiles(unit, candidate.texts).flatMap((file) => {
+    const texts = editFile(unit, candidate.texts, file, (text) => writeAdditions(text, unit, additions));
     const instruction = [candidate.instruction || [], `add ${name} in ${path.basename(file)}`].flat().join(", and ");
     return texts === undefined ? [] : [{ ...candidate, texts, instruction, additions: [...(candidate.additions ?? []), ...additions] }];
   });
 }
 
-function writeAdditions(fileText: string, controller: Value, additions: readonly ListAddition[]): string | undefined {
-  const kind = stringAt(controller, "kind") ?? "";
+/** Lists the edits that set a value in the deployer's object, one for each file that declares or patches it. */
+export function setInController(
+  unit: RenderedUnit,
+  { keys, value }: { readonly keys: KeyPath; readonly value: Value },
+): readonly TextsByPath[] {
+  return listControllerFiles(unit, new Map()).flatMap(
+    (file) =>
+      editFile(unit, new Map(), file, (text) => {
+        const written = findWrittenController(text, unit);
+        return written && setValueInYamlText(text, written.start, [...written.keys, ...keys], value);
+      }) ?? [],
+  );
+}
+
+function listControllerFiles({ unit, rendering }: RenderedUnit, editedTexts: TextsByPath): readonly string[] {
+  return [...new Set([...editedTexts.keys(), unit.declaredAt.file, ...rendering.files.keys()])];
+}
+
+/** Finds the deployer's object in a file. A generated object is written as its generator's template, which is at `keys`. */
+function findWrittenController(
+  fileText: string,
+  { unit, deployer }: RenderedUnit,
+): { start: number; keys: KeyPath; value: Value | undefined } | undefined {
+  const generator = unit.deployer?.generatedBy;
+  const declaration = generator ?? deployer?.value;
+  const kind = stringAt(declaration, "kind") ?? "";
   const documents = (fileText.includes(kind) ? splitDocuments(fileText) : []).flatMap(({ start, text }) => {
     const value = text.includes(kind) ? parseYamlDocumentAt(text, 0)?.value : undefined;
     return stringAt(value, "kind") === kind ? [{ start, value }] : [];
   });
   const matches = (value: Value | undefined, key: string): boolean =>
-    [undefined, stringAt(controller, "metadata", key)].includes(stringAt(value, "metadata", key));
+    [undefined, stringAt(declaration, "metadata", key)].includes(stringAt(value, "metadata", key));
   const sameName = documents.filter(({ value }) => matches(value, "name"));
   // An overlay may have changed the name or the namespace.
   const document =
     sameName.find(({ value }) => matches(value, "namespace")) ?? sameName[0] ?? (documents.length === 1 ? documents[0] : undefined);
-  if (document === undefined) return undefined;
+  const keys = generator === undefined ? [] : ["spec", "template"];
+  return document && { start: document.start, keys, value: valueAtKeyPath(document.value, keys) };
+}
+
+function writeAdditions(fileText: string, unit: RenderedUnit, additions: readonly ListAddition[]): string | undefined {
+  const written = findWrittenController(fileText, unit);
+  if (written === undefined) return undefined;
   let text: string | undefined = fileText;
   for (const addition of additions) {
     const { keys, item } = addition;
-    const { length } = readList(document.value, addition);
+    const { length } = readList(written.value, addition);
     // A list in a patch replaces the list of the base, so a new one repeats the items of the base.
-    const [keysToSet, value] = length > 0 ? [[...keys, length], item] : [keys, [...readList(controller, addition), item]];
-    text = text && setValueInYamlText(text, document.start, keysToSet, value);
+    const [keysToSet, value] = length > 0 ? [[...keys, length], item] : [keys, [...readList(unit.deployer?.value, addition), item]];
+    text = text && setValueInYamlText(text, written.start, [...written.keys, ...keysToSet], value);
   }
   return text;
 }

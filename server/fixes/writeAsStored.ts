@@ -1,0 +1,51 @@
+import { withoutLastApplied } from "../../shared/apply/lastApplied.ts";
+import { equalValues } from "../../shared/fieldpath/compare.ts";
+import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
+import { findUnsettledField, type UnsettledField } from "../../shared/ownership/comparison/settling.ts";
+import { predictStoredObject } from "../../shared/ownership/comparison/storedObject.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { pluralize } from "../../shared/ownership/words.ts";
+import type { Fix, FixProposal } from "./fix.ts";
+import { withoutManifestField } from "./leaveField.ts";
+import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
+
+/** Makes the manifest say what the server stores, so that the deployer sees no difference. The stored object stays the same. */
+export const writeAsStored: Fix = {
+  id: "write-as-stored",
+  findingCodes: ["stays-out-of-sync"],
+  propose({ snapshot, path }) {
+    const field = findUnsettledField(snapshot, path);
+    if (field === undefined || field.cause === "rewritten") return [];
+    return field.cause === "dropped" || field.cause === "filled" ? proposeRemoval(snapshot, field) : proposeStoredValues(snapshot, field);
+  },
+};
+
+function proposeRemoval(snapshot: Snapshot, { path }: UnsettledField): FixProposal | readonly [] {
+  // The removal takes emptied parents with it, and an empty map may mean something: `emptyDir: {}`.
+  const [before, after] = [snapshot, withoutManifestField(snapshot, path)].map((state) => predictStoredObject(state)?.object ?? null);
+  if (!equalValues(withoutLastApplied(before ?? null), withoutLastApplied(after ?? null))) return [];
+  return {
+    title: fitFieldIntoTitle(path, (name) => `Remove ${name} from the file`),
+    link: "Remove from file",
+    preferred: true,
+    isSkippedOnSave: true,
+    fieldRemovals: [{ path }],
+  };
+}
+
+function proposeStoredValues({ object, kind }: Snapshot, { path, cause, differences }: UnsettledField): FixProposal | readonly [] {
+  const writes = differences.flatMap((difference) =>
+    difference.live === undefined ? [] : { path: difference.path, value: difference.live },
+  );
+  const edits = writes.length < differences.length ? undefined : buildValueWriteEdits(object, writes, kind.type);
+  const [firstWrite] = writes;
+  if (edits === undefined || firstWrite === undefined) return [];
+  if (cause === "defaulted") {
+    const defaults = pluralize(writes.length, "default", "defaults");
+    const title = fitFieldIntoTitle(path, (name) => `Add the ${defaults} of ${name} to the file`);
+    return { title, link: `Add the ${defaults}`, preferred: true, isSkippedOnSave: true, edits };
+  }
+  if (object.hasMaskedValues) return [];
+  const title = fitValueIntoTitle(firstWrite.value, differences[0]?.expected, (value) => `Change the file to ${value}`);
+  return { title, link: title, edits, ...(cause === "kept" && { drawback: "discardsEdit" }) };
+}
