@@ -31,7 +31,11 @@ const storageClass = {
 };
 
 /** Starts a cluster with the tool, for the time of `work`. `programs.kubernetes` is the folder of the server's programs. */
-export async function withCluster<T>(tool: Tool, programs: Programs, work: (play: Play) => Promise<T>): Promise<T> {
+export async function withCluster<T>(
+  tool: Tool,
+  programs: Programs,
+  work: (play: Play, cluster: ClusterClient, running: RunningTool) => Promise<T>,
+): Promise<T> {
   const cluster = await startServer(programs.kubernetes);
   // Without these two controllers, a deleted Namespace or claim would stay for ever.
   const flags = [
@@ -55,7 +59,11 @@ export async function withCluster<T>(tool: Tool, programs: Programs, work: (play
       playsBySeed.set(recipe.seed, plays + 1);
       return buildScenario(tool, recipe, `s${recipe.seed}${plays === 0 ? "" : `x${plays}`}`);
     };
-    return await work((recipes, options = {}) => playBatch(tool, started, cluster, programs, recipes.map(toScenario), options));
+    return await work(
+      (recipes, options = {}) => playBatch(tool, started, cluster, programs, recipes.map(toScenario), options),
+      cluster,
+      started,
+    );
   } finally {
     await Promise.all([running?.stop(), manager.stop()]);
     await cluster.stop();

@@ -4,8 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { runCommandLine } from "../../server/cli/run.ts";
+import type { ClusterClient } from "../cluster/connect.ts";
 import { completeSteps, drawRecipe } from "./generate/scenario.ts";
-import type { Outcome, Programs, Recipe, Tool } from "./model.ts";
+import type { Outcome, Programs, Recipe, RunningTool, Tool } from "./model.ts";
 import { pinnedSteps } from "./pinned.ts";
 import { type Played, withCluster } from "./play.ts";
 import { withCheckout } from "./predict.ts";
@@ -21,7 +22,9 @@ import {
 } from "./replay/recordings.ts";
 import { type Renderers, replay, replayWithRenderings } from "./replay/replay.ts";
 import { describeCase, describeFigures, listDeviations, nameCase } from "./report.ts";
+import { trySettling } from "./settling/settle.ts";
 import { shrink, toSignature } from "./shrink.ts";
+import { argoCd } from "./tools/argo.ts";
 import { findHelmPrograms } from "./tools/helm.ts";
 import { findTool, tools } from "./tools/index.ts";
 
@@ -36,10 +39,11 @@ const { values: options, positionals } = parseArgs({
     out: { type: "string", default: join(tmpdir(), "field-ownership-differences") },
     record: { type: "boolean", default: false },
     blind: { type: "boolean", default: false },
+    settling: { type: "boolean", default: false },
     replay: { type: "boolean", default: false },
   },
 });
-const chosenTools = options.tool?.map(findTool) ?? tools;
+const chosenTools = options.settling ? [argoCd] : (options.tool?.map(findTool) ?? tools);
 /** A cluster gets slower with each CRD, so a long run takes a new one after this many commits. */
 const batchSize = 60;
 /** Carries the programs into the network namespace, where nothing can be installed. */
@@ -101,12 +105,27 @@ function reportCases(played: readonly Played[]): void {
   }
 }
 
+let settlingProblemCount = 0;
+
+async function checkSettling(cluster: ClusterClient, running: RunningTool, programs: Programs): Promise<void> {
+  const start = performance.now();
+  const problems = await trySettling(cluster, running, programs);
+  settlingProblemCount += problems.length;
+  console.log(
+    [...problems, `argo-cd: tried stays-out-of-sync and its fixes in ${Math.round((performance.now() - start) / 1000)} s`].join("\n"),
+  );
+}
+
 async function playLive(tool: Tool, programs: Programs): Promise<readonly Played[]> {
+  if (options.settling)
+    return withCluster(tool, programs, (_, cluster, running) => checkSettling(cluster, running, programs).then(() => []));
   const [recipes, played] = [listRecipes(tool), [] as Played[]];
   for (let start = 0; start < recipes.length; start += batchSize) {
-    played.push(
-      ...(await withCluster(tool, programs, (play) => play(recipes.slice(start, start + batchSize), { isBlind: options.blind }))),
-    );
+    await withCluster(tool, programs, async (play, cluster, running) => {
+      played.push(...(await play(recipes.slice(start, start + batchSize), { isBlind: options.blind })));
+      const isLastOfPinnedRun = start + batchSize >= recipes.length && options.seed === undefined && options.steps === undefined;
+      if (tool === argoCd && isLastOfPinnedRun && !options.record) await checkSettling(cluster, running, programs);
+    });
     writeRecordings(
       toRecordingFile(tool.name, options.out),
       played.map(({ outcome }) => outcome),
@@ -172,7 +191,7 @@ async function runTools(programsByTool: Readonly<Record<string, Programs>>): Pro
     const readOutcomes = (): readonly Outcome[] =>
       positionals.length > 0 ? named.filter((outcome) => outcome.tool === name) : readRecordings(toRecordingFile(name));
     const played = options.replay ? await playRecorded(readOutcomes().filter(isChosen), programs) : await playLive(tool, programs);
-    if (!options.replay) unplayed += listRecipes(tool).length - played.length;
+    if (!options.replay && !options.settling) unplayed += listRecipes(tool).length - played.length;
     if (options.blind) console.log(`${name}: ${played.length} outcomes are in ${toRecordingFile(name, options.out)}`);
     if (played.length === 0 || options.blind) continue;
     if (options.record) await record(tool, played, programs);
@@ -180,8 +199,8 @@ async function runTools(programsByTool: Readonly<Record<string, Programs>>): Pro
     all.push(...played);
   }
   const failed = all.filter(hasNewDifference).length;
-  console.log(`${all.length - failed} passed, ${failed + unplayed} failed`);
-  return failed + unplayed > 0 ? 1 : 0;
+  console.log(`${all.length - failed} passed, ${failed + unplayed + settlingProblemCount} failed`);
+  return failed + unplayed + settlingProblemCount > 0 ? 1 : 0;
 }
 
 if (positionals.length > 0 && !options.replay) throw new Error(`${positionals[0]}: only --replay takes paths`);
