@@ -11,14 +11,7 @@ import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Applier, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { type Derived, hasSameElements, type IncrementalGraph } from "../common/graph.ts";
-import {
-  belongsToOtherCluster,
-  findTrackingController,
-  getControllerKey,
-  readDeployerConfig,
-  readLiveController,
-} from "../deployers/deployedBy.ts";
-import { describeController } from "../deployers/deployer.ts";
+import { findTrackingController, getControllerKey, readDeployerConfig, readLiveController } from "../deployers/deployedBy.ts";
 import { adjustApplierForDeployer, findUnitApplier } from "../deployers/policy.ts";
 import { type DocumentCache, isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, ObjectSummary, OpenFile } from "../documents/openFile.ts";
@@ -26,13 +19,12 @@ import type { DeployerObject } from "../files/gitOps.ts";
 import type { KindSchemaResolver } from "../live/kinds.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
 import type { HelmReleaseStore } from "../live/releases.ts";
+import type { PlacementResolver } from "./placements.ts";
 
 export interface ApplierResolver {
   resolve(object: LocatedObject): Applier;
   /** Returns the Flux or Argo CD object that applies the object, if there is exactly one candidate. */
   findDeployer(file: OpenFile, answer: LiveLookupResult): DeployerObject | undefined;
-  /** Whether the deployer applies the file to a different cluster. */
-  appliesToOtherCluster(file: OpenFile, deployer: DeployerObject): boolean;
   /** Recounts a file's votes after all its objects are analyzed. Until then the previous count applies. */
   countApplierVotes(file: OpenFile): void;
   /** Call on save: drops cached appliers of objects that the file no longer contains. */
@@ -50,6 +42,7 @@ export interface ApplierResolverOptions {
   readonly kinds: KindSchemaResolver;
   readonly releases: Pick<HelmReleaseStore, "complete">;
   readonly documentCache: DocumentCache;
+  readonly placements: Pick<PlacementResolver, "listPossibleDeployers">;
 }
 
 interface InferredApplier {
@@ -60,7 +53,7 @@ interface InferredApplier {
 
 export function createApplierResolver(
   graph: IncrementalGraph,
-  { live, kinds, releases, documentCache }: ApplierResolverOptions,
+  { live, kinds, releases, documentCache, placements }: ApplierResolverOptions,
 ): ApplierResolver {
   const getInferenceCache = memoize((_: OpenFile) => new Map<string, Derived<InferredApplier>>());
   const voteStateByFolder = new Map<string, ReturnType<typeof createFolderVoteState>>();
@@ -137,12 +130,8 @@ export function createApplierResolver(
     return owningRelease !== undefined && owningRelease.name !== unit.source.release.name;
   }
 
-  function appliesToOtherCluster({ target }: OpenFile, deployer: DeployerObject): boolean {
-    const key = deployer.sameName.size > 1 ? getControllerKey(deployer) : undefined;
-    return key !== undefined && belongsToOtherCluster(deployer, live.answer(target, key));
-  }
-
-  function findDeployer({ deployers, target }: OpenFile, answer: LiveLookupResult): DeployerObject | undefined {
+  function findDeployer(file: OpenFile, answer: LiveLookupResult): DeployerObject | undefined {
+    const [deployers, { target }] = [placements.listPossibleDeployers(file), file];
     const object = "live" in answer ? answer.live.object : undefined;
     const isInCluster = (deployer: DeployerObject): boolean => readLiveController(live, target, deployer) !== undefined;
     const trackingDeployer = findTrackingController(deployers, object);
@@ -167,18 +156,9 @@ export function createApplierResolver(
 
   return {
     findDeployer,
-    appliesToOtherCluster,
     resolve({ file, yamlDocument, objectIndex, summary }) {
       const answer = live.answer(file.target, summary.key);
       const deployer = findDeployer(file, answer);
-      if (deployer !== undefined && appliesToOtherCluster(file, deployer))
-        return {
-          decided: false,
-          ask: false,
-          candidates: [],
-          isForOtherCluster: true,
-          evidence: `${describeController(deployer)} applies another folder in this cluster`,
-        };
       const applierFromEntries = inferFromManagedFields(file, summary);
       const manifest = documentCache.document(yamlDocument).objects[objectIndex]?.value ?? null;
       const config = releases.complete(readDeployerConfig(live, file, deployer), { target: file.target, key: summary.key });

@@ -23,6 +23,7 @@ import { findMissingRequiredSecretKey } from "../../shared/ownership/unknownInpu
 import { unknownLastReleaseCaveat } from "../../shared/ownership/unpatchedFields.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
+import { adviseOnOtherCluster } from "../deployers/destination.ts";
 import { describeApplierOfObject } from "../features/applierText.ts";
 import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
 import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../live/releases.ts";
@@ -162,6 +163,8 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
   const { live, applier, kind, object, policy, renderFacts } = snapshot;
   const reason = uncertainReasons[0] ?? "the result cannot be predicted";
   const cause = getGapCauseOfRead(live);
+  if (!applier.decided && applier.isForOtherCluster)
+    return { cause: "other-target", reason: applier.evidence, nextStep: adviseOnOtherCluster({ evidence: "destination" }) };
   if (live.state === "ownersUnknown") return { cause, reason, nextStep: "Save the live object again with --show-managed-fields" };
   if (live.state === "off" || live.state === "untrusted")
     return { cause, reason, nextStep: "Connect to its cluster, or save its live object" };

@@ -28,6 +28,7 @@ import { belongsToRelease, type Inventory, type InventoryLookup } from "../live/
 import type { LiveObjectStore } from "../live/liveStore.ts";
 import { deletionLosesData } from "../rules/removesObject.ts";
 import { type CascadedRemovals, findCascadedRemovals } from "./cascade.ts";
+import type { PlacementResolver } from "./placements.ts";
 import {
   createRemovalFindings,
   locateUntracedRemoval,
@@ -72,6 +73,7 @@ export interface PruningOptions {
   readonly live: LiveObjectStore;
   readonly inventories: InventoryLookup;
   readonly documentCache: DocumentCache;
+  readonly placements: Pick<PlacementResolver, "listPossibleDeployers">;
   /**
    * Renders a file's whole unit. Resolves to undefined if some objects cannot be rendered, and to "unfinished" while the user is in the
    * middle of typing a line.
@@ -100,7 +102,7 @@ interface InventoryComparison extends UnitInCluster {
 
 export function createPruneAnalyzer(
   graph: IncrementalGraph,
-  { live, inventories, documentCache, renderUnit }: PruningOptions,
+  { live, inventories, documentCache, placements, renderUnit }: PruningOptions,
 ): PruneAnalyzer {
   const unitSummaries = graph.createInputTable<RenderedUnitSummary>(
     (before, after) => before.findDisablingHelmValue === after.findDisablingHelmValue && isSameJson(before, after),
@@ -204,7 +206,7 @@ export function createPruneAnalyzer(
   const deriveInventoryComparison = memoize((file: OpenFile) =>
     graph.derived(() => {
       if (file.role.kind !== "manifest") return undefined;
-      const comparisons = (file.deployers.length > 0 ? file.deployers : [undefined]).flatMap(
+      const comparisons = (file.deployers.length > 0 ? placements.listPossibleDeployers(file) : [undefined]).flatMap(
         (controller) => getInventoryComparison(file, controller) ?? [],
       );
       return comparisons.find(({ inventory }) => inventory.get().appliedObjectKeys.length > 0) ?? comparisons[0];

@@ -30,6 +30,7 @@ import type { ApplierResolver } from "./appliers.ts";
 import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } from "./applySet.ts";
 import { explainUncompared } from "./hooks.ts";
 import { withLiteralTexts } from "./literalTexts.ts";
+import type { PlacementResolver } from "./placements.ts";
 import type { PruneAnalyzer } from "./pruning.ts";
 import { findReinstall } from "./reinstalls.ts";
 
@@ -38,6 +39,7 @@ export interface SnapshotDependencies {
   readonly kinds: KindSchemaResolver;
   readonly documentCache: DocumentCache;
   readonly appliers: ApplierResolver;
+  readonly placements: PlacementResolver;
   readonly namespaces: NamespaceChecker;
   readonly crds: CrdLookup;
   readonly history: ObjectHistory;
@@ -80,9 +82,12 @@ export function resolveObjectApplier(sources: SnapshotDependencies, object: Loca
   const { live, appliers } = sources;
   const { file, summary } = object;
   if (isLiveDumpWithoutFindings(live, file, summary) || file.role.kind !== "manifest") return undefined;
-  const evidence = explainUncompared(sources, file, summary);
-  if (evidence !== undefined)
-    return { applier: { decided: false, ask: false, candidates: [], evidence }, deployerIndex: -1, timestamps: [] };
+  const otherCluster = sources.placements.findOtherCluster(file);
+  const evidence = otherCluster?.reason ?? explainUncompared(sources, file, summary);
+  if (evidence !== undefined) {
+    const applier: Applier = { decided: false, ask: false, candidates: [], evidence, ...(otherCluster && { isForOtherCluster: true }) };
+    return { applier, deployerIndex: -1, timestamps: [] };
+  }
   const answer = live.answer(file.target, summary.key);
   const deployer = appliers.findDeployer(file, answer);
   return {
@@ -108,8 +113,8 @@ export function collectSnapshotFacts(
   const now = sources.clock();
   const { file, yamlDocument, objectIndex, summary } = object;
   const { key } = summary;
-  const uncomparedReason = explainUncompared(sources, file, summary);
-  // A hook, or an object whose name is not yet known, can be validated but has no live object to compare with.
+  const uncomparedReason = sources.placements.findOtherCluster(file)?.reason ?? explainUncompared(sources, file, summary);
+  // A hook, or an object that is for another cluster or whose name is not yet known, can be validated but has no live object to compare with.
   if (uncomparedReason !== undefined)
     return {
       applier,

@@ -1,4 +1,8 @@
 /** Finds the apply units of a workspace and renders them. */
+
+import { memoize } from "../../shared/ownership/memoize.ts";
+import { groupBy } from "../common/groupBy.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { findIndexedObjects } from "../files/indexedFile.ts";
@@ -29,6 +33,14 @@ export function createCatalog(files: WorkspaceFiles, options: CatalogOptions = {
     unitFinder,
     render,
   );
+  const listDeployedUnits = memoize((_revision: object): readonly ApplyUnit[] =>
+    files.index
+      .listUnrenderedDeclarations()
+      .flatMap((declaration) =>
+        declaration.deployer && !files.index.isFragment(declaration.file) ? unitFinder.findUnitsOfDeclaration(declaration) : [],
+      ),
+  );
+  const groupByName = memoize((units: readonly ApplyUnit[]) => groupBy(units, ({ name }) => name));
   const catalog: UnitCatalog = {
     discover,
     findChildUnits,
@@ -37,6 +49,9 @@ export function createCatalog(files: WorkspaceFiles, options: CatalogOptions = {
       chartTargets = targets;
     },
     findUnitsUsing: (file) => unitFinder.findUnitsUsing(file).map(withUnfetchedSourceReason),
+    findAllUnitsUsing: unitFinder.findAllUnitsUsing,
+    listDeployedUnits: () => listDeployedUnits(files.getRevisionToken()),
+    findDeployedUnitsNamed: (name) => groupByName(catalog.listDeployedUnits()).get(name) ?? [],
     findUnitsReferringTo: (file) => files.index.findDeclarationsReferringTo(file).flatMap(unitFinder.findUnitsOfDeclaration),
     async findUnitsListedIn(file, text) {
       const units = /^kind:/m.test(text) ? [] : await catalog.findUnitsDeclaredIn(file, text);

@@ -25,6 +25,11 @@ export interface UnitCatalog extends ChartClusterLookupConsumer {
    * Reads only the index, so that it is cheap for thousands of files.
    */
   findUnitsUsing(file: string): readonly ApplyUnit[];
+  /** Like `findUnitsUsing`, but ignores the choice of overlay. */
+  findAllUnitsUsing(file: string): readonly ApplyUnit[];
+  /** The units of all Flux and Argo CD objects that are written in the repository. */
+  listDeployedUnits(): readonly ApplyUnit[];
+  findDeployedUnitsNamed(name: string): readonly ApplyUnit[];
   /** The units that refer to an object in the file by its kind and name, for values or a source. Reads only the index. */
   findUnitsReferringTo(file: string): readonly ApplyUnit[];
   /** The units that a file declares as it is written: its Flux and Argo CD objects, or a helmfile's releases. */

@@ -146,11 +146,11 @@ export function listUnitAndAncestors(unit: ApplyUnit | undefined): readonly Appl
   return unit === undefined ? [] : [unit, ...listUnitAndAncestors(unit.parent)];
 }
 
-/** Whether `overlayPath` is the folder that the unit or an ancestor builds, or contains the file that declares one of them. */
-function matchesOverlay(unit: ApplyUnit, overlayPath: string): boolean {
+/** Whether `overlayPath` is the folder that the unit or an ancestor builds, or contains their manifests or declaring file. */
+export function matchesOverlay(unit: ApplyUnit, overlayPath: string): boolean {
   return listUnitAndAncestors(unit).some(
-    ({ source, declaration }) =>
+    ({ source, declaration, declaredAt }) =>
       (source.kind === "kustomization" && source.folder === overlayPath) ||
-      (declaration !== undefined && isWithin(declaration.file, overlayPath)),
+      ((declaration !== undefined || source.kind === "files") && isWithin(declaredAt.file, overlayPath)),
   );
 }

@@ -15,7 +15,9 @@ export function chooseExitCode(
 ): number {
   if (!isComplete || plans.some(({ leftOut }) => leftOut.some(({ broken }) => broken))) return exitCodes.usage;
   if (willFail || (options.strict && countActions(plans).notChecked > 0)) return exitCodes.findings;
-  const objects = listSentObjects(plans).filter(({ action }) => action !== "outOfScope");
+  const objects = listSentObjects(plans).filter(
+    ({ action, notChecked }) => action !== "outOfScope" && notChecked?.cause !== "other-target",
+  );
   const dryRunReports = objects.flatMap((object) => object.verified ?? []);
   if (dryRunReports.some(({ accepted }) => accepted === false || (options.strict && accepted === undefined))) return exitCodes.findings;
   // With `--live`, no cluster is asked. Without it, a refusal and a missing kubeconfig count as failed reads too.

@@ -5,13 +5,16 @@ import { describeLikelyApplier, formatObjectKey } from "../../shared/ownership/w
 import { groupBy } from "../common/groupBy.ts";
 import { describeApplier } from "../features/applierText.ts";
 import type { LiveStatus, Plan } from "../model/plan.ts";
+import { describeOtherClusters, isForOtherCluster } from "../plan/otherCluster.ts";
 import { listReasonsNotChecked, listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
 import type { PlanRun } from "./model.ts";
 
 /** Lists all notes, in file order. `savedLivePath` is the `--live` path, if live objects come from saved files rather than a cluster. */
-export function listStderrNotes({ plans, getFileName }: PlanRun, savedLivePath: string | undefined): string[] {
+export function listStderrNotes({ plans: allPlans, getFileName }: PlanRun, savedLivePath: string | undefined): string[] {
+  const plans = allPlans.filter((plan) => !isForOtherCluster(plan));
+  const otherClusters = describeOtherClusters(allPlans);
   const sentObjects = listSentObjects(plans).filter(({ action }) => action !== "outOfScope");
-  const brokenDocuments = plans.flatMap(({ leftOut }) => leftOut.filter((document) => document.broken));
+  const brokenDocuments = allPlans.flatMap(({ leftOut }) => leftOut.filter((document) => document.broken));
   return [
     ...new Set(brokenDocuments.map(({ file, reason }) => `error: ${getFileName(file)}: ${reason}`)),
     ...new Set(plans.flatMap(({ warnings }) => warnings.map((text) => `warning: ${text}`))),
@@ -22,8 +25,9 @@ export function listStderrNotes({ plans, getFileName }: PlanRun, savedLivePath: 
       ),
     ),
     ...groupNotes(sentObjects.flatMap(noteMissingSchema)),
-    ...groupNotes(sentObjects.flatMap(({ object, live }) => noteMissingLiveObject(formatObjectKey(object), live, savedLivePath))),
+    ...groupNotes(sentObjects.flatMap((object) => noteMissingLiveObject(object, savedLivePath))),
     ...groupNotes(plans.flatMap((plan) => noteSkippedDocuments(plan, getFileName))),
+    ...(otherClusters === undefined ? [] : [`not checked: ${otherClusters}`]),
     ...suggestScope(sentObjects),
   ];
 }
@@ -79,8 +83,9 @@ function noteMissingSchema({ object, live, schemaSource, action, caveats }: Sent
   return [{ group: "schema", subject: formatObjectKey(object), text: format }];
 }
 
-function noteMissingLiveObject(subject: string, live: LiveStatus, savedLivePath: string | undefined): StderrNote[] {
-  const reason = describeNotChecked(live, savedLivePath);
+function noteMissingLiveObject({ object, live, notChecked }: SentObject, savedLivePath: string | undefined): StderrNote[] {
+  const subject = formatObjectKey(object);
+  const reason = notChecked?.cause === "other-target" ? notChecked.reason : describeNotChecked(live, savedLivePath);
   return reason === undefined ? [] : [{ group: reason, subject, text: (subjectText) => `not checked: ${subjectText}; ${reason}` }];
 }
 

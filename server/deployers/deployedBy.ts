@@ -107,6 +107,13 @@ export function readLiveController(liveObjects: LiveObjectLookup, target: Cluste
   return joinSourcePaths(liveController) === joinSourcePaths(controller.value) ? liveController : undefined;
 }
 
+/** Lists the deployer objects above a unit that share their name with another, so that their live object tells the clusters apart. */
+export function listNamesakeAncestors(unit: ApplyUnit | undefined): readonly DeployerObject[] {
+  const parent = unit?.parent;
+  if (parent === undefined) return [];
+  return [...(parent.deployer && parent.deployer.sameName.size > 1 ? [parent.deployer] : []), ...listNamesakeAncestors(parent)];
+}
+
 /** Whether the live controller object matches the folders of another object with the same name, rather than this one's. */
 export function belongsToOtherCluster({ value, sameName }: DeployerObject, answer: LiveLookupResult | undefined): boolean {
   if (answer === undefined || !("live" in answer)) return false;

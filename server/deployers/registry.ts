@@ -2,8 +2,11 @@
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { argoApplicationDeployer } from "./argo/application.ts";
+import { readApplicationDestination } from "./argo/destination.ts";
 import type { CascadingDeletion, Deployer, DeployerConfig, MigrationAdvice } from "./deployer.ts";
+import type { Destination } from "./destination.ts";
 import type { ObjectGenerator, UnitDiscovery } from "./discovery.ts";
+import { readKubeConfigDestination } from "./flux/destination.ts";
 import { fluxHelmRelease } from "./flux/helmRelease.ts";
 import { fluxKustomization } from "./flux/kustomization.ts";
 import { helmCliDeployer } from "./helm/command.ts";
@@ -19,6 +22,11 @@ export const unitDiscoveries: readonly UnitDiscovery[] = [...deployers.flatMap((
 export function findDeployer({ controller, release }: DeployerConfig): Deployer | undefined {
   if (controller === undefined) return release && helmCliDeployer;
   return deployers.find(({ kind }) => kind === (stringAt(controller.value, "kind") ?? ""));
+}
+
+/** The cluster that a deployer object names; undefined if it deploys to the one in which it lives. */
+export function findDestination(controller: Value): Destination | undefined {
+  return readApplicationDestination(controller) ?? readKubeConfigDestination(controller);
 }
 
 export function findObjectGenerator(object: Value): ObjectGenerator | undefined {

@@ -1,7 +1,7 @@
 /** Tracks the open files and each one's configuration: role, target cluster and applier. */
 
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
-import { getControllerKey, getSettingsObjectKeys } from "../deployers/deployedBy.ts";
+import { getControllerKey, getSettingsObjectKeys, listNamesakeAncestors } from "../deployers/deployedBy.ts";
 import type { FileRole, WorkspaceFiles } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { ResolvedProjectConfig } from "../files/projectConfig.ts";
@@ -134,9 +134,9 @@ export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, t
     },
     listInSameCluster: (file) => derivedFilesByCluster.get().get(getClusterId(file)) ?? [],
     listObjectKeys: () =>
-      [...filesByUri.values()].flatMap(({ target, parts, deployers }) => [
+      [...filesByUri.values()].flatMap(({ target, parts, deployers, unit }) => [
         ...parts.flatMap(({ summary }) => summary?.objects.map(({ key }) => ({ target, key })) ?? []),
-        ...listDeployerObjects({ target, deployers }),
+        ...listDeployerObjects({ target, deployers, unit }),
       ]),
   };
 }
@@ -148,11 +148,15 @@ const maxDeployerObjectsPerFile = 10;
  * Lists the deployer objects to read for a file. Only their live state shows which one is in charge, what it last applied, and
  * whether it is suspended.
  */
-export function listDeployerObjects({ target, deployers }: Pick<OpenFile, "target" | "deployers">): readonly ClusterObjectKey[] {
+export function listDeployerObjects({
+  target,
+  deployers,
+  unit,
+}: Pick<OpenFile, "target" | "deployers" | "unit">): readonly ClusterObjectKey[] {
   const keys = deployers
     .slice(0, maxDeployerObjectsPerFile)
     .flatMap((deployer) => [getControllerKey(deployer), ...Object.values(getSettingsObjectKeys(deployer))]);
-  return keys.flatMap((key) => (key === undefined ? [] : [{ target, key }]));
+  return [...keys, ...listNamesakeAncestors(unit).map(getControllerKey)].flatMap((key) => (key === undefined ? [] : [{ target, key }]));
 }
 
 /** Compares deployer objects by identity, since they all serialize to the same JSON. */

@@ -27,6 +27,7 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
+import type { Placement } from "../deployers/destination.ts";
 import type { GitChanges } from "../files/gitChanges.ts";
 import type { FixDrawback } from "../fixes/fix.ts";
 import type { DisablingChartValue } from "../render/helm/disablingValue.ts";
@@ -34,6 +35,8 @@ import type { FileEdits, LocatedUnownedField } from "./unowned.ts";
 
 export interface Plan {
   readonly unit: ApplyUnit;
+  /** Whether the unit runs in the compared cluster, if anything shows that. If it does not, none of its objects is compared. */
+  readonly placement?: Placement;
   /** What the deployer starts. Absent if it simply applies, or if its decision cannot be known. */
   readonly decision?: UnitDecision;
   /** The unit's objects in apply order, followed by the objects that the apply deletes. */
@@ -282,6 +285,8 @@ export interface PlanOptions {
   readonly snapshots?: boolean;
   readonly rewrite?: RewriteKind;
   readonly earlierResults?: EarlierResults;
+  /** Compares the unit with the cluster whatever its deployer object says, because other units prove the cluster or the user named it. */
+  readonly runsHere?: boolean;
   /** Renders charts again to find the edit that leaves a field to its owner, and names it in the advice. */
   readonly advisesByRendering?: boolean;
   /** If given, states, fixes and snapshots are computed only for objects for which it returns true. */

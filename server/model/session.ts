@@ -64,6 +64,8 @@ export interface SessionOptions {
    */
   readonly applySetMode?: "applied" | "found";
   readonly earlierResults?: PlanOptions["earlierResults"];
+  /** See `PlanOptions.runsHere`. */
+  readonly runsHere?: boolean | undefined;
   /** Allows objects in namespaces other than `--namespace`, as Helm does. */
   readonly allowsAnyNamespace?: boolean;
   /** The manifest of the last Helm release revision, as `helm get manifest` prints it. */

@@ -11,6 +11,7 @@ import type { DryRunReport, Gap, Plan, PlanOptions } from "../model/plan.ts";
 import type { EditorQueries, UnitPlanner } from "../model/session.ts";
 import { withDecisionForFile } from "../plan/decision.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
+import { setAside } from "../plan/otherCluster.ts";
 import { createUnrenderedGap, listOmittedObjectGaps, planUnitRendering } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
@@ -64,9 +65,16 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
           fragments.push({ ...fragment, objects });
         }
       }
-      return withDecisionForFile(assemblePlan(unit, fragments), context.sources.live, builtFile);
+      return placeAndDecide(context, assemblePlan(unit, fragments), builtFile);
     },
   };
+}
+
+/** Adds the results of the target and decide stages. `appliedFile` is the build or manifest whose deployer applies the plan's unit. */
+function placeAndDecide({ sources }: QueryContext, plan: Plan, appliedFile: OpenFile | undefined): Plan {
+  const placement = appliedFile && sources.placements.getPlacement(appliedFile);
+  if (placement?.runsHere === false) return setAside(plan, placement, true);
+  return withDecisionForFile(placement ? { ...plan, placement } : plan, sources.live, appliedFile);
 }
 
 /** One of an open file's units, with its plan. */
@@ -123,11 +131,7 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
     // An overlay that changes the file may be among what the index left out.
     const gaps = isOwnUnit(fileUnit) && fragments.some(({ objects = [] }) => objects.length > 0) ? indexGaps : [];
     const assembledPlan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
-    const decidedPlan = withDecisionForFile(
-      assembledPlan,
-      context.sources.live,
-      build?.file ?? (fileUnit === plainManifest ? file : undefined),
-    );
+    const decidedPlan = placeAndDecide(context, assembledPlan, build?.file ?? (fileUnit === plainManifest ? file : undefined));
     const accepted = [...file.outOfScope, ...(build?.file.outOfScope ?? [])];
     const plan = accepted.length === 0 ? decidedPlan : applyScope(decidedPlan, () => accepted);
     return { ...fileUnit, plan: build === undefined ? plan : { ...plan, isPartial: builds.isPartial(build.file) } };

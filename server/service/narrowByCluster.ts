@@ -4,37 +4,41 @@
  */
 
 import path from "node:path";
+import { formatList } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
-import { chooseOverlayByCluster } from "../units/chooseOverlay.ts";
+import { chooseOverlayByCluster, compareWithRival } from "../units/clusterEvidence.ts";
 import { confirmInnerOverlays } from "./confirmInnerOverlays.ts";
-import { type Planner, planSelectedUnit } from "./planSelection.ts";
+import type { Planner } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
+import { type FormerTexts, readEvidence } from "./unitEvidence.ts";
 
 /** If a base has more overlays than this, none is ruled out and all are planned. */
 const maxCandidateOverlays = 10;
 
-export async function narrowByCluster(planner: Planner, allSelections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
+export async function narrowByCluster(
+  planner: Planner,
+  allSelections: readonly UnitSelection[],
+  loadFormerTexts: () => Promise<FormerTexts>,
+): Promise<readonly UnitSelection[]> {
   const selections = await confirmInnerOverlays(planner, allSelections);
   const overlaysByBaseFiles = groupBy(selections.filter(isOverlaySelectedViaBase), ({ inputs }) =>
     inputs.map(({ name }) => name).join("\n"),
   );
-  const excludedSelections = new Set<UnitSelection>();
+  const replacements = new Map<UnitSelection, readonly UnitSelection[]>();
   for (const candidates of overlaysByBaseFiles.values()) {
     if (candidates.length < 2 || candidates.length > maxCandidateOverlays) continue;
-    const candidatePlans = await Promise.all(candidates.map((candidate) => planSelectedUnit(planner, candidate, { snapshots: true })));
-    const chosenIndex = chooseOverlayByCluster(
-      candidatePlans.map(({ plan: { unit, objects } }) => ({
-        deployer: unit.deployer,
-        live: objects.flatMap(({ snapshot }) => snapshot?.live ?? []),
-        isOtherCluster: objects.some(({ applier }) => applier?.decided === false && applier.isForOtherCluster),
-      })),
-    );
-    if (chosenIndex === undefined) continue;
+    const readings = await Promise.all(candidates.map((candidate) => readEvidence(planner, candidate, loadFormerTexts)));
+    const compete = readings.some((reading) => readings.some((other) => other !== reading && compareWithRival(reading, other) !== "apart"));
+    const evidence = compete ? await Promise.all(readings.map((reading) => reading.readBeforeChange())) : readings;
+    const chosen = candidates[chooseOverlayByCluster(evidence) ?? -1];
     // Keep an overlay that could not be rendered: this cluster may run it, so it must be reported as not checked.
-    for (const [index, candidate] of candidates.entries())
-      if (index !== chosenIndex && candidatePlans[index]?.plan.objects.length !== 0) excludedSelections.add(candidate);
+    const excluded = candidates.filter((candidate, index) => candidate !== chosen && readings[index]?.objects.length !== 0);
+    if (chosen === undefined || excluded.length === 0) continue;
+    for (const candidate of excluded) replacements.set(candidate, []);
+    const others = formatList(excluded.map(({ unit }) => (unit.name === chosen.unit.name ? `another ${unit.name}` : unit.name)));
+    replacements.set(chosen, [{ ...chosen, note: `checked in ${chosen.unit.name}, which this cluster runs, and not in ${others}` }]);
   }
-  return selections.filter((selection) => !excludedSelections.has(selection));
+  return selections.flatMap((selection) => replacements.get(selection) ?? selection);
 }
 
 function isOverlaySelectedViaBase({ unit: { source }, inputs, isWhole }: UnitSelection): boolean {

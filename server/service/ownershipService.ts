@@ -13,18 +13,20 @@ import { readObjectKey } from "../live/liveStore.ts";
 import type { InputFileText, OwnershipService, Plan, PlanOptions } from "../model/plan.ts";
 import type { PlanningSession, SessionOptions } from "../model/session.ts";
 import { getUnitOrdering } from "../plan/commit/unitOrder.ts";
-import { skipIfMeantForOtherCluster } from "../plan/otherEnvironment.ts";
+import { isForOtherCluster } from "../plan/otherCluster.ts";
 import { applyScope } from "../plan/scope.ts";
 import { createDuplicateCreationCheck } from "../plan/sharedCreations.ts";
 import { filterUnitsByChangesAndShard } from "./affectedUnits.ts";
 import { areAllInputsEmpty, withEmptyInputGap } from "./emptyInputs.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
+import { createUnitPlacer, type PlanInCluster } from "./placeUnits.ts";
 import { type CommitContext, type CommitUnit, planCommit } from "./planCommit.ts";
 import { planGeneratorDeletions } from "./planGenerators.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import { selectReleasesUsingInputs } from "./selectConfigured.ts";
 import { selectUnits, type UnitSelection, type Workspace } from "./selectUnits.ts";
 import { createSession } from "./session.ts";
+import { type FormerTexts, readCommittedVersions } from "./unitEvidence.ts";
 import { createUnitFilesFactory } from "./unitFiles.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
 
@@ -43,6 +45,8 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   let generatorSession: PlanningSession | undefined;
   let gitOpsScan: Promise<unknown> | undefined;
   let hasIndexed = false;
+  let formerTexts: Promise<FormerTexts> | undefined;
+  let planInCluster: PlanInCluster | undefined;
 
   const loadSharedCluster =
     loadCluster &&
@@ -64,10 +68,11 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
     render: (unit, context) => catalog.render(unit, { ...context, open: inputTextsByPath }),
     readLastRelease: chartTargets.readLastRelease,
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
-    openSession: (rendered, { states, snapshots, detailsFor, earlierResults } = {}) =>
+    openSession: (rendered, { states, snapshots, detailsFor, earlierResults, runsHere } = {}) =>
       createSession({
         ...options,
         earlierResults,
+        runsHere,
         ...(loadSharedCluster && { cluster: loadSharedCluster }),
         files: getFilesForUnit(rendered),
         allowsAnyNamespace: rendered?.release !== undefined || rendered?.unit.deployer !== undefined,
@@ -117,8 +122,13 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
     };
   }
 
-  async function planWithGenerators(selection: UnitSelection, planOptions: PlanOptions) {
-    const plannedSelection = await planSelectedUnit(planner, selection, planOptions);
+  const loadFormerTexts = (): Promise<FormerTexts> =>
+    (formerTexts ??= readCommittedVersions(trusted ? files.getWorkspaceScope().repositoryRoots : []));
+
+  async function planWithGenerators(requestedSelection: UnitSelection, planOptions: PlanOptions) {
+    planInCluster ??= createUnitPlacer(planner, [], { loadFormerTexts, hasBase: false });
+    const { selection, ...plannedSelection } = await planInCluster(requestedSelection, planOptions);
+    if (isForOtherCluster(plannedSelection.plan)) return { ...plannedSelection, selection, generated: [] };
     const generatorPlans = await planGeneratorDeletions(planner, getSession, selection, plannedSelection.plan, planOptions).catch(
       (error: unknown) => [createCrashPlan(selection, error)],
     );
@@ -141,10 +151,15 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
         ? [{ unit: only, inputs: namedInputs, isWhole: true, isRequested: true as const }]
         : await selectUnits(workspace, namedInputs, options.applySetMode === "applied");
       await indexFiles(inputSelections.flatMap(({ unit }) => listEntryFiles(unit)));
-      const narrowedSelections = await narrowByCluster(planner, inputSelections);
+      if (filter.changed) formerTexts = Promise.resolve(new Map(filter.changed.files.map(({ file, formerText }) => [file, formerText])));
+      const narrowedSelections = await narrowByCluster(planner, inputSelections, loadFormerTexts);
       const configuredSelections = only ? [] : await selectReleasesUsingInputs(planner, narrowedSelections);
       for (const selection of [...narrowedSelections, ...configuredSelections])
         selectionsByUnitId.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
+      planInCluster = createUnitPlacer(planner, [...selectionsByUnitId.values()], {
+        loadFormerTexts,
+        hasBase: filter.changed !== undefined,
+      });
       return filterUnitsByChangesAndShard(
         { ...planner, index: (units) => indexFiles(units.flatMap(listEntryFiles)) },
         selectionsByUnitId,
@@ -162,8 +177,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       /** The units whose result depends on others. They are yielded last, once all are planned. */
       const commitUnits: CommitUnit[] = [];
       const finishPlan = (plan: Plan): Plan => {
-        const isFailingSharedOverlay = options.applySetMode === "found" && failsInSharedBase(workspace, plan);
-        const checkedPlan = checkSharedCreations(isFailingSharedOverlay ? skipIfMeantForOtherCluster(plan) : plan);
+        const checkedPlan = checkSharedCreations(plan);
         return hasOnlyEmptyInputs ? withEmptyInputGap(checkedPlan) : checkedPlan;
       };
       let [doneCount, totalCount] = [0, units.length];
@@ -184,7 +198,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
             totalCount++;
           }
           onProgress?.(++doneCount, totalCount);
-          if (getUnitOrdering(plan.unit) === undefined) yield finishPlan(plan);
+          if (getUnitOrdering(plan.unit) === undefined || isForOtherCluster(plan)) yield finishPlan(plan);
           else commitUnits.push({ plan, prerequisites, planAgain: bindPlanAgain(selection, planOptions) });
           yield* generated;
         }
@@ -226,10 +240,4 @@ function createRuleConfig(
 /** Lists the files whose paths determine which `.field-ownership.yaml` settings apply to a unit. */
 function listEntryFiles(unit: ApplyUnit): readonly string[] {
   return [unit.declaredAt.file, getUnitEntryFile(unit)];
-}
-
-/** Whether an overlay has a failing object in a file that other units use too. */
-function failsInSharedBase({ catalog }: Workspace, { unit, objects }: Plan): boolean {
-  const isShared = (file: string): boolean => catalog.findUnitsUsing(file).some(({ id }) => id !== unit.id);
-  return unit.source.kind === "kustomization" && objects.some(({ action, file }) => action === "fail" && isShared(file));
 }

@@ -41,7 +41,7 @@ export async function planSelectedUnit(planner: Planner, selection: UnitSelectio
   const configErrorPlan = createConfigErrorPlan(planner.files, selection);
   if (configErrorPlan !== undefined) return { plan: configErrorPlan, childUnits: [] };
   const stopPrefetch = startHelmReleasePrefetch(planner, selection, options);
-  return renderAndPlan(planner, selection, options)
+  return renderAndPlan(planner, selection, selection.runsHere ? { ...options, runsHere: true } : options)
     .catch((error: unknown) => ({ plan: createCrashPlan(selection, error), childUnits: [] }))
     .finally(stopPrefetch);
 }

@@ -29,6 +29,7 @@ export interface PollSchedulerOptions {
   readonly pruning: PruneAnalyzer;
   /** Lists further objects that the file's plan depends on, once its own objects are known. */
   readonly listRelatedObjects: (file: OpenFile) => readonly Pick<ClusterObjectKey, "key">[];
+  readonly matchContext: (file: OpenFile) => Promise<void>;
   readonly fetchReleaseRevisions: (file: OpenFile) => Promise<void>;
   readonly documentCache: DocumentCache;
   readonly analysis: FileAnalyzer;
@@ -91,6 +92,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
     };
     if (options.isVisible(file)) {
       await fetchDueObjects([...listEagerlyReadObjects(file), ...listDeployerObjects(file)]);
+      await options.matchContext(file);
       await namespaces.fetch(listEagerReadKeys(file), ageMs);
       await Promise.all([pruning.render(file), options.fetchReleaseRevisions(file)]);
       await readUntilNoNewObjects(() => pruning.listPruneCandidates(file), fetchDueObjects);

@@ -20,6 +20,10 @@ export interface UnitSelection {
   readonly isRequested?: true;
   /** Set for an overlay that others include. It is planned only if `confirmInnerOverlays` finds that it is a unit of its own. */
   readonly inner?: InnerUnit;
+  /** See `PlanOptions.runsHere`. */
+  readonly runsHere?: boolean;
+  /** Tells the user why this unit was selected and others were not. */
+  readonly note?: string;
 }
 
 export interface Workspace {

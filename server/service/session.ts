@@ -8,6 +8,7 @@ import { memoize } from "../../shared/ownership/memoize.ts";
 import { createFileAnalyzer } from "../analysis/analysis.ts";
 import { createApplierResolver } from "../analysis/appliers.ts";
 import { createChangeEvents } from "../analysis/changeEvents.ts";
+import { createPlacementResolver } from "../analysis/placements.ts";
 import { createPruneAnalyzer } from "../analysis/pruning.ts";
 import { listObjectsAtRisk } from "../analysis/reinstalls.ts";
 import { createGraph, isSameJson } from "../common/graph.ts";
@@ -117,12 +118,21 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     cluster: clusters.loadAllowed,
     listOpenObjects: openFiles.listObjectKeys,
   });
-  const applierResolver = createApplierResolver(graph, { live: liveStore, kinds, releases, documentCache });
+  const placements = createPlacementResolver(graph, {
+    live: liveStore,
+    documentCache,
+    files: disk,
+    listOpenFiles: openFiles.listAll,
+    cluster: clusters.loadAllowed,
+    runsHere: options.runsHere === true,
+  });
+  const applierResolver = createApplierResolver(graph, { placements, live: liveStore, kinds, releases, documentCache });
   const inventories = createInventoryLookup(graph, { live: liveStore, releases, cluster: clusters.loadAllowed, now });
   const pruning = createPruneAnalyzer(graph, {
     live: liveStore,
     inventories,
     documentCache,
+    placements,
     renderUnit: (file, deployer) => builds.appliedBy(file, deployer),
   });
   const snapshotSources = {
@@ -130,6 +140,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     kinds,
     documentCache,
     appliers: applierResolver,
+    placements,
     namespaces,
     pruning,
     crds,
@@ -155,7 +166,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     onBuildRemoved: applierResolver.removeApplierVote,
     getLiveAnswers: ({ parts, target }) =>
       parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => liveStore.answer(target, key))),
-    deploysToOtherCluster: (file) => file.deployers.some((deployer) => applierResolver.appliesToOtherCluster(file, deployer)),
+    deploysToOtherCluster: (file) => placements.findOtherCluster(file) !== undefined,
   });
   const isVisibleInEditor = ({ uri }: OpenFile): boolean => visibleUris?.has(uri) ?? true;
   const isVisible = (file: OpenFile): boolean =>
@@ -197,6 +208,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     live: liveStore,
     namespaces,
     pruning,
+    matchContext: placements.matchContext,
     fetchReleaseRevisions: (file) => fetchReleaseRevisions(snapshotSources, builds, file),
     listRelatedObjects: (file) => [
       ...listReleaseReads(snapshotSources, builds, file),

@@ -4,6 +4,7 @@ import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
+import type { ObjectInCluster } from "../catalog/innerUnits.ts";
 import type { RenderedUnit, UnitLookup } from "../catalog/renderings.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
@@ -14,7 +15,7 @@ import type { SessionOptions } from "../model/session.ts";
 import { hasFieldSetInFile, type RenderedObject, type Rendering } from "../render/model.ts";
 import { applyEditToRendering } from "../render/typing.ts";
 import { buildUriPrefix, createBuildFiles, isBuildFile, partialBuildUriPrefix, serializeRendering } from "./buildFiles.ts";
-import { chooseOverlayByCluster } from "./chooseOverlay.ts";
+import { chooseOverlayByCluster } from "./clusterEvidence.ts";
 import { areSameUnits, createSingleFileUnit, type FileUnit, isOwnUnit, listBuilds, type UnitBuild } from "./fileUnits.ts";
 
 export type { UnitBuild };
@@ -93,22 +94,23 @@ export function createBuilds(
   const listSourceFiles = (buildFile: OpenFile): readonly OpenFile[] =>
     isBuildFile(buildFile) ? openFiles.listAll().filter((file) => listAllBuilds(file).some((build) => build.file === buildFile)) : [];
 
+  const listObjectsInCluster = ({ file, rendering }: UnitBuild): readonly ObjectInCluster[] =>
+    getLiveAnswers(file).map((live, index) => ({ live, value: rendering.objects[index]?.value ?? null }));
+
   /** The file's own units, as far as the live objects tell: they confirm included overlays, and may single out one candidate. */
   const deriveOwnUnits = memoize((file: OpenFile) =>
     graph.derived<readonly FileUnit[]>(() => {
       const ownUnits = listRenderedUnits(file).filter(isOwnUnit);
       const outerUnits = ownUnits.filter(({ isAppliedAlone }) => isAppliedAlone === undefined);
-      const innerUnits = ownUnits.filter(
-        ({ build, isAppliedAlone }) =>
-          build &&
-          isAppliedAlone?.(
-            getLiveAnswers(build.file).map((live, index) => ({ live, value: build.rendering.objects[index]?.value ?? null })),
-          ),
-      );
+      const innerUnits = ownUnits.filter(({ build, isAppliedAlone }) => build && isAppliedAlone?.(listObjectsInCluster(build)));
       const units = innerUnits.length === 0 ? outerUnits : toCandidates([...innerUnits, ...outerUnits]);
       const candidates = listBuilds(units, "candidate");
       const chosenIndex = chooseOverlayByCluster(
-        candidates.map(({ deployer, file }) => ({ deployer, live: getLiveAnswers(file), isOtherCluster: deploysToOtherCluster(file) })),
+        candidates.map((build) => ({
+          deployer: build.deployer,
+          objects: listObjectsInCluster(build),
+          isOtherCluster: deploysToOtherCluster(build.file),
+        })),
       );
       const build = candidates[chosenIndex ?? -1];
       if (build === undefined) return units;

@@ -13,10 +13,12 @@ import type { UnitFindingDraft } from "./unitFindingDraft.ts";
 /** A check of a rendered unit. It is synchronous and runs on each keystroke, so it reads only what `sources` already holds. */
 type UnitCheck = (build: UnitBuild, sources: SnapshotDependencies) => readonly UnitFindingDraft[];
 
-const unitChecks: readonly UnitCheck[] = [(build) => listBuildFailures(build), runPreflight, listHookFindings];
+const checkBuild: UnitCheck = (build) => listBuildFailures(build);
+const unitChecks: readonly UnitCheck[] = [checkBuild, runPreflight, listHookFindings];
 
 export function listUnitFindings(sources: SnapshotDependencies, build: UnitBuild): readonly UnitFinding[] {
-  return unitChecks
+  // Of a unit for another cluster, only the build can be judged.
+  return (sources.placements.findOtherCluster(build.file) ? [checkBuild] : unitChecks)
     .flatMap((check) => check(build, sources))
     .flatMap((draft) => createUnitFinding(draft, build.file, build.rendering.files.get(draft.file)) ?? []);
 }

@@ -1,7 +1,7 @@
 /** Choosing an overlay from the live objects. */
 import { expect, test } from "vitest";
 import type { GitOpsObject } from "../../../server/files/gitOps.ts";
-import { chooseOverlayByCluster } from "../../../server/units/chooseOverlay.ts";
+import { chooseOverlayByCluster } from "../../../server/units/clusterEvidence.ts";
 import { fromPlainJson, type Value } from "../../../shared/fieldpath/value.ts";
 import { decodeLiveObject, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 
@@ -98,6 +98,8 @@ test.each<[string, readonly (readonly [GitOpsObject | undefined, LiveLookupResul
   ],
 ])("%s", (_, candidates, expected) => {
   expect(
-    chooseOverlayByCluster(candidates.map(([applier, answer]) => ({ deployer: applier, live: [answer], isOtherCluster: false }))),
+    chooseOverlayByCluster(
+      candidates.map(([applier, answer]) => ({ deployer: applier, objects: [{ value: null, live: answer }], isOtherCluster: false })),
+    ),
   ).toBe(expected);
 });

@@ -1,0 +1,138 @@
+/**
+ * Decides whether a file's Flux and Argo CD objects deploy to the cluster that the file is compared with. If none does, its objects are
+ * validated as without a cluster, and nothing is compared or pruned.
+ */
+import { stringAt } from "../../shared/fieldpath/value.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
+import type { Cluster, ClusterTarget } from "../cluster/ports.ts";
+import { type Derived, type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import { getOrCompute } from "../common/maps.ts";
+import {
+  belongsToOtherCluster,
+  getControllerKey,
+  isTrackedBy,
+  listNamesakeAncestors,
+  readLiveController,
+} from "../deployers/deployedBy.ts";
+import { describeController } from "../deployers/deployer.ts";
+import type { Destination, OtherCluster, Placement } from "../deployers/destination.ts";
+import { findDestination } from "../deployers/registry.ts";
+import type { DocumentCache } from "../documents/documentCache.ts";
+import type { OpenFile } from "../documents/openFile.ts";
+import { getTargetId } from "../documents/targets.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
+import type { DeployerObject } from "../files/gitOps.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
+
+export interface PlacementResolver {
+  /** Undefined if no deployer applies the file, or the cluster does not show where it runs. */
+  getPlacement(file: OpenFile): Placement | undefined;
+  findOtherCluster(file: OpenFile): OtherCluster | undefined;
+  /** Lists the file's deployers, except those for other clusters. */
+  listPossibleDeployers(file: OpenFile): readonly DeployerObject[];
+  /** Compares the destinations of the file's deployers with its kubeconfig context. Sends no request. */
+  matchContext(file: OpenFile): Promise<void>;
+}
+
+interface PlacementOptions {
+  readonly live: LiveObjectStore;
+  readonly documentCache: DocumentCache;
+  readonly files: Pick<WorkspaceFiles, "getRules">;
+  readonly listOpenFiles: () => readonly OpenFile[];
+  readonly cluster: () => Promise<Cluster> | undefined;
+  /** See `PlanOptions.runsHere`. */
+  readonly runsHere: boolean;
+}
+
+const here: Placement = { runsHere: true };
+
+export function createPlacementResolver(graph: IncrementalGraph, options: PlacementOptions): PlacementResolver {
+  const { live, documentCache, files } = options;
+  const contextMatches = graph.createInputTable<boolean>(Object.is);
+  const trackingByDeployerId = new Map<string, Derived<boolean>>();
+
+  function readController(target: ClusterTarget, deployer: DeployerObject) {
+    const key = getControllerKey(deployer);
+    return key && live.answer(target, key);
+  }
+
+  /** Whether any object that the deployer applies carries its tracking label here. One proves the cluster for the new objects too. */
+  function tracksLiveObject(target: ClusterTarget, deployer: DeployerObject): boolean {
+    const id = getDeployerId(target, deployer);
+    const hasTrackedObject = (file: OpenFile): boolean =>
+      file.deployers.some((other) => getDeployerId(file.target, other) === id) &&
+      file.parts.some((part) =>
+        documentCache.summary(part).objects.some(({ key }) => {
+          const answer = live.answer(file.target, key);
+          return "live" in answer && isTrackedBy(deployer, answer.live.object);
+        }),
+      );
+    return getOrCompute(trackingByDeployerId, id, () => graph.derived(() => options.listOpenFiles().some(hasTrackedObject))).get();
+  }
+
+  function place({ target, unit }: OpenFile, deployer: DeployerObject): Placement | undefined {
+    if (options.runsHere) return here;
+    const namesake = [deployer, ...listNamesakeAncestors(unit)].find(
+      (candidate) => candidate.sameName.size > 1 && belongsToOtherCluster(candidate, readController(target, candidate)),
+    );
+    const destination = findDestination(deployer.value);
+    const liveAnswer = readController(target, deployer);
+    const deploysToOwnCluster = liveAnswer !== undefined && "live" in liveAnswer && findDestination(liveAnswer.live.object) === undefined;
+    // Labels that a live object with another destination has set say nothing about this destination.
+    const isDestinationHere = (): boolean =>
+      contextMatches.get(getDeployerId(target, deployer)) === true || (!deploysToOwnCluster && tracksLiveObject(target, deployer));
+    if (destination !== undefined && !isDestinationHere())
+      return { runsHere: false, evidence: "destination", reason: `${describeController(deployer)} ${destination.description}` };
+    if (namesake !== undefined)
+      return { runsHere: false, evidence: "same-name", reason: `${describeController(namesake)} applies another folder in this cluster` };
+    return destination !== undefined || (deploysToOwnCluster && readLiveController(live, target, deployer) !== undefined)
+      ? here
+      : undefined;
+  }
+
+  const derivePlacements = memoize((file: OpenFile) =>
+    graph.derived(() => file.deployers.map((deployer) => place(file, deployer)), isSameJson),
+  );
+
+  function getPlacement(file: OpenFile): Placement | undefined {
+    if (file.deployers.length === 0) return undefined;
+    const placements = derivePlacements(file).get();
+    return placements.includes(undefined) || placements.some((placement) => placement?.runsHere)
+      ? placements.find((placement) => placement?.runsHere)
+      : placements[0];
+  }
+
+  return {
+    getPlacement,
+    findOtherCluster(file) {
+      const placement = getPlacement(file);
+      return placement?.runsHere === false ? placement : undefined;
+    },
+    listPossibleDeployers: (file) => file.deployers.filter((_, index) => derivePlacements(file).get()[index]?.runsHere !== false),
+    async matchContext({ target, deployers, path }) {
+      for (const deployer of deployers) {
+        const destination = findDestination(deployer.value);
+        if (destination === undefined) continue;
+        const description = (await options.cluster()?.catch(() => undefined))?.describe(target);
+        const [ownContext, deployerContext] = [path, deployer.file].map((file) => file && files.getRules(file)?.context);
+        const isMatch =
+          description !== undefined &&
+          !("problem" in description) &&
+          // A context that is set for the whole repository does not tell one destination from another.
+          (namesCluster(destination, description) || (ownContext === description.context && ownContext !== deployerContext));
+        contextMatches.set(getDeployerId(target, deployer), isMatch);
+      }
+    },
+  };
+}
+
+/** `argocd cluster add` names a cluster after its context, and takes the address from there. */
+function namesCluster({ name, server }: Destination, context: { readonly context: string; readonly server: string }): boolean {
+  const normalize = (address: string): string => address.toLowerCase().replace(/(?::443)?\/?$/, "");
+  return name === context.context || (server !== undefined && normalize(server) === normalize(context.server));
+}
+
+function getDeployerId({ kubeconfig, context }: ClusterTarget, { file, name, value }: DeployerObject): string {
+  const clusterId = getTargetId({ kubeconfig, context, namespace: undefined });
+  return [clusterId, file, stringAt(value, "kind"), name, findDestination(value)?.id].join("\n");
+}
