@@ -15,10 +15,11 @@ const root = path.resolve(import.meta.dirname, "..");
 const rulesFolder = path.join(root, "server/rules");
 const folder = path.join(root, "docs/rules");
 
-/** The pages and their texts. */
+/** The pages, and the help texts of the SARIF report. */
 export const rulePages: readonly { readonly path: string; readonly text: () => string }[] = [
   ...rules.map((rule) => ({ path: path.join(folder, `${rule.code}.md`), text: () => page(rule) })),
   { path: path.join(folder, "README.md"), text: index },
+  { path: path.join(root, "server/cli/reports/ruleTexts.json"), text: printRuleTexts },
 ];
 
 /** Pages of rules that no longer exist. */
@@ -34,6 +35,11 @@ export function strayPages(): readonly string[] {
 function page(rule: UnitRule): string {
   const parts = [`# ${rule.code}`, severityText(rule), ...paragraphs(rule.code), ...exampleParts(rule.code)];
   return `${[...parts, `To hide it or change its severity, see [all rules](README.md#severities-and-exceptions).`].join("\n\n")}\n`;
+}
+
+function printRuleTexts(): string {
+  const codes = rules.map(({ code }) => code).sort();
+  return `${JSON.stringify(Object.fromEntries(codes.map((code) => [code, paragraphs(code).join("\n\n")])), undefined, 2)}\n`;
 }
 
 function index(): string {

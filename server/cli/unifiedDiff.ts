@@ -17,14 +17,23 @@ const ansiColorBySign: Readonly<Record<string, number>> = { "-": 31, "+": 32, "@
 /** Formats a unified diff of the two sides. Returns an empty string if their texts are equal. */
 export function printUnifiedDiff(before: DiffSide, after: DiffSide, useColor: boolean): string {
   if (before.text === after.text) return "";
-  const patch = structuredPatch("", "", before.text, after.text, undefined, undefined, { context: 3, timeout: diffTimeoutMs });
-  const hunks = patch?.hunks ?? [createFullReplaceHunk(before.text, after.text)];
+  const hunks = findHunks(before, after, 3);
   const lines = [`--- ${before.name}`, `+++ ${after.name}`, ...hunks.flatMap((hunk) => printHunk(hunk, before, after))];
   const colorizeLine = (line: string, index: number): string => {
     const color = index < 2 ? 1 : ansiColorBySign[line.charAt(0)];
     return useColor && color !== undefined ? `\u001b[${color}m${line}\u001b[0m\n` : `${line}\n`;
   };
   return lines.map(sanitizeLine).map(colorizeLine).join("");
+}
+
+/** Lists every line of both sides, each after its sign: "+", "-" or a space. Empty if their texts are equal. */
+export function listDiffLines(before: DiffSide, after: DiffSide): readonly string[] {
+  return findHunks(before, after, Number.POSITIVE_INFINITY).flatMap((hunk) => printHunk(hunk, before, after).slice(1).map(sanitizeLine));
+}
+
+function findHunks(before: DiffSide, after: DiffSide, context: number): readonly StructuredPatchHunk[] {
+  const patch = structuredPatch("", "", before.text, after.text, undefined, undefined, { context, timeout: diffTimeoutMs });
+  return patch?.hunks ?? [createFullReplaceHunk(before.text, after.text)];
 }
 
 function printHunk({ oldStart, oldLines, newStart, newLines, lines }: StructuredPatchHunk, before: DiffSide, after: DiffSide): string[] {

@@ -13,7 +13,7 @@ import { planInputs } from "../planInputs.ts";
 import { printLine } from "../printable.ts";
 import { printMarkdown } from "../reports/markdown.ts";
 import { createDiffPlanRequest, type ObjectDiff } from "../reports/objectDiffs.ts";
-import { printReport } from "../reports/report.ts";
+import { logFindings, printReport } from "../reports/report.ts";
 
 interface CheckCommandOptions extends CheckOptions {
   readonly markdownFile: string | undefined;
@@ -49,14 +49,15 @@ async function runCheck(options: CheckCommandOptions, environment: CliEnvironmen
   const needsDiffs = output === "markdown" || markdownFile !== undefined;
   const diffs: ObjectDiff[] = [];
   const planRun = await planInputs(options, environment, {
-    ...(needsDiffs && createDiffPlanRequest(false, (diff) => diffs.push(diff))),
+    ...(needsDiffs && createDiffPlanRequest("blocks", (diff) => diffs.push(diff))),
     isForReport: true,
     advisesByRendering: true,
   });
   if (planRun === undefined) return exitCodes.usage;
   environment.stdout(printReport(planRun, diffs, options, environment));
+  logFindings(planRun, options, environment);
   try {
-    if (markdownFile !== undefined) writeAtomically(path.resolve(environment.cwd, markdownFile), printMarkdown(planRun, diffs));
+    if (markdownFile !== undefined) writeAtomically(path.resolve(environment.cwd, markdownFile), printMarkdown(planRun, diffs, options));
   } catch (error) {
     printLine(environment.stderr, `error: cannot write ${markdownFile} (${getErrorCode(error)})`);
     return exitCodes.unwritten;

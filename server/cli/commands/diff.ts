@@ -8,7 +8,7 @@ import { chooseExitCode } from "../exitCode.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { createDiffPlanRequest, type ObjectDiff } from "../reports/objectDiffs.ts";
-import { printReport } from "../reports/report.ts";
+import { logFindings, printReport } from "../reports/report.ts";
 
 export const diffCommand: CliCommand<CheckOptions> = {
   name: "diff",
@@ -29,8 +29,9 @@ export const diffCommand: CliCommand<CheckOptions> = {
 async function runDiff(options: CheckOptions, environment: CliEnvironment): Promise<number> {
   const isTextOutput = options.output === "text";
   const diffs: ObjectDiff[] = [];
+  const textFormat = shouldUseColor(options, environment) ? "color" : "plain";
   const planRun = await planInputs(options, environment, {
-    ...createDiffPlanRequest(isTextOutput && shouldUseColor(options, environment), (objectDiff) => diffs.push(objectDiff)),
+    ...createDiffPlanRequest(isTextOutput ? textFormat : "blocks", (objectDiff) => diffs.push(objectDiff)),
     isForReport: true,
   });
   if (planRun === undefined) return exitCodes.usage;
@@ -38,6 +39,7 @@ async function runDiff(options: CheckOptions, environment: CliEnvironment): Prom
   // As with kubectl diff, stdout is empty where nothing differs.
   environment.stdout(isTextOutput ? diffs.map(({ text }) => text).join("") : report);
   if (isTextOutput) environment.stderr(report);
+  logFindings(planRun, options, environment);
   return chooseDiffExitCode(planRun, options);
 }
 

@@ -26,9 +26,12 @@ export interface CiAnnotation {
   /** A hash that identifies the problem across runs, even if lines move or values change. */
   readonly fingerprint: string;
   readonly isDeletion: boolean;
+  /** For an annotation that is no finding: the two parts of its message, so that those with one cause can be shown once. */
+  readonly subjectName?: string | undefined;
+  readonly statement?: string | undefined;
 }
 
-type AnnotationDraft = Pick<CiAnnotation, "code" | "severity" | "message"> &
+type AnnotationDraft = Pick<CiAnnotation, "code" | "severity" | "message" | "subjectName" | "statement"> &
   SourceLocation & { readonly subject: string; readonly isDeletion?: boolean };
 
 export const notCheckedCode = "not-checked";
@@ -50,8 +53,8 @@ export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun, counts
   const countByIdentity = new Map<string, number>();
   const annotations = plans.flatMap((plan) =>
     [...listAnnotationDrafts(plan), ...(plan === scopedPlan ? listScopeDrafts(plan) : [])].map(
-      ({ code, severity, message, file, range, subject, isDeletion = false }): CiAnnotation => {
-        const displayPath = toSlashes(path.isAbsolute(file) ? getDisplayName(file, repositoryRoots) : file);
+      ({ code, severity, message, file, range, subject, subjectName, statement, isDeletion = false }): CiAnnotation => {
+        const displayPath = toRepositoryPath(file, repositoryRoots);
         // For plain files, use the path instead of the unit ID, which depends on which other files are checked.
         const identity = JSON.stringify([plan.unit.source.kind === "files" ? displayPath : plan.unit.id, code, subject]);
         const occurrenceNumber = (countByIdentity.get(identity) ?? 0) + 1;
@@ -70,11 +73,17 @@ export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun, counts
           end: positionAt(range.end),
           fingerprint,
           isDeletion,
+          subjectName,
+          statement,
         };
       },
     ),
   );
   return annotations.sort((a, b) => getSortRank(a) - getSortRank(b));
+}
+
+export function toRepositoryPath(file: string, repositoryRoots: readonly string[] = []): string {
+  return toSlashes(path.isAbsolute(file) ? getDisplayName(file, repositoryRoots) : file);
 }
 
 function getSortRank({ severity, isDeletion }: CiAnnotation): number {
@@ -98,6 +107,8 @@ function listAnnotationDrafts({ objects, findings, gaps, leftOut, notes = [], un
         severity: "information",
         message: `${unit.name}: ${note}`,
         subject: note,
+        subjectName: unit.name,
+        statement: note,
       }),
     ),
     ...brokenDocuments.map(
@@ -123,8 +134,9 @@ function listObjectAnnotationDrafts(plannedObject: PlannedObject): readonly Anno
         ],
   );
   if (verified?.accepted === false) {
-    const message = `${objectName}: ${[verified.summary, ...verified.details].join(" ")}`;
-    problems.push({ code: "dry-run", severity: "error", message, subject: objectName, file, range });
+    const statement = [verified.summary, ...verified.details].join(" ");
+    const message = `${objectName}: ${statement}`;
+    problems.push({ code: "dry-run", severity: "error", message, subject: objectName, subjectName: objectName, statement, file, range });
   }
   return notChecked === undefined || action === "outOfScope"
     ? problems
@@ -136,6 +148,16 @@ function toNotCheckedAnnotation(
   { file, range: { start } }: SourceLocation,
   subject: string,
 ): AnnotationDraft {
-  const message = `${subject} was not checked: ${[reason, nextStep ?? []].flat().join(". ")}`;
-  return { code: notCheckedCode, severity: "information", message, subject, file, range: { start, end: start } };
+  const statement = [reason, nextStep ?? []].flat().join(". ");
+  const message = `${subject} was not checked: ${statement}`;
+  return {
+    code: notCheckedCode,
+    severity: "information",
+    message,
+    subject,
+    subjectName: subject,
+    statement,
+    file,
+    range: { start, end: start },
+  };
 }

@@ -1,6 +1,7 @@
 /** Annotations in the formats of GitHub Actions, GitLab code quality and SARIF 2.1.0. */
 import { printSafeJson, sanitizeLine } from "../printable.ts";
 import type { CiAnnotation } from "./annotations.ts";
+import { describeSarifRule } from "./sarifRules.ts";
 
 export function printGithubAnnotations(annotations: readonly CiAnnotation[], summary: string): string {
   const commandBySeverity = { error: "error", warning: "warning", information: "notice" } as const;
@@ -33,7 +34,7 @@ export function printGitlabCodeQuality(annotations: readonly CiAnnotation[]): st
 
 export function printSarif(annotations: readonly CiAnnotation[], version: string): string {
   const sarifLevels = { error: "error", warning: "warning", information: "note" } as const;
-  const rules = [...new Set(annotations.map(({ code }) => code))].sort().map((id) => ({ id }));
+  const rules = [...new Set(annotations.map(({ code }) => code))].sort().map(describeSarifRule);
   const results = annotations.map(({ code, severity, message, file, start, end, fingerprint }) => ({
     ruleId: code,
     level: sarifLevels[severity],
@@ -47,7 +48,8 @@ export function printSarif(annotations: readonly CiAnnotation[], version: string
         },
       },
     ],
-    partialFingerprints: { "fieldOwnership/v1": fingerprint },
+    // GitHub code scanning reads only `primaryLocationLineHash`, in the form HASH:OCCURRENCE.
+    partialFingerprints: { "fieldOwnership/v1": fingerprint, primaryLocationLineHash: `${fingerprint.slice(0, 16)}:1` },
   }));
   const sarifRun = { tool: { driver: { name: "kubectl-ownership", version, rules } }, columnKind: "utf16CodeUnits", results };
   return `${printSafeJson({ $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs: [sarifRun] })}\n`;

@@ -1,83 +1,141 @@
 /**
- * Formats a run as a Markdown pull request comment. Text from files and clusters appears only in code spans and blocks, where it cannot
- * become markup or a mention.
+ * Formats a run as a pull request comment: the verdict, failures and data loss, the changes, and then what is in doubt, folded.
+ * Text from files and clusters appears only as code, where it cannot become markup or a mention.
  */
 
-import { formatCount } from "../../../shared/ownership/words.ts";
-import { countActions, describeDeferredChanges, formatActionCounts } from "../../plan/summary.ts";
+import { composeAdviceWithCommand, composeFindingHeadline } from "../../../shared/ownership/finding.ts";
+import { formatCount, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { groupBy } from "../../common/groupBy.ts";
+import type { Plan, PlanFinding } from "../../model/plan.ts";
+import { countActions, describeDeferredChanges, formatActionCounts, listFindings, summarize } from "../../plan/summary.ts";
+import type { CheckOptions } from "../arguments.ts";
 import type { PlanRun } from "../model.ts";
-import { sanitizeLine } from "../printable.ts";
 import { describeFailures } from "../textReport.ts";
-import { type CiAnnotation, listAnnotations, notCheckedCode } from "./annotations.ts";
+import { type CiAnnotation, listAnnotations, notCheckedCode, toRepositoryPath } from "./annotations.ts";
+import { type FindingGroup, type FindingOccurrence, groupFindingsByCause } from "./findingGroups.ts";
+import { listChangeItems } from "./markdownChanges.ts";
+import { listFirst, printSections, toCodeSpan } from "./markdownText.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
 
-/** GitHub limits a comment to 65,536 characters. The difference is left for headings and the notes about omitted items. */
-const maxCommentBytes = 64_000;
-const maxMessageLength = 1_000;
+/** The last line of a report that has nothing for a reviewer. `scripts/githubComment.ts` posts no new comment for it. */
+const emptyPlanMarker = "<!-- kubectl-ownership: empty plan -->";
 
-export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[]): string {
-  const annotations = listAnnotations(run);
-  const listItems = (title: string): readonly string[] =>
-    annotations.filter((annotation) => chooseSection(annotation) === title).map(printAnnotationItem);
-  const sections = [
-    ...["Errors", "Deletions", "Warnings", "Not checked", "Notes"].map((title) => ({ title, items: listItems(title) })),
-    { title: "Changes", items: diffs.map(printFoldedDiff) },
-  ].filter(({ items }) => items.length > 0);
-  let remainingBytes = maxCommentBytes;
-  const sectionTexts = sections.map(({ title, items }, index) => {
-    // Reserve space for each later section, so that a long one cannot crowd them out.
-    const reservedBytes = 4_000 * (sections.length - 1 - index);
-    const includedItems = items.filter((item) => {
-      const size = Buffer.byteLength(item) + 1;
-      if (size > remainingBytes - reservedBytes) return false;
-      remainingBytes -= size;
-      return true;
-    });
-    const omittedCount = items.length - includedItems.length;
-    return [
-      `#### ${title}`,
-      "",
-      ...includedItems,
-      ...(omittedCount > 0 ? ["", `${omittedCount} more did not fit into a comment.`] : []),
-    ].join("\n");
-  });
-  return `${[printHeadline(run), ...sectionTexts].join("\n\n")}\n`;
+type Topic = "errors" | "dataLoss" | "deletions" | "warnings" | "notChecked" | "notes";
+
+interface CommentItem {
+  readonly topic: Topic;
+  readonly text: string;
+  /** How many findings or gaps the item stands for. */
+  readonly count: number;
 }
 
-function printHeadline({ plans, isComplete }: PlanRun): string {
-  const counts = countActions(plans);
-  const otherActionsText = [formatActionCounts({ ...counts, fail: 0 }), describeDeferredChanges(plans)].filter(Boolean).join("; ");
-  const outcome =
-    counts.fail > 0
-      ? `${describeFailures(plans, (count) => formatCount(count, "object"))}${otherActionsText && `; ${otherActionsText}`}`
-      : `Apply plan: ${otherActionsText || "nothing was checked"}`;
-  return `### ${outcome}${isComplete ? "" : "; some inputs could not be read"}`;
+export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], options: Pick<CheckOptions, "changedSince">): string {
+  const items = listItems(run);
+  const preexistingItems = listItems({ ...run, plans: run.preexisting ?? [] }).filter(({ topic }) => topic !== "notes");
+  const listTexts = (topic: Topic): readonly string[] => items.flatMap((item) => (item.topic === topic ? item.text : []));
+  const countOf = (topic: Topic): number => sumCounts(items.filter((item) => item.topic === topic));
+  const sections = printSections([
+    { title: "Errors", items: listTexts("errors") },
+    { title: "Data loss", items: listTexts("dataLoss") },
+    { title: "Deletions", items: listTexts("deletions") },
+    { title: "Changes", items: [...describeRestarts(run.plans), ...listChangeItems(diffs)] },
+    { title: "Warnings", items: listTexts("warnings") },
+    { title: `${countOf("notChecked")} not checked`, items: listTexts("notChecked"), isFolded: true },
+    { title: formatCount(countOf("notes"), "note"), items: listTexts("notes"), isFolded: true },
+    {
+      title: `${formatCount(sumCounts(preexistingItems), "problem")} that the base already had`,
+      items: preexistingItems.map(({ text }) => text),
+      isFolded: true,
+    },
+  ]);
+  const hasActions = formatActionCounts({ ...countActions(run.plans), unchanged: 0, outOfScope: 0 }) !== "";
+  const isEmpty = run.isComplete && !hasActions && items.every(({ topic }) => topic === "notes");
+  const headline = printHeadline(run, countOf("errors"), options.changedSince !== undefined || run.preexisting !== undefined);
+  const caveat = run.caveat === undefined ? [] : [`> ${toCodeSpan(run.caveat)}`];
+  return `${[headline, ...caveat, ...sections, ...(isEmpty ? [emptyPlanMarker] : [])].join("\n\n")}\n`;
 }
 
-function chooseSection({ severity, isDeletion, code }: CiAnnotation): string {
-  if (severity === "error") return "Errors";
-  if (isDeletion) return "Deletions";
-  return code === notCheckedCode ? "Not checked" : severity === "warning" ? "Warnings" : "Notes";
+function sumCounts(items: readonly CommentItem[]): number {
+  return items.reduce((sum, { count }) => sum + count, 0);
 }
 
-function printAnnotationItem({ file, start, message }: CiAnnotation): string {
-  const truncatedMessage = message.length > maxMessageLength ? `${message.slice(0, maxMessageLength)}…` : message;
-  return `- ${toCodeSpan(`${file}:${start.line}`)} ${toCodeSpan(truncatedMessage)}`;
+function printHeadline({ plans, isComplete }: PlanRun, errorCount: number, hasOnlyAffectedUnits: boolean): string {
+  const { counts, outcome } = summarize(plans);
+  const details = [
+    counts.fail === 0 && errorCount > 0 && formatCount(errorCount, "error"),
+    formatActionCounts({ ...counts, fail: 0 }),
+    describeDeferredChanges(plans),
+    !isComplete && "some inputs could not be read",
+  ]
+    .filter(Boolean)
+    .join("; ");
+  const losses = listFindings(plans).filter(losesData);
+  const lossVerb = losses.some(({ verdict, isDeferred }) => verdict === "losesData" && !isDeferred) ? "will" : "may";
+  if (counts.fail > 0) {
+    const failures = describeFailures(plans, (count) => formatCount(count, "object"));
+    return `### ${failures}${losses.length > 0 ? ` and ${lossVerb} lose data` : ""}${details && `; ${details}`}`;
+  }
+  if (losses.length > 0) return `### Apply ${lossVerb} lose data${details && `: ${details}`}`;
+  if (outcome === "unchanged" && isComplete && errorCount === 0) return `### No changes: ${details}`;
+  return `### Apply plan: ${details || (hasOnlyAffectedUnits && plans.length === 0 ? "no apply unit is affected" : "nothing was checked")}`;
 }
 
-function printFoldedDiff({ action, title, text }: ObjectDiff): string {
-  const fence = chooseCodeFence(text, 3);
-  const escapedTitle = title.replace(/[^\w ./-]/gu, (character) => `&#${character.codePointAt(0)};`);
-  const label = action === "notChecked" ? "not checked" : action;
-  return `<details><summary>${label}: <code>${escapedTitle}</code></summary>\n\n${fence}diff\n${text}${fence}\n\n</details>\n`;
+function losesData({ verdict, severity }: PlanFinding): boolean {
+  return severity !== "hint" && (verdict === "losesData" || verdict === "mayLoseData");
 }
 
-function toCodeSpan(text: string): string {
-  const fence = chooseCodeFence(text, 1);
-  return `${fence} ${sanitizeLine(text)} ${fence}`;
+function describeRestarts(plans: readonly Plan[]): readonly string[] {
+  const names = plans.flatMap(({ objects }) =>
+    objects.flatMap(({ object, action, restartsPods, isDeferred }) =>
+      restartsPods && action === "update" && !isDeferred ? formatObjectKey(object) : [],
+    ),
+  );
+  return names.length === 0 ? [] : [`The pods of ${listFirst(names)} will restart.\n`];
 }
 
-/** Returns a code fence that is longer than any run of backticks in the text. */
-function chooseCodeFence(text: string, minLength: number): string {
-  return "`".repeat([...text.matchAll(/`+/g)].reduce((length, [backtickRun]) => Math.max(length, backtickRun.length + 1), minLength));
+function listItems(run: PlanRun): readonly CommentItem[] {
+  const otherAnnotations = listAnnotations(run).filter(({ statement }) => statement !== undefined);
+  const annotationGroups = groupBy(otherAnnotations, ({ code, severity, statement }) => `${code} ${severity} ${statement}`);
+  return [
+    ...groupFindingsByCause(run.plans).map((group) => toFindingItem(run, group)),
+    ...[...annotationGroups.values()].map(toAnnotationItem),
+  ];
+}
+
+function toFindingItem({ repositoryRoots }: PlanRun, group: FindingGroup): CommentItem {
+  const [{ plan, finding }] = group;
+  const line = plan.texts.positionAt(finding.file, finding.range.start).line + 1;
+  const subjects = group.map((occurrence) => describeSubject(occurrence, plan));
+  const advice = composeAdviceWithCommand(finding);
+  const lines = [
+    toCodeSpan(composeFindingHeadline(finding)),
+    describePlaces(subjects, `${toRepositoryPath(finding.file, repositoryRoots)}:${line}`),
+    ...(advice === undefined ? [] : [`Help: ${toCodeSpan(advice)}`]),
+  ];
+  return { topic: chooseTopic(group[0]), text: `- ${lines.join("<br>")}`, count: group.length };
+}
+
+function describeSubject({ plan, finding }: FindingOccurrence, firstPlan: Plan): string {
+  if (finding.object === undefined) return plan.unit.name;
+  return formatObjectKey(finding.object) + (plan === firstPlan || finding.unitName === undefined ? "" : ` of ${finding.unitName}`);
+}
+
+function chooseTopic({ plan, finding }: FindingOccurrence): Topic {
+  if (finding.severity === "error") return "errors";
+  if (losesData(finding) || finding.dataLoss) return "dataLoss";
+  if (plan.objects.some(({ action, findings }) => action === "delete" && findings.some((other) => other === finding))) return "deletions";
+  return finding.severity === "warning" ? "warnings" : "notes";
+}
+
+function toAnnotationItem(group: readonly [CiAnnotation, ...CiAnnotation[]]): CommentItem {
+  const [{ code, severity, statement = "", file, start }] = group;
+  const topic = severity === "error" ? "errors" : code === notCheckedCode ? "notChecked" : "notes";
+  const subjects = group.map(({ subjectName }) => subjectName ?? file);
+  return { topic, text: `- ${toCodeSpan(statement)}<br>${describePlaces(subjects, `${file}:${start.line}`)}`, count: group.length };
+}
+
+function describePlaces(subjects: readonly string[], firstLocation: string): string {
+  const [firstSubject = "", ...otherSubjects] = new Set(subjects);
+  const repeats = otherSubjects.length === 0 ? "" : `; the same for ${listFirst(otherSubjects)}`;
+  return `${toCodeSpan(firstSubject)} at ${toCodeSpan(firstLocation)}${repeats}`;
 }

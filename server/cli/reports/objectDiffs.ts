@@ -6,27 +6,34 @@ import { type PrintedObjectYaml, printBeforeAndAfter } from "../../features/stat
 import type { BeforeAfterStates, Plan, PlanAction, PlannedObject } from "../../model/plan.ts";
 import type { PlanRequest } from "../planInputs.ts";
 import { sanitizeLine } from "../printable.ts";
-import { printUnifiedDiff } from "../unifiedDiff.ts";
+import { listDiffLines, printUnifiedDiff } from "../unifiedDiff.ts";
+import { type DiffBlock, splitIntoBlocks } from "./diffBlocks.ts";
 
 export interface ObjectDiff {
   readonly action: PlanAction;
   /** The object and its unit, such as "Deployment shop/web of prod". */
   readonly title: string;
+  /** What follows the action's label, such as ", later". */
+  readonly qualifier: string;
+  /** The unified diff. In the format `blocks`, it is empty unless the object is too large to show. */
   readonly text: string;
+  readonly blocks: readonly DiffBlock[];
 }
+
+type DiffFormat = "plain" | "color" | "blocks";
 
 /**
  * Creates a plan request that passes each object's diff to `onDiff` as its plan arrives, then drops the object states, which are too large
  * to keep for a monorepo.
  */
-export function createDiffPlanRequest(useColor: boolean, onDiff: (diff: ObjectDiff) => void): PlanRequest {
+export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ObjectDiff) => void): PlanRequest {
   return {
     states: true,
     // The plans of a Flux commit arrive together, so their unchanged objects must not hold states either.
     detailsFor: ({ action }) => action !== "unchanged",
     transformPlan(plan) {
       for (const plannedObject of plan.objects) {
-        const diff = printObjectDiff(plan, plannedObject, useColor);
+        const diff = printObjectDiff(plan, plannedObject, format);
         if (diff !== undefined) onDiff(diff);
       }
       return { ...plan, objects: plan.objects.map(({ states: _, ...plannedObject }) => plannedObject) };
@@ -44,22 +51,27 @@ const labelByAction: Readonly<Record<Exclude<PlanAction, "unchanged">, string>> 
   outOfScope: "uncertain",
 };
 
-function printObjectDiff({ unit }: Plan, plannedObject: PlannedObject, useColor: boolean): ObjectDiff | undefined {
+function printObjectDiff({ unit }: Plan, plannedObject: PlannedObject, format: DiffFormat): ObjectDiff | undefined {
   const { action, states, object, applier } = plannedObject;
   if (action === "unchanged" || states === undefined || (states.after === undefined && action !== "delete")) return undefined;
   const title = sanitizeLine(unit.source.kind === "files" ? formatObjectKey(object) : `${formatObjectKey(object)} of ${unit.name}`);
-  const label = `${labelByAction[action]}${plannedObject.isDeferred ? ", later" : plannedObject.isUncertain ? ", possibly" : ""}`;
+  const qualifier = plannedObject.isDeferred ? ", later" : plannedObject.isUncertain ? ", possibly" : "";
+  const label = labelByAction[action] + qualifier;
   const printedStates = printBeforeAndAfter(states);
-  if (printedStates === undefined) return { action, title, text: `# ${title} (${label}) is too large to show\n` };
+  if (printedStates === undefined) return { action, title, qualifier, text: `# ${title} (${label}) is too large to show\n`, blocks: [] };
   const lostOwnersByLine = findLostOwners(states, printedStates.before, applier?.decided ? applier.manager : undefined);
   const annotateLine = (line: number, text: string): string =>
     lostOwnersByLine.has(line) ? `${text}  # taken from ${lostOwnersByLine.get(line)}` : text;
-  const text = printUnifiedDiff(
-    { name: `${title} (${states.before === undefined ? "absent" : "live"})`, text: printedStates.before.text, show: annotateLine },
-    { name: `${title} (${label})`, text: printedStates.after.text },
-    useColor,
-  );
-  return text === "" ? undefined : { action, title, text };
+  const before = {
+    name: `${title} (${states.before === undefined ? "absent" : "live"})`,
+    text: printedStates.before.text,
+    show: annotateLine,
+  };
+  const after = { name: `${title} (${label})`, text: printedStates.after.text };
+  if (before.text === after.text) return undefined;
+  return format === "blocks"
+    ? { action, title, qualifier, text: "", blocks: splitIntoBlocks(listDiffLines(before, after)) }
+    : { action, title, qualifier, text: printUnifiedDiff(before, after, format === "color"), blocks: [] };
 }
 
 /**

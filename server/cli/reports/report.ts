@@ -17,7 +17,7 @@ export function printReport(run: PlanRun, diffs: readonly ObjectDiff[], options:
     case "json":
       return `${printSafeJson(buildJsonReport(run))}\n`;
     case "markdown":
-      return printMarkdown(run, diffs);
+      return printMarkdown(run, diffs, options);
     case "github":
       return printGithubAnnotations(listAnnotations(run), summarizeRun(run));
     case "gitlab":
@@ -25,4 +25,9 @@ export function printReport(run: PlanRun, diffs: readonly ObjectDiff[], options:
     case "sarif":
       return printSarif(listAnnotations(run, true), environment.version());
   }
+}
+
+/** A code quality or SARIF report goes to a file, so the job's log gets the text report too. */
+export function logFindings(run: PlanRun, { output, color }: CheckOptions, { stderr }: CliEnvironment): void {
+  if (output === "gitlab" || output === "sarif") stderr(printTextReport(run, color === "always"));
 }

@@ -83,7 +83,7 @@ test("text from files and clusters becomes no workflow command", async () => {
 test("a comment fits GitHub's limit, with the errors first", async () => {
   const names = Array.from({ length: 40 }, (_, index) => `big${index}`);
   const files = names.flatMap((name) => [
-    [`deploy/0${name}.yaml`, manifest(name, "x".repeat(3_000))],
+    [`deploy/0${name}.yaml`, manifest(name, `${name.repeat(100)}\n`.repeat(6))],
     [`live/${name}.json`, live(name, "y", "ci")],
   ]);
   const { stdout } = await runOn({ ...conflict, ...Object.fromEntries(files) }, "check -o markdown");
@@ -100,6 +100,10 @@ test("SARIF is valid, and fingerprints survive moved lines and other values", as
   const moved = JSON.parse(
     (await runOn({ ...hostile, "deploy/a,b.yaml": `# moved\n${manifest("a", "other")}` }, "check -o gitlab")).stdout,
   );
+  expect(report.runs[0].tool.driver.rules).toMatchObject([
+    { id: "apply-conflict", shortDescription: { text: expect.stringContaining("field") }, help: { text: expect.stringContaining("\n\n") } },
+  ]);
+  expect(report.runs[0].results[0].partialFingerprints.primaryLocationLineHash).toMatch(/^[\da-f]{16}:1$/);
   const fingerprint = report.runs[0].results[0].partialFingerprints["fieldOwnership/v1"];
   expect(moved).toMatchObject([{ fingerprint, severity: "critical", location: { path: "deploy/a,b.yaml", lines: { begin: 7 } } }]);
 });

@@ -1,0 +1,66 @@
+/** The diffs of a pull request comment. A change that several objects share is shown once. */
+import { groupBy } from "../../common/groupBy.ts";
+import type { PlanAction } from "../../model/plan.ts";
+import { type DiffBlock, printBlocks } from "./diffBlocks.ts";
+import { fold, listFirst, toCodeBlock, toCodeElement } from "./markdownText.ts";
+import type { ObjectDiff } from "./objectDiffs.ts";
+
+/** The blocks that exactly these objects have, as they are in the first one. */
+interface SharedChange {
+  readonly diffs: readonly [ObjectDiff, ...ObjectDiff[]];
+  readonly blocks: readonly DiffBlock[];
+}
+
+/** The actions in the order of the comment. */
+const labelsByAction = new Map<PlanAction, string>([
+  ["replace", "Replace"],
+  ["update", "Update"],
+  ["create", "Create"],
+  ["delete", "Delete"],
+  ["fail", "Will fail"],
+  ["notChecked", "Uncertain"],
+  ["outOfScope", "Uncertain"],
+]);
+/** Updates and replacements are unfolded up to about one screen. */
+const [maxOpenLines, maxListedTitles] = [40, 100];
+
+export function listChangeItems(diffs: readonly ObjectDiff[]): readonly string[] {
+  const actions = [...labelsByAction.keys()];
+  // What is special to an object comes before what all share, such as a version label.
+  const changes = groupSharedChanges(diffs).toSorted(
+    (a, b) => actions.indexOf(a.diffs[0].action) - actions.indexOf(b.diffs[0].action) || a.diffs.length - b.diffs.length,
+  );
+  let remainingOpenLines = maxOpenLines;
+  return changes.map((change) => {
+    const lines = change.blocks.length === 0 ? [change.diffs[0].text.trimEnd()] : printBlocks(change.blocks);
+    const isOpen = ["update", "replace"].includes(change.diffs[0].action) && lines.length <= remainingOpenLines;
+    if (isOpen) remainingOpenLines -= lines.length;
+    return `${printChange(change, lines, isOpen)}\n`;
+  });
+}
+
+function groupSharedChanges(diffs: readonly ObjectDiff[]): readonly SharedChange[] {
+  const occurrences = diffs.flatMap((diff, index) => diff.blocks.map((block) => ({ diff, index, block })));
+  const occurrencesByBlock = groupBy(occurrences, ({ diff, block }) => `${diff.action} ${diff.qualifier} ${block.key}`);
+  const blocksByObjects = groupBy([...occurrencesByBlock.values()], (group) => [...new Set(group.map(({ index }) => index))].join());
+  const changes = [...blocksByObjects.values()].map((groups): SharedChange => {
+    const [{ diff: firstDiff }] = groups[0];
+    return {
+      diffs: [firstDiff, ...new Set(groups[0].flatMap(({ diff }) => (diff === firstDiff ? [] : diff)))],
+      blocks: groups.flat().flatMap(({ diff, block }) => (diff === firstDiff ? block : [])),
+    };
+  });
+  const tooLargeDiffs = diffs.filter(({ blocks }) => blocks.length === 0);
+  return [...changes, ...tooLargeDiffs.map((diff): SharedChange => ({ diffs: [diff], blocks: [] }))];
+}
+
+function printChange({ diffs }: SharedChange, lines: readonly string[], isOpen: boolean): string {
+  const [{ action, qualifier }] = diffs;
+  const label = `${labelsByAction.get(action)}${qualifier}`;
+  const titles = diffs.map(({ title }) => title);
+  const diffBlock = toCodeBlock(lines, "diff");
+  if (titles.length <= 3) return fold(`${label}: ${listFirst(titles, toCodeElement)}`, diffBlock, isOpen);
+  const omission = titles.length > maxListedTitles ? [`and ${titles.length - maxListedTitles} more`] : [];
+  const titleList = fold("Which objects", toCodeBlock([...titles.slice(0, maxListedTitles), ...omission]));
+  return fold(`${label}: the same in ${titles.length} objects`, `${diffBlock}\n\n${titleList}`, isOpen);
+}
