@@ -32,6 +32,20 @@ export function allowBlockingReads(): void {
   responsiveFolders ??= new Set();
 }
 
+export function allowsBlocking(): boolean {
+  return responsiveFolders !== undefined;
+}
+
+/**
+ * Returns the stats of a path without following a symlink, or undefined if it is missing. "unknown" if the call must not block: the folder
+ * may hang, or the path is a symlink, which may point to another disk.
+ */
+function statWithoutWaiting(file: string): Stats | undefined | "unknown" {
+  if (responsiveFolders?.has(path.dirname(file)) !== true) return "unknown";
+  const stats = fs.lstatSync(file, { throwIfNoEntry: false });
+  return stats?.isSymbolicLink() ? "unknown" : stats;
+}
+
 /** Called on every attempt to read an existing but unreadable file or folder. */
 export type UnreadableFileHandler = (file: string, code: string) => void;
 
@@ -80,17 +94,49 @@ async function listDiskFolder(folder: string): Promise<readonly Dirent[]> {
 /** Returns the stats of a file or folder, following symlinks. */
 export async function statPath(file: string): Promise<FileStats> {
   const { entry, diskPath = file } = resolveInMount(file) ?? {};
-  if (entry === undefined) return withDiskTimeout(() => stat(diskPath));
+  if (entry === undefined) return statDiskPath(diskPath);
   const isFile = entry.kind === "file";
   return { size: isFile ? entry.content.length : 0, mtimeMs: 0, isFile: () => isFile, isDirectory: () => !isFile, isFIFO: () => false };
+}
+
+async function statDiskPath(file: string): Promise<Stats> {
+  const stats = statWithoutWaiting(file);
+  if (stats === undefined) throw createErrorWithCode("ENOENT");
+  return stats === "unknown" ? withDiskTimeout(() => stat(file)) : stats;
+}
+
+/** Like `statPath`, but undefined for any path that cannot be reached. A missing file, the usual case, costs no exception. */
+export async function findStats(file: string): Promise<FileStats | undefined> {
+  try {
+    const stats = findMountedPath(file) === undefined ? statWithoutWaiting(file) : "unknown";
+    return stats === "unknown" ? await statPath(file) : stats;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Resolves all symlinks in a path. */
 export async function resolveRealPath(file: string): Promise<string> {
   const mounted = resolveInMount(file);
   if (mounted?.entry !== undefined) return mounted.realPath;
-  const realPath = await withDiskTimeout(() => realpath(mounted?.diskPath ?? file));
+  const realPath = await resolveDiskPath(mounted?.diskPath ?? file);
   return mounted === undefined ? realPath : toMountPath(mounted.mount, realPath);
+}
+
+/** The real paths of responsive folders. `realpath` makes one system call for each segment of a path. */
+const realPathByFolder = new Map<string, string>();
+
+async function resolveDiskPath(file: string): Promise<string> {
+  const cachedPath = realPathByFolder.get(file);
+  if (cachedPath !== undefined) return cachedPath;
+  // Elsewhere, `realpath` also corrects the letter case of a name.
+  const isPlainPath = process.platform === "linux" && file === path.resolve(file) && file !== path.dirname(file);
+  const realPath =
+    isPlainPath && typeof statWithoutWaiting(file) === "object"
+      ? path.join(await resolveDiskPath(path.dirname(file)), path.basename(file))
+      : await withDiskTimeout(() => realpath(file));
+  if (responsiveFolders?.has(file)) realPathByFolder.set(file, realPath);
+  return realPath;
 }
 
 export function pathExistsSync(file: string): boolean {
@@ -111,11 +157,8 @@ export async function statRegularFile(file: string): Promise<FileStats | undefin
 }
 
 async function statDiskFile(file: string): Promise<Stats | undefined> {
-  const isResponsive = responsiveFolders?.has(path.dirname(file)) === true;
-  const linkStats = isResponsive ? fs.lstatSync(file, { throwIfNoEntry: false }) : undefined;
-  // A symlink may point to another disk that could hang, so stat it asynchronously.
-  const stats =
-    isResponsive && linkStats?.isSymbolicLink() !== true ? linkStats : await withDiskTimeout(() => stat(file)).catch(ignoreMissing);
+  const knownStats = statWithoutWaiting(file);
+  const stats = knownStats === "unknown" ? await withDiskTimeout(() => stat(file)).catch(ignoreMissing) : knownStats;
   if (stats?.isFile() === false) throw createErrorWithCode("ENOTFILE");
   return stats;
 }

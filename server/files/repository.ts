@@ -5,7 +5,7 @@ import path from "node:path";
 import { getOrCompute } from "../common/maps.ts";
 import type { Repository } from "./declarations.ts";
 import { isWithin, listFolderAndAncestors, resolvesInside, toSlashes } from "./findFiles.ts";
-import { readRegularFile, resolveRealPath, statPath } from "./regularFile.ts";
+import { readRegularFile, resolveRealPath, findStats } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
 type RepositoryOnDisk = Omit<Repository, "folder" | "findObjects" | "findSetting">;
@@ -85,7 +85,7 @@ export function joinWithin(folder: string, relative: string): string {
 }
 
 export function pathExists(file: string): Promise<boolean> {
-  return statPath(file).then(Boolean, () => false);
+  return findStats(file).then(Boolean);
 }
 
 /** Reads a file's text. Returns undefined if its real path is outside `folder`, and rejects if it cannot be read. */

@@ -7,7 +7,7 @@ import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
-import { getErrorCode, readRegularFile, resolveRealPath, statPath } from "../../files/regularFile.ts";
+import { getErrorCode, readRegularFile, resolveRealPath, findStats } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import { type LocatedValue, locateValue, locateWholeFile, parseLocatedDocuments, refuseLockedFile } from "../locatedValues.ts";
 import { type CertainFailure, RenderError, type RenderProblem } from "../model.ts";
@@ -137,10 +137,7 @@ async function resolveNearestFolder(file: string): Promise<string> {
 }
 
 export async function isFile(file: string): Promise<boolean> {
-  return statPath(file).then(
-    (stats) => !stats.isDirectory(),
-    () => false,
-  );
+  return (await findStats(file))?.isDirectory() === false;
 }
 
 /** Counts values with aliases expanded, stopping at `limit`. */
