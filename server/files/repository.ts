@@ -5,7 +5,7 @@ import path from "node:path";
 import { getOrCompute } from "../common/maps.ts";
 import type { Repository } from "./declarations.ts";
 import { isWithin, listFolderAndAncestors, resolvesInside, toSlashes } from "./findFiles.ts";
-import { readRegularFile, resolveRealPath, findStats } from "./regularFile.ts";
+import { findStats, readRegularFile, resolveRealPath } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
 type RepositoryOnDisk = Omit<Repository, "folder" | "findObjects" | "findSetting">;

@@ -53,8 +53,13 @@ export function printTable(title: string, rows: readonly Row[]): void {
   console.log();
 }
 
-export function readFlags(): { readonly json?: string; readonly only?: string; readonly large?: boolean } {
-  return parseArgs({ options: { json: { type: "string" }, only: { type: "string" }, large: { type: "boolean" } } }).values;
+interface Flags extends Partial<Readonly<Record<"json" | "only" | "repository" | "path" | "charts", string>>> {
+  readonly large?: boolean;
+}
+
+export function readFlags(): Flags {
+  const text = { type: "string" } as const;
+  return parseArgs({ options: { json: text, only: text, repository: text, path: text, charts: text, large: { type: "boolean" } } }).values;
 }
 
 /** Writes the tables to the file named by `--json`, if any. */

@@ -12,23 +12,20 @@ import { deploymentText, monorepoFiles } from "./monorepo.ts";
 
 export const cli: readonly string[] = [process.execPath, path.join(import.meta.dirname, "..", "..", "dist", "cli.cjs")];
 
-interface Timed {
+export interface Timed {
   readonly ms: number;
   readonly megabytes: number;
+  readonly stdout: string;
 }
 
 export interface Bench {
   readonly root: string;
+  readonly server: TestServer;
   /** With the real tools on the PATH, and the test server's kubeconfig. */
   readonly env: NodeJS.ProcessEnv;
   write(files: Readonly<Record<string, string>>): void;
   /** Runs a command in a subfolder, and fails unless its output matches. */
   time(folder: string, command: readonly string[], expected: RegExp): Promise<Timed>;
-}
-
-/** `withLarge`: also the repository of 2,000 overlays, which takes minutes. */
-export function planRows(withLarge: boolean): Promise<readonly Row[]> {
-  return withBench(async (bench) => [...(await deploymentRows(bench)), await chartRow(bench), ...(await overlayRows(bench, withLarge))]);
 }
 
 export async function withBench(measure: (bench: Bench) => Promise<readonly Row[]>): Promise<readonly Row[]> {
@@ -50,6 +47,7 @@ function createBench(root: string, server: TestServer): Bench {
   const tools = { PATH: `${bin}:${process.env.PATH}`, KUBECONFIG: server.kubeconfig };
   return {
     root,
+    server,
     env: tools,
     write(files) {
       for (const [name, content] of Object.entries(files)) {
@@ -70,7 +68,7 @@ function createBench(root: string, server: TestServer): Bench {
       clearInterval(sampling);
       if (!expected.test(stdout))
         throw new Error(`${args.join(" ")} did not print ${expected}:\n${stdout.slice(-1000)}${stderr.slice(-1000)}`);
-      return { ms, megabytes };
+      return { ms, megabytes, stdout };
     },
   };
 }
@@ -88,6 +86,10 @@ export function ratioRow(name: string, ours: number, baseline: number, limit: nu
   return { name, figures: { ours, baseline, ratio: ours / baseline }, target: `ratio ≤ ${limit}`, ok: ours / baseline <= limit };
 }
 
+export function memoryRow({ megabytes }: Timed, limit: number): Row {
+  return { name: "its peak memory", figures: { ours: megabytes }, target: `≤ ${limit} MB`, ok: megabytes <= limit };
+}
+
 /** The medians of commands that take turns, so that a slow moment hits all alike. */
 export async function measureInTurns(runs: number, ...commands: readonly (() => Promise<Timed>)[]): Promise<readonly number[]> {
   const samples = commands.map((): number[] => []);
@@ -95,7 +97,7 @@ export async function measureInTurns(runs: number, ...commands: readonly (() => 
   return samples.map((times) => percentile(times, 0.5));
 }
 
-async function deploymentRows({ write, time }: Bench): Promise<readonly Row[]> {
+export async function deploymentRows({ write, time }: Bench): Promise<readonly Row[]> {
   const writeAll = (image: string): void =>
     write(Object.fromEntries(Array.from({ length: 500 }, (_, index) => [`plain/web${index}.yaml`, deploymentText(`web${index}`, image)])));
   writeAll("main:1");
@@ -120,23 +122,8 @@ async function deploymentRows({ write, time }: Bench): Promise<readonly Row[]> {
   ];
 }
 
-async function chartRow({ write, time }: Bench): Promise<Row> {
-  const names = Array.from({ length: 100 }, (_, index) => `part${index}`);
-  write({
-    "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
-    "chart/values.yaml": names.map((name) => `${name}:\n  image: main:1\n`).join(""),
-    ...Object.fromEntries(names.map((name) => [`chart/templates/${name}.yaml`, deploymentText(name, `{{ .Values.${name}.image }}`)])),
-  });
-  await time("chart", ["helm", "install", "shop", ".", "-n", "shop", "--create-namespace"], /deployed/);
-  const [ours = 0, helm = 0] = await measureInTurns(
-    5,
-    () => time("chart", [...cli, "check", "--helm", ".", "--release", "shop", "-n", "shop"], /100 unchanged/),
-    () => time("chart", ["helm", "template", "shop", "."], /part99/),
-  );
-  return ratioRow("check an untouched chart of 100 objects / helm template", ours, helm, 4);
-}
-
-async function overlayRows({ write, time }: Bench, withLarge: boolean): Promise<readonly Row[]> {
+/** `withLarge`: also the repository of 2,000 overlays, which takes minutes. */
+export async function overlayRows({ write, time }: Bench, withLarge: boolean): Promise<readonly Row[]> {
   const check = async (count: number): Promise<Timed> => {
     write(monorepoFiles(`repository${count}`, count));
     await time(`repository${count}`, ["git", "init"], /Initialized/);
@@ -162,7 +149,7 @@ async function overlayRows({ write, time }: Bench, withLarge: boolean): Promise<
   return [
     ...rows,
     ratioRow("check 2,000 overlays / 200", large.ms, ours.ms, 11),
+    memoryRow(large, 800),
     ratioRow("one changed overlay / all 2,000", changed, large.ms, 0.03),
-    { name: "peak memory for 2,000 overlays", figures: { ours: large.megabytes }, target: "≤ 800 MB", ok: large.megabytes <= 800 },
   ];
 }

@@ -11,7 +11,7 @@ import { serverNodeFlags } from "../../shared/messages.ts";
 import { startLspClient } from "../support/lspClient.ts";
 import { percentile, type Row } from "./figures.ts";
 import { deploymentText } from "./monorepo.ts";
-import { type Bench, cli, measureInTurns, ratioRow } from "./plans.ts";
+import { type Bench, cli, measureInTurns, memoryRow, ratioRow } from "./plans.ts";
 
 const releaseCount = 60;
 const archive = "../shop-1.0.0.tgz";
@@ -25,7 +25,7 @@ export async function remoteChartRows(bench: Bench): Promise<readonly Row[]> {
   const baseline = await time("releases", ["sh", "-c", loop], /release59/);
   return [
     ratioRow(`check ${releaseCount} HelmReleases of a cached chart / a loop of helm template`, ours.ms, baseline.ms, 1),
-    { name: "peak memory for them", figures: { ours: ours.megabytes }, target: "≤ 600 MB", ok: ours.megabytes <= 600 },
+    memoryRow(ours, 600),
     ...(await editRows(bench)),
   ];
 }

@@ -7,7 +7,7 @@ import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
-import { getErrorCode, readRegularFile, resolveRealPath, findStats } from "../../files/regularFile.ts";
+import { findStats, getErrorCode, readRegularFile, resolveRealPath } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import { type LocatedValue, locateValue, locateWholeFile, parseLocatedDocuments, refuseLockedFile } from "../locatedValues.ts";
 import { type CertainFailure, RenderError, type RenderProblem } from "../model.ts";

@@ -1,0 +1,64 @@
+/** The command line on a Flux repository, against a serial loop of `kubectl kustomize`. Charts are not fetched. */
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { deployRepository } from "./deployRepository.ts";
+import { type Row, readFlags } from "./figures.ts";
+import { createFluxRepository } from "./fluxRepository.ts";
+import { type Bench, cli, memoryRow, ratioRow, type Timed } from "./plans.ts";
+
+const git = "git -c user.name=bench -c user.email=bench@example.org -c gc.auto=0";
+/** A component that is built alone may fail, and costs the same. */
+const loop = `find "$0" -name kustomization.yaml | while read -r file; do kubectl kustomize --load-restrictor LoadRestrictionsNone "\${file%/*}"; done`;
+
+export async function fluxRows(bench: Bench, wanted: readonly string[]): Promise<readonly Row[]> {
+  const { root, time, write, server, env } = bench;
+  const { repository, path: folder = "kubernetes" } = readFlags();
+  const generate = (name: string, count: number): void =>
+    write(Object.fromEntries(Object.entries(createFluxRepository(count)).map(([file, text]) => [`${name}/${file}`, text])));
+  const commit = (name: string): Promise<Timed> =>
+    time(name, ["sh", "-c", `${git} init && ${git} add . && ${git} commit -m all`], /changed/);
+  const check = (name: string, expected: RegExp, ...flags: readonly string[]): Promise<Timed> =>
+    time(name, [...cli, "check", "-R", "-f", name === "flux" ? folder : "kubernetes", ...flags], expected);
+
+  if (repository === undefined) generate("flux", 100);
+  else cpSync(repository, path.join(root, "flux"), { recursive: true, filter: (file) => path.basename(file) !== ".git" });
+  await commit("flux");
+  const baseline = wanted.some((name) => name !== "large") ? (await time("flux", ["sh", "-c", loop, folder], /kind: /)).ms : 0;
+  const rows: Row[] = [];
+  const onEmptyCluster = wanted.includes("empty") ? await check("flux", /to create/) : undefined;
+  if (onEmptyCluster)
+    rows.push(ratioRow("a Flux repository on an empty cluster / a loop of kubectl kustomize", onEmptyCluster.ms, baseline, 1.5));
+  if (wanted.includes("large")) {
+    for (const count of [100, 1000]) {
+      generate(`flux${count}`, count);
+      await commit(`flux${count}`);
+    }
+    const small = (repository === undefined && onEmptyCluster) || (await check("flux100", /to create/));
+    const large = await check("flux1000", /to create/);
+    rows.push(ratioRow("1,000 generated kustomizations there / 100", large.ms, small.ms, 11), memoryRow(large, 800));
+  }
+  if (!wanted.includes("deployed") && !wanted.includes("changed")) return rows;
+  const refusedCount = await deployRepository(server, path.join(root, "flux"), folder, env);
+  if (refusedCount > 0) console.log(`The server refused ${refusedCount} objects of the repository.`);
+  if (wanted.includes("deployed")) {
+    const ours = await check("flux", /\b\d{3,} unchanged/);
+    rows.push(ratioRow("the repository deployed and untouched / that loop", ours.ms, baseline, 1), memoryRow(ours, 300));
+  }
+  if (wanted.includes("changed")) {
+    await changeImageTag(bench, folder);
+    const ours = await check("flux", /\b1 to update/, "--changed-since", "HEAD");
+    rows.push(ratioRow("one changed image tag there, with --changed-since / that loop", ours.ms, baseline, 0.4));
+  }
+  return rows;
+}
+
+/** Changes the tag that follows an image's repository, in the middle one of the files that have one. */
+async function changeImageTag({ root, time }: Bench, folder: string): Promise<void> {
+  const pattern = /(repository: .*\n *tag: "?)/;
+  const { stdout } = await time("flux", ["git", "grep", "-l", "repository: ", "--", folder], /yaml/);
+  const candidates = stdout.trim().split("\n");
+  const files = candidates.map((file) => path.join(root, "flux", file)).filter((file) => pattern.test(readFileSync(file, "utf8")));
+  const file = files[Math.floor(files.length / 2)];
+  if (file === undefined) throw new Error(`no file below ${folder} has an image with a repository and a tag`);
+  writeFileSync(file, readFileSync(file, "utf8").replace(pattern, "$1v2-"));
+}

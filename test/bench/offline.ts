@@ -1,0 +1,254 @@
+/** The benchmarks that need no cluster: the language server on files with saved live objects, and the command line on many files. */
+
+import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import {
+  type Diagnostic,
+  DidChangeTextDocumentNotification,
+  type Hover,
+  StreamMessageReader,
+  StreamMessageWriter,
+} from "vscode-languageserver/node";
+import { getServerEnvironment, serverNodeFlags } from "../../shared/messages.ts";
+import { type LspClient, startLspClient } from "../support/lspClient.ts";
+import { percentile, type Row, sampled } from "./figures.ts";
+import { deployment } from "./inputs.ts";
+import { builtPrograms } from "./render.ts";
+import { refreshViews, requestPreview } from "./views.ts";
+
+const warmUp = 100;
+const samples = 400;
+const longEdits = 30;
+const root = join(import.meta.dirname, "..", "..");
+const workspace = mkdtempSync(join(tmpdir(), "field-ownership-bench-"));
+process.once("exit", () => rmSync(workspace, { recursive: true }));
+cpSync(join(root, "examples"), workspace, { recursive: true });
+const manifest = join(workspace, "shop", "storefront.yaml");
+
+interface Server {
+  readonly client: LspClient;
+  readonly pid: number;
+  /** From the spawn to the answer to `initialize`. */
+  readonly initialized: number;
+  readonly spawnedAt: number;
+}
+
+async function startServer(env: NodeJS.ProcessEnv = process.env): Promise<Server> {
+  const spawnedAt = performance.now();
+  const bundle = join(root, "dist", "server.cjs");
+  const child = spawn(process.execPath, [...serverNodeFlags, bundle, "--stdio"], {
+    stdio: ["pipe", "pipe", "inherit"],
+    env: { ...env, ...getServerEnvironment(bundle) },
+  });
+  const client = await startLspClient(new StreamMessageReader(child.stdout), new StreamMessageWriter(child.stdin), {
+    folderUri: pathToFileURL(workspace).href,
+    settings: { live: { files: ["live/*.yaml"] }, cluster: { connect: "off" } },
+  });
+  return { client, pid: child.pid ?? 0, initialized: performance.now() - spawnedAt, spawnedAt };
+}
+
+export async function starts(): Promise<readonly Row[]> {
+  const initialized: number[] = [];
+  const first: number[] = [];
+  for (let run = 0; run < 9; run++) {
+    const server = await startServer();
+    initialized.push(server.initialized);
+    const document = await openDocument(server.client, manifest);
+    await document.untilFindings();
+    first.push(performance.now() - server.spawnedAt);
+    await server.client.stop();
+  }
+  return [
+    sampled("initialize answered after spawn", initialized, "ms", { p50: 250 }),
+    sampled("first diagnostics after spawn", first, "ms", { p50: 400 }),
+  ];
+}
+
+export async function smallFile(): Promise<readonly Row[]> {
+  const { client } = await startServer();
+  const document = await openDocument(client, manifest);
+  await document.untilFindings();
+  const diagnostics: number[] = [];
+  const hover: number[] = [];
+  for (let key = 0; key < warmUp + samples; key++) {
+    diagnostics.push(await timed(() => document.diagnosticsAfterKeystroke()));
+    hover.push(await timed(() => document.hoverAfterKeystroke()));
+  }
+  await client.stop();
+  const lines = document.text.split("\n").length - 1;
+  const limits = { p50: 3, p95: 8 };
+  return [
+    sampled(`diagnostics after a keystroke, file of ${lines} lines with live object`, diagnostics.slice(warmUp), "ms", limits),
+    sampled("hover after a keystroke, same file", hover.slice(warmUp), "ms", limits),
+  ];
+}
+
+export async function longFile(): Promise<readonly Row[]> {
+  const { client, pid } = await startServer();
+  const document = await openDocument(client, join(workspace, "shop", "long.yaml"), longText());
+  await document.diagnostics();
+  const times: number[] = [];
+  for (let key = 0; key < longEdits; key++) times.push(await timed(() => document.diagnosticsAfterKeystroke()));
+  const memory = residentMiB(pid);
+  await client.stop();
+  return [
+    sampled("diagnostics after a keystroke in the last of 2,500 documents, 50,000 lines", times, "ms", { p95: 20 }),
+    sampled(`memory of the server after ${longEdits} such keystrokes`, [memory], "MiB", { p50: 250 }),
+  ];
+}
+
+/** The preview's first answer includes loading its code. The views are refreshed as in a pause between keystrokes. */
+export async function previewAndViews(): Promise<readonly Row[]> {
+  const opening: number[] = [];
+  for (let run = 0; run < 9; run++) {
+    const { client } = await startServer();
+    await (await openDocument(client, manifest)).untilFindings();
+    opening.push(await timed(() => requestPreview(client, pathToFileURL(manifest).href)));
+    await client.stop();
+  }
+  const file = join(workspace, "shop", "long.yaml");
+  const text = `${longText()}---\n${readFileSync(manifest, "utf8")}`;
+  const { client } = await startServer();
+  const document = await openDocument(client, file, text);
+  await document.untilFindings();
+  const [without, withViews, refreshes]: [number[], number[], number[]] = [[], [], []];
+  const keystroke = (): Promise<number> => timed(() => document.diagnosticsAfterKeystroke());
+  for (let key = 0; key < 2 * longEdits; key++) without.push(await keystroke());
+  for (let key = 0; key < longEdits; key++) {
+    refreshes.push(await timed(() => refreshViews(client, pathToFileURL(file).href, 50_000)));
+    withViews.push(await keystroke());
+  }
+  await client.stop();
+  const ratio = percentile(withViews, 0.5) / percentile(without.slice(longEdits), 0.5);
+  return [
+    sampled("first preview once the live object is known", opening, "ms", { p50: 150 }),
+    sampled("keystroke in 50,000 lines with owners, preview and view on, beside all off", [ratio], "times", { p50: 1.5 }),
+    sampled("refreshing all three there once typing pauses", refreshes, "ms", { p50: 300 }),
+  ];
+}
+
+/** A base of 100 files with an overlay that patches them: kubectl has to build it before anything is known. */
+export async function overlay(): Promise<readonly Row[]> {
+  const programs = builtPrograms();
+  if (programs === undefined) return [];
+  const base = join(workspace, "kustomize", "base");
+  const names = Array.from({ length: 100 }, (_, index) => `web-${index}`);
+  mkdirSync(base, { recursive: true });
+  for (const name of names) writeFileSync(join(base, `${name}.yaml`), deployment(name));
+  writeFileSync(join(base, "kustomization.yaml"), JSON.stringify({ resources: names.map((name) => `${name}.yaml`) }));
+  mkdirSync(join(base, "..", "overlay"));
+  const patches = [{ target: { kind: "Deployment" }, patch: '[{"op": "add", "path": "/spec/minReadySeconds", "value": 3}]' }];
+  writeFileSync(join(base, "..", "overlay", "kustomization.yaml"), JSON.stringify({ resources: ["../base"], patches }));
+  const owner = { manager: "kube-controller-manager", operation: "Update", subresource: "scale", apiVersion: "apps/v1" };
+  const managedFields = [{ ...owner, fieldsType: "FieldsV1", fieldsV1: { "f:spec": { "f:replicas": {} } } }];
+  const live = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "web-50", namespace: "shop", managedFields },
+    spec: { replicas: 5 },
+  };
+  writeFileSync(join(workspace, "live", "web-50.yaml"), JSON.stringify(live));
+  const [first, keys]: [number[], number[]] = [[], []];
+  for (let run = 0; run < 9; run++) {
+    const { client } = await startServer({ ...process.env, PATH: programs });
+    const start = performance.now();
+    const document = await openDocument(client, join(base, "web-50.yaml"), `# field-manager: ci\n${deployment("web-50")}`);
+    await document.untilFindings();
+    first.push(performance.now() - start);
+    for (let key = 0; key < 30; key++) keys.push(await timed(() => document.diagnosticsAfterKeystroke()));
+    await client.stop();
+  }
+  return [
+    sampled("first finding in a base of 100 files whose overlay patches them", first, "ms", { p50: 600 }),
+    sampled("diagnostics after a keystroke there", keys, "ms", { p50: 10 }),
+  ];
+}
+
+export function activation(): Row {
+  const script = join(import.meta.dirname, "activate.ts");
+  const runs = Array.from({ length: 9 }, () => Number(execFileSync(process.execPath, [script], { encoding: "utf8" })));
+  return sampled("client loaded and activated: CPU time", runs, "ms", { p50: 50 });
+}
+
+/** The command line on large repositories: its time must not grow faster than the number of files. */
+export function manyFiles(): readonly Row[] {
+  const [some, many] = [2_000, 20_000].map(checkFiles);
+  if (some === undefined || many === undefined) return [];
+  return [
+    sampled("command line, 20,000 files offline: CPU time", [many.seconds], "s", { p50: 60 }),
+    sampled("the same for each file, beside 2,000 files", [many.seconds / 10 / some.seconds], "times", { p50: 1.3 }),
+    sampled("the same: memory", [many.mebibytes], "MiB", { p50: 600 }),
+  ];
+}
+
+function checkFiles(count: number): { readonly seconds: number; readonly mebibytes: number } {
+  const folder = join(workspace, `files-${count}`);
+  mkdirSync(folder);
+  for (let index = 0; index < count; index++) writeFileSync(join(folder, `${index}.yaml`), deployment(`web-${index}`));
+  const told = 'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
+  const args = ["--import", told, join(root, "dist", "cli.cjs"), "check", "-f", folder, "--live", join(workspace, "live")];
+  const { stderr } = spawnSync(process.execPath, args, { encoding: "utf8", maxBuffer: 64 * 1024 * 1024 });
+  const usage = JSON.parse(stderr.trimEnd().split("\n").at(-1) ?? "") as NodeJS.ResourceUsage;
+  return { seconds: (usage.userCPUTime + usage.systemCPUTime) / 1e6, mebibytes: usage.maxRSS / 1024 };
+}
+
+interface OpenDocument {
+  readonly text: string;
+  diagnostics(): Promise<readonly Diagnostic[]>;
+  untilFindings(): Promise<unknown>;
+  /** Changes the last `replicas` to a new value, so that no cached answer fits, and asks at once, as an editor does. */
+  diagnosticsAfterKeystroke(): Promise<readonly Diagnostic[]>;
+  hoverAfterKeystroke(): Promise<Hover | null>;
+}
+
+async function openDocument(client: LspClient, file: string, text: string = readFileSync(file, "utf8")): Promise<OpenDocument> {
+  const uri = pathToFileURL(file).href;
+  await client.open(uri, text);
+  const lines = text.split("\n");
+  const line = lines.findLastIndex((content) => content.startsWith("  replicas: "));
+  const character = "  replicas: ".length;
+  let version = 1;
+  let typed = "2";
+  const type = (): void => {
+    const range = { start: { line, character }, end: { line, character: character + typed.length } };
+    typed = String(1000 + version++);
+    const contentChanges = [{ range, text: typed }];
+    void client.connection.sendNotification(DidChangeTextDocumentNotification.type, { textDocument: { uri, version }, contentChanges });
+  };
+  return {
+    text,
+    diagnostics: () => client.diagnostics(uri),
+    untilFindings: () =>
+      client.until(
+        () => client.diagnostics(uri),
+        (found) => found.length > 0,
+      ),
+    diagnosticsAfterKeystroke() {
+      type();
+      return client.diagnostics(uri);
+    },
+    hoverAfterKeystroke() {
+      type();
+      return client.hover(uri, { line, character: 4 });
+    },
+  };
+}
+
+async function timed(action: () => Promise<unknown>): Promise<number> {
+  const start = performance.now();
+  await action();
+  return performance.now() - start;
+}
+
+function residentMiB(pid: number): number {
+  const kibibytes = /VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1];
+  return Number(kibibytes) / 1024;
+}
+
+/** 2,500 Deployments of 20 lines each. */
+function longText(): string {
+  return Array.from({ length: 2500 }, (_, index) => deployment(`web-${index}`)).join("");
+}
