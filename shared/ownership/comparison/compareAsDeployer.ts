@@ -3,7 +3,6 @@
  * Invariant: a difference is reported only if it depends on no unknown schema, default, placeholder or ignore rule.
  * Counterparts in Go: `Diff` of gitops-engine's pkg/diff, `StateDiffs` of Argo CD, and `Unstructured` of Flux's ssa/jsondiff.
  */
-import { normalizeAsServerStores } from "../../apply/asStored.ts";
 import { withoutLastApplied } from "../../apply/lastApplied.ts";
 import { withoutManagedFields } from "../../apply/liveObject.ts";
 import type { ApplyRequest } from "../../apply/model.ts";
@@ -17,7 +16,7 @@ import { applyStrategicPatch } from "../../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../../clientside/strategicDiff.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { emptySet, type FieldSet, intersection, isEmpty, union } from "../../fieldpath/set.ts";
-import { isList, isMap, listAt, type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
+import { isList, isMap, type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { compare } from "../../typed/compare.ts";
 import { printValidationProblems } from "../../typed/problem.ts";
@@ -28,6 +27,7 @@ import { withDefaults } from "../defaults.ts";
 import { memoize } from "../memoize.ts";
 import { addTrackingMetadata, getNormalizedSentObject } from "../sentObject.ts";
 import type { LiveObject, Snapshot } from "../snapshot.ts";
+import { addClientDefaults } from "./clientDefaults.ts";
 import { listDifferences } from "./differences.ts";
 import type { ComparisonPolicy, DeployerComparison } from "./model.ts";
 import { applyComparisonRules, hasClientType, keepFieldsOf, normalizeKind, remarshal, removeSelectedFields } from "./normalize.ts";
@@ -178,23 +178,9 @@ function withoutEmptyAnnotations(object: Value): Value {
   return isEmptyMap ? removeSelectedFields(object, ["metadata", "annotations"]) : object;
 }
 
-/** Adds the defaults that are compiled into a client to both sides. A custom resource gets none, since they are in its CRD. */
+/** A custom resource gets no defaults, since they are in its CRD. */
 function withClientDefaults(snapshot: Snapshot, live: Value, expected: Value): ComparedSides {
-  if (!hasClientType(snapshot.object) || equalValues(live, expected)) return { live, expected };
-  const { type } = snapshot.kind;
-  const defaultedLive = withDefaults(snapshot, [], normalizeAsServerStores(live, null, type)).value;
-  const defaultedExpected = withDefaults(snapshot, [], normalizeAsServerStores(expected, null, type), defaultedLive).value;
-  return { live: withoutAddedTypeMeta(defaultedLive, live), expected: withoutAddedTypeMeta(defaultedExpected, expected) };
-}
-
-/** A claim template gets its apiVersion and kind when the server converts the StatefulSet, so a client does not know them as defaults. */
-function withoutAddedTypeMeta(defaulted: Value, original: Value): Value {
-  const originalTemplates = listAt(original, "spec", "volumeClaimTemplates");
-  return mapClaimTemplates(defaulted, (template, index) =>
-    ["apiVersion", "kind"]
-      .filter((key) => valueAt(originalTemplates[index], key) === undefined)
-      .reduce((value, key) => removeSelectedFields(value, [key]), template),
-  );
+  return hasClientType(snapshot.object) && !equalValues(live, expected) ? addClientDefaults(snapshot, live, expected) : { live, expected };
 }
 
 function mapClaimTemplates(object: Value, transform: (template: Value, index: number) => Value): Value {

@@ -10,10 +10,12 @@ import { has } from "../../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../fieldpath/value.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { getDecisiveSnapshot } from "../decisiveWrite.ts";
+import { findListsWithLostEdits } from "../ignoredFields.ts";
 import { findKnownManager } from "../managers.ts";
 import { memoize } from "../memoize.ts";
+import { getFinalApplyOutcome } from "../outcome.ts";
 import { isEntryOfApplier, readLastAppliedObject } from "../owners.ts";
-import { listOverwrittenFields, predict } from "../predict.ts";
+import { listOverwrittenFields } from "../predict.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { compareAsDeployer, compareWithObject } from "./compareAsDeployer.ts";
 import type { ComparisonPolicy, DeployerComparison, FieldDifference } from "./model.ts";
@@ -25,7 +27,7 @@ export interface RemainingDifference extends FieldDifference {
    * - `filled`: the server replaces an empty value.
    * - `dropped`: the server does not store the field.
    * - `converted`: the server stores another value.
-   * - `kept`: the apply does not touch the live value, but a dry run would.
+   * - `kept`: the apply does not touch the live value.
    * - `mutated`: the last apply sent this value, and admission changed it.
    * - `rewritten`: other managers write their own value again.
    */
@@ -35,11 +37,10 @@ export interface RemainingDifference extends FieldDifference {
 
 /** The differences that the deployer still sees after it has applied the object. Empty if there are none, or if that cannot be known. */
 export const listRemainingDifferences: (snapshot: Snapshot) => readonly RemainingDifference[] = memoize((snapshot) => {
-  const { policy } = snapshot;
-  const comparison = policy?.comparison;
-  if (comparison === undefined || (policy?.unmodelled ?? []).length > 0) return [];
+  const comparison = snapshot.policy?.comparison;
+  if (comparison === undefined) return [];
   if (getDecisiveSnapshot(snapshot) !== snapshot) return listRemainingDifferences(getDecisiveSnapshot(snapshot));
-  if (!["unchanged", "changes", "creates"].includes(predict(snapshot).verdict)) return [];
+  if (!["unchanged", "changes", "creates"].includes(getFinalApplyOutcome(snapshot).verdict)) return [];
   if (comparison.skipsEqualObjects && compareAsDeployer(snapshot)?.state === "same") return [];
   const differences = [
     ...listRewrittenFields(snapshot),
@@ -80,7 +81,8 @@ const indexUnsettledFields = memoize((snapshot: Snapshot): ReadonlyMap<string, U
 /** The defaults of one list belong together, as do the parts of one field that another manager owns. */
 function locateCause(snapshot: Snapshot, { path, cause }: RemainingDifference): FieldPath {
   if (cause === "defaulted") return getOutermostAtomicList(path) ?? path.slice(0, -1);
-  return (cause === "rewritten" && listOverwrittenFields(snapshot).find((field) => isAtOrBelow(path, field.path))?.path) || path;
+  const wholeFields = cause === "rewritten" ? listOverwrittenFields(snapshot) : cause === "kept" ? findListsWithLostEdits(snapshot) : [];
+  return wholeFields.find((field) => isAtOrBelow(path, field.path))?.path ?? path;
 }
 
 function getDifferences(comparison: DeployerComparison | undefined): readonly FieldDifference[] {
@@ -89,16 +91,31 @@ function getDifferences(comparison: DeployerComparison | undefined): readonly Fi
 
 function listDifferencesFromStored(snapshot: Snapshot, comparison: ComparisonPolicy): readonly RemainingDifference[] {
   const { applier, policy, object, kind } = snapshot;
+  const isDryRun = comparison.method === "dry-run";
+  const keptLists = findListsWithLostEdits(snapshot);
   // A dry run repeats a server-side apply, and drift correction patches whatever a dry run shows.
-  if (comparison.method === "dry-run" && ((applier.decided && applier.with === "server-side") || policy?.correctsDrift)) return [];
-  const stored = predictStoredObject(snapshot);
-  return getDifferences(stored && compareWithObject(snapshot, stored, comparison)).map((difference) => {
+  if (isDryRun && keptLists.length === 0 && ((applier.decided && applier.with === "server-side") || policy?.correctsDrift)) return [];
+  const compareWithStored = (state: Snapshot): readonly FieldDifference[] => {
+    const stored = predictStoredObject(state);
+    return getDifferences(stored && compareWithObject(state, stored, comparison));
+  };
+  let differences = compareWithStored(snapshot);
+  if (differences.length > 0 && kind.workspaceType !== undefined) {
+    // The same commit may apply the workspace's CRD first.
+    const otherDifferences = compareWithStored({ ...snapshot, kind: { ...kind, type: kind.workspaceType } });
+    const otherPaths = new Set(otherDifferences.map(({ path }) => printPath(path)));
+    differences = differences.filter(({ path }) => otherPaths.has(printPath(path)));
+  }
+  return differences.map((difference) => {
+    const isKept = isDryRun || keptLists.some(({ path }) => isAtOrBelow(difference.path, path));
     const written = valueAtPath(object.value, difference.path, kind.type);
-    return { ...difference, cause: comparison.method === "dry-run" ? "kept" : classifyDifference(difference, written), managers: [] };
+    return { ...difference, cause: isKept ? "kept" : classifyDifference(difference, written), managers: [] };
   });
 }
 
-function classifyDifference({ live, expected }: FieldDifference, written: Value | undefined): RemainingDifference["cause"] {
+function classifyDifference({ path, live, expected }: FieldDifference, written: Value | undefined): RemainingDifference["cause"] {
+  // The server neither drops list items nor reorders them, but a patch can fail to do what the manifest says.
+  if (path.at(-1)?.kind !== "field" || (isList(live) && isList(expected) && expected.length > 0)) return "kept";
   if (live === undefined) return "dropped";
   if (written === undefined) return expected === undefined ? "defaulted" : "converted";
   return isEmptyValue(written) ? "filled" : "converted";

@@ -15,19 +15,21 @@ import type { LiveObject, Snapshot } from "../snapshot.ts";
 /** Undefined if the apply is not predicted to succeed. */
 export function predictStoredObject(snapshot: Snapshot): LiveObject | undefined {
   const { verdict, result } = predict(snapshot);
-  const written = result ?? (verdict === "creates" ? { object: predictCreatedObject(snapshot), managedFields: [] } : undefined);
+  const written = verdict === "creates" ? predictCreatedObject(snapshot) : result?.object;
   if (written === undefined) return undefined;
   const live = snapshot.live.state === "live" ? withoutManagedFields(snapshot.live.live.object) : undefined;
-  const object = withAllocatedValues(withDefaults(snapshot, [], written.object, live).value);
-  return { object, managedFields: written.managedFields, problems: [] };
+  const object = withAllocatedValues(withDefaults(snapshot, [], written, live).value);
+  return { object, managedFields: result?.managedFields ?? [], problems: [] };
 }
 
-/** What a client-side apply or a replace creates. */
 function predictCreatedObject(snapshot: Snapshot): Value {
   const { object, kind, applier } = snapshot;
-  const sent = applier.decided && applier.with === "client-side" ? withLastApplied(getSentObject(snapshot)) : getSentObject(snapshot);
+  const sent = getSentObject(snapshot);
+  const method = applier.decided ? applier.with : undefined;
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
-  const decoded = convertMaskedStringData(dropUndeclaredFields(isBuiltIn ? sent : withoutNulls(sent), kind.type));
+  const request =
+    method === "client-side" ? withoutNulls(withLastApplied(sent)) : isBuiltIn || method === "server-side" ? sent : withoutNulls(sent);
+  const decoded = convertMaskedStringData(dropUndeclaredFields(request, kind.type));
   return (isBuiltIn ? normalizeAsServerStores : normalizeCustomResourceMetadata)(decoded, null, kind.type);
 }
 

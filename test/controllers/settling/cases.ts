@@ -36,6 +36,8 @@ const deployment = `apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}
 const scale =
   'patch deployment/web -n $ID --subresource=scale --type=merge -p {"spec":{"replicas":5}} --field-manager=kube-controller-manager';
 
+const withDivisor = deployment.replace('"web:1"', '"web:1", env: [{name: CPUS, valueFrom: {resourceFieldRef: {resource: limits.cpu}}}]');
+
 const service = 'apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec:\n  clusterIP: ""\n  ports: [{port: 80}]\n';
 
 const route = `apiVersion: settling.example.test/v1
@@ -99,7 +101,7 @@ export const settlingCases: readonly SettlingCase[] = [
   { name: "defaults in a custom resource's list", files: { "object.yaml": route }, isServerSide: true, fixes: everyFix },
   { name: "a pruned field", files: { "object.yaml": `${route}  timeout: 5\n` }, fixes: ["remove-field", "ignore-difference"] },
   { name: "an empty address", files: { "object.yaml": service }, fixes: ["write-as-stored", "ignore-difference"] },
-  { name: "an empty address, server-side", files: { "object.yaml": service }, isServerSide: true, fixes: everyFix },
+  { name: "a zero value in an atomic map", files: { "object.yaml": withDivisor }, isServerSide: true, fixes: everyFix },
   { name: "a dropped false", files: { "object.yaml": definition }, fixes: ["write-as-stored", "ignore-difference"] },
   { name: "autoscaled replicas", files: { "object.yaml": deployment }, rewrite: scale, fixes: ["leave-field"] },
   {

@@ -39,7 +39,10 @@ export const oddObjects: Readonly<Record<string, Json>> = {
   "null-node-port": createService({ ports: [{ port: 80, nodePort: null }] }),
   "zero-node-port": createService({ type: "NodePort", ports: [{ port: 80, nodePort: 0 }] }),
   "unused-affinity": createService({ sessionAffinityConfig: { clientIP: { timeoutSeconds: 60 } } }),
-  "external-name": createService({ type: "ExternalName", externalName: "example.test", internalTrafficPolicy: "Cluster" }),
+  "divisor-in-list": withPod({
+    volumes: [{ name: "a", downwardAPI: { items: [{ path: "a", resourceFieldRef: { containerName: "web", resource: "limits.cpu" } }] } }],
+  }),
+  "zero-divisor": withContainer({ env: [{ name: "A", valueFrom: { resourceFieldRef: { resource: "limits.cpu", divisor: 0 } } }] }),
   "empty-data": { apiVersion: "v1", kind: "ConfigMap", data: {}, metadata: { labels: {}, annotations: {} } },
   "null-entry": { apiVersion: "v1", kind: "ConfigMap", data: { a: null, b: "" } },
   "string-data": { apiVersion: "v1", kind: "Secret", stringData: { a: "x", b: "" }, data: { c: "eA==" } },
@@ -65,6 +68,11 @@ export const oddObjects: Readonly<Record<string, Json>> = {
   "preserved-null": createRoute({ options: { a: null, b: [{ c: null }] } }),
   "empty-labels": { ...createRoute({}), metadata: { labels: {}, annotations: {} } },
   "custom-status": { ...createRoute({}), metadata: { creationTimestamp: null } },
+};
+
+/** The server drops a field of these at their first update, so server-side diff sees a difference until then. */
+export const changedByNextApply: Readonly<Record<string, Json>> = {
+  "external-name": createService({ type: "ExternalName", externalName: "example.test", internalTrafficPolicy: "Cluster" }),
 };
 
 /** The server refuses these in a server-side apply. */

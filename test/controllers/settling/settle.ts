@@ -19,7 +19,7 @@ import { type PlanningContext, predict, withCheckout } from "../predict.ts";
 import { argoNamespace, bootstrapFolder, createApplicationSpec, createArgoObject, toRepositoryUrl } from "../tools/argoRepository.ts";
 import { isOutOfSync, isSynced } from "../tools/argoStatus.ts";
 import { routeDefinition, type SettlingCase, settlingCases } from "./cases.ts";
-import { clientSideOddObjects, oddObjects } from "./oddObjects.ts";
+import { changedByNextApply, clientSideOddObjects, oddObjects } from "./oddObjects.ts";
 
 /** Above the seeds of generated commits, which share the cluster. */
 const firstId = 2_000_000_000;
@@ -93,8 +93,8 @@ function listOddScenarios(): readonly Scenario[] {
     );
   const serverSideDiff = { annotations: { "argocd.argoproj.io/compare-options": "ServerSideDiff=true" } };
   return [
-    createScenario(0, print({ ...oddObjects, ...clientSideOddObjects }), {}),
-    createScenario(1, print(oddObjects), { isServerSide: true }),
+    createScenario(0, print({ ...oddObjects, ...changedByNextApply, ...clientSideOddObjects }), {}),
+    createScenario(1, print({ ...oddObjects, ...changedByNextApply }), { isServerSide: true }),
     createScenario(2, print(oddObjects), { isServerSide: true }, serverSideDiff),
   ];
 }

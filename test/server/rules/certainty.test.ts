@@ -82,7 +82,7 @@ const situations: readonly Situation[] = [
   {
     title: "there is no live object",
     change: () => ({ live: { state: "absent", source: cluster } }),
-    speak: [...ofText, ...ofFirstSending, ...ofPlace, "invalid-field", "namespace-required", "null-value"],
+    speak: [...ofText, ...ofFirstSending, ...ofPlace, "invalid-field", "namespace-required", "null-value", "stays-out-of-sync"],
   },
   {
     title: "a saved live object without its owners",

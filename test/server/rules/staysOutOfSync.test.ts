@@ -66,6 +66,22 @@ spec:
   ^^^^^^^^^^^^^^^^^^^^^ warning stays-out-of-sync 💡 the server does not store preserveUnknownFields: false
 ${application()}`));
 
+test("a zero value that the server writes into an atomic map", () =>
+  checkDiagnostics(`${serverSideManifest}
+kind: Deployment
+spec:
+  template:
+    spec:
+      containers:
+        - name: web
+          image: web:1
+          env:
+            - name: CPUS
+              valueFrom:
+                resourceFieldRef: {resource: limits.cpu}
+                ^^^^^^^^^^^^^^^^ warning stays-out-of-sync 💡 the server adds divisor to
+${application(serverSide)}`));
+
 test("empty values and other spellings that the Go type evens out", () =>
   checkDiagnostics(`${clientSideManifest}
 kind: Deployment
