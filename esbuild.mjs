@@ -1,5 +1,5 @@
-// Makes the bundles in dist/: client (runs in VS Code's extension host), server (the language server), commands (the command line) and
-// cli (its launcher).
+// Makes the bundles in dist/: client (runs in VS Code's extension host), server (the language server), commands (the command line),
+// cli (its launcher) and githubComment (for the GitHub Action). The Action builds with `npm ci --omit=dev`, so esbuild is no devDependency.
 // `--dev` keeps names and adds source maps, `--watch` does that again at each change. Without them, dist/ also gets bundles.json (which files
 // went into which bundle, read by test/package.test.ts) and ThirdPartyNotices.txt.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -17,6 +17,7 @@ const entries = {
   server: "server/lsp/main.ts",
   commands: "server/cli/main.ts",
   cli: "server/cli/launcher.ts",
+  githubComment: "scripts/githubComment.ts",
 };
 
 /** V8 reads a large table several times faster from a JSON string than from an object literal. */

@@ -43,6 +43,31 @@ jobs:
             dist/*.tgz
           if-no-files-found: error
 
+  # Each executable contains the Node.js that builds it, so each platform builds its own.
+  executables:
+    needs: build
+    strategy:
+      matrix:
+        os: [ubuntu-latest, ubuntu-24.04-arm, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+          check-latest: true
+      - run: npm ci --ignore-scripts
+      - run: node esbuild.mjs
+      - run: node scripts/executable.ts
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: executable-${{ matrix.os }}
+          path: dist/release/*.tar.gz
+          if-no-files-found: error
+
   # Apart from the build, so that no test and no dependency of the project ever sees a token.
   publish:
     needs: build
@@ -77,20 +102,28 @@ jobs:
           if [ -z "$NODE_AUTH_TOKEN" ]; then echo "::notice::Not published to npm: there is no secret NPM_TOKEN"; exit 0; fi
           npm publish ./*.tgz --access public --tag ${{ needs.build.outputs.prerelease && 'next' || 'latest' }}
 
-  # The packages for those who install them by hand.
+  # The packages and executables for those who install them by hand, with their checksums and the krew manifest.
   github:
-    needs: build
+    needs: [build, executables]
     runs-on: ubuntu-latest
     timeout-minutes: 5
     permissions:
       contents: write
     steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
-          name: packages
+          path: release
+          merge-multiple: true
+      - run: node scripts/releaseIndex.ts release "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: >-
-          gh release create "$GITHUB_REF_NAME" ./*.vsix ./*.tgz --verify-tag --generate-notes
+          gh release create "$GITHUB_REF_NAME" release/* --verify-tag --generate-notes
           ${{ needs.build.outputs.prerelease && '--prerelease' }}

@@ -5,6 +5,7 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { withTemporaryFolder } from "../../server/files/temporaryFolder.ts";
+import { assertStandsAlone, installExecutable } from "./executable.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 // `npm run` puts the checkout's own Node and tools on PATH, which a user does not have.
@@ -25,14 +26,14 @@ const installers: Readonly<Record<string, (folder: string) => string>> = {
     return path.join(folder, "node_modules/.bin");
   },
   tarball(folder) {
-    npm(root, "run", "build");
     npm(root, "run", "package:npm", "--", "--pack-destination", folder);
     npm(folder, "install", "--global", "--prefix", folder, ...readdirSync(folder).map((file) => `./${file}`));
     return path.join(folder, "bin");
   },
+  executable: installExecutable,
 };
 
-function assertReportsConflict(bin: string, cwd: string): void {
+function assertReportsConflict(bin: string, cwd: string, commandEnv: NodeJS.ProcessEnv): void {
   const manifest = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", namespace: "shop" }, data: { a: "new" } };
   const entry = { manager: "other", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:a": {} } } };
   const live = { ...manifest, metadata: { ...manifest.metadata, managedFields: [entry] }, data: { a: "old" } };
@@ -40,18 +41,31 @@ function assertReportsConflict(bin: string, cwd: string): void {
   writeFileSync(path.join(cwd, "web.json"), JSON.stringify(manifest));
   writeFileSync(path.join(cwd, "live.json"), JSON.stringify(live));
   const args = ["check", "-f", "web.json", "--live", "live.json", "--server-side", "--field-manager", "ci"];
-  const { error, status, stdout, stderr } = spawnSync(path.join(bin, "kubectl-ownership"), args, { cwd, env, encoding: "utf8" });
+  const { error, status, stdout, stderr } = spawnSync(path.join(bin, "kubectl-ownership"), args, {
+    cwd,
+    env: commandEnv,
+    encoding: "utf8",
+  });
   assert.ifError(error);
   assert.equal(status, 1, stderr);
   assert.match(stdout, /apply-conflict/);
 }
 
+async function installAndRun(name: string, install: (folder: string) => string, folder: string): Promise<void> {
+  const [bin, cwd] = [install(folder), path.join(folder, "work")];
+  assertReportsConflict(bin, cwd, name === "executable" ? { PATH: bin, HOME: cwd } : env);
+  if (name === "executable") await assertStandsAlone(bin, cwd);
+}
+
+// Arguments select installers by name.
+const selectedInstallers = Object.entries(installers).filter(([name]) => process.argv.length === 2 || process.argv.includes(name));
+npm(root, "run", "build");
 let failed = 0;
-for (const [name, install] of Object.entries(installers)) {
-  await withTemporaryFolder(async (folder) => assertReportsConflict(install(folder), path.join(folder, "work"))).catch((error: unknown) => {
+for (const [name, install] of selectedInstallers) {
+  await withTemporaryFolder((folder) => installAndRun(name, install, folder)).catch((error: unknown) => {
     failed++;
     console.error(`${name}:`, error);
   });
 }
-console.log(`${Object.keys(installers).length - failed} passed, ${failed} failed`);
+console.log(`${selectedInstallers.length - failed} passed, ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;

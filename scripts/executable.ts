@@ -1,0 +1,79 @@
+/**
+ * Builds the command line as a standalone executable for this platform, from the bundles in dist/ and the Node.js that runs this script,
+ * and packs it as krew expects. `npm run package:executable -- FOLDER` writes the archive into FOLDER, by default dist/release.
+ */
+import { execFileSync } from "node:child_process";
+import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { fileURLToPath } from "node:url";
+import { withTemporaryFolder } from "../server/files/temporaryFolder.ts";
+import { getArchiveName, getExecutableName, type Platform, packageInfo } from "./releaseFiles.ts";
+
+const root = path.resolve(import.meta.dirname, "..");
+const platform: Platform = {
+  os: process.platform === "win32" ? "windows" : process.platform,
+  arch: process.arch === "x64" ? "amd64" : process.arch,
+};
+/** The text in Node's executable that postject switches on, from Node's documentation. */
+const sentinelFuse = "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2";
+
+function run(folder: string, program: string, ...args: readonly string[]): string {
+  return execFileSync(program, args, { cwd: folder, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
+}
+
+function writeBlob(folder: string): string {
+  writeFileSync(path.join(folder, "version"), packageInfo.version);
+  copyFileSync(path.join(root, "dist/commands.cjs"), path.join(folder, "commands.cjs"));
+  const config = {
+    main: "commands.cjs",
+    output: "sea.blob",
+    // `server/cli/installation.ts` reads these.
+    assets: { version: "version", "server.cjs": path.join(root, "dist/server.cjs") },
+    useCodeCache: true,
+    disableExperimentalSEAWarning: true,
+    // NODE_OPTIONS is meant for the user's own Node programs.
+    execArgvExtension: "none",
+  };
+  writeFileSync(path.join(folder, "sea.json"), JSON.stringify(config));
+  run(folder, process.execPath, "--experimental-sea-config", "sea.json");
+  return config.output;
+}
+
+function buildExecutable(folder: string, name: string): void {
+  const file = path.join(folder, name);
+  const isMac = platform.os === "darwin";
+  copyFileSync(process.execPath, file);
+  chmodSync(file, 0o755);
+  if (isMac) run(folder, "codesign", "--remove-signature", name);
+  const postject = fileURLToPath(import.meta.resolve("postject/dist/cli.js"));
+  const segmentArgs = isMac ? ["--macho-segment-name", "NODE_SEA"] : [];
+  run(folder, process.execPath, postject, name, "NODE_SEA_BLOB", writeBlob(folder), "--sentinel-fuse", sentinelFuse, ...segmentArgs);
+  if (isMac) run(folder, "codesign", "--sign", "-", name);
+  const answer = run(folder, file, "--version").trim();
+  if (answer !== `kubectl-ownership ${packageInfo.version}`) throw new Error(`the executable answers --version with "${answer}"`);
+}
+
+/** The licence lies beside Node's executable or its folder, or in the platform's package of the devDependency `node`. */
+function readNodeLicense(): string {
+  const binFolder = path.dirname(process.execPath);
+  const files = globSync(["LICENSE", "../LICENSE", "../node_modules/*/LICENSE"], { cwd: binFolder });
+  const text = files.map((file) => readFileSync(path.resolve(binFolder, file), "utf8")).find((license) => license.startsWith("Node.js is"));
+  if (text === undefined) throw new Error(`the licence of Node.js was not found near ${binFolder}: use npm run package:executable`);
+  return text;
+}
+
+await withTemporaryFolder(async (folder) => {
+  const [name, archiveName] = [getExecutableName(platform), getArchiveName(platform)];
+  buildExecutable(folder, name);
+  copyFileSync(path.join(root, "LICENSE"), path.join(folder, "LICENSE"));
+  const notices = readFileSync(path.join(root, "dist/ThirdPartyNotices.txt"), "utf8");
+  writeFileSync(
+    path.join(folder, "ThirdPartyNotices.txt"),
+    `${notices}\n${"-".repeat(80)}\n\nNode.js ${process.version}\n\n${readNodeLicense()}`,
+  );
+  // The paths are relative, since GNU tar takes a Windows drive letter for a host.
+  run(folder, "tar", "-czf", archiveName, name, "LICENSE", "ThirdPartyNotices.txt");
+  const outputFolder = path.resolve(root, process.argv[2] ?? "dist/release");
+  mkdirSync(outputFolder, { recursive: true });
+  copyFileSync(path.join(folder, archiveName), path.join(outputFolder, archiveName));
+});

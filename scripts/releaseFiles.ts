@@ -1,0 +1,27 @@
+/** The names of a release's files, which the build of an executable and the krew manifest share. */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+
+/** An operating system and an architecture, by Go's names, as krew has them. */
+export interface Platform {
+  readonly os: string;
+  readonly arch: string;
+}
+
+export const packageInfo: { readonly version: string } = JSON.parse(
+  readFileSync(path.join(import.meta.dirname, "../package.json"), "utf8"),
+);
+
+export function getExecutableName({ os }: Platform): string {
+  return os === "windows" ? "kubectl-ownership.exe" : "kubectl-ownership";
+}
+
+/** The name has no version, so that the address of the latest release's archive stays the same. */
+export function getArchiveName({ os, arch }: Platform): string {
+  return `kubectl-ownership_${os}_${arch}.tar.gz`;
+}
+
+export function parseArchiveName(name: string): Platform | undefined {
+  const [, os, arch] = /^kubectl-ownership_([a-z]+)_([a-z\d]+)\.tar\.gz$/.exec(name) ?? [];
+  return os === undefined || arch === undefined ? undefined : { os, arch };
+}
