@@ -93,7 +93,7 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
     );
     const [firstUnit, secondUnit] = unitsWithFile;
     if (firstUnit === undefined && renderedUnits.length > 0)
-      return { problem: `${renderedUnits.map(({ name }) => name).join(", ")} does not apply this file`, folders };
+      return { problem: `${renderedUnits.map(({ name }) => name).join(", ")} ${describeExclusion(renderedUnits)}`, folders };
     if (firstUnit !== undefined && secondUnit === undefined)
       return firstUnit.rendering.refusal ? { problem: firstUnit.rendering.refusal.message, folders, candidates: [firstUnit] } : firstUnit;
     const problem =
@@ -164,6 +164,10 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
       return unitsByFile;
     },
   };
+}
+
+function describeExclusion(units: readonly RenderedUnit[]): string {
+  return units.every(({ isPinned }) => isPinned) ? "applies a pinned revision, not this file" : "does not apply this file";
 }
 
 function uniqueById(units: readonly ApplyUnit[]): readonly ApplyUnit[] {

@@ -70,6 +70,8 @@ export interface RenderedUnit {
   /** The Helm release, if the unit renders a chart. */
   readonly release?: Release;
   readonly rendering: Rendering;
+  /** Set if a source is a tag or commit of this repository, which edits in the working tree do not change. */
+  readonly isPinned?: true;
   /** How many of the unit's objects `OpenFileUnitQueries.findUnitsConfiguredBy` removed from the rendering. */
   readonly omittedObjectCount?: number;
   /** Returns the names of the other units that also use `file`, one of this unit's inputs. */

@@ -19,9 +19,10 @@ import { isWithin } from "../files/findFiles.ts";
 import { createChartRenderer } from "../render/helm/renderer.ts";
 import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
-import { RenderError } from "../render/model.ts";
-import { describeUnexpectedError, throwRenderError, withoutCertainty } from "../render/refusals.ts";
+import { RenderError, type RenderProblem } from "../render/model.ts";
+import { addRenderOmissions, describeUnexpectedError, throwRenderError, withoutCertainty } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
+import { createLocalRevisions, type LocalRevisions } from "../sources/localRevisions.ts";
 import { recordStaleSources } from "../sources/staleSources.ts";
 import { listRenderedDeployerObjects, type RenderedDeployerObject } from "./builtObjects.ts";
 import { confirmFailures } from "./confirmFailures.ts";
@@ -42,7 +43,9 @@ interface RenderOutcome extends RenderingWithRelease {
 interface RenderRecord {
   /** The texts of the files that it read. */
   readonly texts: Map<string, string>;
+  readonly revisions: LocalRevisions;
   isSourceUncertain: boolean;
+  isPinned: boolean;
 }
 
 /**
@@ -57,6 +60,11 @@ export function createUnitRenderer(
 ): RenderUnit {
   const [kustomizeRenderer, helmRenderer] = [createKustomizeRenderer(), createChartRenderer()];
   const reader = createDeployerObjectReader();
+  const openRevisions = createLocalRevisions({
+    env: defaults.env ?? process.env,
+    getWorkspaceScope: files.getWorkspaceScope,
+    getScanCount: files.index.getScanCount,
+  });
   /** Returns the caches of one rendering run. Renders that pass the same map of unsaved texts belong to the same run. */
   const getRunCache = memoize((_openTexts: object) => ({
     parents: new Map<string, Promise<RenderedUnit>>(),
@@ -112,13 +120,20 @@ export function createUnitRenderer(
     );
     const repository = await files.index.getRepository(file);
     const notes: string[] = [];
+    const omissionsByMessage = new Map<string, RenderProblem>();
+    const sourceContext = { ...context, sources: record.revisions };
     const createWorkspace = (workspaceUnit: ApplyUnit): UnitWorkspace =>
       createUnitWorkspace({
-        ...{ files, file, repository, context, ancestorUnits: ancestors, texts, notes, parse: reader.parse },
+        ...{ files, file, repository, context: sourceContext, ancestorUnits: ancestors, texts, notes, parse: reader.parse },
         markSourceUncertain: () => {
           record.isSourceUncertain = true;
         },
-        renderChart: bindChartRenderer(workspaceUnit, context, repository.top),
+        markPinned: () => {
+          record.isPinned = true;
+        },
+        reportOmission: (problem) => void omissionsByMessage.set(problem.message, problem),
+        classifyRef: (name) => record.revisions.classifyRef(repository.top, name),
+        renderChart: (request) => bindChartRenderer(workspaceUnit, record.isPinned ? sourceContext : context, repository.top)(request),
         buildKustomization: ({ folder, top }, overrides, generated) =>
           kustomizeRenderer.render(folder, {
             ...buildRenderOptions(unit, context),
@@ -145,7 +160,10 @@ export function createUnitRenderer(
       return {
         ...deployedResult,
         unit: builtUnit,
-        rendering: { ...rendering, notes: [...new Set([...notes, ...(rendering.notes ?? [])])] },
+        rendering: {
+          ...addRenderOmissions(rendering, [...omissionsByMessage.values()]),
+          notes: [...new Set([...notes, ...(rendering.notes ?? [])])],
+        },
       };
     }
 
@@ -191,8 +209,8 @@ export function createUnitRenderer(
 
   async function render(requestedUnit: ApplyUnit, context: RenderContext): Promise<RenderedUnit> {
     const texts = new Map<string, string>();
-    const record: RenderRecord = { texts, isSourceUncertain: false };
     const recorder = context.sources && recordStaleSources(context.sources);
+    const record: RenderRecord = { texts, revisions: openRevisions(recorder?.sources), isSourceUncertain: false, isPinned: false };
     const {
       unit,
       release,
@@ -207,6 +225,7 @@ export function createUnitRenderer(
         },
       }),
     );
+    record.revisions.close();
     const staleSources = recorder?.listStale() ?? [];
     const rendering = await confirmFailures(staleSources.length === 0 ? unconfirmedRendering : { ...unconfirmedRendering, staleSources }, {
       ...record,
@@ -223,6 +242,7 @@ export function createUnitRenderer(
       name: unit.name,
       path: getUnitEntryFile(unit),
       deployer: unit.deployer,
+      ...(record.isPinned && { isPinned: true }),
       ...(release && { release }),
       rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
       listOtherUnitNamesUsing(file) {

@@ -17,7 +17,10 @@ import type { RenderContext } from "../render/renderer.ts";
 import type { RenderedUnit } from "./renderings.ts";
 
 export interface UnitWorkspaceInputs
-  extends Pick<UnitWorkspace, "buildKustomization" | "renderChart" | "repository" | "markSourceUncertain"> {
+  extends Pick<
+    UnitWorkspace,
+    "buildKustomization" | "renderChart" | "repository" | "markSourceUncertain" | "markPinned" | "reportOmission" | "classifyRef"
+  > {
   readonly files: WorkspaceFiles;
   /** The file that declares the unit. */
   readonly file: string;
@@ -91,6 +94,9 @@ export function createUnitWorkspace(inputs: UnitWorkspaceInputs): UnitWorkspace 
     unsavedTexts: open,
     hasUnknownVariables,
     markSourceUncertain: inputs.markSourceUncertain,
+    markPinned: inputs.markPinned,
+    reportOmission: inputs.reportOmission,
+    classifyRef: inputs.classifyRef,
     readText,
     getFileText: (locatedValue) => texts.get(locatedValue.text.file) ?? "",
     async findObject(kind, name, namespace) {

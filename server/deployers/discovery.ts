@@ -6,7 +6,7 @@ import type { ApplyDeclaration, ApplyDeclarationReader, Repository } from "../fi
 import type { Release } from "../render/helm/release.ts";
 import type { DeployerBuildOptions } from "../render/kustomize/layerModel.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
-import type { Rendering } from "../render/model.ts";
+import type { Rendering, RenderProblem } from "../render/model.ts";
 import type { RemoteSource } from "../sources/model.ts";
 import type { ApplyUnit, ReleaseRequest } from "./applyUnit.ts";
 
@@ -59,6 +59,12 @@ export interface UnitWorkspace {
   findObject(kind: string, name: string, namespace: string | undefined): Promise<LocatedValue | undefined>;
   /** Records that the deployer may get other files than those that are rendered, so that no render failure is certain. */
   markSourceUncertain(): void;
+  /** Records that a source is a tag or commit of this repository, so that the working tree does not show what is deployed. */
+  markPinned(): void;
+  /** Records something that the rendering lacks. It becomes a gap, and no deletion is predicted. */
+  reportOmission(problem: RenderProblem): void;
+  /** What a name is in the local clone; undefined if the clone lacks it. */
+  classifyRef(name: string): Promise<"branch" | "tag" | undefined>;
   /** The path of a remote source in the cache. */
   resolveRemote(source: RemoteSource, declaringField: LocatedValue): Promise<string>;
   /** Runs a kustomize build. `generatedFiles` are files that exist only for this build. */

@@ -2,13 +2,15 @@
 import path from "node:path";
 import { getOrCompute } from "../common/maps.ts";
 import { isWithin, toSlashes } from "../files/findFiles.ts";
+import { hasSameRepositoryName, isSameRepository } from "../files/gitUrls.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
+import { listMissingSubmodules } from "../files/partialCheckout.ts";
 import { listFolder } from "../files/regularFile.ts";
-import { hasSameHostButOtherOwner, hasSameRepositoryName, joinWithin, pathExists } from "../files/repository.ts";
+import { joinWithin, pathExists } from "../files/repository.ts";
 import { relocateSourcesToEntry } from "../render/kustomize/remoteEntries.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
-import { throwFailureAt, throwRenderErrorAt } from "../render/refusals.ts";
+import { createRenderProblemAt, throwFailureAt, throwRenderError, throwRenderErrorAt, toRenderProblem } from "../render/refusals.ts";
 import type { SourceFolder, UnitWorkspace } from "./discovery.ts";
 
 export interface GitFolder {
@@ -16,7 +18,11 @@ export interface GitFolder {
   readonly ref: string | undefined;
   /** Set if `ref` is a semver range that selects a tag; names the tool whose range rules apply. */
   readonly rangeOf?: "flux" | "argo" | undefined;
+  /** Set if the deployer's object says whether `ref` is a branch. Otherwise the clone's refs tell. */
+  readonly isPinned?: boolean | undefined;
   readonly path: string;
+  /** How far below the folder the deployer reads submodules, unless a kustomization lists the files. Undefined if it checks none out. */
+  readonly readsSubmodules?: "all" | "of a chart" | undefined;
 }
 
 const maxWalkedEntries = 10_000;
@@ -26,10 +32,13 @@ const maxWalkedEntries = 10_000;
  * remotes.
  */
 export function mayBeThisRepository(url: string | undefined, remotes: readonly string[]): boolean {
-  return url === undefined || url.includes("${") || remotes.length === 0 || remotes.some((remote) => hasSameRepositoryName(url, remote));
+  return url === undefined || url.includes("${") || remotes.length === 0 || remotes.some((remote) => isSameRepository(url, remote));
 }
 
-/** Opens the folder in the working tree if the URL is this repository's, whatever the revision; otherwise in a fetched checkout. */
+/**
+ * Opens the folder that a Git source names. A branch of this repository is the working tree, since that is what will be pushed to it. A
+ * pinned revision is read from the clone, and anything else from a fetched checkout.
+ */
 export async function openGitFolder(
   gitFolder: GitFolder,
   remotes: readonly string[],
@@ -37,46 +46,80 @@ export async function openGitFolder(
   workspace: UnitWorkspace,
 ): Promise<SourceFolder> {
   const { repository, unsavedTexts } = workspace;
-  const folder = mayBeThisRepository(gitFolder.url, remotes) ? await repository.resolvePath(gitFolder.path) : undefined;
-  if (folder !== undefined && ((await pathExists(folder)) || [...unsavedTexts.keys()].some((file) => isWithin(file, folder)))) {
-    if (isPinnedRef(gitFolder) || (remotes.length > 0 && !isWorkingTreeBranch(gitFolder, remotes) && gitFolder.url !== undefined))
-      workspace.markSourceUncertain();
+  const { url, ref, rangeOf } = gitFolder;
+  const isOwn = mayBeThisRepository(url, remotes);
+  const isPinned = isOwn && url !== undefined && (await isPinnedRef(gitFolder, workspace));
+  const folder = isOwn && !isPinned ? await repository.resolvePath(gitFolder.path) : undefined;
+  if (folder !== undefined) await checkSubmodules({ folder, top: repository.top }, gitFolder, errorLocation, workspace);
+  if (folder !== undefined && ((await pathExists(folder)) || [...unsavedTexts.keys()].some((file) => isWithin(file, folder))))
     return { folder, top: repository.top };
-  }
-  if (gitFolder.url === undefined || (folder !== undefined && remotes.length > 0 && isWorkingTreeBranch(gitFolder, remotes))) {
-    const isDefaultBranch = gitFolder.ref === undefined || ["", "HEAD", "main", "master"].includes(gitFolder.ref);
-    const alternativeAdvice = isDefaultBranch ? "check the repository that holds it" : `run the check on the branch ${gitFolder.ref}`;
-    if (!isDefaultBranch || gitFolder.url === undefined || gitFolder.url.includes("${")) workspace.markSourceUncertain();
+  // A branch must not be fetched, since that would hide a deleted folder.
+  if (url === undefined || (folder !== undefined && remotes.length > 0)) {
+    const alternativeAdvice = isDefaultBranch(ref) ? "check the repository that holds it" : `run the check on the branch ${ref}`;
+    if (!isDefaultBranch(ref) || url === undefined || url.includes("${")) workspace.markSourceUncertain();
     throwFailureAt(errorLocation, `${gitFolder.path} is not in this repository`, `Correct the path, or ${alternativeAdvice}`, {
       missingPath: folder ?? gitFolder.path,
     });
   }
-  const remoteSource = {
+  if (isPinned) workspace.markPinned();
+  const remote = {
     kind: "git",
-    url: gitFolder.url,
-    ...(gitFolder.ref && gitFolder.ref !== "HEAD" && { ref: gitFolder.ref }),
-    ...(gitFolder.rangeOf && { rangeOf: gitFolder.rangeOf }),
+    url,
+    ...(ref && ref !== "HEAD" && { ref }),
+    ...(rangeOf && { rangeOf }),
+    ...(isPinned && { cloneRoot: repository.top }),
   } as const;
-  const checkoutRoot = await workspace.resolveRemote(remoteSource, errorLocation);
-  if (!(await pathExists(joinWithin(checkoutRoot, gitFolder.path))))
-    throwRenderErrorAt(errorLocation, `${gitFolder.path} is not in the fetched repository`, "Correct the path or the revision");
-  return { folder: joinWithin(checkoutRoot, gitFolder.path), top: checkoutRoot, remote: remoteSource };
+  const top = await workspace.resolveRemote(remote, errorLocation).catch((error: unknown) => {
+    const problem = toRenderProblem(error);
+    const mayBeUpstream = !isOwn && remotes.some((ownUrl) => hasSameRepositoryName(url, ownUrl));
+    const nextStep = `${problem.nextStep}. If this clone is a fork of it, add it as a Git remote`;
+    return throwRenderError(mayBeUpstream ? { ...problem, nextStep } : problem);
+  });
+  const sourceFolder = { folder: joinWithin(top, gitFolder.path), top, remote };
+  await checkSubmodules(sourceFolder, gitFolder, errorLocation, workspace);
+  if (!(await pathExists(sourceFolder.folder)))
+    throwRenderErrorAt(
+      errorLocation,
+      `${gitFolder.path} is not in ${isPinned ? `the revision ${ref}` : "the fetched repository"}`,
+      "Correct the path or the revision",
+    );
+  return sourceFolder;
 }
 
-/**
- * Whether the ref is a branch of this repository that the working tree's files will be pushed to. Such a ref must not be fetched, since
- * that would hide a deleted folder. False for a commit, a version, a range, or another owner's repository of the same name.
- */
-function isWorkingTreeBranch(gitFolder: GitFolder, remotes: readonly string[]): boolean {
-  const { url = "" } = gitFolder;
-  if (url.includes("${")) return true;
-  return !isPinnedRef(gitFolder) && remotes.some((remote) => hasSameRepositoryName(url, remote) && !hasSameHostButOtherOwner(url, remote));
+function isDefaultBranch(ref = ""): boolean {
+  return ["", "HEAD", "main", "master"].includes(ref);
 }
 
-function isPinnedRef({ ref = "", rangeOf }: GitFolder): boolean {
-  // For Argo CD, a range such as 1.x may name a branch.
-  const isTagRange = rangeOf === "flux" || (rangeOf === "argo" && /[^\w.-]/.test(ref));
-  return isTagRange || /^(?:[\da-f]{40}$|v?\d+\.\d+\.\d)/.test(ref);
+async function isPinnedRef({ ref = "", rangeOf, isPinned }: GitFolder, workspace: UnitWorkspace): Promise<boolean> {
+  if (isDefaultBranch(ref) || ref.includes("${") || ref.includes("{{")) return false;
+  if (isPinned !== undefined) return isPinned;
+  const refKind = await workspace.classifyRef(ref);
+  if (refKind !== undefined) return refKind === "tag";
+  // A range such as 1.x may name a branch that was not fetched.
+  return (rangeOf !== undefined && /[^\w.-]/.test(ref)) || /^(?:(?=[a-f]*\d)[\da-f]{7,64}$|v?\d+\.\d+\.\d|refs\/tags\/)/.test(ref);
+}
+
+/** Reports the submodules that the deployer would read and that are not checked out, since their objects would look deleted. */
+async function checkSubmodules(
+  { folder, top, remote }: SourceFolder,
+  { readsSubmodules }: GitFolder,
+  errorLocation: LocatedValue,
+  workspace: UnitWorkspace,
+): Promise<void> {
+  const submodules = readsSubmodules === undefined ? [] : await listMissingSubmodules(top);
+  // In the working tree, a file that is missing for this reason is recognized by its path.
+  if (submodules.length > 0 && remote !== undefined) workspace.markSourceUncertain();
+  for (const submodule of submodules) {
+    const problem = createRenderProblemAt(
+      errorLocation,
+      `${toSlashes(path.relative(top, submodule))} is a submodule that is not checked out`,
+      remote === undefined ? "Run git submodule update --init --recursive" : "Check it in a clone that has its submodules",
+      "remote",
+    );
+    if (isWithin(folder, submodule)) throwRenderError(problem);
+    if (!isWithin(submodule, folder) || (await hasKustomization(folder))) continue;
+    if (readsSubmodules === "all" || (await pathExists(path.join(folder, "Chart.yaml")))) workspace.reportOmission(problem);
+  }
 }
 
 export async function hasKustomization(folder: string, exists: (file: string) => Promise<boolean> = pathExists): Promise<boolean> {

@@ -2,22 +2,40 @@
 import path from "node:path";
 import { findGlobLimitError, parseGlob } from "../../shared/manifest/glob.ts";
 import { isWithin, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
-import { pathExists, readTextWithin } from "./repository.ts";
+import { listFolder } from "./regularFile.ts";
+import { joinWithin, pathExists, readTextWithin } from "./repository.ts";
 
 const maxIgnorePatterns = 2_000;
+const maxSubmodules = 200;
 
 /** Whether a path is in a submodule that is not checked out, may be left out by a sparse checkout, or is ignored by Git. */
 export async function mayBeMissingOnlyHere(missingPath: string, root: string): Promise<boolean> {
   if (!isWithin(missingPath, root)) return false;
-  const readText = async (file: string): Promise<string> => (await readTextWithin(file, root).catch(() => undefined)) ?? "";
   if (await pathExists(path.join(root, ".git/info/sparse-checkout"))) return true;
-  for (const [, name = ""] of (await readText(path.join(root, ".gitmodules"))).matchAll(/^[ \t]*path[ \t]*=(.*)/gm)) {
-    const submodule = path.join(root, name.trim().replaceAll('"', ""));
-    if (isWithin(missingPath, submodule) && !(await pathExists(path.join(submodule, ".git")))) return true;
-  }
+  if ((await listMissingSubmodules(root)).some((submodule) => isWithin(missingPath, submodule))) return true;
   for (const folder of listFolderAndAncestors(path.dirname(missingPath)).filter((ancestor) => isWithin(ancestor, root)))
-    if (mayBeIgnored(toSlashes(path.relative(folder, missingPath)), await readText(path.join(folder, ".gitignore")))) return true;
+    if (mayBeIgnored(toSlashes(path.relative(folder, missingPath)), await readTextOrEmpty(path.join(folder, ".gitignore"), root)))
+      return true;
   return false;
+}
+
+/** Lists the folders of the submodules that are not checked out, also those of other submodules. `root` may be a fetched repository. */
+export async function listMissingSubmodules(root: string): Promise<readonly string[]> {
+  const [repositories, missingFolders] = [new Set([root]), [] as string[]];
+  for (const repository of repositories) {
+    const gitmodules = await readTextOrEmpty(path.join(repository, ".gitmodules"), root);
+    for (const [, name = ""] of gitmodules.matchAll(/^[ \t]*path[ \t]*=(.*)/gm)) {
+      const folder = joinWithin(repository, name.trim().replaceAll('"', ""));
+      const isCheckedOut = repositories.size <= maxSubmodules && (await listFolder(folder).catch(() => [])).length > 0;
+      if (isCheckedOut) repositories.add(folder);
+      else missingFolders.push(folder);
+    }
+  }
+  return missingFolders;
+}
+
+async function readTextOrEmpty(file: string, root: string): Promise<string> {
+  return (await readTextWithin(file, root).catch(() => undefined)) ?? "";
 }
 
 /** Negated patterns are not applied, so the answer errs towards "ignored". */

@@ -66,16 +66,17 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
   }
 
   // Manifests that the unit passes on unchanged are analyzed as written: a rendering has lost their comments and spelling.
-  const unchangedInputs = unit.source.kind === "kustomization" ? inputs.filter((input) => isManifestAppliedAsWritten(planner, input)) : [];
+  const writtenInputs = unit.source.kind === "kustomization" ? inputs.filter((input) => isManifestAppliedAsWritten(planner, input)) : [];
   const releaseReads = createHelmReleaseReader(planner, unit, options);
   const render = async (trace: "objects" | "fields"): Promise<RenderedUnit> => {
     const result = await planner.render(unit, { trace, ...releaseReads.renderContext, ...(options.signal && { signal: options.signal }) });
     return result.deployer && unit.deployer?.changesFolder ? { ...result, deployer: { ...result.deployer, changesFolder: true } } : result;
   };
-  const needsFieldTracing = options.locations === true || (!isWhole && unchangedInputs.length < inputs.length);
+  const needsFieldTracing = options.locations === true || (!isWhole && writtenInputs.length < inputs.length);
   const renderedUnit = await render(needsFieldTracing ? "fields" : "objects");
   if (renderedUnit.rendering.refusal !== undefined) return planUnrenderableUnit(planner, selection, renderedUnit, options);
 
+  const unchangedInputs = renderedUnit.isPinned ? [] : writtenInputs;
   const isSetByInputs = (object: RenderedObject): boolean => inputs.some(({ path = "" }) => hasFieldSetInFile(object, path));
   // A patch that only deletes fields is not the source of any value, so it may affect any object.
   const selectsAllObjects = isWhole || (unchangedInputs.length === 0 && !renderedUnit.rendering.objects.some(isSetByInputs));
@@ -154,7 +155,7 @@ async function planUnrenderableUnit(
   renderedUnit: RenderedUnit,
   options: PlanOptions,
 ): Promise<PlannedSelection> {
-  const inputs = selection.inputs.filter(({ path = "" }) => planner.files.getRole(path).kind !== "template");
+  const inputs = selection.inputs.filter(({ path = "" }) => !renderedUnit.isPinned && planner.files.getRole(path).kind !== "template");
   const { plan, childUnits } = await planPlainManifests(planner, { ...selection, inputs }, options);
   const { refusal } = renderedUnit.rendering;
   const leftOut = plan.leftOut.filter(({ broken }) => broken);

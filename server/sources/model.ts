@@ -6,8 +6,8 @@
 export type RemoteSource =
   /** `repository`: an http(s):// or oci:// address, or the name of one of the user's Helm repositories. `version` may be a range or an OCI digest. */
   | { readonly kind: "chart"; readonly repository: string; readonly chart: string; readonly version?: string }
-  /** With `rangeOf`, `ref` is a range of versions, by which that tool selects a tag. */
-  | { readonly kind: "git"; readonly url: string; readonly ref?: string; readonly rangeOf?: "flux" | "argo" }
+  /** With `rangeOf`, `ref` is a range of versions, by which that tool selects a tag. `cloneRoot`: a local clone of `url`, tried first. */
+  | { readonly kind: "git"; readonly url: string; readonly ref?: string; readonly rangeOf?: "flux" | "argo"; readonly cloneRoot?: string }
   | { readonly kind: "file"; readonly url: string };
 
 export type SourceLookupResult =

@@ -51,7 +51,9 @@ export function openSourceFolder(
   // A semver range selects among tags, whereas a single version is itself a tag name. Counterpart in Go: `versions.IsConstraint`.
   const selectsTag = ref !== undefined && isVersionRange(ref) && normalizeVersion(ref) === undefined && !/^\d+$/.test(ref);
   const gitSource = { url: stringAt(source, "repoURL"), ref, rangeOf: selectsTag ? "argo" : undefined, path: sourcePath } as const;
-  return openGitFolder(gitSource, workspace.repository.remoteUrls, errorLocation, workspace);
+  // A source that only supplies values files is opened at its root, and a missing file is reported by itself.
+  const readsSubmodules = sourcePath === "" ? undefined : valueAt(source, "directory", "recurse") === true ? "all" : "of a chart";
+  return openGitFolder({ ...gitSource, readsSubmodules }, workspace.repository.remoteUrls, errorLocation, workspace);
 }
 
 /** The field at which findings in a fetched source are reported. */

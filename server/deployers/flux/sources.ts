@@ -3,7 +3,8 @@ import path from "node:path";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../files/declarations.ts";
 import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
-import { hasSameRepositoryName, joinWithin } from "../../files/repository.ts";
+import { hasSameRepositoryName } from "../../files/gitUrls.ts";
+import { joinWithin } from "../../files/repository.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { throwRenderErrorAt } from "../../render/refusals.ts";
 import { readVersionField } from "../../render/versionFields.ts";
@@ -94,10 +95,15 @@ export async function openSourceFolder(
   };
   if (listAt(spec, "include").some(overlapsSourcePath))
     throwRenderErrorAt(pathField, "its GitRepository includes another repository there", "Check the included repository itself", "remote");
-  if (listAt(spec, "include").length > 0 || reference !== declaredPath.reference || refKey === "tag") workspace.markSourceUncertain();
+  if (listAt(spec, "include").length > 0 || reference !== declaredPath.reference) workspace.markSourceUncertain();
   const ref = refKey === undefined ? "master" : stringAt(spec, "ref", refKey);
   return openGitFolder(
-    { url, ref, rangeOf: refKey === "semver" ? "flux" : undefined, path: sourcePath },
+    {
+      ...{ url, ref, path: sourcePath },
+      rangeOf: refKey === "semver" ? "flux" : undefined,
+      isPinned: refKey === "name" ? ref?.startsWith("refs/tags/") : refKey !== undefined && refKey !== "branch",
+      readsSubmodules: spec === undefined || valueAt(spec, "recurseSubmodules") === true ? "all" : undefined,
+    },
     listOwnRepositoryUrls(repository),
     pathField,
     workspace,

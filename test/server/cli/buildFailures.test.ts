@@ -108,8 +108,9 @@ test.each<[string, Files]>([
   ["a sparse checkout", { ...infrastructure("../other"), ".git/info/sparse-checkout": "/apps\n" }],
   ["a source at a tag", { ...brokenFolder, "clusters/prod/extra.yaml": `${fluxUnit("./extra", "", "pinned")}---\n${pinnedSource}` }],
   ["a path in an unknown source", { "clusters/prod/extra.yaml": fluxUnit("./moved", "", "unknown") }],
-])("%s is not checked", async (_, files) => {
-  expect(await check({ ...service, ...files })).toMatchObject({ code: 0, failures: [], gaps: ["invalid-input"] });
+])("%s is not checked", async (name, files) => {
+  const cause = name === "a source at a tag" ? "not-fetched" : "invalid-input";
+  expect(await check({ ...service, ...files })).toMatchObject({ code: 0, failures: [], gaps: [cause] });
 });
 
 describe("a unit that may not be deployed", () => {
