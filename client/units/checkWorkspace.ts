@@ -8,8 +8,8 @@ const maxFiles = 20_000;
 /** The URIs of all files that may be part of a unit. */
 export async function findWorkspaceFiles(token: vscode.CancellationToken): Promise<readonly string[]> {
   const files = await vscode.workspace.findFiles(
-    "**/{*.yaml,*.yml,*.json,*.gotmpl,Kustomization}",
-    "**/{node_modules,.git,.vscode}/**",
+    "**/{*.yaml,*.yml,*.json,*.gotmpl,*.jsonnet,Kustomization}",
+    "**/{node_modules,vendor,.git,.vscode}/**",
     maxFiles,
     token,
   );

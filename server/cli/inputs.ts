@@ -50,6 +50,8 @@ const maxConcurrentReads = 16;
 export interface InputReadOptions {
   readonly cwd: string;
   readonly recursive: boolean;
+  /** Set if the inputs are the files to check. Sources of other tools are then listed too, and this is called for each `vendor` folder, which is not. */
+  readonly onVendorFolder?: (name: string) => void;
   readonly stdin: () => Promise<Uint8Array>;
 }
 
@@ -168,18 +170,27 @@ export async function readStream(stream: Readable): Promise<Buffer> {
 
 async function listInputFiles(
   name: string,
-  { cwd, recursive }: InputReadOptions,
+  { cwd, recursive, onVendorFolder }: InputReadOptions,
 ): Promise<readonly (InputLocation | { readonly problem: string })[]> {
   if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
   const absolutePath = path.resolve(cwd, name);
   try {
     if (!(await statPath(absolutePath)).isDirectory()) return [{ name, path: absolutePath, isNamed: true }];
-    const entries = await listFolderEntries(absolutePath, recursive);
+    const isSearched = ({ name: folderName, parentPath }: DirectoryEntry): boolean => {
+      if (!recursive || folderName === ".git") return false;
+      if (onVendorFolder === undefined || folderName !== "vendor") return true;
+      onVendorFolder(path.join(name, path.relative(absolutePath, parentPath), folderName));
+      return false;
+    };
+    const entries = await listFolderEntries(absolutePath, isSearched);
     const files = entries
       .filter(
         (entry) =>
           !entry.isDirectory() &&
-          (manifestExtensions.includes(path.extname(entry.name)) || kustomizationNames.includes(entry.name) || isHelmfileTemplate(entry)),
+          (manifestExtensions.includes(path.extname(entry.name)) ||
+            kustomizationNames.includes(entry.name) ||
+            isHelmfileTemplate(entry) ||
+            (onVendorFolder !== undefined && entry.name.endsWith(".jsonnet"))),
       )
       .map((entry) => path.join(name, path.relative(absolutePath, path.join(entry.parentPath, entry.name))))
       .sort();
@@ -198,13 +209,13 @@ async function listInputFiles(
 }
 
 /** Lists a folder's entries. Like kubectl, does not follow symlinks to folders. */
-async function listFolderEntries(rootFolder: string, recursive: boolean): Promise<readonly DirectoryEntry[]> {
+async function listFolderEntries(rootFolder: string, isSearched: (folder: DirectoryEntry) => boolean): Promise<readonly DirectoryEntry[]> {
   const entries: DirectoryEntry[] = [];
   const folders = [rootFolder];
   for (const folder of folders) {
     for (const entry of await listFolder(folder)) {
       entries.push(entry);
-      if (recursive && entry.isDirectory()) folders.push(path.join(folder, entry.name));
+      if (entry.isDirectory() && isSearched(entry)) folders.push(path.join(folder, entry.name));
     }
   }
   return entries;

@@ -1,6 +1,7 @@
 /** What a command line names for checking: the files of `-f`, the kustomization of `-k`, or the release of `--helm`. */
 
 import path from "node:path";
+import { formatList } from "../../shared/ownership/words.ts";
 import { listKustomizationFiles } from "../catalog/renderings.ts";
 import { createKustomizationUnit } from "../catalog/units.ts";
 import { helmfileDiscovery } from "../deployers/helmfile/discovery.ts";
@@ -9,6 +10,7 @@ import type { CheckOptions } from "./arguments.ts";
 import { resolveReleaseFromFlags } from "./chart.ts";
 import { describeUnreadable, type InputReadOptions, readInputs } from "./inputs.ts";
 import type { CheckInputs, CliEnvironment } from "./model.ts";
+import { printLine } from "./printable.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
 export async function readCheckInputs(options: CheckOptions, environment: CliEnvironment): Promise<CheckInputs> {
@@ -16,7 +18,11 @@ export async function readCheckInputs(options: CheckOptions, environment: CliEnv
   if (chart !== undefined) return resolveReleaseFromFlags(chart, options, environment);
   const readOptions = { ...environment, recursive };
   if (options.helmfile !== undefined) return readHelmfile(options.helmfile, readOptions);
-  return kustomize === undefined ? readInputs(inputs, readOptions) : readKustomization(kustomize, readOptions);
+  if (kustomize !== undefined) return readKustomization(kustomize, readOptions);
+  const vendorFolders: string[] = [];
+  const result = await readInputs(inputs, { ...readOptions, onVendorFolder: (name) => vendorFolders.push(`${name}${path.sep}`) });
+  if (vendorFolders.length > 0) printLine(environment.stderr, `note: skipped ${formatList(vendorFolders)}; to check one, name it with -f`);
+  return result;
 }
 
 async function readKustomization(name: string, readOptions: InputReadOptions): Promise<CheckInputs> {

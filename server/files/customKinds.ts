@@ -19,8 +19,8 @@ export interface WorkspaceCrdIndex {
   /** Rescans all files, or only `changedFiles`. Returns true if a CRD may have changed. */
   refresh(roots: readonly string[], allowedRoots?: readonly string[], changedFiles?: readonly string[]): Promise<boolean>;
   findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
-  /** Whether any scanned file defines a Namespace with this name. */
-  hasNamespace(name: string): boolean;
+  /** Whether any scanned file defines a Namespace with this name, as it is written or as `listNewNames` says a build renames it. */
+  hasNamespace(name: string, listNewNames: (file: string) => readonly string[]): boolean;
 }
 
 /** A CustomResourceDefinition. */
@@ -158,7 +158,13 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler): Worksp
       }
       return undefined;
     },
-    hasNamespace: (name) => [...scannedFiles.all()].some(([, { parsedContent }]) => parsedContent?.namespaces.has(name) === true),
+    hasNamespace: (name, listNewNames) =>
+      [...scannedFiles.all()].some(
+        ([file, { parsedContent }]) =>
+          parsedContent !== undefined &&
+          parsedContent.namespaces.size > 0 &&
+          (parsedContent.namespaces.has(name) || listNewNames(file).includes(name)),
+      ),
   };
 }
 

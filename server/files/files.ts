@@ -1,6 +1,7 @@
 /** Reads a manifest's context from disk: saved live objects, CRDs, and whether the file is applied directly. */
 
 import path from "node:path";
+import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../common/graph.ts";
 import { type AppliedFolder, findAppliedFolders, findChartDeclarations } from "./appliedFolders.ts";
@@ -24,6 +25,8 @@ export type FileRole =
   | { readonly kind: "overlayInput"; readonly consumedBy: string }
   /** The file's `.field-ownership.yaml` is invalid, so its target cluster is unknown. */
   | { readonly kind: "misconfigured"; readonly problem: string }
+  /** The entry for the file is commented out in the kustomization `disabledIn`. Only open files of the editor have this role. */
+  | { readonly kind: "disabled"; readonly disabledIn: string }
   /** The surrounding files have not been scanned yet. */
   | { readonly kind: "unread" }
   /** `rules`: a `.field-ownership.yaml`. `template`: a Helm chart template. `expectation`: a KUTTL or Chainsaw test assertion. */
@@ -66,6 +69,8 @@ export interface WorkspaceFiles {
   mayHaveSubstitutedVariables(file: string): boolean;
   /** Whether the workspace scan found a Namespace with this name. */
   hasNamespace(name: string): boolean;
+  /** Lists the names that builds give to a Namespace in this file, since kustomize's `namespace` renames it. */
+  listNewNamespaceNames(file: string): readonly string[];
   getRole(file: string): FileRole;
   /** Returns the repository roots that are read, and whether the workspace is trusted. */
   getWorkspaceScope(): { readonly repositoryRoots: readonly string[]; readonly trusted: boolean };
@@ -146,6 +151,12 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] => findAppliedFolders(file, kustomizations, index);
   const listDeclarations = (file: string): readonly ApplyDeclaration[] =>
     findAppliedFoldersOf(file).flatMap(({ declaration }) => declaration ?? []);
+  const listNewNamespaceNames = (file: string): readonly string[] => [
+    ...kustomizations.listImposedNamespaces(file),
+    ...listDeclarations(file).flatMap(
+      ({ value }) => stringAt(value, "spec", "targetNamespace") ?? stringAt(value, "spec", "source", "kustomize", "namespace") ?? [],
+    ),
+  ];
   /**
    * Finds the kustomization or deployer file that modifies `file` before it is applied, or takes it as input. A deployer object that is
    * itself modified also counts, since it may then change anything.
@@ -218,7 +229,8 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       listFolderAndAncestors(path.resolve(file))
         .flatMap(index.findNaming)
         .some(({ substitutesVariables }) => substitutesVariables),
-    hasNamespace: (name) => customKinds.hasNamespace(name),
+    hasNamespace: (name) => customKinds.hasNamespace(name, listNewNamespaceNames),
+    listNewNamespaceNames,
     index,
     setRenderedDeclarations(builtDeclarations, replaced) {
       index.setBuilt(builtDeclarations, replaced);
@@ -243,6 +255,9 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       const problem = getRules(absolutePath)?.error;
       if (problem !== undefined) return { kind: "misconfigured", problem };
       const usage = kustomizations.findUsage(absolutePath);
+      // A one-off run decides this when it selects units, where it knows whether the user named the file.
+      const disabler = isDiskFixed || usage !== undefined ? undefined : kustomizations.findDisablingKustomization(absolutePath);
+      if (disabler !== undefined) return { kind: "disabled", disabledIn: getDisplayName(disabler, options.roots) };
       return { kind: "manifest", ...(usage !== undefined && { listedBy: usage.kustomization }) };
     },
     async isSaved(file, text) {

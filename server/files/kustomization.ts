@@ -7,7 +7,7 @@ import path from "node:path";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { getOrCompute } from "../common/maps.ts";
-import { findMatchingFiles, listFolderAndAncestors } from "./findFiles.ts";
+import { findMatchingFiles, isWithin, listFolderAndAncestors } from "./findFiles.ts";
 import { findInnerOverlay, type InnerOverlay, type KustomizationGraph, type KustomizationSummary } from "./innerOverlays.ts";
 import { createParsedFileCache, type ParsedFile } from "./parsedFiles.ts";
 import { limitExceededCode, type UnreadableFileHandler } from "./regularFile.ts";
@@ -35,6 +35,12 @@ export interface KustomizationIndex {
   isOutermost(folder: string): boolean;
   /** Lists the kustomizations that include a file and are included themselves, but may also be applied alone. Nearest first. */
   listInnerOverlays(file: string): readonly InnerOverlay[];
+  /** Returns the kustomization in which the entry for a file, or for a kustomization's folder, is commented out, unless another lists it. */
+  findDisablingKustomization(file: string): string | undefined;
+  /** Whether the file's folder has a valid kustomization, and no kustomization references the file. */
+  isUnlistedBesideKustomization(file: string): boolean;
+  /** Lists the values of `namespace` in the kustomizations that include a file. */
+  listImposedNamespaces(file: string): readonly string[];
   /** Whether a kustomization has been found in the folder. */
   existsIn(folder: string): boolean;
 }
@@ -57,6 +63,8 @@ interface PathReference {
 
 interface ParsedKustomization extends KustomizationSummary {
   readonly references: readonly PathReference[];
+  /** The paths below its folder that list entries in comments name. */
+  readonly disabledPaths: readonly string[];
 }
 
 const maxAncestorFolders = 12;
@@ -68,6 +76,7 @@ export function createKustomizationIndex(onUnread: UnreadableFileHandler, assume
   const kustomizations = createParsedFileCache({ parse: parseKustomization, maxBytes, maxTotalBytes, onUnread });
   let usagesByPath: ReadonlyMap<string, readonly KustomizationUsage[]> = new Map();
   let kustomizationsByFolder: ReadonlyMap<string, ParsedKustomization | undefined> = new Map();
+  let disablersByPath: ReadonlyMap<string, string> = new Map();
   let allKustomizationFiles: readonly string[] = [];
   const cycleFlagsByFolder = new Map<string, boolean>();
   const innerOverlaysByFolder = new Map<string, readonly InnerOverlay[]>();
@@ -109,6 +118,11 @@ export function createKustomizationIndex(onUnread: UnreadableFileHandler, assume
       kustomizationsByFolder = new Map(
         Array.from(kustomizations.all(), ([file, { parsedContent }]) => [path.dirname(file), parsedContent]),
       );
+      disablersByPath = new Map(
+        [...kustomizations.all()].flatMap(
+          ([file, { parsedContent }]) => parsedContent?.disabledPaths.map((target) => [target, file] as const) ?? [],
+        ),
+      );
       cycleFlagsByFolder.clear();
       innerOverlaysByFolder.clear();
     },
@@ -132,6 +146,15 @@ export function createKustomizationIndex(onUnread: UnreadableFileHandler, assume
         getOrCompute(innerOverlaysByFolder, folder, () => (isOutermost(folder) ? [] : [findInnerOverlay(folder, graph) ?? []].flat())),
       ),
     isFragment: (file) => usagesByPath.get(file)?.every(({ isResource }) => !isResource) === true,
+    findDisablingKustomization(file) {
+      if (disablersByPath.size === 0) return undefined;
+      const outermostFolders = listIncludingFolders(file).filter(isOutermost);
+      const disablers = (outermostFolders.length > 0 ? outermostFolders : [file]).map((target) => disablersByPath.get(target));
+      return disablers.includes(undefined) ? undefined : disablers[0];
+    },
+    isUnlistedBesideKustomization: (file) =>
+      !usagesByPath.has(file) && (kustomizationsByFolder.get(path.dirname(file))?.references.length ?? 0) > 0,
+    listImposedNamespaces: (file) => listIncludingFolders(file).flatMap((folder) => kustomizationsByFolder.get(folder)?.namespace ?? []),
     existsIn: (folder) => kustomizationsByFolder.has(folder),
   };
 }
@@ -181,12 +204,18 @@ function parseKustomization(text: string, file: string): ParsedKustomization | u
   const references = listReferences(kustomization, file, modifiesResources);
   return {
     references,
+    disabledPaths: listDisabledPaths(text, path.dirname(file)),
     modifiesResources,
     resources: references.flatMap((reference) => (reference.isResource ? reference.path : [])),
     namespace: stringAt(kustomization, "namespace") || undefined,
     hasNameAffix: Boolean(stringAt(kustomization, "namePrefix") || stringAt(kustomization, "nameSuffix")),
     isComponent: stringAt(kustomization, "kind") === "Component",
   };
+}
+
+function listDisabledPaths(text: string, folder: string): readonly string[] {
+  const entries = text.split("\n").flatMap((line) => /^#[# ]*- +(?:path: +)?["']?([\w./-]+)/.exec(line.trim())?.[1] ?? []);
+  return entries.map((name) => path.resolve(folder, name)).filter((target) => target !== folder && isWithin(target, folder));
 }
 
 function listReferences(kustomization: Value, file: string, modifiesResources: boolean): readonly PathReference[] {

@@ -42,6 +42,8 @@ export interface RepositoryIndex {
   isFragment(file: string): boolean;
   readonly listIncludingFolders: KustomizationIndex["listIncludingFolders"];
   readonly listInnerOverlays: KustomizationIndex["listInnerOverlays"];
+  readonly findDisablingKustomization: KustomizationIndex["findDisablingKustomization"];
+  readonly isUnlistedBesideKustomization: KustomizationIndex["isUnlistedBesideKustomization"];
   /** Lists the files whose declarations are known only after rendering: templates, patches and incomplete objects. */
   listFilesNeedingRendering(): readonly string[];
   /**
@@ -55,7 +57,7 @@ export interface RepositoryIndex {
 
 export interface RepositoryIndexOptions {
   readonly getDeclarationReaders: () => readonly ApplyDeclarationReader[];
-  readonly kustomizations: Pick<KustomizationIndex, "isFragment" | "findUsage" | "listIncludingFolders" | "listInnerOverlays">;
+  readonly kustomizations: Omit<KustomizationIndex, "refresh">;
   /** Whether a file holds saved live objects. Such files are not indexed, because they declare no applies. */
   readonly holdsSavedLiveObjects: (file: string) => boolean;
   /** The repository roots until the first `refresh`, which piped input does not cause. */
@@ -219,6 +221,8 @@ export function createRepositoryIndex({
     isFragment: kustomizations.isFragment,
     listIncludingFolders: kustomizations.listIncludingFolders,
     listInnerOverlays: kustomizations.listInnerOverlays,
+    findDisablingKustomization: kustomizations.findDisablingKustomization,
+    isUnlistedBesideKustomization: kustomizations.isUnlistedBesideKustomization,
     listFilesNeedingRendering: () =>
       [...parsedFiles.all()].flatMap(([file, { parsedContent }]) => {
         if (parsedContent === undefined) return [];

@@ -150,6 +150,8 @@ export function explainSkippedFileRole(role: FileRole): string | undefined {
       return `input of the overlay ${role.consumedBy}, which changes it before it is applied`;
     case "kustomization":
       return "a kustomization, which is built before it is applied";
+    case "disabled":
+      return `commented out in ${role.disabledIn}`;
     case "values":
       return "values of a Helm chart";
     case "chart":

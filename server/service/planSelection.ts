@@ -21,7 +21,7 @@ import { buildFails } from "../rules/buildFails.ts";
 import { withRefusedDocuments } from "./namedFiles.ts";
 import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";
 import type { UnitSelection, Workspace } from "./selectUnits.ts";
-import { createConfigErrorPlan, createCrashPlan, withUnusedInputs } from "./unplannedInputs.ts";
+import { createConfigErrorPlan, createCrashPlan, createUnusedFilePlan, withUnusedInputs } from "./unplannedInputs.ts";
 
 export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher {
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;
@@ -40,6 +40,8 @@ export interface PlannedSelection {
 export async function planSelectedUnit(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
   const configErrorPlan = createConfigErrorPlan(planner.files, selection);
   if (configErrorPlan !== undefined) return { plan: configErrorPlan, childUnits: [] };
+  if (selection.isUnused)
+    return { plan: createUnusedFilePlan(selection, planner.getRuleConfig(selection.unit.declaredAt.file)), childUnits: [] };
   const stopPrefetch = startHelmReleasePrefetch(planner, selection, options);
   return renderAndPlan(planner, selection, selection.runsHere ? { ...options, runsHere: true } : options)
     .catch((error: unknown) => ({ plan: createCrashPlan(selection, error), childUnits: [] }))

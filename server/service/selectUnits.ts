@@ -6,6 +6,7 @@ import { groupBy } from "../common/groupBy.ts";
 import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import type { InputFileText } from "../model/plan.ts";
+import { findUnrenderedSource, isDeployedJsonnet, isUnusedInput } from "./unappliedInputs.ts";
 
 export interface UnitSelection {
   readonly unit: ApplyUnit;
@@ -20,6 +21,8 @@ export interface UnitSelection {
   readonly isRequested?: true;
   /** Set for an overlay that others include. It is planned only if `confirmInnerOverlays` finds that it is a unit of its own. */
   readonly inner?: InnerUnit;
+  /** Set if no kustomization uses the inputs. Each then gets a note, and is not checked. */
+  readonly isUnused?: true;
   /** See `PlanOptions.runsHere`. */
   readonly runsHere?: boolean;
   /** Tells the user why this unit was selected and others were not. */
@@ -41,16 +44,32 @@ export async function selectUnits(
   const listedUnitsPerInput = await Promise.all(
     inputs.map(({ name, path = name, text }) => workspace.catalog.findUnitsListedIn(path, text)),
   );
-  const selections = selectUnitsForInputFiles(
-    workspace,
-    inputs.filter((_, index) => listedUnitsPerInput[index]?.length === 0),
-    isSingleApply,
-  );
+  const inputPaths = new Set(inputs.map((input) => input.path));
+  const [appliedInputs, unusedInputs, unrenderedUnits] = [[] as InputFileText[], [] as InputFileText[], [] as ApplyUnit[]];
+  for (const [index, input] of inputs.entries()) {
+    if (listedUnitsPerInput[index]?.length !== 0 || isDeployedJsonnet(workspace, input)) continue;
+    const unrenderedUnit = findUnrenderedSource(workspace, input, inputPaths);
+    if (unrenderedUnit !== undefined) unrenderedUnits.push(unrenderedUnit);
+    else (isUnusedInput(workspace, input) ? unusedInputs : appliedInputs).push(input);
+  }
+  const selections = [
+    ...selectUnitsForInputFiles(workspace, appliedInputs, isSingleApply),
+    ...unusedInputs.map((input) => selectUnusedFile(workspace, input)),
+  ];
   const selectedUnitIds = new Set(selections.map(({ unit }) => unit.id));
-  const additionalUnits = [...listedUnitsPerInput.flat(), ...workspace.catalog.findUnindexedUnits()].filter(
+  const additionalUnits = [...listedUnitsPerInput.flat(), ...unrenderedUnits, ...workspace.catalog.findUnindexedUnits()].filter(
     ({ id }) => !selectedUnitIds.has(id),
   );
   return [...selections, ...additionalUnits.map((unit) => ({ unit, inputs: [], isWhole: true }))];
+}
+
+function selectUnusedFile({ files }: Workspace, input: InputFileText): UnitSelection {
+  return {
+    unit: createPlainManifestUnit([input], files.getWorkspaceScope().repositoryRoots),
+    inputs: [input],
+    isWhole: true,
+    isUnused: true,
+  };
 }
 
 function selectUnitsForInputFiles(

@@ -21,8 +21,14 @@ export function createUnitFilesFactory(
   files: WorkspaceFiles,
   inputs: readonly InputFileText[],
 ): (rendered: RenderedUnit | undefined) => WorkspaceFiles {
-  const listInputNamespaces = memoize((allInputs: readonly InputFileText[]) =>
-    collectNamespaceNames(allInputs.flatMap(({ text }) => parseDocsMentioningNamespace(text))),
+  const listInputNamespaces = memoize(
+    (allInputs: readonly InputFileText[]) =>
+      new Set(
+        allInputs.flatMap(({ text, path = "" }) => {
+          const names = collectNamespaceNames(parseDocsMentioningNamespace(text));
+          return names.size === 0 ? [] : [...names, ...files.listNewNamespaceNames(path)];
+        }),
+      ),
   );
   const scanWorkspaceCrds = memoize((workspaceFiles: WorkspaceFiles) => workspaceFiles.refreshCustomKinds());
   // With Flux and Argo CD, CRDs and Namespaces may come from any other unit in the repository, even one that is not being checked.
@@ -52,7 +58,7 @@ export function createUnitFilesFactory(
         renderedNamespaces.has(name) ||
         files.hasNamespace(name) ||
         listInputNamespaces(inputs).has(name) ||
-        (hasDeployer && repositoryKinds.hasNamespace(name)),
+        (hasDeployer && repositoryKinds.hasNamespace(name, files.listNewNamespaceNames)),
       findKindInExplicitCrds(apiVersion, kind) {
         const id = `${apiVersion} ${kind}`;
         if (!customKindsById.has(id))

@@ -1,5 +1,6 @@
 /** Accounts for the units and files that yield no planned object, so that none of them goes unreported. */
 import path from "node:path";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import { getUnitEntryFile } from "../catalog/units.ts";
 import { locateFileStart } from "../deployers/applyUnit.ts";
@@ -7,6 +8,8 @@ import type { WorkspaceFiles } from "../files/files.ts";
 import type { InputFileText, Plan } from "../model/plan.ts";
 import { assemblePlan } from "../plan/fragment.ts";
 import { describeUnexpectedError } from "../render/refusals.ts";
+import { unusedFile } from "../rules/unusedFile.ts";
+import { createUnitFinding } from "../units/unitFindings.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
 /**
@@ -20,6 +23,20 @@ export function createConfigErrorPlan(files: WorkspaceFiles, { unit }: UnitSelec
     if (reason !== undefined) return assemblePlan(unit, [{ leftOut: [{ ...locateFileStart(file), reason, broken: true }] }]);
   }
   return undefined;
+}
+
+/** Creates the plan of a file that no kustomization uses, which has only a note. */
+export function createUnusedFilePlan({ unit, inputs }: UnitSelection, config: Pick<Snapshot, "levels" | "ignores">): Plan {
+  const [{ file }, text] = [unit.declaredAt, inputs[0]?.text ?? ""];
+  const line = /^apiVersion:.*/m.exec(text);
+  const range = { start: line?.index ?? 0, end: (line?.index ?? 0) + (line?.[0].length ?? 0) };
+  const statement = {
+    verdict: "notChecked",
+    detail: "no kustomization uses this file",
+    advice: "List it if it should be applied",
+  } as const;
+  const finding = createUnitFinding({ rule: unusedFile, ...statement, file, range }, config, text);
+  return assemblePlan(unit, [{ findings: finding === undefined ? [] : [finding], texts: new Map([[file, text]]) }]);
 }
 
 export function createCrashPlan({ unit }: UnitSelection, error: unknown): Plan {

@@ -26,6 +26,7 @@ const toolConfigApiGroups: ReadonlySet<string> = new Set([
   "kuttl.dev",
   "score.dev",
   "skaffold",
+  "tanka.dev",
   "test.gatekeeper.sh",
 ]);
 

@@ -176,7 +176,7 @@ test("Namespaces are indexed like CRDs, and additions and removals are noticed",
     "other.yaml": "apiVersion: example.org/v1\nkind: Namespace\nmetadata: {name: foreign}\n",
     "role.yaml": "apiVersion: v1\nkind: RoleBinding\nmetadata: {name: subject}\nsubjects: [{kind: Namespace, name: inner}]\n",
   });
-  const found = (...names: readonly string[]): readonly boolean[] => names.map((name) => kinds.hasNamespace(name));
+  const found = (...names: readonly string[]): readonly boolean[] => names.map((name) => kinds.hasNamespace(name, () => []));
   expect(found("plain", "second", "listed", "json")).toEqual([true, true, true, true]);
   expect(found("broken", "foreign", "subject", "inner", "")).toEqual([false, false, false, false, false]);
 
