@@ -29,6 +29,8 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
       "unpatched-field",
       "unset-variable",
       "ignored-field",
+      "ignored-edit",
+      "project-refuses",
       "deployer-option",
       "stays-out-of-sync",
     ],

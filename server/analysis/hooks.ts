@@ -1,8 +1,13 @@
 /** Decides whether an object with a hook annotation is a hook. That depends on the tool that applies it: see `Deployer.runsHook`. */
+
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
+import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
+import type { ManifestObject } from "../../shared/manifest/model.ts";
+import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { kubectlClientSideManager } from "../../shared/ownership/managers.ts";
 import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
-import { readDeployerConfig } from "../deployers/deployedBy.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
+import { getControllerKey, readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { Deployer } from "../deployers/deployer.ts";
 import { helmCliDeployer } from "../deployers/helm/command.ts";
 import { deployers, findDeployer } from "../deployers/registry.ts";
@@ -21,6 +26,34 @@ const maxNeighbours = 20;
 /** Explains why an object is not compared with a live object: it has no name to look up, or it is a hook. Undefined if it is compared. */
 export function explainUncompared(sources: HookSources, file: OpenFile, summary: ObjectSummary): string | undefined {
   return summary.namelessReason ?? (isHook(sources, file, summary) ? summary.hook?.description : undefined);
+}
+
+/** Whether the object is a hook that the file's only deployer creates, so that it is checked like a new object. */
+export function isCreatedHook(sources: HookSources, file: OpenFile, summary: ObjectSummary): boolean {
+  if (summary.hook?.isNeverDeployed !== false || file.deployers.length !== 1) return false;
+  const hasKnownName = !Object.values(summary.key).some((name = "") => nameContainsPlaceholder(name));
+  return hasKnownName && findDeployer({ controller: file.deployers[0] })?.createsHooks === true && isHook(sources, file, summary);
+}
+
+/** A hook does not exist when it is created. One that cannot be looked up is taken to be absent where its deployer's object was read. */
+export function getHookAnswer({ live }: HookSources, { target, deployers }: OpenFile, key: ObjectKey): LiveLookupResult {
+  const answer = live.answer(target, key);
+  if ("live" in answer) return { state: "absent", source: answer.source };
+  if ("source" in answer) return answer;
+  const controllerKey = deployers[0] && getControllerKey(deployers[0]);
+  const controllerAnswer = controllerKey && live.answer(target, controllerKey);
+  if (controllerAnswer === undefined || !("live" in controllerAnswer || controllerAnswer.state === "absent")) return answer;
+  const { source } = controllerAnswer;
+  return { state: "absent", source: source.from === "cluster" ? { ...source, namespace: key.namespace } : source };
+}
+
+/** The deployer completes a hook's generateName before it sends the hook. */
+export function withHookName(object: ManifestObject): ManifestObject {
+  const { name, generateName, value } = object;
+  const metadata = valueAt(value, "metadata");
+  if (name !== undefined || generateName === undefined || !isMap(value) || !isMap(metadata)) return object;
+  const fullName = `${generateName}hook`;
+  return { ...object, name: fullName, value: new Map(value).set("metadata", new Map(metadata).set("name", fullName)) };
 }
 
 export function isHook(sources: HookSources, file: OpenFile, summary: ObjectSummary): boolean {

@@ -30,6 +30,7 @@ import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../live/relea
 import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { doesAnyRuleReportFailure } from "../rules/check.ts";
 import { listRefusedRedefinitions } from "../rules/sameObjectTwice.ts";
+import { collectComparisonFacts, collectControllerSpecs } from "./comparisonFacts.ts";
 
 /** Summarizes what an apply does to one object. `isFullyParsed` is false if syntax errors made the parser skip parts of the document. */
 export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, hasError: boolean): ObjectOutcome {
@@ -57,6 +58,9 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     }),
     ...(action === "fail" && !isRedefinitionRefused && canBeCreatedAnew(snapshot) && { failsOnlyWhileLive: true }),
     ...measureExtent(snapshot, action),
+    comparison: collectComparisonFacts(snapshot, action),
+    ...collectControllerSpecs(snapshot),
+    ...(snapshot.sharedWith && { sharedWith: snapshot.sharedWith.name }),
     caveats: action === "fail" || action === "notChecked" ? [] : listCaveats(snapshot, action, possibleReset),
     applier,
     appliedBy: describeApplierOfObject(snapshot),

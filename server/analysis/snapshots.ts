@@ -6,14 +6,14 @@
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";
 import { getClusterLookupNamespace } from "../../shared/ownership/sentObject.ts";
-import type { Applier, LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { type Applier, getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatAge } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { hasSameElements, isSameJson } from "../common/graph.ts";
 import { isSameDeployerConfig, readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { DeployerConfig } from "../deployers/deployer.ts";
 import { findOtherTrackingUnit } from "../deployers/otherUnit.ts";
-import { resolveApplyPolicy, resolvePrunedObjects } from "../deployers/policy.ts";
+import { findUnitApplier, resolveApplyPolicy, resolvePrunedObjects } from "../deployers/policy.ts";
 import { disablesSubstitution } from "../deployers/registry.ts";
 import { type DocumentCache, toKindId, toNamespaceId } from "../documents/documentCache.ts";
 import type { ObjectHistory } from "../documents/history.ts";
@@ -28,7 +28,7 @@ import type { NamespaceChecker } from "../live/namespaces.ts";
 import type { HelmReleaseStore } from "../live/releases.ts";
 import type { ApplierResolver } from "./appliers.ts";
 import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } from "./applySet.ts";
-import { explainUncompared } from "./hooks.ts";
+import { explainUncompared, getHookAnswer, isCreatedHook, withHookName } from "./hooks.ts";
 import { withLiteralTexts } from "./literalTexts.ts";
 import type { PlacementResolver } from "./placements.ts";
 import type { PruneAnalyzer } from "./pruning.ts";
@@ -66,6 +66,8 @@ export interface SnapshotFacts
   readonly replaces?: readonly Value[];
   /** Set if the cluster does not serve the object's kind yet, but the apply first installs its CRD, from a chart's `crds/` or an earlier unit. */
   readonly installsCrdFirst?: true;
+  /** Set for a hook that is checked like a new object. */
+  readonly isHook?: true;
   readonly storedLiveAnswer: SavedObjectOrLiveAnswer;
   readonly duplicate: DuplicateObject | undefined;
   /** When these facts were computed. */
@@ -86,7 +88,9 @@ export function resolveObjectApplier(sources: SnapshotDependencies, object: Loca
   const evidence = otherCluster?.reason ?? explainUncompared(sources, file, summary);
   if (evidence !== undefined) {
     const applier: Applier = { decided: false, ask: false, candidates: [], evidence, ...(otherCluster && { isForOtherCluster: true }) };
-    return { applier, deployerIndex: -1, timestamps: [] };
+    const hookApplier =
+      otherCluster === undefined && isCreatedHook(sources, file, summary) ? findHookApplier(sources, object, applier) : undefined;
+    return { applier: hookApplier ?? applier, deployerIndex: hookApplier === undefined ? -1 : 0, timestamps: [] };
   }
   const answer = live.answer(file.target, summary.key);
   const deployer = appliers.findDeployer(file, answer);
@@ -95,6 +99,15 @@ export function resolveObjectApplier(sources: SnapshotDependencies, object: Loca
     deployerIndex: deployer === undefined ? -1 : file.deployers.indexOf(deployer),
     timestamps: "live" in answer ? listShownTimestamps(answer) : [],
   };
+}
+
+function findHookApplier(
+  { live, documentCache }: SnapshotDependencies,
+  { file, yamlDocument, objectIndex }: LocatedObject,
+  undecided: Applier,
+): Applier | undefined {
+  const manifest = documentCache.document(yamlDocument).objects[objectIndex]?.value ?? null;
+  return findUnitApplier({ ...readDeployerConfig(live, file, file.deployers[0]), manifest, live: undefined }, undecided, () => undefined);
 }
 
 /** Returns the deletion timestamp and, for an object that cannot be refreshed, the time it was read. */
@@ -115,7 +128,7 @@ export function collectSnapshotFacts(
   const { key } = summary;
   const uncomparedReason = sources.placements.findOtherCluster(file)?.reason ?? explainUncompared(sources, file, summary);
   // A hook, or an object that is for another cluster or whose name is not yet known, can be validated but has no live object to compare with.
-  if (uncomparedReason !== undefined)
+  if (uncomparedReason !== undefined && !applier.decided)
     return {
       applier,
       config: {},
@@ -142,6 +155,7 @@ export function collectSnapshotFacts(
     now,
     formattedAges: timestamps.map((time) => formatAge(time, now)).join(),
     config,
+    ...(uncomparedReason !== undefined && { isHook: true }),
     ...(replacedObjects.length > 0 && { replaces: replacedObjects }),
     ...(namespaceProblem !== undefined && { namespaceProblem }),
     ...(precedesNamespace && { precedesNamespace }),
@@ -193,6 +207,7 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
     a.namespaceProblem === b.namespaceProblem &&
     a.precedesNamespace === b.precedesNamespace &&
     a.definesKind === b.definesKind &&
+    a.isHook === b.isHook &&
     a.keepsLiveCrd === b.keepsLiveCrd &&
     a.installsCrdFirst === b.installsCrdFirst &&
     isSameDuplicate(a.duplicate, b.duplicate)
@@ -206,11 +221,13 @@ export function buildSnapshot(
 ): Snapshot | undefined {
   const { live, kinds, documentCache, history, namespaceFlag } = sources;
   const document = documentCache.document(yamlDocument);
-  const manifestObject = document.objects[objectIndex];
-  if (manifestObject === undefined) return undefined;
+  const writtenObject = document.objects[objectIndex];
+  if (writtenObject === undefined) return undefined;
+  const manifestObject = facts.isHook ? withHookName(writtenObject) : writtenObject;
   const { levels, ignores, names, target, rendered } = file;
   const { applier, duplicate, storedLiveAnswer, now, definesKind } = facts;
-  const answer = "state" in storedLiveAnswer && storedLiveAnswer.state === "off" ? storedLiveAnswer : live.answer(target, summary.key);
+  const ownAnswer = "state" in storedLiveAnswer && storedLiveAnswer.state === "off" ? storedLiveAnswer : live.answer(target, summary.key);
+  const answer = facts.isHook ? getHookAnswer(sources, file, summary.key) : ownAnswer;
   const renderFacts = file.renderFacts?.[getObjectId(summary.key)];
   const effectiveAnswer: LiveLookupResult =
     facts.installsCrdFirst && answer.state === "noSuchKind"
@@ -232,6 +249,7 @@ export function buildSnapshot(
     names,
     now,
     ...(definesKind && { definesKind }),
+    ...(facts.isHook && { formerHook: getUpToDateLiveObject(ownAnswer) }),
     ...(facts.precedesNamespace && { precedesNamespace: true }),
     ...(facts.keepsLiveCrd && { keepsLiveCrd: true }),
     ...resolveDeployerFields(facts, manifestObject.value, effectiveAnswer),

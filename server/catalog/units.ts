@@ -82,7 +82,7 @@ export function withDeclaration({ id, parent }: Pick<ApplyUnit, "id" | "parent">
     source: toUnitSource(declaration),
     declaredAt: { file, range },
     declaration,
-    ...(deployer && { deployer }),
+    ...(deployer && { deployer: parent && id.endsWith(`@${parent.id}`) ? { ...deployer, isBuiltRepeatedly: true } : deployer }),
     ...(parent && { parent }),
   };
 }

@@ -28,7 +28,7 @@ export interface JsonReport {
 export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonLocation {
   readonly source: ApplyUnit["source"]["kind"];
   /** What the deployer starts; absent for an ordinary apply. */
-  readonly decision?: Pick<UnitDecision, "action" | "cause" | "reason">;
+  readonly decision?: Pick<UnitDecision, "action" | "cause" | "reason" | "verdict"> & { readonly manual?: true };
   readonly objects: readonly (JsonLocation &
     Partial<NotCheckedReason> & { readonly object: ObjectKey; readonly action: PlanAction } & JsonStepMarks)[];
   /** Effects of the apply beyond `objects` that were not checked. */
@@ -139,7 +139,7 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
     name,
     tool,
     source: source.kind,
-    ...(plan.decision && { decision: { action: plan.decision.action, cause: plan.decision.cause, reason: plan.decision.reason } }),
+    ...(plan.decision && { decision: toJsonDecision(plan.decision) }),
     ...toJsonLocation(run, plan, declaredAt),
     objects: plan.objects.map((plannedObject) => ({
       object: toJsonKey(plannedObject.object),
@@ -156,6 +156,10 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
     ...(plan.outOfScope.length > 0 && { outOfScope: plan.outOfScope.map(toJsonGap) }),
     summary: countActions([plan]),
   };
+}
+
+function toJsonDecision({ action, cause, reason, verdict, isManual }: UnitDecision): NonNullable<JsonUnit["decision"]> {
+  return { action, cause, reason, ...(verdict && { verdict }), ...(isManual && { manual: true }) };
 }
 
 function toJsonLocation({ getFileName }: PlanRun, plan: Plan, { file, range }: SourceLocation): JsonLocation {

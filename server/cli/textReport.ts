@@ -16,6 +16,7 @@ import {
   summarize,
   willUnitFail,
 } from "../plan/summary.ts";
+import { listVerdictLines } from "../plan/verdicts.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";
@@ -48,7 +49,8 @@ export function printTextReport(run: PlanRun, useColor: boolean): string {
     }
     if (verified !== undefined) blocks.push(formatServerAnswer(object, verified.summary, verified.details));
   }
-  return `${[...blocks, formatSummary(run, styles)].join("\n\n")}\n`;
+  const summary = [...listVerdictLines(run.plans).map(sanitizeLine), formatSummary(run, styles)].join("\n");
+  return `${[...blocks, summary].join("\n\n")}\n`;
 }
 
 function formatServerAnswer(object: PlannedObject["object"], heading: string, lines: readonly string[]): string {
@@ -103,7 +105,7 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
   const { counts, isConclusive } = summarize(run.plans);
   const objectCount = run.plans.reduce((sum, { objects }) => sum + objects.length, 0);
   const hookCount = run.plans.flatMap(({ objects }) =>
-    objects.filter(({ hook, isDeferred }) => hook?.isCounted === false && !isDeferred),
+    objects.filter(({ hook, isDeferred, action }) => hook?.isCounted === false && !isDeferred && action !== "unchanged"),
   ).length;
   const outcome = [
     formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }) + formatNotCheckedReasons(run.plans),

@@ -65,6 +65,9 @@ export function readDeployerConfig(
     liveController,
     settings: readObject(settingsKeys.settings),
     parameters: readObject(settingsKeys.parameters),
+    project:
+      settingsKeys.project && liveObjects.answer(target, settingsKeys.project).state === "absent" ? null : readObject(settingsKeys.project),
+    workload: readObject(settingsKeys.workload),
   };
 }
 
@@ -85,6 +88,8 @@ export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): bool
     ) &&
     a.settings === b.settings &&
     a.parameters === b.parameters &&
+    a.project === b.project &&
+    a.workload === b.workload &&
     isSameRelease
   );
 }
@@ -104,7 +109,15 @@ export function readLiveController(liveObjects: LiveObjectLookup, target: Cluste
   const key = getControllerKey(controller);
   const liveController = key && getUpToDateLiveObject(liveObjects.answer(target, key));
   if (liveController === undefined || controller.changesFolder) return liveController;
-  return joinSourcePaths(liveController) === joinSourcePaths(controller.value) ? liveController : undefined;
+  return joinSourcePaths(liveController) === joinSourcePaths(controller.value) || isMoved(controller, liveController)
+    ? liveController
+    : undefined;
+}
+
+/** Whether a live object with another path is still this one: the repository defines no other of its name, and only the path differs. */
+function isMoved(controller: DeployerObject, liveController: Value): boolean {
+  const isOnlyDefinition = controller.sameName.size === 1 && !controller.isBuiltRepeatedly;
+  return isOnlyDefinition && findDeployer({ controller })?.hasSameTarget?.(controller.value, liveController) === true;
 }
 
 /** Lists the deployer objects above a unit that share their name with another, so that their live object tells the clusters apart. */

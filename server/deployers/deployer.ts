@@ -8,6 +8,7 @@ import type { ApplyMethod, LiveObject } from "../../shared/ownership/snapshot.ts
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { ChartIdentity, UpgradeFlags } from "../render/helm/release.ts";
+import type { ComparedUnit, StepPredictions } from "./comparedUnit.ts";
 import type { UnitDiscovery } from "./discovery.ts";
 import type { FieldHandover, FieldOfObject, SettlingEdits } from "./fieldHandover.ts";
 import type { HookRequest, HookRun, PreflightFinding, PreflightRequest } from "./preflight.ts";
@@ -25,12 +26,16 @@ export interface Deployer {
   getComparison?(request: ApplyRequest): ComparisonPolicy | undefined;
   /** The decide stage: what the tool starts for a unit. Undefined if it simply applies, or if its decision cannot be known. */
   decide?(request: DecisionRequest): UnitDecision | undefined;
+  /** The decide stage of a tool that compares all objects first. It also says how far the apply gets, and what becomes of hooks. */
+  decideAfterComparison?(config: DeployerConfig, unit: ComparedUnit): ComparedUnitResult;
   /** Set if `decide` can answer a change of the controller object with an uninstall. */
   readonly mayReinstall?: true;
   /** The decide stage: what the tool checks or discards of a release as a whole, before it applies any object. */
   preflight?(request: PreflightRequest): readonly PreflightFinding[];
   /** Whether the tool honours an object's hook annotation. Otherwise it applies the object like any other. */
   runsHook?(hook: { readonly isForHelm: boolean }): boolean;
+  /** Set if the tool sends each hook as a new object, by the same method as its other objects. */
+  readonly createsHooks?: true;
   /** The apply stage: what the tool does with a hook of a release. */
   predictHook?(request: HookRequest): HookRun;
   /** The apply stage: when the unit is applied, relative to the others of a commit. */
@@ -54,6 +59,8 @@ export interface Deployer {
   findTrackingOwner(liveObject: Value, config: DeployerConfig): TrackingOwner | undefined;
   /** Lists the objects that the deployer last applied, from the status of its live controller object. */
   inventory?(liveController: Value): readonly ObjectKey[];
+  /** Whether two controller objects of one name deploy from the same repository to the same place, whatever their folders. */
+  hasSameTarget?(a: Value, b: Value): boolean;
   /** Returns the objects that are deleted along with `owner`. Undefined if there are none, or `owner` is not one of this tool's objects. */
   findCascadingDeletion?(owner: Value): CascadingDeletion | undefined;
   /** Returns the keys of the objects that hold the tool's cluster-wide settings, such as argocd-cm. */
@@ -81,9 +88,28 @@ export interface DecisionRequest {
 
 /** What a deployer starts for a unit. After `nothing` and `blocked`, the unit's plan is that of a later apply. */
 export interface UnitDecision {
-  readonly action: "nothing" | "blocked" | "upgrade" | "reinstall";
+  readonly action: "nothing" | "blocked" | "upgrade" | "reinstall" | "sync";
   /** Callers switch on this, never on the text of `reason`. */
-  readonly cause: "suspended" | "unchanged" | "changed" | "target-changed" | "retries-exhausted" | "waiting" | "missing-dependency";
+  readonly cause:
+    | "suspended"
+    | "unchanged"
+    | "changed"
+    | "target-changed"
+    | "retries-exhausted"
+    | "waiting"
+    | "missing-dependency"
+    | "comparison-error"
+    | "apply-error"
+    | "project"
+    | "shared-object"
+    | "would-empty"
+    | "needs-confirmation"
+    | "prune-disabled"
+    | "self-heal-disabled";
+  /** How the unit ends, if its deployer compares before it applies. A sync that starts and stops half-way is `blocked` too. */
+  readonly verdict?: "no-sync" | "syncs" | "blocked" | "stays-out-of-sync";
+  /** Set if the deployer waits for a person to start the apply. The plan is that of this apply. */
+  readonly isManual?: true;
   /** A clause such as "Kustomization apps is suspended". */
   readonly reason: string;
   readonly nextStep?: string;
@@ -97,7 +123,14 @@ export interface UnitDecision {
   readonly restoredObjects?: readonly ObjectKey[];
 }
 
+export interface ComparedUnitResult extends StepPredictions {
+  /** Undefined if it cannot be known. */
+  readonly decision: UnitDecision | undefined;
+}
+
 export interface UnitOrdering {
+  /** Set if the unit can wait for no other. It acts on each commit by itself, and retries what fails. */
+  readonly isIndependent?: true;
   /** The controller objects that must be ready first. */
   readonly dependencies: readonly ObjectKey[];
   /** The objects that must be ready before the unit itself counts as ready. */
@@ -134,7 +167,7 @@ export interface CascadingDeletion {
   deletesObject(liveObject: Value): boolean | undefined;
 }
 
-export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value">;
+export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value" | "writtenProjects">;
 
 /** What is known of the deployer's configuration for a unit. It is empty where the tool is only inferred from managedFields. */
 export interface DeployerConfig {
@@ -146,13 +179,17 @@ export interface DeployerConfig {
   /** The deployer's live settings, and the parameters that it is started with (see `Deployer.getSettingsObjectKeys`), if they could be read. */
   readonly settings?: Value | undefined;
   readonly parameters?: Value | undefined;
+  /** The live object that limits what the unit may deploy; null if the cluster lacks it. */
+  readonly project?: Value | null | undefined;
+  /** The live workload that runs the deployer, whose image shows its version. */
+  readonly workload?: Value | undefined;
   /** The Helm release, if the unit is a chart. */
   readonly release?: TrackingOwner | undefined;
   readonly lastRelease?: LastHelmRelease | undefined;
   readonly upgradeFlags?: UpgradeFlags | undefined;
 }
 
-export type SettingsObjectKeys = { readonly [Name in "settings" | "parameters"]?: ObjectKey };
+export type SettingsObjectKeys = { readonly [Name in "settings" | "parameters" | "project" | "workload"]?: ObjectKey };
 
 /** The release revision that Helm last deployed. */
 export interface LastHelmRelease {

@@ -14,6 +14,12 @@ export interface DeployerObject {
   readonly sameName: ReadonlySet<Value>;
   /** Set if the commit points the live object at this folder, so that another path there does not mean another cluster. */
   readonly changesFolder?: true;
+  /** Set if several overlays or releases build the object, each perhaps for another cluster. */
+  readonly isBuiltRepeatedly?: true;
+  /** The `spec` that the cluster will hold after the commit, if that is not the one written. */
+  readonly storedSpec?: Value;
+  /** The repository's definitions of the project that the object belongs to; absent if it has none. */
+  readonly writtenProjects?: readonly Value[];
 }
 
 export interface GitOpsObject extends DeployerObject {

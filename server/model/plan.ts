@@ -26,6 +26,7 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
+import type { ComparisonFacts } from "../deployers/comparedUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
 import type { Placement } from "../deployers/destination.ts";
 import type { GitChanges } from "../files/gitChanges.ts";
@@ -128,6 +129,12 @@ export interface ObjectOutcome {
    * last apply does not own.
    */
   readonly otherWrites?: "elsewhere" | "displaced" | undefined;
+  /** Set for a hook, and if the object's deployer compares before it applies. */
+  readonly comparison?: ComparisonFacts | undefined;
+  /** The other unit that tracks the live object, such as "Application shop". */
+  readonly sharedWith?: string;
+  /** For an object that declares a unit which compares before it applies: its `spec` in the cluster now, and after this apply. */
+  readonly specs?: { readonly before: Value | undefined; readonly after: Value | undefined };
   /** A key of this Secret that the live Secret lacks. Without that key the chart may refuse to upgrade. */
   readonly missingKey?: string;
   /** Why no live object was looked up: the name is generated or has a placeholder, or the object is a hook. */
@@ -183,11 +190,19 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   readonly action: PlanAction;
   /** Set if only a later apply takes this action: the deployer starts nothing now, or a failure stops it first. */
   readonly isDeferred?: true;
+  /** What a deployer that compares first does with the object now. `skipped`: it sees nothing to do. `stopped`: it does not get that far. */
+  readonly deployerStep?: "applied" | "skipped" | "stopped";
   /** Set if a race decides whether the object is deleted or replaced. */
   readonly isUncertain?: true;
   /** Set for an object that the unit no longer has. `owner`: the object whose deletion takes it along. */
-  readonly removal?: { readonly owner: ObjectKey | undefined; readonly sparedBy: PrunePolicy["sparedBy"] };
-  /** Set for a hook of a Helm release. Every upgrade runs it, so its action counts as a change only if it fails or loses data. */
+  readonly removal?: {
+    readonly owner: ObjectKey | undefined;
+    readonly sparedBy: PrunePolicy["sparedBy"];
+    /** The new object that takes its place. */
+    readonly successor: ObjectKey | undefined;
+    readonly cascades: boolean;
+  };
+  /** Set for a hook. Every upgrade or sync runs it, so its action counts as a change only if it fails or loses data. */
   readonly hook?: { readonly isCounted: boolean };
   readonly verified?: DryRunReport;
   /** The input for further predictions, such as a migration. Must never be printed. Present only if `PlanOptions.snapshots` is set. */

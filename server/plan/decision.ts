@@ -49,7 +49,8 @@ export function withDecision(plan: Plan, decision: UnitDecision | undefined, set
   );
   const isWorthSaying = finding !== undefined && (!isRoutine || deferredObjects.length > 0);
   const otherFindings = plan.findings.filter(({ code }) => code !== deferredApply.code);
-  return { ...plan, decision, objects, findings: isWorthSaying ? [finding, ...otherFindings] : otherFindings };
+  const verdict = findDeployer({ controller: plan.unit.deployer })?.decideAfterComparison && ({ verdict: "blocked" } as const);
+  return { ...plan, decision: { ...decision, ...verdict }, objects, findings: isWorthSaying ? [finding, ...otherFindings] : otherFindings };
 }
 
 function isDriftCorrected({ restoredObjects }: UnitDecision, { action, object, hasCorrectedDrift }: PlannedObject): boolean {
@@ -107,7 +108,7 @@ function reportUninstallAfterFailure(plan: Plan, settings: RuleSettings): Plan {
   return finding === undefined ? plan : { ...plan, findings: [...plan.findings, finding] };
 }
 
-function deferChange(object: PlannedObject): PlannedObject {
+export function deferChange(object: PlannedObject): PlannedObject {
   if (!["create", "update", "replace", "delete", "fail"].includes(object.action)) return object;
   return { ...object, isDeferred: true, findings: object.findings.map((finding) => rewordFinding(finding, { isDeferred: true })) };
 }

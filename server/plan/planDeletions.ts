@@ -61,7 +61,7 @@ export function planRemovedObjects(
       object: key,
       action: isKept ? "unchanged" : "delete",
       ...(!isKept && removal.race !== undefined && { isUncertain: true }),
-      removal: { owner: removal.owner, sparedBy: removal.sparedBy },
+      removal: { owner: removal.owner, sparedBy: removal.sparedBy, successor, cascades: removal.cascades === true },
       file,
       range: findings[0]?.range ?? removal.range ?? { start: 0, end: 0 },
       findings,

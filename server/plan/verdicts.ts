@@ -13,6 +13,39 @@ export function describeSummary({ outcome, counts, extent }: Summary): string {
   return joinWithCommas(`${formatCount(extent.fields, "field")} would change`, formatActionCounts({ ...withoutUnchanged, update: 0 }));
 }
 
+const labelByVerdict = { blocked: "Sync is blocked", "stays-out-of-sync": "Stays OutOfSync", syncs: "Syncs", "no-sync": "No sync starts" };
+
+/** Groups the names of the units that have a verdict by its label, the most urgent first. */
+export function groupUnitsByVerdict(plans: readonly Plan[]): readonly { readonly label: string; readonly names: readonly string[] }[] {
+  return Object.entries(labelByVerdict).flatMap(([verdict, label]) =>
+    [false, true].flatMap((isManual) => {
+      const names = plans
+        .filter(({ decision }) => decision?.verdict === verdict && (decision.isManual === true && verdict === "syncs") === isManual)
+        .map(({ unit }) => unit.name);
+      return names.length === 0 ? [] : { label: isManual ? "Needs a manual sync" : label, names };
+    }),
+  );
+}
+
+/** One line for each verdict, such as "Sync is blocked: shop and billing". */
+export function listVerdictLines(plans: readonly Plan[]): readonly string[] {
+  return groupUnitsByVerdict(plans).map(({ label, names }) => `${label}: ${formatList(names)}`);
+}
+
+/** The verdict in a few words, if the counts of the plans would suggest another; otherwise empty. */
+export function describeUnexpectedVerdict(plans: readonly Plan[]): string {
+  const hasVerdict = (verdict: string): boolean => plans.some(({ decision }) => decision?.verdict === verdict);
+  const { outcome } = summarize(plans.filter(({ decision }) => decision?.verdict !== undefined));
+  if (hasVerdict("blocked")) return outcome === "fail" ? "" : "sync is blocked";
+  if (hasVerdict("stays-out-of-sync")) return "stays OutOfSync";
+  return hasVerdict("no-sync") && !hasVerdict("syncs") && outcome !== "unchanged" ? "no sync starts" : "";
+}
+
+/** Appends `describeUnexpectedVerdict` to a text. */
+export function appendVerdict(text: string, plans: readonly Plan[]): string {
+  return joinWithCommas(text, describeUnexpectedVerdict(plans));
+}
+
 function joinWithCommas(...texts: readonly string[]): string {
   return texts.filter((text) => text !== "").join(", ");
 }
@@ -71,7 +104,7 @@ function describeUnchangedObject({ object, applier }: PlannedObject, plans: read
   if (urgentPlan === undefined) return statement;
   if (summary.outcome !== "unchanged") return `${statement} · ${prefixUnitName(getUnitName(urgentPlan), describeSummary(summary))}`;
   if (plans[0]?.isPartial) return prefixUnitName(unitName, `No change to this file's objects${exemption}`);
-  return `${subject} would change nothing${exemption}`;
+  return appendVerdict(`${subject} would change nothing${exemption}`, plans);
 }
 
 function sortPlansByUrgency(plans: readonly Plan[]): readonly Plan[] {

@@ -2,17 +2,18 @@
 
 import { parsePathRules } from "../../shared/manifest/pathRules.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import type { UnitFinding } from "../model/plan.ts";
-import type { LocatedFinding, Session } from "../model/session.ts";
+import type { Plan, UnitFinding } from "../model/plan.ts";
+import type { Session } from "../model/session.ts";
+import { isDecidedByComparison } from "../plan/comparedDecision.ts";
 import { planRenderProblems } from "../plan/planRenderProblems.ts";
-import { advisesForce, createForceAdviceFilter } from "../rules/advice/force.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
-import { listChartLineNotes, listDocumentsFromFile, listFindingsFromFile } from "../units/sourceLocations.ts";
+import { listDocumentsFromFile } from "../units/sourceLocations.ts";
 import { listUnitFindings } from "../units/unitFindings.ts";
 import type { QueryContext } from "./context.ts";
+import { outlineFileUnits } from "./plans.ts";
+import { listShownFindings } from "./shownFindings.ts";
 
 /** A file with more objects than this waits for its whole overlay instead of being analyzed first. */
 const maxObjectsLoadedEarly = 10;
@@ -59,7 +60,9 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
     async getDiagnostics(uri) {
       await waitUntilReadyWhileTyping();
       const file = (await loadFileObjectsEarly(uri)) ?? (await analyzeWithoutWaiting(uri, false));
-      return file === undefined ? [] : [...listUnitFindingsIn(context, file), ...listShownFindings(context, file)];
+      if (file === undefined) return [];
+      const decidedPlans = outlineDecidedPlans(context, file);
+      return [...listUnitFindingsIn(context, file, decidedPlans), ...listShownFindings(context, file, decidedPlans)];
     },
     async getRulesProblems(uri) {
       const file = openFiles.get(uri);
@@ -68,36 +71,28 @@ export function createDiagnosticQueries(context: QueryContext): DiagnosticQuerie
   };
 }
 
-/** Lists the findings about whole units that are located in a file. */
-function listUnitFindingsIn({ builds, sources }: QueryContext, file: OpenFile): readonly UnitFinding[] {
-  return builds
-    .listUnits(file)
-    .flatMap(({ build, failed }) => (build ? listUnitFindings(sources, build) : failed ? planRenderProblems(failed, file).findings : []))
-    .filter((finding) => finding.file === file.path);
+/** The plans of the file's units whose deployer decides by its comparison, by their build. That decision adds findings, and revises others. */
+function outlineDecidedPlans(context: QueryContext, file: OpenFile): ReadonlyMap<UnitBuild, Plan> {
+  if (!listBuilds(context.builds.listUnits(file)).some((build) => isDecidedByComparison(build.file))) return new Map();
+  return new Map(
+    outlineFileUnits(context, file).flatMap(({ build, plan }) => (build && isDecidedByComparison(build.file) ? [[build, plan]] : [])),
+  );
 }
 
-/** Lists the findings of a file's own objects, and of the units that it is a source of. */
-export function listShownFindings({ analysis, builds, sources: { pruning } }: QueryContext, file: OpenFile): readonly LocatedFinding[] {
-  function withSafeAdvice(findings: readonly LocatedFinding[], appliedFile: OpenFile): readonly LocatedFinding[] {
-    // A long overlay is analyzed only for a file whose advice may depend on it.
-    if (!findings.some(advisesForce)) return findings;
-    return findings.map(createForceAdviceFilter(listObjectFindings(analysis, appliedFile)));
-  }
-
-  function listBuildFindings(build: UnitBuild): readonly LocatedFinding[] {
-    const movedObjectFindings =
-      build.unopenedProjectConfigPath === undefined ? [] : pruning.listRelocatedFindings(build.unopenedProjectConfigPath, file, build.file);
-    return [
-      ...withSafeAdvice(listFindingsFromFile(analysis, build, file), build.file),
-      ...pruning.listFindingsIn(file, build.file),
-      ...movedObjectFindings.map((finding) => ({ ...finding, related: listChartLineNotes(build) })),
-    ];
-  }
-
-  const build = builds.getBuild(file);
-  const ownFindings =
-    build === undefined
-      ? [...withSafeAdvice(listObjectFindings(analysis, file), file), ...pruning.listFindingsIn(file, file)]
-      : listBuildFindings(build);
-  return [...ownFindings, ...listBuilds(builds.listUnits(file), "candidate", "configures").flatMap(listBuildFindings)];
+/** Lists the findings about whole units that are located in a file. */
+function listUnitFindingsIn(
+  { builds, sources }: QueryContext,
+  file: OpenFile,
+  decidedPlans: ReadonlyMap<UnitBuild, Plan>,
+): readonly UnitFinding[] {
+  return builds
+    .listUnits(file)
+    .flatMap(({ build, failed }) =>
+      build
+        ? (decidedPlans.get(build)?.findings ?? listUnitFindings(sources, build))
+        : failed
+          ? planRenderProblems(failed, file).findings
+          : [],
+    )
+    .filter((finding) => finding.file === file.path);
 }

@@ -9,9 +9,9 @@ import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../units/fixes/sourceFixes.ts";
 import type { QueryContext } from "./context.ts";
-import { listShownFindings } from "./diagnostics.ts";
 import { addLeaveFixes } from "./leaveFields.ts";
 import { addSettleFixes } from "./settleFixes.ts";
+import { listShownFindings } from "./shownFindings.ts";
 
 export type FixQueries = Pick<Session, "fixesAt" | "getFixAll">;
 

@@ -10,7 +10,7 @@ import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import type { LocatedLens } from "../model/session.ts";
 import { formatActionCounts, rankByUrgency, summarize } from "../plan/summary.ts";
-import { describeObjectVerdict, describeSummary, getUnitName } from "../plan/verdicts.ts";
+import { appendVerdict, describeObjectVerdict, describeSummary, getUnitName } from "../plan/verdicts.ts";
 import { isOwnUnit } from "../units/fileUnits.ts";
 import { listDocumentsFromFile, mapLensesToSourceFile } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
@@ -37,14 +37,17 @@ function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly P
     if (plan.objects.some(({ live }) => live?.state === "pending")) return undefined;
     const isAmbiguous = units.filter((other) => other.build?.release !== undefined && other.plan.unit.name === name).length > 1;
     const target = isAmbiguous ? ` in ${[build.release.rules?.context, build.release.namespace].filter(Boolean).join("/")}` : "";
-    return { ...lens, title: formatReleaseTitle(plan, name + target) };
+    return { ...lens, title: appendVerdict(formatReleaseTitle(plan, name + target), [plan]) };
   }
   if (isOwnUnit(unit)) return relation === "applies" && build && file.role.kind === "kustomization" ? createPreviewLens(plan) : undefined;
   // Without this lens, the verdict on a HelmRelease or Application would be taken for that on its unit.
   if (!isDeclaredHere || !units[0]?.plan.objects.some(hasLiveState)) return undefined;
   const summary = summarize([plan]);
   const reason = summary.outcome === "notChecked" && plan.objects.length === 0 ? plan.gaps[0] : undefined;
-  return { ...lens, title: `${name}: ${describeSummary(summary)}${reason ? ` (${reason.shortReason ?? reason.reason})` : ""}` };
+  return {
+    ...lens,
+    title: `${name}: ${appendVerdict(describeSummary(summary), [plan])}${reason ? ` (${reason.shortReason ?? reason.reason})` : ""}`,
+  };
 }
 
 function createPreviewLens(plan: Plan): LocatedLens | undefined {
@@ -52,7 +55,7 @@ function createPreviewLens(plan: Plan): LocatedLens | undefined {
   if (summary.outcome === "notChecked" && summary.counts.unchanged === 0) return undefined;
   return {
     range: { start: 0, end: 0 },
-    title: `Preview ${plan.unit.name}: ${describeSummary(summary)}`,
+    title: `Preview ${plan.unit.name}: ${appendVerdict(describeSummary(summary), [plan])}`,
     opens: "preview",
     unit: plan.unit.id,
   };

@@ -9,6 +9,7 @@ import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { DryRunReport, Gap, Plan, PlanOptions } from "../model/plan.ts";
 import type { EditorQueries, UnitPlanner } from "../model/session.ts";
+import { withComparedDecision } from "../plan/comparedDecision.ts";
 import { withDecisionForFile } from "../plan/decision.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { setAside } from "../plan/otherCluster.ts";
@@ -65,16 +66,20 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
           fragments.push({ ...fragment, objects });
         }
       }
-      return placeAndDecide(context, assemblePlan(unit, fragments), builtFile);
+      const plan = assemblePlan(unit, fragments);
+      const wholeUnit = builtFile && (await builds.appliedBy(builtFile, undefined));
+      const sentCount = plan.objects.filter(({ removal }) => removal === undefined).length;
+      return placeAndDecide(context, plan, builtFile, typeof wholeUnit === "object" && sentCount >= wholeUnit.rendering.objects.length);
     },
   };
 }
 
 /** Adds the results of the target and decide stages. `appliedFile` is the build or manifest whose deployer applies the plan's unit. */
-function placeAndDecide({ sources }: QueryContext, plan: Plan, appliedFile: OpenFile | undefined): Plan {
+function placeAndDecide({ sources }: QueryContext, plan: Plan, appliedFile: OpenFile | undefined, hasAllObjects: boolean): Plan {
   const placement = appliedFile && sources.placements.getPlacement(appliedFile);
   if (placement?.runsHere === false) return setAside(plan, placement, true);
-  return withDecisionForFile(placement ? { ...plan, placement } : plan, sources.live, appliedFile);
+  const decidedPlan = withDecisionForFile(placement ? { ...plan, placement } : plan, sources.live, appliedFile);
+  return withComparedDecision(decidedPlan, sources.live, appliedFile, hasAllObjects);
 }
 
 /** One of an open file's units, with its plan. */
@@ -131,7 +136,14 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
     // An overlay that changes the file may be among what the index left out.
     const gaps = isOwnUnit(fileUnit) && fragments.some(({ objects = [] }) => objects.length > 0) ? indexGaps : [];
     const assembledPlan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
-    const decidedPlan = placeAndDecide(context, assembledPlan, build?.file ?? (fileUnit === plainManifest ? file : undefined));
+    const isExcerpt = build !== undefined && builds.isPartial(build.file) && build.omittedObjectCount !== 0;
+    const hasAllObjects = build !== undefined && !isExcerpt && build.rendering.leftOut === undefined && !build.rendering.mayBeIncomplete;
+    const decidedPlan = placeAndDecide(
+      context,
+      assembledPlan,
+      build?.file ?? (fileUnit === plainManifest ? file : undefined),
+      hasAllObjects,
+    );
     const accepted = [...file.outOfScope, ...(build?.file.outOfScope ?? [])];
     const plan = accepted.length === 0 ? decidedPlan : applyScope(decidedPlan, () => accepted);
     return { ...fileUnit, plan: build === undefined ? plan : { ...plan, isPartial: builds.isPartial(build.file) } };

@@ -5,7 +5,16 @@ import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
 import { findMostCommonString, formatCount, formatList, pluralize, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { Plan, PlanAction, PlannedObject } from "../model/plan.ts";
 import { isUnitFailure, summarize } from "../plan/summary.ts";
-import { applierQuestion, describeSummary, explainUncheckedObject, getPlaceName, needsApplierChoice } from "../plan/verdicts.ts";
+import {
+  appendVerdict,
+  applierQuestion,
+  describeSummary,
+  describeUnexpectedVerdict,
+  explainUncheckedObject,
+  getPlaceName,
+  listVerdictLines,
+  needsApplierChoice,
+} from "../plan/verdicts.ts";
 
 export interface PlanStatus extends StatusBarState {
   /** The status text without the cluster's name, such as "2 apply conflicts". Present only if some of the result is known. */
@@ -28,7 +37,9 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
   const summary = summarize(plans);
   const { outcome, counts } = summary;
   const objects = plans.flatMap((plan) => plan.objects);
-  const verdict = describeSummary(summary);
+  const verdict = appendVerdict(describeSummary(summary), plans);
+  // An Application that stays OutOfSync gets no tick.
+  const icon = outcome === "unchanged" && describeUnexpectedVerdict(plans) !== "" ? "information" : iconByOutcome[outcome];
   const leadingObjects = objects.filter(({ action, live }) => action === outcome && live !== undefined && "source" in live);
   const places = listDistinct((leadingObjects.length > 0 ? leadingObjects : objects).map(getPlaceName));
   const appliers = listDistinct(objects.map(({ appliedBy }) => appliedBy));
@@ -40,11 +51,16 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
     describeMostCommonReason(plans, objects) ??
     plans[0]?.warnings[0] ??
     describeProgress(objects);
-  const lines = ["Read-only: never applies anything", appliers.length === 0 ? [] : `Applied ${formatList(appliers, 2)}`, detail ?? []];
+  const lines = [
+    "Read-only: never applies anything",
+    appliers.length === 0 ? [] : `Applied ${formatList(appliers, 2)}`,
+    listVerdictLines(plans),
+    detail ?? [],
+  ];
   const obstacle = outcome === "fail" ? undefined : findObstacle(objects, outcome === "notChecked");
   const hasVerdict = obstacle?.text === undefined && (outcome !== "notChecked" || counts.unchanged > 0);
   return {
-    icon: obstacle?.icon ?? iconByOutcome[outcome],
+    icon: obstacle?.icon ?? icon,
     text: toSanitizedLine(obstacle?.text ?? [verdict, ...(places.length === 1 ? places : [])].join(" · ")),
     tooltip: lines.flat().map(toSanitizedLine).join("\n"),
     ...(hasVerdict && { verdict }),

@@ -1,11 +1,14 @@
 import type { UnitRule } from "./rule.ts";
 
 /**
- * Flux does not apply this unit now, so the plan shows what a later apply will do. The Kustomization or HelmRelease is suspended, waits for
- * a unit that fails, has no retries left, or has the chart version and the values of its last release.
+ * Flux or Argo CD does not apply this unit now, so the plan shows what a later apply will do. A Kustomization or HelmRelease is suspended, waits
+ * for a unit that fails, has no retries left, or has the chart version and the values of its last release.
+ *
+ * Argo CD applies nothing of an Application after an error in its comparison or dry run, and no later wave after a failure. It also waits for
+ * the confirmation of `Prune=confirm`, and an automated sync refuses to delete all objects unless `allowEmpty` is set.
  *
  * A warning if templates in Git changed and the version in `Chart.yaml` did not, or if the unit stays blocked until somebody acts.
  *
- * What to do: resume the unit, correct the one that it waits for, or raise the chart's version.
+ * What to do: resume the unit, correct the one that it waits for, raise the chart's version, or follow the advice in the message.
  */
 export const deferredApply: UnitRule = { code: "deferred-apply", severity: "information" };

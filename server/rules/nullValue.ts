@@ -18,6 +18,8 @@ import type { Rule } from "./rule.ts";
  * A field is written as null, `{}` or `[]` but does not become empty. For null the server fills in the default. An empty map or list, or
  * null in its place, leaves what others have put there. With Helm 3 and client-side apply, null deletes the whole field instead.
  *
+ * In the `valuesObject` of an Argo CD Application, null is meant to remove a default of the chart. A client-side apply drops that null.
+ *
  * What to do: remove the field, or write what you want.
  */
 export const nullValue: Rule = {
@@ -27,6 +29,14 @@ export const nullValue: Rule = {
     const { object, kind, live } = snapshot;
     const predictedObject = prediction.result?.object;
     const isStale = live.state === "live" && live.stale !== undefined;
+    const [lostPath] = predictedObject === undefined || isStale ? [] : listLostValuesNulls(snapshot, predictedObject);
+    if (lostPath !== undefined)
+      report({
+        path: lostPath,
+        verdict: "keeps",
+        detail: `store the null of ${formatShortFieldPath(lostPath)}: a client-side apply drops it, so the chart's default stays`,
+        advice: "Write these values as a string in helm.values, or apply the Application server-side",
+      });
     // A deployer that rewrites the manifest before sending it omits empty fields.
     if (predictedObject === undefined || isStale || kind.schemaSource === "deduced" || isNormalizedByDeployer(snapshot)) return;
     for (const { path, written } of findEmptyFields(object.value, kind.type, [])) {
@@ -57,6 +67,20 @@ export const nullValue: Rule = {
     }
   },
 };
+
+/** In Helm values, null removes a default of the chart, but only if it reaches the stored Application. */
+function listLostValuesNulls({ object, kind }: Snapshot, predictedObject: Value): readonly FieldPath[] {
+  if (object.kind !== "Application" || !object.apiVersion.startsWith("argoproj.io/")) return [];
+  const listNulls = (value: Value, type: SchemaType | undefined, path: FieldPath): readonly FieldPath[] =>
+    value === null
+      ? [path]
+      : listValueChildren(value, type).flatMap((child) => listNulls(child.value, child.type, [...path, child.element]));
+  return listNulls(object.value, kind.type, []).filter(
+    (path) =>
+      path.slice(0, -1).some((element) => element.kind === "field" && element.name === "valuesObject") &&
+      valueAtPath(predictedObject, path, kind.type) === undefined,
+  );
+}
 
 function findFieldDefault(snapshot: Snapshot, predictedObject: Value, path: FieldPath): Value | undefined {
   const siblings = valueAtPath(predictedObject, path.slice(0, -1), snapshot.kind.type);

@@ -11,7 +11,8 @@ import type { Rule } from "./rule.ts";
  * certificate.
  *
  * What to do: set the value in your values, or name an existing Secret if the chart has an option for that. In a chart of your own, read the
- * live value with `lookup`.
+ * live value with `lookup`. Under Argo CD, add the field to `ignoreDifferences` instead, with the sync option `RespectIgnoreDifferences=true`.
+ * That does not help a hook, which is created anew at each sync.
  */
 export const randomValue: Rule = {
   code: "random-value",
@@ -23,11 +24,12 @@ export const randomValue: Rule = {
     const [firstField] = fields;
     if (firstField === undefined) return;
     const pronoun = pluralize(fields.length, "it", "them");
+    const option = snapshot.formerHook === undefined ? snapshot.policy?.advice?.keepGeneratedValue : undefined;
     report({
       path: firstField.path,
       verdict: "changesRepeatedly",
       detail: `replace ${formatFieldPaths(fields)} of ${snapshot.object.kind} ${snapshot.object.name} with ${pluralize(fields.length, "a new random value", "new random values")}`,
-      advice: `To keep ${pronoun}, set ${pronoun} in your values, or use an existing Secret if the chart allows`,
+      advice: `To keep ${pronoun}, set ${pronoun} in your values, or ${option ?? "use an existing Secret if the chart allows"}`,
       isAboutUnknownInput: true,
     });
   },

@@ -11,6 +11,7 @@ import { editedByHand } from "./editedByHand.ts";
 import { excludedField } from "./excludedField.ts";
 import { firstApply } from "./firstApply.ts";
 import { generateName } from "./generateName.ts";
+import { ignoredEdit } from "./ignoredEdit.ts";
 import { ignoredField } from "./ignoredField.ts";
 import { imageRollback } from "./imageRollback.ts";
 import { immutableField } from "./immutableField.ts";
@@ -95,6 +96,7 @@ export const rules: readonly Rule[] = [
   removesObject,
   losesClaims,
   deployerOption,
+  ignoredEdit,
   removesField,
   keepsField,
   unpatchedField,

@@ -13,6 +13,7 @@ import { readObjectKey } from "../live/liveStore.ts";
 import type { InputFileText, OwnershipService, Plan, PlanOptions } from "../model/plan.ts";
 import type { PlanningSession, SessionOptions } from "../model/session.ts";
 import { getUnitOrdering } from "../plan/commit/unitOrder.ts";
+import { withDecisionOnFailedBuild } from "../plan/comparedDecision.ts";
 import { isForOtherCluster } from "../plan/otherCluster.ts";
 import { applyScope } from "../plan/scope.ts";
 import { createDuplicateCreationCheck } from "../plan/sharedCreations.ts";
@@ -26,6 +27,7 @@ import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import { selectReleasesUsingInputs } from "./selectConfigured.ts";
 import { selectUnits, type UnitSelection, type Workspace } from "./selectUnits.ts";
 import { createSession } from "./session.ts";
+import { createStoredControllers } from "./storedControllers.ts";
 import { type FormerTexts, readCommittedVersions } from "./unitEvidence.ts";
 import { createUnitFilesFactory } from "./unitFiles.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
@@ -103,7 +105,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   }
 
   const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined));
-  const commitContext: CommitContext = {
+  const commitContext: Omit<CommitContext, "findStoredSpec"> = {
     getSettings: planner.getRuleConfig,
     async isMissing(file, { apiVersion, kind, namespace = "", name }) {
       // The commit may add it through a unit that is not part of this run.
@@ -115,9 +117,13 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   };
 
   function bindPlanAgain(selection: UnitSelection, planOptions: PlanOptions): CommitUnit["planAgain"] {
-    return async (earlierResults, changesFolder) => {
-      const { deployer } = selection.unit;
-      const unit = changesFolder && deployer ? { ...selection.unit, deployer: { ...deployer, changesFolder } } : selection.unit;
+    return async (earlierResults, changesFolder, storedSpec) => {
+      const deployer = selection.unit.deployer && {
+        ...selection.unit.deployer,
+        ...(changesFolder && { changesFolder }),
+        ...(storedSpec && { storedSpec }),
+      };
+      const unit = deployer && (changesFolder || storedSpec) ? { ...selection.unit, deployer } : selection.unit;
       return (await planSelectedUnit(planner, { ...selection, unit }, { ...planOptions, ...(earlierResults && { earlierResults }) })).plan;
     };
   }
@@ -176,8 +182,9 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
       /** The units whose result depends on others. They are yielded last, once all are planned. */
       const commitUnits: CommitUnit[] = [];
+      const storedControllers = createStoredControllers();
       const finishPlan = (plan: Plan): Plan => {
-        const checkedPlan = checkSharedCreations(plan);
+        const checkedPlan = checkSharedCreations(withDecisionOnFailedBuild(plan));
         return hasOnlyEmptyInputs ? withEmptyInputGap(checkedPlan) : checkedPlan;
       };
       let [doneCount, totalCount] = [0, units.length];
@@ -198,13 +205,15 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
             totalCount++;
           }
           onProgress?.(++doneCount, totalCount);
+          storedControllers.record(plan);
           if (getUnitOrdering(plan.unit) === undefined || isForOtherCluster(plan)) yield finishPlan(plan);
           else commitUnits.push({ plan, prerequisites, planAgain: bindPlanAgain(selection, planOptions) });
           yield* generated;
         }
         currentLevel = nextLevel;
       }
-      for (const plan of await planCommit(commitUnits, commitContext)) if (!signal?.aborted) yield finishPlan(plan);
+      for (const plan of await planCommit(commitUnits, { ...commitContext, ...storedControllers }))
+        if (!signal?.aborted) yield finishPlan(plan);
     },
     applyScope(plan, accepted = []) {
       const { source } = plan.unit;

@@ -1,5 +1,6 @@
 /** Plans the units of one commit together, for deployers whose controllers apply them in a known order. */
 
+import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { EarlierResults, Plan } from "../model/plan.ts";
 import { findBlockedUnits } from "../plan/commit/blockedUnits.ts";
@@ -11,19 +12,21 @@ import {
   type Prerequisite,
   reportLatePrerequisites,
 } from "../plan/commit/prerequisites.ts";
+import { quietRenamedUnits } from "../plan/commit/renamedUnits.ts";
 import { softenTransientFailures } from "../plan/commit/transientFailures.ts";
 import { addUninstalledObjects } from "../plan/commit/uninstalledObjects.ts";
 import { createUnitOrder, type UnitOrder } from "../plan/commit/unitOrder.ts";
 import { type RuleSettings, withDecision } from "../plan/decision.ts";
+import type { StoredControllers } from "./storedControllers.ts";
 
 /** A unit that was planned by itself, against the cluster as it is. */
 export interface CommitUnit {
   readonly plan: Plan;
   readonly prerequisites: readonly Prerequisite[];
-  planAgain(earlierResults: EarlierResults | undefined, changesFolder: boolean): Promise<Plan>;
+  planAgain(earlierResults: EarlierResults | undefined, changesFolder: boolean, storedSpec: Value | undefined): Promise<Plan>;
 }
 
-export interface CommitContext {
+export interface CommitContext extends Pick<StoredControllers, "findStoredSpec"> {
   getSettings(file: string): RuleSettings;
   /** Whether it is certain that neither the file's repository nor its cluster has the object. */
   isMissing(file: string, key: ObjectKey): Promise<boolean>;
@@ -41,10 +44,13 @@ export async function planCommit(units: readonly CommitUnit[], context: CommitCo
   }
   const resolvedPlans = resolveBlocksAndMoves(plans);
   const softenedPlans = softenTransientFailures(plans, resolvedPlans);
-  return addUninstalledObjects(softenedPlans === undefined ? resolvedPlans : resolveBlocksAndMoves(softenedPlans));
+  return quietRenamedUnits(addUninstalledObjects(softenedPlans === undefined ? resolvedPlans : resolveBlocksAndMoves(softenedPlans)));
 }
 
-async function judgeAgainstEarlierUnits(units: readonly CommitUnit[], { getSettings }: CommitContext): Promise<readonly Plan[]> {
+async function judgeAgainstEarlierUnits(
+  units: readonly CommitUnit[],
+  { getSettings, findStoredSpec }: CommitContext,
+): Promise<readonly Plan[]> {
   const order = createUnitOrder(units.map(({ plan }) => plan));
   const provided = units.flatMap(({ plan, prerequisites }) => prerequisites.map((prerequisite) => ({ ...prerequisite, provider: plan })));
   const plans: Plan[] = [];
@@ -52,7 +58,9 @@ async function judgeAgainstEarlierUnits(units: readonly CommitUnit[], { getSetti
     const needs = listNeeds(plan, provided, order);
     const earlierResults = collectEarlierResults(plan, needs);
     const changesFolder = isPointedAtOtherFolder(plan, order);
-    const currentPlan = earlierResults !== undefined || changesFolder ? await planAgain(earlierResults, changesFolder) : plan;
+    const storedSpec = findStoredSpec(plan);
+    const needsNewPlan = earlierResults !== undefined || changesFolder || storedSpec !== undefined;
+    const currentPlan = needsNewPlan ? await planAgain(earlierResults, changesFolder, storedSpec) : plan;
     plans.push(reportLatePrerequisites(currentPlan, needs, getSettings));
   }
   return plans;

@@ -126,6 +126,8 @@ export interface DeployerAdviceTexts {
   readonly recreate?: string | undefined;
   /** How to leave a field to another manager while the manifest keeps it. */
   readonly ignoreField?: string;
+  /** How to keep a value that the chart generates at random. Completes "set it in your values, or …". */
+  readonly keepGeneratedValue?: string;
   readonly createNamespace?: string;
   /** How to skip Helm's ownership check. */
   readonly takeOwnership?: string;

@@ -14,6 +14,9 @@ export interface RenderFacts {
 /** The `UnknownTemplateInput.name` of the values that a chart generates. */
 export const randomInputName = "a random value";
 
+/** The `UnknownTemplateInput.name` of the cluster's patch number, which Argo CD passes to Helm only since 3.3.3. */
+export const kubePatchInputName = "the version of Argo CD";
+
 /** An input of a template that is only available at apply time. */
 export interface UnknownTemplateInput {
   /** The input's name, worded to follow "depends on" in a message. */

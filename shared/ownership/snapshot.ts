@@ -24,6 +24,8 @@ export interface Snapshot {
   readonly replaces?: readonly PrunedObject[];
   /** Set by `getDecisiveSnapshot` if the deployer deletes the live object before this creation. `refusedSnapshot`: its refused dry run. */
   readonly deletedFirst?: { readonly live: Value; readonly because: string; readonly refusedSnapshot: Snapshot | undefined };
+  /** For a hook, which is predicted as a new object: the object of its name that the last run left. */
+  readonly formerHook?: Value | undefined;
   /** Set if the object declares a release, which this change uninstalls. `deletedObjects` lists only kinds that can hold data. */
   readonly reinstall?:
     | (ReleaseUninstall & {

@@ -3,7 +3,7 @@
  * time.
  */
 import { withoutManagedFields } from "../apply/liveObject.ts";
-import { comparePathElements, equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
+import { comparePathElements, equalPaths, type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { iteratePaths, leaves } from "../fieldpath/set.ts";
 import { valueAt } from "../fieldpath/value.ts";
 import { mayResolveToLiveValue } from "../manifest/placeholders.ts";
@@ -12,12 +12,12 @@ import { listValueChildren, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { withDefaults } from "./defaults.ts";
 import type { Finding, FindingVerdict } from "./finding.ts";
-import { listIgnoredPaths } from "./ignoredFields.ts";
+import { findIgnoredField } from "./ignoredFields.ts";
 import { computeAppliedLeafFields } from "./owners.ts";
 import { type Prediction, placeholderOnlyCaveat, predict } from "./predict.ts";
-import { randomInputName } from "./renderFacts.ts";
+import { kubePatchInputName, randomInputName } from "./renderFacts.ts";
 import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
-import type { SeverityOrOff, Snapshot } from "./snapshot.ts";
+import { getUpToDateLiveObject, type SeverityOrOff, type Snapshot } from "./snapshot.ts";
 import { formatShortFieldPath } from "./words.ts";
 
 type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
@@ -53,16 +53,17 @@ export function findMissingRequiredSecretKey({ renderFacts, live }: Snapshot): s
 /** Lists the fields whose live value the apply replaces with a random one, whatever the other unknown inputs are. */
 export function listRegeneratedFields(snapshot: Snapshot): readonly FieldPath[] {
   const { renderFacts, live, object, kind } = snapshot;
-  if (live.state !== "live" || live.stale !== undefined) return [];
+  const liveObject = getUpToDateLiveObject(live) ?? snapshot.formerHook;
+  if (liveObject === undefined) return [];
   if (!renderFacts?.unknownInputs?.some(({ name }) => name === randomInputName)) return [];
-  const ignoredPaths = listIgnoredPaths(snapshot);
   return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].filter((path) => {
     const isStringData = object.kind === "Secret" && equalPaths(path.slice(0, 1), fieldPath("stringData"));
     const livePath = isStringData ? [...fieldPath("data"), ...path.slice(1)] : path;
     return (
       findUnknownInputAffecting(snapshot, path) === randomInputName &&
-      valueAtPath(live.live.object, livePath, kind.type) !== undefined &&
-      !ignoredPaths.some((ignoredPath) => isAtOrBelow(livePath, ignoredPath))
+      valueAtPath(liveObject, livePath, kind.type) !== undefined &&
+      // An ignore rule that only hides the difference does not keep the value.
+      findIgnoredField(snapshot, livePath)?.isApplied !== false
     );
   });
 }
@@ -158,7 +159,9 @@ export function softenOutcomeForUnknownInputs(snapshot: Snapshot, outcome: Outco
   }
   if (inputNames.includes(undefined))
     return inputNames.some((input) => input !== undefined) ? { ...outcome, serverMessage: undefined } : outcome;
-  if (outcome.verdict === "changes" && paths.every((path) => differsOnlyByFluxVersionSuffix(snapshot, path))) return qualifyUnchanged();
+  const differsOnlyByVersion = (path: FieldPath): boolean =>
+    differsOnlyByFluxVersionSuffix(snapshot, path) || differsOnlyByKubePatch(snapshot, path);
+  if (outcome.verdict === "changes" && paths.every(differsOnlyByVersion)) return qualifyUnchanged();
   return createUndecidedOutcome(`${formatShortFieldPath(firstPath)} depends on ${inputNames[0]}`);
 }
 
@@ -172,6 +175,16 @@ function listChangedPaths(snapshot: Snapshot): readonly FieldPath[] {
   return [added, modified, removed]
     .flatMap((set) => [...iteratePaths(leaves(set))])
     .filter((path) => !mayResolveToLiveValue(object, path, kind.type, valueAtPath(liveObject, path, kind.type)));
+}
+
+/** Whether the live value has the cluster's version without its patch number, and so shows what the deployer passes to Helm. */
+function differsOnlyByKubePatch(snapshot: Snapshot, path: FieldPath): boolean {
+  const { live, object, kind } = snapshot;
+  const value = valueAtPath(object.value, path, kind.type);
+  if (typeof value !== "string" || findUnknownInputAffecting(snapshot, path) !== kubePatchInputName) return false;
+  const liveValue = valueAtPath(getUpToDateLiveObject(live) ?? null, path, kind.type);
+  // Helm 3.18 and earlier complete a short version with ".0".
+  return ["$1", "$1.0"].some((short) => value.replace(/(1\.\d{1,3})\.\d{1,3}/g, short) === liveValue);
 }
 
 /** Whether the live value is the rendered chart version plus the digest or generation that Flux appends. Labels have `_` for the `+`. */

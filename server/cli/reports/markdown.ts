@@ -8,6 +8,7 @@ import { formatCount, formatObjectKey } from "../../../shared/ownership/words.ts
 import { groupBy } from "../../common/groupBy.ts";
 import type { Plan, PlanFinding } from "../../model/plan.ts";
 import { countActions, describeDeferredChanges, formatActionCounts, listFindings, summarize } from "../../plan/summary.ts";
+import { groupUnitsByVerdict } from "../../plan/verdicts.ts";
 import type { CheckOptions } from "../arguments.ts";
 import type { PlanRun } from "../model.ts";
 import { describeFailures } from "../textReport.ts";
@@ -52,7 +53,8 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], option
   const isEmpty = run.isComplete && !hasActions && items.every(({ topic }) => topic === "notes");
   const headline = printHeadline(run, countOf("errors"), options.changedSince !== undefined || run.preexisting !== undefined);
   const caveat = run.caveat === undefined ? [] : [`> ${toCodeSpan(run.caveat)}`];
-  return `${[headline, ...caveat, ...sections, ...(isEmpty ? [emptyPlanMarker] : [])].join("\n\n")}\n`;
+  const verdicts = groupUnitsByVerdict(run.plans).map(({ label, names }) => `**${label}:** ${listFirst(names)}`);
+  return `${[headline, ...caveat, ...verdicts, ...sections, ...(isEmpty ? [emptyPlanMarker] : [])].join("\n\n")}\n`;
 }
 
 function sumCounts(items: readonly CommentItem[]): number {

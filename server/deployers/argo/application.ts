@@ -1,29 +1,27 @@
 /** How Argo CD syncs an Application. Counterparts in Go: its `SyncAppState`, and `applyObject` of gitops-engine. */
 
-import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { FindingStatement } from "../../../shared/ownership/finding.ts";
 import { argoManager, kubectlClientSideManager } from "../../../shared/ownership/managers.ts";
 import type { ApplyMethod } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
-import {
-  type ApplyRequest,
-  type Deployer,
-  type DeployerConfig,
-  describeController,
-  identifyObject,
-  isSameTrackingOwner,
-} from "../deployer.ts";
+import { type ApplyRequest, type Deployer, type DeployerConfig, identifyObject, isSameTrackingOwner } from "../deployer.ts";
 import { findArgoCascadingDeletion, listStatusResources } from "./cascade.ts";
 import { getArgoComparison } from "./comparison.ts";
 import { applicationDiscovery } from "./discovery.ts";
 import { handOverFromApplication } from "./fieldHandover.ts";
 import { readIgnoreDifferences } from "./ignoreDifferences.ts";
+import { getProjectName } from "./project.ts";
+import { getArgoPrunePolicy, hasAutomatedSync } from "./pruneOptions.ts";
 import { listResourceFilterWarnings } from "./settings.ts";
 import { listApplicationSettlingEdits } from "./settlingEdits.ts";
+import { listSources } from "./source.ts";
+import { decideSync } from "./syncDecision.ts";
 import { findUnknownSyncOptions, hasSyncOption, readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
 import { findFirstSyncAnnotations, findTrackingApplication, findTrackingLabels } from "./tracking.ts";
 import { findHelmValuesKeyPath } from "./valuesKeys.ts";
+import { isVersionAtLeast } from "./version.ts";
 
 export const argoApplicationDeployer: Deployer = {
   discovery: applicationDiscovery,
@@ -31,15 +29,19 @@ export const argoApplicationDeployer: Deployer = {
   manager: argoManager,
   matchesApplier: ({ manager }) => manager === argoManager || manager === "argocd-application-controller",
   runsHook: () => true,
+  createsHooks: true,
+  decideAfterComparison: decideSync,
+  getOrdering: (controller) => ({
+    dependencies: [],
+    awaitedObjects: [],
+    isIndependent: true,
+    createdNamespace: findCreatedNamespace({ controller }),
+  }),
+  hasSameTarget,
   getComparison: getArgoComparison,
   chooseApplyMethod,
   policy: createApplyPolicy,
-  getPrunePolicy: (config, live) => ({
-    tool: "Argo CD",
-    unit: describeController(config.controller),
-    notPrunedReason: findReasonNotPruned(config, live),
-    keepAnnotation: `${syncOptionsKey}: Prune=false`,
-  }),
+  getPrunePolicy: getArgoPrunePolicy,
   findTrackingOwner: findTrackingApplication,
   inventory: readInventory,
   findCascadingDeletion: findArgoCascadingDeletion,
@@ -50,14 +52,40 @@ export const argoApplicationDeployer: Deployer = {
     automaticMigrationNote: "Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true",
     rollbackStep: "Remove ServerSideApply=true first, and sync once.",
   },
-  getSettingsObjectKeys({ namespace }) {
+  getSettingsObjectKeys({ namespace, value }) {
     const toKey = (name: string): ObjectKey => ({ apiVersion: "v1", kind: "ConfigMap", namespace, name });
-    return namespace === undefined ? {} : { settings: toKey("argocd-cm"), parameters: toKey("argocd-cmd-params-cm") };
+    if (namespace === undefined) return {};
+    return {
+      settings: toKey("argocd-cm"),
+      parameters: toKey("argocd-cmd-params-cm"),
+      project: { apiVersion: "argoproj.io/v1alpha1", kind: "AppProject", namespace, name: getProjectName(value) },
+      workload: { apiVersion: "apps/v1", kind: "StatefulSet", namespace, name: "argocd-application-controller" },
+    };
   },
 };
 
+/** Whether two Applications deploy from the same repositories to the same place, whatever their paths. */
+function hasSameTarget(a: Value, b: Value): boolean {
+  const describeTarget = (application: Value): string =>
+    JSON.stringify([
+      ["server", "name", "namespace"].map((key) => stringAt(application, "spec", "destination", key) ?? ""),
+      [...new Set(listSources(application).map((source) => stringAt(source, "repoURL")))],
+    ]);
+  return describeTarget(a) === describeTarget(b);
+}
+
+function findCreatedNamespace(config: DeployerConfig): string | undefined {
+  const createsNamespace = readAppSyncOptions(config).includes("CreateNamespace=true");
+  return createsNamespace ? stringAt(config.controller?.value, "spec", "destination", "namespace") : undefined;
+}
+
+/** The sync options of the live object, unless the running version is known to ignore its Replace and Force. */
+function readLiveSyncOptions(request: ApplyRequest): readonly string[] {
+  return isVersionAtLeast(request, 3, 3) === false ? [] : readObjectSyncOptions(request.live?.object);
+}
+
 function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
-  if (hasSyncOption(request, "Replace=true") || readObjectSyncOptions(request.live?.object).includes("Replace=true")) return "replace";
+  if (hasSyncOption(request, "Replace=true") || readLiveSyncOptions(request).includes("Replace=true")) return "replace";
   if (readObjectSyncOptions(request.manifest).includes("ServerSideApply=false")) return "client-side";
   if (hasSyncOption(request, "ServerSideApply=true")) return "server-side";
   // Argo CD renders charts itself, so treat an inferred "helm3" (from Helm's annotations in Argo CD's managedFields entry) as client-side
@@ -68,7 +96,6 @@ function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | 
 function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy {
   const { controller } = request;
   const { ignore, unmodelled } = readIgnoreDifferences(request);
-  const createsNamespace = readAppSyncOptions(request).includes("CreateNamespace=true");
   const recreateAdvice = `To have Argo CD delete and recreate it at each sync, annotate it with ${syncOptionsKey}: Force=true,Replace=true`;
   return {
     tool: "Argo CD",
@@ -77,12 +104,13 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
     ignore,
     managerAdoption: findFieldAdoptionPolicy(request),
     recreation: findForcedRecreation(request, method) ?? findRoleBindingRecreation(request, method),
-    createdNamespace: createsNamespace ? stringAt(controller?.value, "spec", "destination", "namespace") : undefined,
+    createdNamespace: findCreatedNamespace(request),
     trackingLabels: findTrackingLabels(request),
     initialTrackingAnnotations: findFirstSyncAnnotations(request),
     replaceOption: "Replace=true",
     advice: {
       ignoreField: "To keep the live value, add it to ignoreDifferences of the Application, with RespectIgnoreDifferences=true",
+      keepGeneratedValue: "use ignoreDifferences with RespectIgnoreDifferences=true. Under Argo CD, lookup finds nothing",
       recreate: isCrdOrNamespace(request) ? undefined : recreateAdvice,
       createNamespace: "Add the sync option CreateNamespace=true to the Application",
       serverSideOption: "ServerSideApply=true",
@@ -107,7 +135,8 @@ function findFieldAdoptionPolicy(request: ApplyRequest): ManagerAdoptionPolicy {
     "annotations",
     "argocd.argoproj.io/client-side-apply-migration-manager",
   );
-  const isMigrationEnabled = !readAppSyncOptions(request).includes("ClientSideApplyMigration=false");
+  const isMigrationEnabled =
+    !readAppSyncOptions(request).includes("ClientSideApplyMigration=false") && isVersionAtLeast(request, 3, 1) !== false;
   return {
     entries: isMigrationEnabled ? [{ manager: customMigrationManager || kubectlClientSideManager, operation: "Update" }] : [],
     includesLastAppliedOwners: true,
@@ -122,8 +151,8 @@ function findFieldAdoptionPolicy(request: ApplyRequest): ManagerAdoptionPolicy {
 const versionsReadingLiveOptions = "Argo CD 3.3 and later";
 
 /** Whether the manifest or live object is annotated with Force=true. Force in the Application's sync options does not count. */
-function hasForceSyncOption({ manifest, live }: ApplyRequest): boolean {
-  return [manifest, live?.object].some((object) => readObjectSyncOptions(object).includes("Force=true"));
+function hasForceSyncOption(request: ApplyRequest): boolean {
+  return [...readObjectSyncOptions(request.manifest), ...readLiveSyncOptions(request)].includes("Force=true");
 }
 
 /** Whether this is a CRD or Namespace. Replace=true never deletes those, since that would also delete their contents. */
@@ -139,7 +168,7 @@ function findForcedRecreation(request: ApplyRequest, method: ApplyMethod): Objec
   const because = dependsOnVersion
     ? `${annotationText} on the live object tells ${versionsReadingLiveOptions} to do so`
     : `${annotationText} tells Argo CD to do so`;
-  return { because, recreatesOnEveryApply: usesReplace, dependsOnDeployerVersion: dependsOnVersion };
+  return { because, recreatesOnEveryApply: usesReplace, dependsOnDeployerVersion: dependsOnVersion && !isVersionAtLeast(request, 3, 3) };
 }
 
 /**
@@ -149,9 +178,11 @@ function findRoleBindingRecreation(request: ApplyRequest, method: ApplyMethod): 
   const { group, kind } = identifyObject(request);
   if (group !== "rbac.authorization.k8s.io" || !kind.endsWith("RoleBinding")) return undefined;
   if (method === "client-side") return { because: "Argo CD does that for bindings" };
-  const [option, lastArgoVersion] = method === "replace" ? ["Replace=true", "3.3"] : ["ServerSideApply=true", "3.4"];
+  const [option, lastMinor] = method === "replace" ? (["Replace=true", 3] as const) : (["ServerSideApply=true", 4] as const);
+  const isLaterVersion = isVersionAtLeast(request, 3, lastMinor + 1);
+  if (isLaterVersion !== undefined) return isLaterVersion ? undefined : { because: "Argo CD does that for bindings" };
   return {
-    because: `With ${option} only Argo CD ${lastArgoVersion} and earlier do that; later versions fail`,
+    because: `With ${option} only Argo CD 3.${lastMinor} and earlier do that; later versions fail`,
     dependsOnDeployerVersion: true,
   };
 }
@@ -163,7 +194,7 @@ function checkForceWithServerSide(request: ApplyRequest, method: ApplyMethod): r
 }
 
 function checkReplaceOptionOnLiveObject(request: ApplyRequest, method: ApplyMethod): readonly FindingStatement[] {
-  const isLiveOnly = readObjectSyncOptions(request.live?.object).includes("Replace=true") && !hasSyncOption(request, "Replace=true");
+  const isLiveOnly = readLiveSyncOptions(request).includes("Replace=true") && !hasSyncOption(request, "Replace=true");
   // With Force=true, `findForcedRecreation` reports a recreation instead of this warning.
   if (method !== "replace" || !isLiveOnly || hasForceSyncOption(request)) return [];
   const detail = `replace the whole object in ${versionsReadingLiveOptions}: the live object has Replace=true`;
@@ -183,20 +214,6 @@ function checkFailOnSharedResource(request: ApplyRequest): readonly FindingState
       advice: `Add "${syncOptionsKey}: Prune=false" to it in ${tracker.name}, sync that, then take it out of its files`,
     },
   ];
-}
-
-function hasAutomatedSync({ controller }: DeployerConfig): boolean {
-  const automatedPolicy = valueAt(controller?.value, "spec", "syncPolicy", "automated") ?? null;
-  return automatedPolicy !== null && valueAt(automatedPolicy, "enabled") !== false;
-}
-
-function findReasonNotPruned(config: DeployerConfig, live: Value): string | undefined {
-  const pruneOption = [...readObjectSyncOptions(live), ...readAppSyncOptions(config)].find((candidate) => candidate.startsWith("Prune="));
-  if (pruneOption === "Prune=false") return `the sync option ${pruneOption} keeps it`;
-  if (pruneOption === "Prune=confirm") return `Argo CD asks first (${pruneOption})`;
-  const prunesAutomatically =
-    hasAutomatedSync(config) && valueAt(config.controller?.value, "spec", "syncPolicy", "automated", "prune") === true;
-  return prunesAutomatically ? undefined : "only a sync with prune does";
 }
 
 function readInventory(application: Value): readonly ObjectKey[] {

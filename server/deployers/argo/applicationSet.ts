@@ -1,10 +1,11 @@
 /** Expands an ApplicationSet into the Applications that it generates, as far as that can be determined from the repository. */
-import { fromPlainJson, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson, isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { Repository } from "../../files/declarations.ts";
 import { parseFirstYamlValue } from "../locatedFields.ts";
 import { applyJsonMergePatch, flattenToDottedPaths, type GeneratorContext, generateParameters } from "./generators.ts";
 import { renderGoTemplate, type TemplateData } from "./goTemplate.ts";
+import { GenerationError, quoteBriefly, type SetRejection } from "./setRejection.ts";
 
 export interface ExpandedApplicationSet {
   /** The generated Applications. Fields that do not affect the apply, such as a cluster's address, may still hold `{{ }}`. */
@@ -13,6 +14,10 @@ export interface ExpandedApplicationSet {
   readonly gap?: string;
   /** True if a git generator matches nothing, which may mean that its last file or folder was deleted. */
   readonly hasEmptyGenerator?: boolean;
+  /** The controller's error. `applications` are those that it creates or updates all the same. */
+  readonly rejection?: SetRejection;
+  /** The names of the Applications that are generated and then refused. The controller leaves their live objects alone. */
+  readonly refusedNames?: ReadonlySet<string>;
 }
 
 /** The expansion budget in characters; enough for several thousand Applications. */
@@ -29,13 +34,45 @@ const applicationTypeMeta = fromPlainJson({ apiVersion: "argoproj.io/v1alpha1", 
 
 export async function expandApplicationSet(applicationSet: Value, repository: Repository): Promise<ExpandedApplicationSet> {
   const spec = valueAt(applicationSet, "spec");
-  const expansion = createExpansionContext(valueAt(spec, "goTemplate") === true, repository);
+  try {
+    return refuseInvalidNames(await generateApplications(spec, repository), valueAt(spec, "template", "metadata"));
+  } catch (error) {
+    if (error instanceof GenerationError) return { applications: [], rejection: error.rejection };
+    throw error;
+  }
+}
+
+/** The controller leaves out all Applications that share a name, and the API server refuses an invalid one. */
+function refuseInvalidNames(expanded: ExpandedApplicationSet, metadata: Value | undefined): ExpandedApplicationSet {
+  const getName = (application: Value): string => stringAt(application, "metadata", "name") ?? "";
+  const knownNames = expanded.applications.map(getName).filter((name) => !/\{\{|\$/.test(name));
+  const seenNames = new Set<string>();
+  const duplicateNames = knownNames.filter((name) => seenNames.has(name) || !seenNames.add(name));
+  const invalidNames = knownNames.filter((name) => name.length > 253 || /[^a-z0-9.-]|^[.-]|[.-]$/.test(name));
+  const [name] = [...duplicateNames, ...invalidNames];
+  if (name === undefined) return expanded;
+  const refusedNames = new Set([...duplicateNames, ...invalidNames]);
+  const statement =
+    duplicateNames.length > 0
+      ? { reason: `generates two Applications named ${quoteBriefly(name)}`, nextStep: "Add a parameter that tells them apart to the name" }
+      : { reason: `generates the invalid name "${quoteBriefly(name)}"`, nextStep: "Use only lower-case letters, digits, - and . in it" };
+  return {
+    ...expanded,
+    applications: expanded.applications.filter((application) => !refusedNames.has(getName(application))),
+    rejection: { ...statement, cause: metadata, key: "name" },
+    refusedNames,
+  };
+}
+
+async function generateApplications(spec: Value | undefined, repository: Repository): Promise<ExpandedApplicationSet> {
+  const expansion = createExpansionContext(spec, repository);
   const applications: Value[] = [];
   let incompleteReason: string | undefined;
   for (const generator of listAt(spec, "generators")) {
     const templateOverride = (isMap(generator) ? [...generator.values()] : []).map((settings) => valueAt(settings, "template")).find(isMap);
     const template = applyJsonMergePatch(valueAt(spec, "template"), withoutEmptyStrings(templateOverride ?? new Map()));
     for (const templateData of await generateParameters(generator, expansion)) {
+      if (!expansion.usesGoTemplate) refuseGoSyntax(template);
       const application = renderApplication(template, stringAt(spec, "templatePatch") ?? "", templateData, expansion);
       if (expansion.budget.remaining < 0) return { applications, gap: "generates too many Applications" };
       if (application !== undefined) applications.push(application);
@@ -50,6 +87,22 @@ export async function expandApplicationSet(applicationSet: Value, repository: Re
     hasEmptyGenerator: expansion.gitGeneratorsWithoutMatch.length > 0,
     ...(incompleteReason !== undefined && { gap: incompleteReason }),
   };
+}
+
+/** Without goTemplate, `{{ .name }}` stays as text. That is an error only in the fields that cannot hold such text. */
+function refuseGoSyntax(template: Value): void {
+  const keyPaths = [
+    ["metadata", "name"],
+    ["spec", "source", "path"],
+    ["spec", "destination", "namespace"],
+  ];
+  for (const text of keyPaths.flatMap((keys) => stringAt(template, ...keys) ?? [])) {
+    // Helm's own objects mean that the file is a template of a chart.
+    const [, name] = /\{\{ ?\.(?!Values|Release|Chart)([\w.]{1,60}) ?\}\}/.exec(text) ?? [];
+    if (name === undefined) continue;
+    const nextStep = `Write {{ ${name === "path.path" ? "path" : name} }}, or set goTemplate: true`;
+    throw new GenerationError({ reason: `lacks goTemplate: true, so {{ .${name} }} stays as text`, nextStep, cause: text });
+  }
 }
 
 function renderApplication(
@@ -70,14 +123,16 @@ function renderApplication(
   return applyRelevantFields.some((field) => hasPlaceholder(valueAt(application, "spec", ...field))) ? undefined : application;
 }
 
-function createExpansionContext(usesGoTemplate: boolean, repository: Repository): GeneratorContext {
+function createExpansionContext(spec: Value | undefined, repository: Repository): GeneratorContext {
+  const usesGoTemplate = valueAt(spec, "goTemplate") === true;
+  const failsOnMissingKey = stringsAt(spec, "goTemplateOptions").at(-1) === "missingkey=error";
   const budget = { remaining: maxExpansionChars };
   const getFlatParameters = memoize((data: TemplateData) => flattenToDottedPaths(data.parameters));
   function renderString(text: string, templateData: TemplateData): string {
     if (!text.includes("{{")) return text;
-    if (usesGoTemplate) return renderGoTemplate(text, templateData, budget) ?? text;
+    if (usesGoTemplate) return renderGoTemplate(text, templateData, budget, failsOnMissingKey) ?? text;
     return text.replace(/\{\{([^{}]*)\}\}/g, (placeholder, name: string) => {
-      const value = getFlatParameters(templateData).get(name.trim().replace(/^\./, "")) ?? placeholder;
+      const value = getFlatParameters(templateData).get(name.trim()) ?? placeholder;
       budget.remaining -= value.length + 1;
       return budget.remaining < 0 ? placeholder : value;
     });

@@ -40,13 +40,13 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
     policy: cascadingDeletionPolicy,
     managedObjectKeys: hasInClusterDestination(owner) && valueAt(owner, "status") !== undefined ? listStatusResources(owner) : undefined,
     deletesObject(liveObject) {
-      const deleteOption = [...readObjectSyncOptions(liveObject), ...readAppSyncOptions({ controller })].find((syncOption) =>
-        syncOption.startsWith("Delete="),
-      );
+      const deleteOption = readObjectSyncOptions(liveObject).find((syncOption) => syncOption.startsWith("Delete="));
       const isKept = deleteOption === "Delete=false" || readHelmResourcePolicy(liveObject).notPrunedReason !== undefined;
       // Without argocd-cm a custom tracking label is not recognized, so assume that an untracked object belongs to this Application.
       const tracker = findTrackingApplication(liveObject, { controller }) ?? controller;
-      return !isKept && stringAt(liveObject, "kind") !== "CustomResourceDefinition" && isSameTrackingOwner(tracker, controller);
+      if (isKept || stringAt(liveObject, "kind") === "CustomResourceDefinition" || !isSameTrackingOwner(tracker, controller)) return false;
+      // Only Argo CD 3.4 and later follow the option in an Application, and the version is not known here.
+      return deleteOption === undefined && readAppSyncOptions({ controller }).includes("Delete=false") ? undefined : true;
     },
   };
 }

@@ -7,19 +7,23 @@ import { isMap, stringAt, stringsAt, type Value, valueAt } from "../../../shared
 import type { DeclaredApply, DeclaredSource, Repository } from "../../files/declarations.ts";
 import { hasSameRepositoryName } from "../../files/repository.ts";
 import { attachTemplateLocations } from "../../render/locatedValues.ts";
+import { throwFailureAt } from "../../render/refusals.ts";
 import type { UnitDiscovery } from "../discovery.ts";
 import { fieldAt, hasNonZeroValue, isKind } from "../locatedFields.ts";
 import { mayBeThisRepository } from "../sourceFolders.ts";
 import { expandApplicationSet } from "./applicationSet.ts";
 import { readBuildSettings } from "./buildSettings.ts";
 import { hasInClusterDestination } from "./cascade.ts";
+import { getProjectName } from "./project.ts";
 import { renderApplication } from "./renderApplication.ts";
+import { locateRejection } from "./setRejection.ts";
 import { detectSourceType, isRegistrySource, listSources } from "./source.ts";
 import { applicationSetGenerator } from "./ungenerated.ts";
 import { findLocalValueFiles } from "./valueFiles.ts";
 
 export const applicationDiscovery: UnitDiscovery = {
-  mayDeclareApplies: (text) => /apiVersion["']?:[ \t]?["']?argoproj\.io\//.test(text) && /kind["']?:[ \t]?["']?Application/.test(text),
+  mayDeclareApplies: (text) =>
+    /apiVersion["']?:[ \t]?["']?argoproj\.io\//.test(text) && /kind["']?:[ \t]?["']?App(?:lication|Project)/.test(text),
   needsBuild: (text) =>
     /path["']?: ?["']?\/spec\/(?:source|generators|template\/spec\/source)/.test(text) ||
     / apiVersion: argoproj\.io|\b(?:name|chart)"?: ?["']?(?:[\w-]{1,63}\/)?argocd-apps\b/.test(text),
@@ -29,11 +33,13 @@ export const applicationDiscovery: UnitDiscovery = {
   async readDeclaredApplies(value, _file, repository) {
     if (isKind(value, "argoproj.io", "Application")) return declareApplication(value, repository);
     if (!isKind(value, "argoproj.io", "ApplicationSet")) return [];
-    const { applications, gap } = await expandApplicationSet(value, repository);
+    const { applications, gap, rejection } = await expandApplicationSet(value, repository);
     const declarations: DeclaredApply[] = [];
     for (const application of applications) declarations.push(...(await declareApplication(application, repository, value)));
-    if (gap === undefined) return declarations;
     const name = stringAt(value, "metadata", "name") ?? "";
+    // The set becomes a unit of its own, whose rendering fails at the cause.
+    if (rejection !== undefined) return [...declarations, { tool: "argo", name, value, sources: [], changes: "nothing" }];
+    if (gap === undefined) return declarations;
     const notCheckedReason = {
       cause: "unsupported" as const,
       reason: `ApplicationSet ${name} ${gap}`,
@@ -42,7 +48,12 @@ export const applicationDiscovery: UnitDiscovery = {
     return [...declarations, { tool: "argo", name, value, sources: [], changes: "nothing", renderBlocker: notCheckedReason }];
   },
 
-  render({ value, deployer }, object, workspace) {
+  async render({ value, deployer, name }, object, workspace) {
+    const { rejection } = deployer === undefined ? await expandApplicationSet(object.value, workspace.repository) : {};
+    if (rejection !== undefined) {
+      if (workspace.hasUnknownVariables) workspace.markSourceUncertain();
+      throwFailureAt(locateRejection(object, rejection), `ApplicationSet ${name} ${rejection.reason}`, rejection.nextStep);
+    }
     const template = deployer?.generatedBy && fieldAt(object, "spec", "template");
     return renderApplication(template ? attachTemplateLocations(template, value) : object, workspace);
   },
@@ -74,6 +85,7 @@ async function declareApplication(application: Value, repository: Repository, ap
   const changesFields =
     sourceSpecs.some(hasOptions) || declaredSources.some(({ readMode }) => readMode === "chart" || readMode === "opaque");
   const changeScope = changesFields ? "fields" : stringAt(application, "spec", "destination", "namespace") ? "namespace" : "nothing";
+  const writtenProjects = repository.findObjects("AppProject", getProjectName(application));
   return [
     {
       tool: "argo",
@@ -81,7 +93,15 @@ async function declareApplication(application: Value, repository: Repository, ap
       value: application,
       sources: declaredSources,
       changes: changeScope,
-      deployer: { tool: "argo", name, namespace, value: application, folder, ...(applicationSet && { generatedBy: applicationSet }) },
+      deployer: {
+        tool: "argo",
+        name,
+        namespace,
+        value: application,
+        folder,
+        ...(writtenProjects.length > 0 && { writtenProjects }),
+        ...(applicationSet && { generatedBy: applicationSet }),
+      },
     },
   ];
 }

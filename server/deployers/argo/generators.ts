@@ -3,6 +3,7 @@
  * Counterpart in Go: applicationset/generators.
  */
 import path from "node:path";
+import { printJson } from "../../../shared/fieldpath/json.ts";
 import {
   fromPlainJson,
   isList,
@@ -19,6 +20,7 @@ import { parsePathGlob, parseSlashMatchingGlob } from "../globs.ts";
 import { parseFirstYamlValue } from "../locatedFields.ts";
 import { mayBeThisRepository } from "../sourceFolders.ts";
 import type { TemplateData, WorkBudget } from "./goTemplate.ts";
+import { GenerationError, quoteBriefly } from "./setRejection.ts";
 import { normalizeName } from "./templateFunctions.ts";
 
 export interface GeneratorContext {
@@ -63,9 +65,10 @@ export async function generateParameters(generator: Value, expansion: GeneratorC
 
 async function runGenerator(generatorType: string, settings: Value, expansion: GeneratorContext): Promise<readonly TemplateData[]> {
   if (generatorType === "git") return generateFromGit(settings, expansion);
-  if (generatorType === "matrix") return expandMatrixGenerator(listAt(settings, "generators"), expansion);
+  if (generatorType === "matrix") return expandMatrixGenerator(settings, expansion);
   if (generatorType === "merge") return expandMergeGenerator(settings, expansion);
   if (generatorType !== "list") return unknownParameterSets;
+  if (!expansion.usesGoTemplate) for (const element of listAt(settings, "elements")) requireStrings(element, true);
   const elementsYaml = stringAt(settings, "elementsYaml") ?? "";
   const yamlElements = elementsYaml.includes("{{") ? undefined : parseFirstYamlValue(elementsYaml);
   return yamlElements === undefined
@@ -73,38 +76,90 @@ async function runGenerator(generatorType: string, settings: Value, expansion: G
     : [...listAt(settings, "elements"), ...listAt(yamlElements)].map(toCompleteParameterSet);
 }
 
-async function expandMatrixGenerator(
-  [outerGenerator = null, innerGenerator = null]: readonly Value[],
-  expansion: GeneratorContext,
-): Promise<readonly TemplateData[]> {
+/** Without goTemplate, a list element has only strings, apart from the map `values`. */
+function requireStrings(element: Value, allowsValues: boolean): void {
+  for (const [key, value] of isMap(element) ? element : []) {
+    if (key === "values" && allowsValues && isMap(value)) requireStrings(value, false);
+    // A client-side apply drops a null before the controller sees it.
+    else if (typeof value !== "string" && value !== null)
+      throw new GenerationError({
+        reason: `has a list element whose ${quoteBriefly(key)} is no string`,
+        nextStep: isMap(value) || isList(value) ? "Flatten it into strings, or use goTemplate" : "Put the value in quotes",
+        cause: element,
+        key,
+      });
+  }
+}
+
+function rejectGenerator(settings: Value, key: string, reason: string, nextStep: string): never {
+  throw new GenerationError({ reason, nextStep, cause: settings, key });
+}
+
+async function expandMatrixGenerator(settings: Value, expansion: GeneratorContext): Promise<readonly TemplateData[]> {
+  const [outerGenerator, innerGenerator, ...furtherGenerators] = listAt(settings, "generators");
+  if (outerGenerator === undefined || innerGenerator === undefined || furtherGenerators.length > 0)
+    rejectGenerator(settings, "generators", "has a matrix without exactly two generators", "Give it two; one of them may be a matrix");
   const parameterSets: TemplateData[] = [];
   for (const outerSet of await generateParameters(outerGenerator, expansion)) {
     if (expansion.budget.remaining < 0) return unknownParameterSets;
     for (const innerSet of await generateParameters(
       expansion.renderTemplateStrings(innerGenerator, { ...outerSet, isPartial: true }),
       expansion,
-    ))
+    )) {
+      const clashingKey = expansion.usesGoTemplate ? undefined : findClashingKey(outerSet.parameters, innerSet.parameters);
+      if (clashingKey !== undefined) {
+        const nextStep = clashingKey.startsWith("path") ? "Give one of them a pathParamPrefix" : "Rename it in one of them";
+        rejectGenerator(settings, "generators", `has a matrix whose generators both set ${quoteBriefly(clashingKey)}`, nextStep);
+      }
       parameterSets.push({
-        parameters: applyJsonMergePatch(innerSet.parameters, outerSet.parameters),
+        parameters: mergeParameters(innerSet.parameters, outerSet.parameters),
         isPartial: outerSet.isPartial || innerSet.isPartial,
       });
+    }
   }
   return parameterSets;
 }
 
+function findClashingKey(outerParameters: Value, innerParameters: Value): string | undefined {
+  const outerValues = flattenToDottedPaths(outerParameters);
+  const isClash = ([key, text]: readonly [string, string]): boolean => (outerValues.get(key) ?? text) !== text && !text.includes("{{");
+  return [...flattenToDottedPaths(innerParameters)].find(isClash)?.[0];
+}
+
+/** Unlike a merge patch, this keeps a key whose value is null, which matters under missingkey=error. */
+function mergeParameters(base: Value, override: Value): Value {
+  if (!isMap(base) || !isMap(override)) return override;
+  return new Map([...base, ...[...override].map(([key, value]) => [key, mergeParameters(base.get(key) ?? null, value)] as const)]);
+}
+
 async function expandMergeGenerator(settings: Value, expansion: GeneratorContext): Promise<readonly TemplateData[]> {
   const setsPerGenerator = await Promise.all(listAt(settings, "generators").map((generator) => generateParameters(generator, expansion)));
-  if (setsPerGenerator.flat().some((parameterSet) => parameterSet.isPartial)) return unknownParameterSets;
+  const mergeKeys = stringsAt(settings, "mergeKeys");
+  if (setsPerGenerator.length < 2) rejectGenerator(settings, "generators", "has a merge with fewer than two generators", "Add a generator");
+  if (mergeKeys.length === 0) rejectGenerator(settings, "mergeKeys", "has a merge without mergeKeys", "Name the keys to match elements by");
   const getMergeKey = ({ parameters }: TemplateData): string => {
-    const flatParameters = flattenToDottedPaths(parameters);
-    return JSON.stringify(stringsAt(settings, "mergeKeys").map((key) => flatParameters.get(key)));
+    // With goTemplate, parameters stay nested, and a dotted key matches nothing.
+    const values = expansion.usesGoTemplate ? parameters : flattenToDottedPaths(parameters);
+    return printJson(mergeKeys.map((key) => valueAt(values, key) ?? null));
   };
+  for (const parameterSets of setsPerGenerator) {
+    const knownSets = parameterSets.filter(({ isPartial }) => !isPartial);
+    if (new Set(knownSets.map(getMergeKey)).size === knownSets.length) continue;
+    const isNested = expansion.usesGoTemplate && mergeKeys.some((key) => key.includes("."));
+    rejectGenerator(
+      settings,
+      "mergeKeys",
+      `has two elements with the same mergeKeys${isNested ? ": with goTemplate, a nested key is not read" : ""}`,
+      isNested ? "Merge by a key at the top level of the parameters" : "Choose keys that tell the elements of each generator apart",
+    );
+  }
+  if (setsPerGenerator.flat().some((parameterSet) => parameterSet.isPartial)) return unknownParameterSets;
   const [baseSets = [], ...overrideSets] = setsPerGenerator;
   const parametersByMergeKey = new Map(baseSets.map((baseSet) => [getMergeKey(baseSet), baseSet.parameters]));
   for (const overrideSet of overrideSets.flat()) {
     const baseParameters = parametersByMergeKey.get(getMergeKey(overrideSet));
     if (baseParameters !== undefined)
-      parametersByMergeKey.set(getMergeKey(overrideSet), applyJsonMergePatch(baseParameters, overrideSet.parameters));
+      parametersByMergeKey.set(getMergeKey(overrideSet), mergeParameters(baseParameters, overrideSet.parameters));
   }
   return [...parametersByMergeKey.values()].map(toCompleteParameterSet);
 }

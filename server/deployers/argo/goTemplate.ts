@@ -3,6 +3,7 @@
  * Invariant: anything else gives "unknown", never a guess.
  */
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { GenerationError, quoteBriefly } from "./setRejection.ts";
 import { isTruthy, templateFunctions } from "./templateFunctions.ts";
 
 export interface TemplateData {
@@ -31,8 +32,35 @@ type VariableScope = Map<string, Value>;
 const unsupportedTemplateError = new Error("the template cannot be evaluated");
 const [maxBlockDepth, maxActionLength] = [32, 1_000];
 
-/** Renders a template; undefined if the result cannot be determined. */
-export function renderGoTemplate(text: string, { parameters, isPartial }: TemplateData, budget: WorkBudget): string | undefined {
+/** The words that are valid as a whole action: keywords, and the functions of Go and Sprig that need no argument. */
+const bareWords: ReadonlySet<string> = new Set([
+  ...["end", "else", "break", "continue", "nil", "true", "false", "print", "println", "html", "js", "urlquery", "now", "uuidv4", "hello"],
+  ...["list", "tuple", "dict", "cat", "concat", "coalesce", "all", "any", "add", "addf", "seq", "keys", "quote", "squote"],
+]);
+
+/**
+ * Renders a template; undefined if the result cannot be determined. Throws `GenerationError` if Go fails too. `failsOnMissingKey` is Go's
+ * option missingkey=error.
+ */
+export function renderGoTemplate(
+  text: string,
+  { parameters, isPartial }: TemplateData,
+  budget: WorkBudget,
+  failsOnMissingKey = false,
+): string | undefined {
+  /** Above zero while reading an operand that `and` or `or` would not evaluate. */
+  let skippedOperandDepth = 0;
+
+  function readMissingField(parent: Value, field: string): Value {
+    if (isPartial) throwUnsupported();
+    if (!failsOnMissingKey || skippedOperandDepth > 0 || !isMap(parent) || parent.has(field)) return null;
+    throw new GenerationError({
+      reason: `reads .${quoteBriefly(field)}, which one of its elements lacks, and has missingkey=error`,
+      nextStep: `Give each element that key, or read it with dig "${quoteBriefly(field)}" and a default`,
+      cause: text,
+    });
+  }
+
   function chargeBudget<T extends Value>(value: T): T {
     budget.remaining -= typeof value === "string" ? value.length + 10 : 10;
     return budget.remaining < 0 ? throwUnsupported() : value;
@@ -53,17 +81,23 @@ export function renderGoTemplate(text: string, { parameters, isPartial }: Templa
     // Don't pass on an incomplete parameter map as a whole: functions such as `hasKey` would treat an unknown parameter as missing.
     if (isPartial && fields.length === 0 && variableValue === parameters) throwUnsupported();
     return fields.reduce<Value>(
-      (value, field) => (isMap(value) ? value.get(field) : undefined) ?? (isPartial ? throwUnsupported() : null),
+      (value, field) => (isMap(value) ? value.get(field) : undefined) ?? readMissingField(value, field),
       variableValue,
     );
   }
 
   /** Evaluates one template pipeline, removing its tokens from `tokens`. */
   function evaluatePipeline(tokens: string[], scope: VariableScope, pipedValues: readonly Value[] = []): Value {
-    const templateFunction = templateFunctions.get(tokens[0] ?? "");
+    const [name = ""] = tokens;
+    const templateFunction = templateFunctions.get(name);
     if (templateFunction !== undefined) tokens.shift();
     const operands: Value[] = [];
-    while (tokens.length > 0 && tokens[0] !== "|" && tokens[0] !== ")") operands.push(readOperand(tokens, scope));
+    while (tokens.length > 0 && tokens[0] !== "|" && tokens[0] !== ")") {
+      const skipCount = Number((name === "and" && !operands.every(isTruthy)) || (name === "or" && operands.some(isTruthy)));
+      skippedOperandDepth += skipCount;
+      operands.push(readOperand(tokens, scope));
+      skippedOperandDepth -= skipCount;
+    }
     operands.push(...pipedValues);
     const result = templateFunction === undefined ? (operands.length === 1 ? operands[0] : undefined) : templateFunction(operands);
     if (result === undefined) throwUnsupported();
@@ -129,7 +163,14 @@ function parseTemplate(text: string): readonly TemplateNode[] {
     addText(start, /^-\s/.test(actionText));
     [position, trimsNextText] = [end + 2, /\s-$/.test(actionText)];
     const tokens: string[] = actionText.replace(/^-\s|\s-$/g, "").match(/"[^"]*"|`[^`]*`|[()|]|[^\s()|,]+/g) ?? [];
-    if (tokens[0]?.startsWith("/*")) continue;
+    if (tokens[0]?.startsWith("/*")) {
+      // A comment that contains "}}" goes on, and what follows in it is no action.
+      if (!tokens.at(-1)?.endsWith("*/")) throwUnsupported();
+      continue;
+    }
+    // The same holds for a string.
+    if (/["`]/.test(actionText.replace(/"[^"]*"|`[^`]*`/g, ""))) throwUnsupported();
+    if (tokens.length === 1) refuseOldSyntax(tokens[0] ?? "", text);
     if (tokens[0] === "end") {
       currentNodes = (openBlocks.pop() ?? throwUnsupported()).parentNodes;
       continue;
@@ -153,6 +194,17 @@ function parseTemplate(text: string): readonly TemplateNode[] {
   }
   addText(text.length, false);
   return openBlocks.length === 0 ? rootNodes : throwUnsupported();
+}
+
+/** Go takes a parameter that is written without its dot for a function, which is not defined or lacks its arguments. */
+function refuseOldSyntax(token: string, text: string): void {
+  const [word] = /^[a-zA-Z]\w*/.exec(token) ?? [];
+  if (word === undefined || bareWords.has(word)) return;
+  throw new GenerationError({
+    reason: `has goTemplate: true, where {{ ${quoteBriefly(token)} }} is no parameter`,
+    nextStep: `Write {{ .${token === "path" ? "path.path" : quoteBriefly(token)} }}`,
+    cause: text,
+  });
 }
 
 function throwUnsupported(): never {

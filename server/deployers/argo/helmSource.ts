@@ -63,6 +63,8 @@ export async function renderHelmSource(request: SourceRenderRequest, folder: Sou
     ],
     flags: parameters.flatMap(({ flags }) => flags),
     operation: "template",
+    includeHooks: "deploying",
+    hasUnknownKubePatch: !kubeVersion,
     includeCrds: valueAt(helmOptions, "skipCrds") !== true,
     skipSchemaValidation: valueAt(helmOptions, "skipSchemaValidation") === true,
     capabilities: { ...(kubeVersion && { kubeVersion }), ...(apiVersions.length > 0 && { apiVersions }) },

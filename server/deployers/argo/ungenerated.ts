@@ -31,8 +31,10 @@ async function findNoLongerGeneratedApps(
   ownedApplications: readonly Value[],
   repository: Repository,
 ): Promise<NoLongerGeneratedObjects> {
-  const { applications, gap, hasEmptyGenerator } = await expandApplicationSet(applicationSet, repository);
-  const generatedNames = new Set(applications.map(getName));
+  const { applications, gap, hasEmptyGenerator, rejection, refusedNames } = await expandApplicationSet(applicationSet, repository);
+  // After a failed generation, the controller changes no Application.
+  if (rejection !== undefined && refusedNames === undefined) return { certainlyDropped: [], possible: [] };
+  const generatedNames = new Set([...applications.map(getName), ...(refusedNames ?? [])]);
   const unmatchedApplications = ownedApplications.filter((application) => !generatedNames.has(getName(application)));
   // If the expansion is incomplete, assume that the live Applications are still generated, unless a git generator matches nothing.
   if (gap !== undefined) return { certainlyDropped: [], possible: hasEmptyGenerator ? unmatchedApplications : [] };

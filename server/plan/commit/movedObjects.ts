@@ -11,7 +11,7 @@ import type { Gap, Plan, PlannedObject } from "../../model/plan.ts";
 import { sharedObject } from "../../rules/sharedObject.ts";
 import { isCertainFailure, markUncertain } from "../decision.ts";
 import { willUnitFail } from "../summary.ts";
-import { describeUnit, type UnitOrder } from "./unitOrder.ts";
+import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 interface Move {
   /** `kept`: the old unit leaves the object alone. `recreated`: it deletes it before the new unit creates it. */
@@ -88,8 +88,8 @@ function decideFate(
 function planDeparture(removed: PlannedObject, { fate, destination }: Move): PlannedObject | undefined {
   const name = describeUnit(destination);
   if (fate === "kept") return undefined;
-  if (fate === "raced")
-    return markUncertain(removed, `It stays only if ${name} is applied first, which no dependsOn in the cluster ensures`);
+  const guarantee = getUnitOrdering(destination.unit)?.isIndependent ? "nothing" : "no dependsOn in the cluster";
+  if (fate === "raced") return markUncertain(removed, `It stays only if ${name} is applied first, which ${guarantee} ensures`);
   const note = fate === "recreated" ? `${name} then creates a new one` : `That ${name} now applies it does not protect it`;
   return { ...removed, findings: removed.findings.map((finding) => rewordFinding(finding, { detail: `${finding.detail}. ${note}` })) };
 }

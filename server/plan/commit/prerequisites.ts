@@ -29,6 +29,7 @@ export interface ProvidedPrerequisite extends Prerequisite {
 /** Lists the CRDs and Namespaces that a unit creates or changes. */
 export function listPrerequisites(plan: Plan, { rendering, release }: RenderedUnit): readonly Prerequisite[] {
   const createdNamespace = getUnitOrdering(plan.unit)?.createdNamespace;
+  const isInstalledByHelm = release !== undefined && release.operation !== "template";
   const planned = plan.objects.flatMap(({ object: { kind, name }, action, isDeferred = false }): Prerequisite | readonly never[] => {
     const [isNew, isChanged] = [action === "create", action === "update" || action === "replace"];
     if (kind === "Namespace" && isNew) return { crd: undefined, name, isNew, isDeferred, servesOwnUnit: true };
@@ -39,7 +40,7 @@ export function listPrerequisites(plan: Plan, { rendering, release }: RenderedUn
     const crd = (template ?? (rendering.crds && parseChartCrds(rendering.crds).find(isCrd)))?.value;
     return crd === undefined
       ? []
-      : { crd, name, isNew, isDeferred, servesOwnUnit: release === undefined || template === undefined || isChanged };
+      : { crd, name, isNew, isDeferred, servesOwnUnit: !isInstalledByHelm || template === undefined || isChanged };
   });
   if (createdNamespace === undefined) return planned;
   return [...planned, { crd: undefined, name: createdNamespace, isNew: false, isDeferred: false, servesOwnUnit: true }];
@@ -57,7 +58,9 @@ export interface Need extends ProvidedPrerequisite {
 export function listNeeds(plan: Plan, prerequisites: readonly ProvidedPrerequisite[], order: UnitOrder): readonly Need[] {
   const getTiming = ({ provider, servesOwnUnit }: ProvidedPrerequisite): Timing => {
     if (provider === plan) return servesOwnUnit ? "before" : "after";
-    return order.isAfter(plan, provider) ? "before" : order.isAfter(provider, plan) ? "after" : "racing";
+    if (order.isAfter(plan, provider)) return "before";
+    // An independent unit may apply the provider's object in an earlier wave, and try again.
+    return order.isAfter(provider, plan) && !getUnitOrdering(plan.unit)?.isIndependent ? "after" : "racing";
   };
   const needs = prerequisites
     .filter(({ provider }) => order.sharesCluster(plan, provider))
@@ -131,7 +134,9 @@ function describeLateNeed(plan: Plan, { crd, name, provider, timing }: Need) {
       verdict: "possiblyFails",
       severity: "warning",
       detail: `${describeUnit(provider)} creates ${subject}, and nothing makes that happen first`,
-      advice: "Order the two with dependsOn, or push that change first",
+      advice: getUnitOrdering(plan.unit)?.isIndependent
+        ? "Push that change first"
+        : "Order the two with dependsOn, or push that change first",
     } as const;
   const isOwn = provider.unit.id === plan.unit.id;
   return {

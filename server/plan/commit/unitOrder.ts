@@ -84,8 +84,9 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
   const findTrigger = memoize((plan: Plan): ReturnType<UnitOrder["findTrigger"]> => {
     const { parent, object } = findDeclaration(plan) ?? {};
     if (parent === undefined || object === undefined) return undefined;
-    // A Kustomization that exists follows its source by itself. A release changes only with its own object.
-    const isChanged = object.live?.state === "absent" || (plan.unit.source.kind === "chart" && ["update", "fail"].includes(object.action));
+    // A Kustomization or Application that exists follows its source by itself. A release changes only with its own object.
+    const isRelease = plan.unit.source.kind === "chart" && !getUnitOrdering(plan.unit)?.isIndependent;
+    const isChanged = object.live?.state === "absent" || (isRelease && ["update", "fail"].includes(object.action));
     return isChanged ? { parent, object } : undefined;
   });
   const listPredecessors = (plan: Plan): readonly Plan[] => [...listDependencies(plan), ...[findTrigger(plan)?.parent ?? []].flat()];

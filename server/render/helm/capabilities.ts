@@ -21,7 +21,7 @@ export async function resolveCapabilities(
   const getGroup = (name: string): string => name.split("/")[0] ?? "";
   const mentionedGroups = new Set([...new Set(apiVersions?.map(getGroup))].filter(isMentioned));
   return {
-    ...(kubeVersion !== undefined && { kubeVersion }),
+    ...(kubeVersion !== undefined && { kubeVersion: release.hasUnknownKubePatch ? kubeVersion.replace(/[-+].*/, "") : kubeVersion }),
     ...(apiVersions !== undefined && {
       apiVersions: apiVersions.filter((name) => mentionedGroups.has(getGroup(name)) && /^[\w./-]+$/.test(name)),
     }),

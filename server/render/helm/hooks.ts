@@ -14,17 +14,18 @@ export function plansHooks({ operation, skipsHooksOn }: Release): boolean {
 
 /**
  * Returns the output without the hooks that do not run. A tool that only templates the chart runs hooks by its own rules, so they are left
- * out with a note, unless `includeHooks` applies them as objects.
+ * out with a note, unless `includeHooks` keeps them.
  */
 export function selectHooks(output: string, release: Release): { readonly output: string; readonly notes: readonly string[] } {
   const { operation = "upgrade", includeHooks } = release;
-  if (includeHooks || !output.includes(hookAnnotation)) return { output, notes: [] };
+  if (includeHooks === true || !output.includes(hookAnnotation)) return { output, notes: [] };
   const eventPattern = new RegExp(`\\b(?:pre|post)-${operation === "template" ? "(?:install|upgrade)" : operation}\\b`, "i");
   const uncheckedKinds = new Set<string>();
   const keptDocuments = splitDocuments(output).filter(({ text }) => {
     const [object, ...otherObjects] = text.includes(hookAnnotation) ? parseHelmOutput(text).objects : [];
     const events = object && otherObjects.length === 0 ? readHookEvents(object.locatedValue.value) : undefined;
     if (events === undefined) return true;
+    if (includeHooks) return eventPattern.test(events);
     if (operation === "template" && eventPattern.test(events)) uncheckedKinds.add(stringAt(object?.locatedValue.value, "kind") ?? "");
     return plansHooks(release) && eventPattern.test(events);
   });

@@ -33,8 +33,10 @@ export interface Release {
   readonly upgradesCrds?: "create" | "replace";
   /** A first install leaves `crds/` out, as with `--skip-crds`. */
   readonly skipsCrds?: boolean;
-  /** All hooks are applied as ordinary objects. */
-  readonly includeHooks?: boolean;
+  /** The hooks that a tool which only templates the chart takes from it: all, or those of an install or upgrade. */
+  readonly includeHooks?: boolean | "deploying";
+  /** The deployer passes the cluster's version without a vendor's suffix, and some of its versions also without the patch number. */
+  readonly hasUnknownKubePatch?: boolean;
   /** The operations that run no hooks, as with `--no-hooks`. */
   readonly skipsHooksOn?: readonly ("install" | "upgrade")[];
   /** The output passes through a post-renderer that refuses duplicate keys, as Flux's always does. */

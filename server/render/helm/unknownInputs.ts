@@ -1,6 +1,8 @@
 /** The inputs that a chart gets at apply time and that an offline render lacks, each with the template lines that depend on it. */
+
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../shared/fieldpath/value.ts";
+import { kubePatchInputName } from "../../../shared/ownership/renderFacts.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { findChartScopesOfFile } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
@@ -84,6 +86,12 @@ export function findUnknownInputs(inputs: HelmInputs): readonly UnknownChartInpu
       kind: "capabilities",
       name: "the cluster's version",
       nextStep: "Connect to the cluster, or pass --kube-version",
+    });
+  // A comparison of versions rarely depends on the patch number, so only an action that just prints the version counts.
+  else if (release.hasUnknownKubePatch)
+    addInputIfUsed(/(?:^|\{\{)[-\s]{0,9}\$?\.Capabilities\.KubeVersion(?:\.(?:Git)?Version)?(?: ?\| ?s?quote)?[-\s]{0,9}(?:$|\}\})/, {
+      kind: "capabilities",
+      name: kubePatchInputName,
     });
   if (capabilities.apiVersions === undefined)
     addInputIfUsed(/\.APIVersions\b/, {

@@ -1,0 +1,59 @@
+/** Collects what a deployer that compares before it applies needs to know of one object. */
+
+import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
+import { findMetadataTypeError } from "../../shared/manifest/kubectlValues.ts";
+import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { compareAsDeployer } from "../../shared/ownership/comparison/compareAsDeployer.ts";
+import { listRemainingDifferences } from "../../shared/ownership/comparison/settling.ts";
+import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
+import { predict } from "../../shared/ownership/predict.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { listRegeneratedFields } from "../../shared/ownership/unknownInputs.ts";
+import type { ComparisonFacts } from "../deployers/comparedUnit.ts";
+import { toControllerObject } from "../deployers/deployer.ts";
+import { findDeployer } from "../deployers/registry.ts";
+import type { ObjectOutcome, PlanAction } from "../model/plan.ts";
+import { listIgnoredEdits } from "../rules/ignoredEdit.ts";
+
+/** Undefined for an object that is neither a hook nor compared by its deployer. */
+export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): ComparisonFacts | undefined {
+  const { object, kind } = snapshot;
+  const comparison = compareAsDeployer(snapshot);
+  const hasHookAnnotation = describeHelmOrArgoHook(object.value) !== undefined;
+  if (comparison === undefined && !hasHookAnnotation) return undefined;
+  const isUnsendable = findMetadataTypeError(object.value) !== undefined;
+  const [group, definedKind] = [stringAt(object.value, "spec", "group"), stringAt(object.value, "spec", "names", "kind")];
+  return {
+    state: isUnsendable ? "differs" : chooseState(snapshot, action),
+    ...(comparison?.state === "fails" && { error: comparison.reason }),
+    differsAfterApply: action !== "fail" && listRemainingDifferences(snapshot).length > 0,
+    hasHookAnnotation,
+    hasIgnoredEdit: listIgnoredEdits(snapshot).length > 0,
+    ...(isUnsendable && { isUnsendable }),
+    isNamespaced: kind.schemaSource === "deduced" ? undefined : kind.namespaced,
+    annotations: valueAt(object.value, "metadata", "annotations"),
+    ...(object.kind === "CustomResourceDefinition" && { definedKind: `${group}/${definedKind}` }),
+  };
+}
+
+/** Returns the `specs` of an object that declares such a unit. A masked value must not reach a renderer. */
+export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, "specs"> {
+  const { object, live } = snapshot;
+  const deployer = findDeployer({ controller: toControllerObject(object.value) });
+  if (deployer?.decideAfterComparison === undefined || object.hasMaskedValues || containsPlaceholder(object)) return {};
+  return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after: valueAt(predict(snapshot).result?.object, "spec") } };
+}
+
+/** Combines the comparison with the predicted apply, which also accounts for unknown template inputs and for validation. */
+function chooseState(snapshot: Snapshot, action: PlanAction): ComparisonFacts["state"] {
+  const { live, policy, renderFacts } = snapshot;
+  const state = compareAsDeployer(snapshot)?.state ?? "unknown";
+  if (live.state === "absent" || (live.state === "noSuchKind" && live.source.from === "cluster")) return "differs";
+  if (state === "fails") return state;
+  if (action === "fail") return policy?.comparison?.method === "dry-run" && live.state === "live" ? "fails" : state;
+  if (action === "notChecked") return "unknown";
+  if (state === "same" || listRemainingDifferences(snapshot).length > 0) return state;
+  if (action === "unchanged")
+    return renderFacts?.unknownInputs !== undefined || policy?.comparison?.reportedState === "same" ? "same" : state;
+  return listRegeneratedFields(snapshot).length > 0 ? "differs" : state;
+}

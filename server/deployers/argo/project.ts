@@ -1,0 +1,168 @@
+/**
+ * What an AppProject refuses. Counterparts in Go: `ValidatePermissions`, and the `Is…Permitted` methods of `AppProject`.
+ * Invariant: a refusal is an error only if nothing that is not read here can lift it.
+ */
+import { isList, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { projectRefuses } from "../../rules/projectRefuses.ts";
+import type { ComparedStep, ComparedUnit, StepFinding } from "../comparedUnit.ts";
+import type { DeployerConfig } from "../deployer.ts";
+import { parsePathGlob } from "../globs.ts";
+import { hasInClusterDestination } from "./cascade.ts";
+import { matchesGlob } from "./settings.ts";
+import { listSources } from "./source.ts";
+
+export interface ProjectRefusal {
+  /** A clause such as "AppProject team does not allow namespace shop". */
+  readonly reason: string;
+  /** False if the refusal holds only once the repository's AppProject is applied, or if unknown settings may lift it. */
+  readonly blocksSync: boolean;
+  readonly finding: StepFinding;
+}
+
+/** Says what a project does not allow, and names the field that would allow it. */
+type ProjectCheck = (project: Value) => { readonly subject: string; readonly field: string } | undefined;
+
+export function getProjectName(application: Value | undefined): string {
+  return stringAt(application, "spec", "project") || "default";
+}
+
+/** The refusal of the Application itself, for which Argo CD compares nothing. */
+export function findApplicationRefusal(config: DeployerConfig, { isFromChart }: ComparedUnit): ProjectRefusal | undefined {
+  const { controller, settings, project } = config;
+  const application = controller?.value ?? null;
+  // Without argocd-cm beside it, the Application may be outside the namespace that holds the projects.
+  if (project === null && settings !== undefined && controller?.writtenProjects === undefined) {
+    const reason = `AppProject ${getProjectName(application)} does not exist`;
+    return createRefusal(
+      reason,
+      "Create it, or correct spec.project",
+      isFromChart ? "unless the same chart creates it" : undefined,
+      !isFromChart,
+    );
+  }
+  const namespace = stringAt(application, "spec", "destination", "namespace") ?? "";
+  return (
+    checkProject(config, (candidate) => checkNamespace(candidate, application, namespace)) ??
+    findSourceRefusal(config, listSources(application))
+  );
+}
+
+/** The refusal of one object, which fails the sync before anything is applied. */
+export function findObjectRefusal(config: DeployerConfig, step: ComparedStep): ProjectRefusal | undefined {
+  const { object, role, facts } = step;
+  const isNamespaced = role === "removal" ? object.namespace !== undefined : facts?.isNamespaced;
+  if (isNamespaced === undefined) return undefined;
+  const refusal = checkProject(config, (project) => {
+    const scope = isNamespaced ? "namespace" : "cluster";
+    const [allowed, denied] = ["Whitelist", "Blacklist"].map((list) => valueAt(project, "spec", `${scope}Resource${list}`));
+    const subject = formatObjectKey(object);
+    if (isList(denied) && denied.some((entry) => matchesKind(entry, step, "denied")))
+      return { subject, field: `${scope}ResourceBlacklist` };
+    const isAllowed = isList(allowed) ? allowed.some((entry) => matchesKind(entry, step, "allowed")) : isNamespaced;
+    if (!isAllowed) return { subject, field: `${scope}ResourceWhitelist` };
+    return isNamespaced && object.namespace ? checkNamespace(project, config.controller?.value ?? null, object.namespace) : undefined;
+  });
+  return refusal && { ...refusal, finding: { ...refusal.finding, step } };
+}
+
+/** A repository Secret with the project's name adds its URL to `sourceRepos`. Secrets are not read, so only Argo CD's own verdict is certain. */
+function findSourceRefusal(config: DeployerConfig, sources: readonly Value[]): ProjectRefusal | undefined {
+  const { controller, liveController } = config;
+  const isRefusedNow = listAt(liveController, "status", "conditions").some((entry) => stringAt(entry, "type") === "InvalidSpecError");
+  const reconciledAt = stringAt(liveController, "status", "reconciledAt") ?? "";
+  const isAcceptedNow =
+    !isRefusedNow &&
+    getProjectName(liveController) === getProjectName(controller?.value) &&
+    listAt(config.project, "metadata", "managedFields").every((entry) => (stringAt(entry, "time") ?? "") < reconciledAt);
+  const listUrls = (list: readonly Value[]): readonly string[] => list.flatMap((source) => stringAt(source, "repoURL") ?? []);
+  const acceptedUrls = isAcceptedNow ? listUrls(listSources(liveController ?? null)) : [];
+  const urls = listUrls(sources).filter((url) => !acceptedUrls.includes(url) && !/\{\{|\$\{/.test(url));
+  return checkProject(
+    config,
+    // The URL is left out of the message, since it may hold a token.
+    (project) => (urls.every((url) => allowsRepository(project, url)) ? undefined : { subject: "its repoURL", field: "sourceRepos" }),
+    isRefusedNow ? undefined : "unless a repository Secret names the project",
+  );
+}
+
+/** Judges by the repository's AppProject if it has one, since the commit may change it, and otherwise by the cluster's. */
+function checkProject(
+  { controller, settings, project: liveProject }: DeployerConfig,
+  check: ProjectCheck,
+  exception?: string,
+): ProjectRefusal | undefined {
+  const writtenProjects = controller?.writtenProjects ?? [];
+  // Global projects add to the lists of other projects.
+  if (valueAt(settings, "data", "globalProjects") !== undefined) return undefined;
+  const [problem, ...otherProblems] = (writtenProjects.length > 0 ? writtenProjects : [liveProject]).map(
+    (project) => project && check(project),
+  );
+  if (!problem || otherProblems.some((other) => !other)) return undefined;
+  const reason = `AppProject ${getProjectName(controller?.value)} does not allow ${problem.subject}`;
+  const advice = `Change ${problem.field} of the AppProject, or use another project`;
+  if (liveProject !== null && !(liveProject && check(liveProject)))
+    return createRefusal(reason, advice, "with the repository's AppProject", false);
+  const condition = exception ?? (settings === undefined ? "unless a global project allows it" : undefined);
+  return createRefusal(reason, advice, condition, true);
+}
+
+function createRefusal(reason: string, advice: string, condition: string | undefined, blocksSync: boolean): ProjectRefusal {
+  const statement =
+    condition === undefined
+      ? ({ verdict: "fails", detail: reason } as const)
+      : ({ verdict: "failsIf", detail: `${condition}: ${reason}`, severity: "warning" } as const);
+  return { reason, blocksSync, finding: { rule: projectRefuses, ...statement, advice } };
+}
+
+/** Only the in-cluster destination is judged: the name and address of another cluster are in a Secret, which may also allow it. */
+function checkNamespace(project: Value, application: Value, namespace: string): ReturnType<ProjectCheck> {
+  if (!hasInClusterDestination(application) || /\{\{|\$\{/.test(namespace)) return undefined;
+  const refusal = { subject: namespace === "" ? "this destination" : `namespace ${namespace} in this cluster`, field: "destinations" };
+  let isAllowed = false;
+  for (const entry of listAt(project, "spec", "destinations")) {
+    const [name = "", server = "", pattern = ""] = ["name", "server", "namespace"].map((key) => stringAt(entry, key));
+    const matchesServer = matchesPattern(server, "https://kubernetes.default.svc");
+    // A Secret may give the local cluster another name.
+    const matchesName = matchesPattern(name, "in-cluster") || (server === "" && !name.startsWith("!"));
+    const matchesNamespace = matchesPattern(pattern, namespace);
+    if ((matchesServer || matchesName) && matchesNamespace) isAllowed = true;
+    else if (name.startsWith("!") && !matchesName) return refusal;
+    else if (matchesNamespace ? server.startsWith("!") : pattern.startsWith("!") && matchesServer) return refusal;
+  }
+  return isAllowed ? undefined : refusal;
+}
+
+function allowsRepository(project: Value, url: string): boolean {
+  const patterns = stringsAt(project, "spec", "sourceRepos");
+  const matches = (pattern: string): boolean | undefined => pattern === "*" || matchesRepository(normalizeUrl(pattern), normalizeUrl(url));
+  const isDenied = patterns.some((pattern) => pattern.startsWith("!") && matches(pattern.slice(1)) === true);
+  return !isDenied && patterns.some((pattern) => pattern.startsWith("!") || matches(pattern) !== false);
+}
+
+/** Undefined if the pattern cannot be evaluated. In Argo CD's globs, `**` matches slashes even within a segment. */
+function matchesRepository(pattern: string, url: string): boolean | undefined {
+  if (!/[*?[{]/.test(pattern)) return pattern === url;
+  if (/[?[{]/.test(pattern)) return undefined;
+  return matchesGlob(pattern, url) && (pattern.includes("**") || pattern.split("/").length === url.split("/").length);
+}
+
+function normalizeUrl(url: string): string {
+  const text = url.trim().toLowerCase();
+  const address = text.includes("://") || !text.includes("@") ? text.replace(/^ssh:\/\//, "") : text.replace(":", "/");
+  return address.replace(/\.git$/, "");
+}
+
+/** Matches a glob that `!` negates. One that cannot be evaluated allows the text. */
+function matchesPattern(pattern: string, text: string): boolean {
+  const glob = pattern.replace(/^!/, "");
+  const matches = /[?[{]/.test(glob) ? parsePathGlob(glob)?.test(text) : matchesGlob(glob, text);
+  return matches === undefined || matches !== pattern.startsWith("!");
+}
+
+/** An entry that also has a name is taken in the user's favour, since only newer versions read the name. */
+function matchesKind(entry: Value, { object }: ComparedStep, list: "allowed" | "denied"): boolean {
+  const group = object.apiVersion.slice(0, Math.max(0, object.apiVersion.indexOf("/")));
+  const matchesName = list === "allowed" || matchesPattern(stringAt(entry, "name") || "*", object.name);
+  return matchesName && matchesPattern(stringAt(entry, "group") ?? "", group) && matchesPattern(stringAt(entry, "kind") ?? "", object.kind);
+}

@@ -1,0 +1,228 @@
+/**
+ * Decides whether an Application syncs, and how far the sync gets.
+ * Counterparts in Go: `CompareAppState` and `autoSync` of the application controller, and `Sync` of gitops-engine.
+ */
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { applyFails } from "../../rules/applyFails.ts";
+import type { ComparedStep, ComparedUnit, StepFinding } from "../comparedUnit.ts";
+import type { ComparedUnitResult, DeployerConfig, UnitDecision } from "../deployer.ts";
+import { getGroupKind, indexObjectKeys } from "../inventory.ts";
+import { listStatusResources } from "./cascade.ts";
+import { compareOptionsKey } from "./comparison.ts";
+import { findHookPhase, predictArgoHook, readList } from "./hooks.ts";
+import { findApplicationRefusal, findObjectRefusal } from "./project.ts";
+import { findPruneOption, hasAutomatedOption, hasAutomatedSync } from "./pruneOptions.ts";
+import { listSources } from "./source.ts";
+import { readAppSyncOptions, syncOptionsKey } from "./syncOptions.ts";
+import { assignWaves, compareWaves, readAnnotations } from "./waves.ts";
+
+/** A decision with the steps that run. The others are stopped if the sync is blocked, and otherwise left out. */
+interface SyncOutcome {
+  readonly decision: UnitDecision | undefined;
+  readonly runs: (step: ComparedStep) => boolean;
+  readonly findings?: readonly StepFinding[];
+}
+
+export function decideSync(config: DeployerConfig, unit: ComparedUnit): ComparedUnitResult {
+  const isSent = ({ role, facts }: ComparedStep): boolean =>
+    role !== "hook" || ![undefined, "SyncFail"].includes(findHookPhase(facts?.annotations));
+  // Argo CD does not see a live object that its project refuses, and so never prunes it.
+  const tasks = unit.steps.filter((step) => isSent(step) && !(step.role === "removal" && findObjectRefusal(config, step)?.blocksSync));
+  const { decision, runs, findings = [] } = predictOutcome(config, { ...unit, steps: tasks });
+  const skipsEqualObjects = readAppSyncOptions(config).includes("ApplyOutOfSyncOnly=true");
+  const isDue = (step: ComparedStep): boolean => !isSynced(step) || (runs(step) && !skipsEqualObjects);
+  const stoppedSteps = new Set(tasks.filter((step) => !runs(step) && isDue(step) && step.role !== "hook"));
+  const runningSteps = new Set(tasks.filter((step) => runs(step) && isDue(step)));
+  const hookRuns = tasks.flatMap((step) => (step.role === "hook" ? { step, ...predictArgoHook(step) } : []));
+  return {
+    decision: decision && { ...decision, ...(!hasAutomatedSync(config) && { isManual: true }) },
+    stoppedSteps,
+    skippedSteps: new Set(unit.steps.filter((step) => !runningSteps.has(step) && !stoppedSteps.has(step))),
+    hookActions: new Map(hookRuns.map(({ step, action }) => [step, action])),
+    findings: [...findings, ...hookRuns.flatMap(({ step, finding }) => (finding && runningSteps.has(step) ? { ...finding, step } : []))],
+  };
+}
+
+function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
+  const { steps } = unit;
+  if (unit.failsToBuild) return block("comparison-error", "its manifests cannot be generated");
+  const applicationRefusal = findApplicationRefusal(config, unit);
+  if (applicationRefusal?.blocksSync) return { ...block("project", applicationRefusal.reason), findings: [applicationRefusal.finding] };
+  const refusals = steps.flatMap((step) => (step.role !== "removal" && findObjectRefusal(config, step)) || []);
+  const warnings = [applicationRefusal ?? [], refusals.filter(({ blocksSync }) => !blocksSync)].flat().slice(0, maxRefusals);
+  const certainRefusals = refusals.filter(({ blocksSync }) => blocksSync).slice(0, maxRefusals);
+  // A refused object counts as missing, so it starts a sync by itself. A refused hook does not.
+  const hasRefusedMember = certainRefusals.some(({ finding }) => finding.step?.role === "member");
+  const outcome =
+    findComparisonError(steps) ??
+    (hasRefusedMember ? undefined : findReasonNotToSync(config, unit)) ??
+    (certainRefusals[0] && { ...block("project", certainRefusals[0].reason), findings: certainRefusals.map(({ finding }) => finding) }) ??
+    findDryRunError(config, steps) ??
+    runWaves(config, unit);
+  return { ...outcome, findings: [...(outcome.findings ?? []), ...warnings.map(({ finding }) => finding)] };
+}
+
+const maxRefusals = 20;
+
+function findComparisonError(steps: readonly ComparedStep[]): SyncOutcome | undefined {
+  const step = steps.find(({ role, facts }) => role === "member" && facts?.state === "fails");
+  if (step === undefined) return undefined;
+  const reason = `Argo CD cannot compare ${formatObjectKey(step.object)}`;
+  const finding = { rule: applyFails, severity: "error", verdict: "fails", detail: `${reason}: ${step.facts?.error}`, step } as const;
+  const findings =
+    step.action === "fail" ? [] : [{ ...finding, advice: "Correct the manifest, and confirm it with a server-side dry run" }];
+  return { ...block("comparison-error", reason), findings };
+}
+
+/** Undefined if a sync starts. Where that is not known, the plan is that of a sync, without a decision. */
+function findReasonNotToSync(config: DeployerConfig, { steps, hasAllObjects, hasGaps }: ComparedUnit): SyncOutcome | undefined {
+  const members = steps.filter(({ role }) => role === "member");
+  const extraSteps = listExtraSteps(steps);
+  const hasOutOfSyncMember = members.some(({ facts }) => facts?.state === "differs");
+  const isKnown = hasAllObjects && !hasGaps && config.liveController !== undefined && members.every(isSynced);
+  if (!hasOutOfSyncMember && extraSteps.length === 0 && !hasChangedNamespaceMetadata(config))
+    return isKnown ? startNothing("unchanged", "no-sync", "Argo CD sees no difference") : undefined;
+  if (!hasAutomatedSync(config)) return undefined;
+  if (!hasAutomatedOption(config, "prune") && isKnown) {
+    const reason = extraSteps.length > 0 ? describeExtraSteps(extraSteps) : "a change of managedNamespaceMetadata alone starts no sync";
+    return startNothing("prune-disabled", "stays-out-of-sync", reason);
+  }
+  const lastPhase = findPhaseOfSameSync(config);
+  if (lastPhase === "Failed" || lastPhase === "Error")
+    return block("retries-exhausted", "its last sync failed, and its source has not changed", "Start a sync by hand");
+  if (lastPhase === "Succeeded" && !hasAutomatedOption(config, "selfHeal"))
+    return startNothing("self-heal-disabled", "stays-out-of-sync", "its source has not changed, and selfHeal is off");
+  if (!hasAllObjects || members.length > 0 || !hasAutomatedOption(config, "prune") || hasAutomatedOption(config, "allowEmpty"))
+    return undefined;
+  const nextStep = "To delete them all, sync by hand with prune, or set automated.allowEmpty";
+  return block("would-empty", "automated sync refuses to delete all of its objects", nextStep);
+}
+
+/** The dry run is client-side, so it finds only what keeps a request from being built. */
+function findDryRunError(config: DeployerConfig, steps: readonly ComparedStep[]): SyncOutcome | undefined {
+  if (!isSyncCertain(steps)) return undefined;
+  const appOptions = readAppSyncOptions(config);
+  const sharedStep = appOptions.includes("FailOnSharedResource=true")
+    ? steps.find(({ sharedWith }) => sharedWith?.startsWith("Application "))
+    : undefined;
+  if (sharedStep !== undefined) return block("shared-object", `${sharedStep.sharedWith} tracks ${formatObjectKey(sharedStep.object)}`);
+  const definedKinds = new Set(steps.map(({ facts }) => facts?.definedKind));
+  const skipsDryRun = ({ object, facts }: ComparedStep): boolean =>
+    definedKinds.has(getGroupKind(object)) ||
+    [...appOptions, ...readList(facts?.annotations, syncOptionsKey)].includes("SkipDryRunOnMissingResource=true");
+  const step = steps.find((task) => isCertainFailure(task) && (task.facts?.isUnsendable || (task.isKindMissing && !skipsDryRun(task))));
+  return step && block("apply-error", `${formatObjectKey(step.object)} fails the dry run`);
+}
+
+function runWaves(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
+  const { steps, hasAllObjects } = unit;
+  const appOptions = readAppSyncOptions(config);
+  const isApplied = (step: ComparedStep): boolean => !(isSynced(step) && appOptions.includes("ApplyOutOfSyncOnly=true"));
+  const needsConfirmation = ({ role, getLiveObject }: ComparedStep): boolean =>
+    role === "removal" && findPruneOption(config, getLiveObject()) === "Prune=confirm";
+  // A wave prunes before it applies, so a confirmation comes before a failure of the same wave.
+  const obstacles = [...steps.filter(needsConfirmation), ...steps.filter((step) => isCertainFailure(step) && isApplied(step))];
+  if (!isSyncCertain(steps) && !hasChangedNamespaceMetadata(config)) return { decision: undefined, runs: () => true };
+  if (obstacles.length === 0) {
+    const isKnown = hasAllObjects && steps.every((step) => !step.isUncertain && step.action !== "notChecked");
+    return { decision: isKnown ? describeFinishedSync(config, steps) : undefined, runs: () => true };
+  }
+  const waves = assignWaves(steps, appOptions.includes("PruneLast=true"));
+  const compareSteps = (a: ComparedStep, b: ComparedStep): number => compareWaves(waves.get(a) ?? firstWave, waves.get(b) ?? firstWave);
+  const obstacle = obstacles.reduce((first, step) => (compareSteps(step, first) < 0 ? step : first));
+  const name = formatObjectKey(obstacle.object);
+  const started = { action: "sync", verdict: "blocked" } as const;
+  if (obstacle.role !== "removal")
+    return {
+      decision: { ...started, cause: "apply-error", reason: `${name} fails` },
+      runs: (step) => isRefused(step) || compareSteps(step, obstacle) <= 0,
+    };
+  const nextStep = 'Confirm it in Argo CD, or with "argocd app confirm-deletion"';
+  return {
+    decision: { ...started, cause: "needs-confirmation", reason: `it waits for a confirmation to delete ${name}`, nextStep },
+    runs: (step) => isRefused(step) || compareSteps(step, obstacle) < 0,
+  };
+}
+
+const firstWave = { phase: 0, number: 0 };
+
+function describeFinishedSync(config: DeployerConfig, steps: readonly ComparedStep[]): UnitDecision {
+  const sync = { action: "sync", cause: "changed" } as const;
+  const listNames = (list: readonly ComparedStep[]): string => formatList(list.map(({ object }) => formatObjectKey(object)));
+  const unsettledSteps = steps.filter(({ role, facts }) => role === "member" && facts?.differsAfterApply);
+  if (unsettledSteps.length > 0) return { ...sync, verdict: "stays-out-of-sync", reason: `${listNames(unsettledSteps)} will still differ` };
+  const keptSteps = listExtraSteps(steps).filter(({ action }) => action !== "delete");
+  if (keptSteps.length > 0) return { ...sync, verdict: "stays-out-of-sync", reason: describeExtraSteps(keptSteps) };
+  if (keepsOldGeneratedObject(config, steps))
+    return { ...sync, verdict: "stays-out-of-sync", reason: "the ConfigMap or Secret with the old hash is not pruned" };
+  const outOfSyncSteps = steps.filter((step) => step.role !== "hook" && !isSynced(step));
+  return { ...sync, verdict: "syncs", reason: `${listNames(outOfSyncSteps) || "its namespace"} will be OutOfSync` };
+}
+
+function isSyncCertain(steps: readonly ComparedStep[]): boolean {
+  return steps.some(({ role, facts }) => role === "member" && facts?.state === "differs") || listExtraSteps(steps).length > 0;
+}
+
+/** The live objects that make the Application OutOfSync until they are pruned. */
+function listExtraSteps(steps: readonly ComparedStep[]): readonly ComparedStep[] {
+  return steps.filter((step) => step.role === "removal" && !ignoresExtraneous(step));
+}
+
+function describeExtraSteps(steps: readonly ComparedStep[]): string {
+  return `it does not prune ${formatList(steps.map(({ object }) => formatObjectKey(object)))}`;
+}
+
+function ignoresExtraneous(step: ComparedStep): boolean {
+  return readList(readAnnotations(step), compareOptionsKey).includes("IgnoreExtraneous");
+}
+
+/** A plan has no step for an object that only gets another hash from kustomize. Its successor is taken to have the same annotations. */
+function keepsOldGeneratedObject(config: DeployerConfig, steps: readonly ComparedStep[]): boolean {
+  if (hasAutomatedOption(config, "prune")) return false;
+  const getStem = ({ kind, name }: ComparedStep["object"]): string => `${kind} ${name.replace(/-\w{10}$/, "-")}`;
+  const plannedKeys = indexObjectKeys(steps.map(({ object }) => object));
+  const oldStems = new Set(listStatusResources(config.liveController ?? null).flatMap((key) => (plannedKeys.has(key) ? [] : getStem(key))));
+  return steps.some((step) => step.action === "create" && oldStems.has(getStem(step.object)) && !ignoresExtraneous(step));
+}
+
+function hasChangedNamespaceMetadata({ controller, liveController }: DeployerConfig): boolean {
+  const metadata = valueAt(controller?.value, "spec", "syncPolicy", "managedNamespaceMetadata") ?? null;
+  const lastSync = valueAt(liveController, "status", "operationState", "syncResult");
+  return metadata !== null && lastSync !== undefined && !equalValues(metadata, valueAt(lastSync, "managedNamespaceMetadata") ?? null);
+}
+
+/** The result of the last sync, if that had the same sources and no commit can give them a new revision. */
+function findPhaseOfSameSync({ controller, liveController }: DeployerConfig): string | undefined {
+  const operation = valueAt(liveController, "status", "operationState");
+  const sources = listSources(controller?.value ?? null);
+  const multipleSources = listAt(operation, "syncResult", "sources");
+  const lastSources = multipleSources.length > 0 ? multipleSources : [valueAt(operation, "syncResult", "source") ?? null];
+  const isPinned = (source: Value): boolean => /^(?:[0-9a-f]{40}|v?\d+\.\d+\.\d+)$/.test(stringAt(source, "targetRevision") ?? "");
+  return sources.every(isPinned) && equalValues(sources, lastSources) ? stringAt(operation, "phase") : undefined;
+}
+
+function isSynced({ role, facts }: ComparedStep): boolean {
+  return role === "member" && facts?.state === "same";
+}
+
+function isCertainFailure({ action, isUncertain }: ComparedStep): boolean {
+  return action === "fail" && !isUncertain;
+}
+
+/** In a blocked sync, a changed object that fails counts as run, so that one error does not hide the next. */
+function isRefused(step: ComparedStep): boolean {
+  return step.action === "fail" && !isSynced(step);
+}
+
+function block(cause: UnitDecision["cause"], reason: string, nextStep?: string): SyncOutcome {
+  return {
+    decision: { action: "blocked", verdict: "blocked", cause, reason, ...(nextStep && { nextStep }) },
+    runs: isRefused,
+  };
+}
+
+function startNothing(cause: UnitDecision["cause"], verdict: NonNullable<UnitDecision["verdict"]>, reason: string): SyncOutcome {
+  return { decision: { action: "nothing", verdict, cause, reason }, runs: () => false };
+}

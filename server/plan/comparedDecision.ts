@@ -1,0 +1,155 @@
+/** Adds the decision of a deployer that compares all objects first, and marks the objects that it leaves alone or does not reach. */
+import type { Finding, FindingVerdict } from "../../shared/ownership/finding.ts";
+import { rewordFinding } from "../../shared/ownership/finding.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
+import type { ComparedStep, StepFinding } from "../deployers/comparedUnit.ts";
+import { readDeployerConfig } from "../deployers/deployedBy.ts";
+import type { UnitDecision } from "../deployers/deployer.ts";
+import { findDeployer } from "../deployers/registry.ts";
+import type { OpenFile } from "../documents/openFile.ts";
+import { getObjectId } from "../documents/targets.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
+import type { Plan, PlannedObject } from "../model/plan.ts";
+import { deferredApply } from "../rules/deferredApply.ts";
+import { ignoredEdit } from "../rules/ignoredEdit.ts";
+import { createUnitFinding } from "../units/unitFindings.ts";
+import { deferChange } from "./decision.ts";
+import { willUnitFail } from "./summary.ts";
+
+/** Whether one deployer applies the file, and decides by its comparison. */
+export function isDecidedByComparison({ deployers }: OpenFile): boolean {
+  return deployers.length === 1 && findDeployer({ controller: deployers[0] })?.decideAfterComparison !== undefined;
+}
+
+/** Adds the decision for a unit that could not be rendered. */
+export function withDecisionOnFailedBuild(plan: Plan): Plan {
+  const { deployer: controller } = plan.unit;
+  if (!willUnitFail(plan) || plan.decision !== undefined) return plan;
+  const unit = { steps: [], hasAllObjects: false, hasGaps: true, failsToBuild: true, isFromChart: false };
+  const decision = findDeployer({ controller })?.decideAfterComparison?.({ controller }, unit).decision;
+  return decision === undefined ? plan : { ...plan, decision, objects: plan.objects.map(deferUnlessFailing) };
+}
+
+/** `hasAllObjects`: whether the plan has every object that the unit sends. */
+export function withComparedDecision(plan: Plan, live: LiveObjectStore, file: OpenFile | undefined, hasAllObjects: boolean): Plan {
+  if (file === undefined) return withDecisionOnFailedBuild(plan);
+  if (!isDecidedByComparison(file)) return plan;
+  const config = readDeployerConfig(live, file, file.deployers[0]);
+  const stepsByObject = new Map(
+    plan.objects.flatMap((object) => (object.removal?.owner === undefined ? [[object, toStep(object, live, file)] as const] : [])),
+  );
+  const result = findDeployer(config)?.decideAfterComparison?.(config, {
+    steps: [...stepsByObject.values()],
+    hasAllObjects: hasAllObjects && !plan.leftOut.some(({ broken }) => broken),
+    hasGaps: plan.gaps.length > 0,
+    failsToBuild: willUnitFail(plan),
+    isFromChart: plan.unit.parent?.source.kind === "chart",
+  });
+  if (result === undefined) return plan;
+  const { decision, skippedSteps, stoppedSteps, hookActions } = result;
+  /** The removed objects that stay for now. What they deployed is listed after them, and stays too. */
+  const sparedIds = new Set<string>();
+  const objects = plan.objects.map((object): PlannedObject => {
+    const step = stepsByObject.get(object);
+    const isSpared = step === undefined ? sparedIds.has(getOwnerId(object)) : stoppedSteps.has(step) || skippedSteps.has(step);
+    if (isSpared && object.removal !== undefined) sparedIds.add(getObjectId(object.object));
+    const plannedObject = step?.role === "hook" ? toHook(object, hookActions.get(step)) : object;
+    if (step !== undefined && skippedSteps.has(step) && object.removal === undefined) return leaveAlone(plannedObject);
+    if (isSpared) return stop(plannedObject);
+    return decision?.action === "sync" ? reviseFindings({ ...plannedObject, deployerStep: "applied" }) : plannedObject;
+  });
+  const name = config.controller?.name ?? plan.unit.name;
+  const objectsByStep = new Map([...stepsByObject].map(([object, step]) => [step, object]));
+  const findings = [...result.findings, ...explainDeferredChanges(name, decision, objects)].flatMap(({ step, ...draft }) => {
+    const { file: path, range } = (step && objectsByStep.get(step)) ?? plan.unit.declaredAt;
+    const subject = draft.verdict === "note" ? {} : ({ unitName: name, operation: "Sync" } as const);
+    return createUnitFinding({ file: path, range, ...subject, ...draft }, file) ?? [];
+  });
+  return { ...plan, ...(decision && { decision }), objects, findings: [...plan.findings, ...findings] };
+}
+
+function toStep(planned: PlannedObject, live: LiveObjectStore, { target }: OpenFile): ComparedStep {
+  const { object, action, removal, unnamed, comparison } = planned;
+  const isHook = unnamed !== undefined && action !== "notChecked" && comparison?.hasHookAnnotation === true;
+  return {
+    object,
+    action,
+    role: removal !== undefined ? "removal" : isHook ? "hook" : "member",
+    isUncertain: planned.isUncertain === true || planned.isFailureWaived === true,
+    isKindMissing: planned.live?.state === "noSuchKind",
+    sharedWith: planned.sharedWith,
+    facts: comparison,
+    getLiveObject: () => (object.name === "" ? undefined : getUpToDateLiveObject(live.answer(target, object))),
+  };
+}
+
+function getOwnerId({ removal }: PlannedObject): string {
+  return removal?.owner === undefined ? "" : getObjectId(removal.owner);
+}
+
+/** A hook is predicted as a new object, so its states are no diff of the existing one. */
+function toHook(object: PlannedObject, action: PlannedObject["action"] = "unchanged"): PlannedObject {
+  if (object.action === "fail") return { ...object, hook: { isCounted: true } };
+  const { states: _, ...rest } = object;
+  return { ...rest, action, hook: { isCounted: false } };
+}
+
+/** An object that the deployer does not send is unchanged, unless it holds an edit or a failure for a later apply. */
+function leaveAlone(object: PlannedObject): PlannedObject {
+  const revisedObject = reviseFindings({ ...object, deployerStep: "skipped" });
+  if (object.action === "fail") return { ...revisedObject, isDeferred: true, isFailureWaived: true };
+  if (object.comparison?.hasIgnoredEdit) return { ...revisedObject, isDeferred: true };
+  const { restartsPods: _, ...rest } = revisedObject;
+  return { ...rest, action: "unchanged", verdict: "unchanged", extent: { conflicts: 0, errors: 0, fields: 0 } };
+}
+
+function stop(object: PlannedObject): PlannedObject {
+  return reviseFindings({ ...deferChange(object), deployerStep: "stopped", ...(object.action === "fail" && { isFailureWaived: true }) });
+}
+
+function deferUnlessFailing(object: PlannedObject): PlannedObject {
+  return object.action === "fail" ? object : deferChange(object);
+}
+
+function reviseFindings(object: PlannedObject): PlannedObject {
+  return { ...object, findings: object.findings.flatMap((finding) => reviseFinding(object, finding) ?? []) };
+}
+
+const verdictsOfChanges: readonly FindingVerdict[] = [
+  "changes",
+  "changesRepeatedly",
+  "possiblyChanges",
+  "losesData",
+  "mayLoseData",
+  "reverted",
+];
+
+/** Adapts a finding to whether the deployer sends its object now. Undefined if it no longer holds. */
+export function reviseFinding<F extends Finding>({ deployerStep, comparison, isDeferred }: PlannedObject, finding: F): F | undefined {
+  if (deployerStep === "stopped") return isDeferred ? downgradeError(rewordFinding(finding, { isDeferred })) : finding;
+  if (deployerStep !== "skipped") return deployerStep === "applied" && finding.code === ignoredEdit.code ? undefined : finding;
+  if (!verdictsOfChanges.includes(finding.verdict)) return downgradeError(finding);
+  return comparison?.hasIgnoredEdit ? rewordFinding(finding, { isDeferred: true }) : undefined;
+}
+
+function downgradeError<F extends Finding>(finding: F): F {
+  return finding.severity === "error" ? { ...rewordFinding(finding, { isDeferred: true }), severity: "warning" } : finding;
+}
+
+/** Says why changes wait. It is a warning if no error says so, and somebody must act. */
+function explainDeferredChanges(
+  name: string,
+  decision: UnitDecision | undefined,
+  objects: readonly PlannedObject[],
+): readonly StepFinding[] {
+  const hasStoppedChange = objects.some(({ isDeferred, deployerStep }) => isDeferred && deployerStep !== "skipped");
+  if (decision === undefined || (!hasStoppedChange && decision.nextStep === undefined)) return [];
+  const subject =
+    decision.action === "sync"
+      ? `The sync of ${name} stops`
+      : decision.action === "blocked"
+        ? `${name} is blocked, and nothing of it is applied`
+        : `No sync of ${name} starts`;
+  const { reason, nextStep: advice } = decision;
+  return [{ rule: deferredApply, verdict: "note", detail: `${subject}: ${reason}`, advice, ...(advice && { severity: "warning" }) }];
+}

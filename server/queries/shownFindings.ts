@@ -1,0 +1,49 @@
+/** The findings about objects that an open file shows. */
+import { listObjectFindings } from "../analysis/fileObjects.ts";
+import type { OpenFile } from "../documents/openFile.ts";
+import { getObjectId } from "../documents/targets.ts";
+import type { Plan } from "../model/plan.ts";
+import type { LocatedFinding } from "../model/session.ts";
+import { reviseFinding } from "../plan/comparedDecision.ts";
+import { advisesForce, createForceAdviceFilter } from "../rules/advice/force.ts";
+import type { UnitBuild } from "../units/builds.ts";
+import { listBuilds } from "../units/fileUnits.ts";
+import { listChartLineNotes, listFindingsFromFile } from "../units/sourceLocations.ts";
+import type { QueryContext } from "./context.ts";
+
+/** Lists the findings of a file's own objects, and of the units that it is a source of. `decidedPlans` revise them. */
+export function listShownFindings(
+  { analysis, builds, sources: { pruning } }: QueryContext,
+  file: OpenFile,
+  decidedPlans?: ReadonlyMap<UnitBuild, Plan>,
+): readonly LocatedFinding[] {
+  function withSafeAdvice(findings: readonly LocatedFinding[], appliedFile: OpenFile): readonly LocatedFinding[] {
+    // A long overlay is analyzed only for a file whose advice may depend on it.
+    if (!findings.some(advisesForce)) return findings;
+    return findings.map(createForceAdviceFilter(listObjectFindings(analysis, appliedFile)));
+  }
+
+  function listBuildFindings(build: UnitBuild): readonly LocatedFinding[] {
+    const movedObjectFindings =
+      build.unopenedProjectConfigPath === undefined ? [] : pruning.listRelocatedFindings(build.unopenedProjectConfigPath, file, build.file);
+    const findings = [
+      ...withSafeAdvice(listFindingsFromFile(analysis, build, file), build.file),
+      ...pruning.listFindingsIn(file, build.file),
+      ...movedObjectFindings.map((finding) => ({ ...finding, related: listChartLineNotes(build) })),
+    ];
+    const plan = findings.length === 0 ? undefined : decidedPlans?.get(build);
+    if (plan === undefined) return findings;
+    const objectsById = new Map(plan.objects.map((planned) => [getObjectId(planned.object), planned]));
+    return findings.flatMap((finding) => {
+      const planned = objectsById.get(getObjectId(finding.object));
+      return planned === undefined ? finding : (reviseFinding(planned, finding) ?? []);
+    });
+  }
+
+  const build = builds.getBuild(file);
+  const ownFindings =
+    build === undefined
+      ? [...withSafeAdvice(listObjectFindings(analysis, file), file), ...pruning.listFindingsIn(file, file)]
+      : listBuildFindings(build);
+  return [...ownFindings, ...listBuilds(builds.listUnits(file), "candidate", "configures").flatMap(listBuildFindings)];
+}
