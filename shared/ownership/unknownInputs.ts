@@ -2,6 +2,7 @@
  * Makes findings and outcomes less certain if they involve a field whose rendered value depends on an input that is only available at apply
  * time.
  */
+import { lastAppliedPath } from "../apply/lastApplied.ts";
 import { withoutManagedFields } from "../apply/liveObject.ts";
 import { comparePathElements, equalPaths, type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { iteratePaths, leaves } from "../fieldpath/set.ts";
@@ -165,7 +166,7 @@ export function softenOutcomeForUnknownInputs(snapshot: Snapshot, outcome: Outco
   return createUndecidedOutcome(`${formatShortFieldPath(firstPath)} depends on ${inputNames[0]}`);
 }
 
-/** Lists the fields that the apply changes, except placeholders that may resolve to the live value. */
+/** Lists the fields that the apply changes, except placeholders that may resolve to the live value, and kubectl's copy of the manifest. */
 function listChangedPaths(snapshot: Snapshot): readonly FieldPath[] {
   const { live, kind, object } = snapshot;
   const { result } = predict(snapshot);
@@ -174,6 +175,7 @@ function listChangedPaths(snapshot: Snapshot): readonly FieldPath[] {
   const { added, modified, removed } = compare(liveObject, withDefaults(snapshot, [], result.object, liveObject).value, kind.type);
   return [added, modified, removed]
     .flatMap((set) => [...iteratePaths(leaves(set))])
+    .filter((path) => !equalPaths(path, lastAppliedPath))
     .filter((path) => !mayResolveToLiveValue(object, path, kind.type, valueAtPath(liveObject, path, kind.type)));
 }
 
