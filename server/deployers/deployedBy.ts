@@ -72,7 +72,13 @@ export function readDeployerConfig(
 }
 
 /** What policies read of a live controller object. The rest of its status changes at each reconciliation. */
-const liveControllerParts = [["spec"], ["metadata", "annotations"], ["status", "resources"]];
+const liveControllerParts = [
+  ["spec"],
+  ["metadata", "annotations"],
+  ["status", "resources"],
+  ["status", "operationState", "phase"],
+  ["status", "operationState", "operation"],
+];
 
 export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): boolean {
   const isSameRelease =

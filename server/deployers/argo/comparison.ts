@@ -36,6 +36,7 @@ export function getArgoComparison(request: ApplyRequest): ComparisonPolicy | und
           : undefined,
     skipsEqualObjects: readAppSyncOptions(request).includes("ApplyOutOfSyncOnly=true"),
     reportedState: readReportedState(request),
+    wasJustCorrected: wasHealedLast(request),
     dryRunOption: "server-side diff",
   };
 }
@@ -65,6 +66,15 @@ function readReportedState(request: ApplyRequest): ComparisonPolicy["reportedSta
   const { group, kind, namespace, name } = identifyObject(request);
   const status = indexResourceStatuses(listAt(liveController, "status", "resources")).get([group, kind, namespace, name].join("/"));
   return status === "Synced" ? "same" : status === "OutOfSync" ? "differs" : undefined;
+}
+
+/** Whether the last sync was a successful self-heal of this object. It names its objects without their namespaces. */
+function wasHealedLast(request: ApplyRequest): boolean {
+  const state = valueAt(request.liveController, "status", "operationState");
+  const sync = valueAt(state, "operation", "sync");
+  if (stringAt(state, "phase") !== "Succeeded" || !valueAt(sync, "autoHealAttemptsCount")) return false;
+  const { group, kind, name } = identifyObject(request);
+  return indexResourceStatuses(listAt(sync, "resources")).has([group, kind, "", name].join("/"));
 }
 
 const indexResourceStatuses = memoize(

@@ -27,6 +27,8 @@ export interface ComparisonPolicy {
   readonly skipsEqualObjects?: boolean;
   /** What the deployer last reported for the object, if it compared with the same options. */
   readonly reportedState?: "same" | "differs" | undefined;
+  /** Set if the deployer's last apply corrected the object by itself. Whoever has changed it since has done so twice. */
+  readonly wasJustCorrected?: boolean;
   /** The option that switches to the method `dry-run`, by its name: "server-side diff". */
   readonly dryRunOption?: string;
 }

@@ -43,7 +43,7 @@ export const listRemainingDifferences: (snapshot: Snapshot) => readonly Remainin
   if (!["unchanged", "changes", "creates"].includes(getFinalApplyOutcome(snapshot).verdict)) return [];
   if (comparison.skipsEqualObjects && compareAsDeployer(snapshot)?.state === "same") return [];
   const differences = [
-    ...listRewrittenFields(snapshot),
+    ...listRewrittenFields(snapshot, comparison),
     ...listMutatedFields(snapshot, comparison),
     ...listDifferencesFromStored(snapshot, comparison),
   ];
@@ -126,16 +126,19 @@ export function isEmptyValue(value: Value): boolean {
 }
 
 /** The present differences in fields that the apply takes from a manager that is known, or was seen, to take them back. */
-function listRewrittenFields(snapshot: Snapshot): readonly RemainingDifference[] {
+function listRewrittenFields(snapshot: Snapshot, { wasJustCorrected }: ComparisonPolicy): readonly RemainingDifference[] {
   const { live } = snapshot;
   const contestedPaths = new Set(
     (live.state === "live" ? (live.ownershipChanges ?? []) : []).flatMap(({ path, changeCount }) =>
       changeCount < 2 ? [] : printPath(path),
     ),
   );
+  const writesAgain = (owner: ManagedFieldsEntry): boolean => {
+    const revertsChanges = findKnownManager(owner)?.revertsChanges ?? "maybe";
+    return revertsChanges === "yes" || (revertsChanges === "maybe" && wasJustCorrected === true);
+  };
   const rewrittenFields = listOverwrittenFields(snapshot).filter(
-    ({ path, managers }) =>
-      contestedPaths.has(printPath(path)) || managers.every((owner) => findKnownManager(owner)?.revertsChanges === "yes"),
+    ({ path, managers }) => contestedPaths.has(printPath(path)) || managers.every(writesAgain),
   );
   if (rewrittenFields.length === 0) return [];
   return getDifferences(compareAsDeployer(snapshot)).flatMap((difference) => {

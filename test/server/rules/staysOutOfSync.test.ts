@@ -151,21 +151,31 @@ describe("a StatefulSet that the real Argo CD never called Synced", () => {
   });
 });
 
-test("a value that an admission webhook changes, in an Application that is OutOfSync now", async () => {
+describe("an Application that is OutOfSync now", () => {
   const manifest = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "web", namespace: "shop" }, data: { registry: "public" } };
   const spec = { source: { repoURL: "https://example.test/shop", path: "shop" }, destination: { namespace: "shop", name: "in-cluster" } };
   const app = { apiVersion: "argoproj.io/v1alpha1", kind: "Application", metadata: { name: "shop", namespace: "argocd" }, spec };
   const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(manifest) };
-  const check = async (manager: string): Promise<string> => {
+  const check = async (manager: string, operationState = {}): Promise<string> => {
     const entry = { manager, operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:registry": {} } } };
     const items = [
       { ...manifest, metadata: { ...manifest.metadata, annotations, managedFields: [entry] }, data: { registry: "mirror" } },
-      { ...app, status: { resources: [{ version: "v1", kind: "ConfigMap", ...manifest.metadata, status: "OutOfSync" }] } },
+      { ...app, status: { resources: [{ version: "v1", kind: "ConfigMap", ...manifest.metadata, status: "OutOfSync" }], operationState } },
     ];
     const files = { "app.yaml": app, "shop/web.yaml": manifest, "live.json": { apiVersion: "v1", kind: "List", items } };
     const { root } = folderWith(Object.fromEntries(Object.entries(files).map(([name, object]) => [name, JSON.stringify(object)])));
     return (await cli("check -f shop --live live.json", { cwd: root })).stdout;
   };
-  expect(await check("argocd-controller")).toContain('an admission webhook changes data.registry (live "mirror", file "public")');
-  expect(await check("kubectl-edit")).not.toContain("will stay OutOfSync");
+
+  test("because an admission webhook changes a value", async () => {
+    expect(await check("argocd-controller")).toContain('an admission webhook changes data.registry (live "mirror", file "public")');
+  });
+
+  test("because a program has written again since the last self-heal", async () => {
+    const sync = { autoHealAttemptsCount: 1, resources: [{ kind: "ConfigMap", name: "web" }] };
+    const healed = { phase: "Succeeded", operation: { sync } };
+    expect(await check("tuner", healed)).toContain("so Application shop will stay OutOfSync");
+    expect(await check("tuner")).not.toContain("will stay OutOfSync");
+    expect(await check("kubectl-edit", healed)).not.toContain("will stay OutOfSync");
+  });
 });
