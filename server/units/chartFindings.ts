@@ -1,4 +1,5 @@
 /** Rewords or drops the findings at the line that names a remote or packed chart, since the user has no file with their field. */
+
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { compareCollections, explainEquivalentValues } from "../../shared/ownership/changeText.ts";
 import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
@@ -12,12 +13,13 @@ import type { FieldSource, RenderedObject } from "../render/model.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { adviseSafeResolution, applyConflict, describeConflict, getForceOptionUnlessAutoscaled } from "../rules/applyConflict.ts";
 import { editedByHand } from "../rules/editedByHand.ts";
+import { nullValue } from "../rules/nullValue.ts";
 import { removesField } from "../rules/removesField.ts";
 import { replacesList } from "../rules/replacesList.ts";
 import { takesOver } from "../rules/takesOver.ts";
 import type { UnitBuild } from "./builds.ts";
 
-type ChartFinding = Pick<Finding, "code" | "path" | "removalResult" | "severity" | "managers" | "command" | "advice">;
+type ChartFinding = Pick<Finding, "code" | "path" | "removalResult" | "severity" | "managers" | "command" | "advice" | "verdict">;
 
 /** The rules that only tell a chart's author how to write it, unless the apply fails or other managers are affected. */
 const authoringRuleCodes: ReadonlySet<string> = new Set([
@@ -71,8 +73,28 @@ export function rewordChartFinding(
   const detail = conflict && describeChartConflict(snapshot, finding, conflict);
   return {
     ...(detail !== undefined && { detail }),
-    ...(isHardCodedInChart(build, object, source) && adviseOnHardCodedField(build, object, snapshot, finding, conflict)),
+    ...(adviseOnOthersAdditions(build, object, snapshot, finding, conflict) ??
+      (isHardCodedInChart(build, object, source) && adviseOnHardCodedField(build, object, snapshot, finding, conflict))),
   };
+}
+
+/**
+ * Advises on what others added to a list or map that the chart replaces. Charts often extend those from a value that is empty by default,
+ * such as `extraArgs`, which tracing cannot see.
+ */
+function adviseOnOthersAdditions(
+  build: UnitBuild,
+  object: RenderedObject,
+  snapshot: Snapshot,
+  { code, managers, removalResult, verdict }: ChartFinding,
+  conflict: FieldConflict | undefined,
+): Advice | undefined {
+  const losesItems = code === replacesList.code && conflict !== undefined && advisesWritingLiveValue(snapshot, code, conflict);
+  if (removalResult !== undefined || !(losesItems || (code === nullValue.code && verdict === "changes" && managers.length > 0)))
+    return undefined;
+  const method = describeHowToPatchChart(build, object);
+  if (method === undefined && snapshot.policy?.advice?.ignoreField !== undefined) return { advice: snapshot.policy.advice.ignoreField };
+  return { advice: `To keep that, set it in your values if the chart allows it, or else ${method ?? "in a local copy of the chart"}` };
 }
 
 /** Whether the template of a remote or packed chart sets a field, and no chart value is known to set any part of it. */
