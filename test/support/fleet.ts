@@ -39,7 +39,8 @@ export interface FleetResult {
   run(command: string): ReturnType<typeof cli>;
 }
 
-export async function checkFleet(name: string, edits: Edits = {}, options: FleetOptions = {}): Promise<FleetResult> {
+/** Writes the edited repository to a new folder, and returns it with the objects of its cluster. */
+export function writeFleet(name: string, edits: Edits, options: FleetOptions = {}): { cwd: string; liveObjects: readonly Value[] } {
   const { root: cwd, write } = folderWith({ ".git/HEAD": "" });
   for (const folder of options.isFleet === false ? [name] : ["fleet", name]) cpSync(path.join(data, folder), cwd, { recursive: true });
   for (const [file, edit] of Object.entries(edits)) {
@@ -50,7 +51,12 @@ export async function checkFleet(name: string, edits: Edits = {}, options: Fleet
     objects.map(({ value }) => value),
   );
   rmSync(path.join(cwd, "live.yaml"));
-  const world = { cwd, client: createCluster(liveObjects), variables: { PATH: options.path ?? "" } };
+  return { cwd, liveObjects };
+}
+
+export async function checkFleet(name: string, edits: Edits = {}, options: FleetOptions = {}): Promise<FleetResult> {
+  const { cwd, liveObjects } = writeFleet(name, edits, options);
+  const world = { cwd, client: createFleetCluster(liveObjects), variables: { PATH: options.path ?? "" } };
   const run = (command: string) => cli(`${command} -R ${options.inputs ?? "-f ."}`, world);
   const { code, stdout } = await run("check -o json");
   const report: JsonReport = JSON.parse(stdout);
@@ -79,7 +85,7 @@ function replaceOrThrow(text: string, old: string | RegExp, replacement: string)
 }
 
 /** Serves the objects, the built-in kinds, Flux's kinds without a schema, and the kinds of the CRDs among the objects. */
-function createCluster(objects: readonly Value[]): Cluster {
+export function createFleetCluster(objects: readonly Value[]): Cluster {
   const findKind = (apiVersion: string, kind: string) =>
     findBundledKind(apiVersion, kind) ??
     objects.flatMap(readCrdKinds).find((custom) => custom.apiVersion === apiVersion && custom.kind === kind) ??
