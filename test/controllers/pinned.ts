@@ -38,6 +38,8 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "claim-unreconciled-by-hand,remove-claim",
     "claim-relabelled-by-hand,remove-claim",
     "rename-role",
+    "merge-deployment,env-added-by-hand,config-created-once,config-patched,job-forced,bump-job,replicas-ignored,autoscaled,change-port",
+    "extras-after-apps,port-edited-by-hand,move-application",
   ],
   "helm-controller": [
     "claim,move-release",
@@ -49,5 +51,9 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "drift-detection,image-set-by-hand,nothing",
     "release-suspended,bump-image",
     "claim,manifests-become-release",
+    "client-side,force-upgrade,env-added-by-hand,bump-image",
+    "drift-detection,claim-grown-by-hand,nothing",
+    "drift-detection,port-edited-by-hand,nothing",
+    "port-edited-by-hand,manifests-become-release",
   ],
 };
