@@ -11,10 +11,13 @@ inputs:
     description: The lowest severity that fails the step (error, warning, information, hint or never), or data-loss for errors and findings that destroy data.
     default: error
   args:
-    description: Further arguments of kubectl ownership check, one per line.
+    description: Further arguments of kubectl ownership check, one per line. --kustomize, --helm and --helmfile take the place of path.
     default: ""
   github-token:
-    description: With a token that may write pull requests, the report is posted as a comment.
+    description: With a token that may write pull requests, the report is kept in one comment. An empty plan gets none.
+    default: ""
+  comment-id:
+    description: Names the comment that this step updates. By default each job, path and list of arguments has its own.
     default: ""
 outputs:
   report:
@@ -26,7 +29,7 @@ runs:
     - name: Build kubectl-ownership
       shell: bash
       working-directory: ${{ github.action_path }}
-      run: npm ci --no-audit --no-fund
+      run: npm ci --omit=dev --ignore-scripts --no-audit --no-fund && node esbuild.mjs
     - name: Check
       id: check
       shell: bash
@@ -37,4 +40,6 @@ runs:
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
         INPUT_ARGS: ${{ inputs.args }}
         INPUT_TOKEN: ${{ inputs.github-token }}
+        INPUT_COMMENT_ID: ${{ inputs.comment-id }}
+        JOB_INDEX: ${{ strategy.job-index }}
         PULL_REQUEST: ${{ github.event.pull_request.number }}

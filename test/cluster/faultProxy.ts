@@ -30,6 +30,8 @@ export interface Asked {
   readonly path: string;
   /** What was passed on. */
   readonly body: readonly Buffer[];
+  /** Undefined until the response has begun. */
+  readonly status: number | undefined;
 }
 
 export interface FaultProxy {
@@ -68,7 +70,15 @@ export async function startFaultProxy(to: Pick<ClusterAddress, "url" | "authorit
   const server = createServer(filesOf("good"), (request, response) => {
     const path = request.url ?? "/";
     const body: Buffer[] = [];
-    requests.push({ at: performance.now(), method: request.method ?? "GET", path, body });
+    requests.push({
+      at: performance.now(),
+      method: request.method ?? "GET",
+      path,
+      body,
+      get status() {
+        return response.headersSent ? response.statusCode : undefined;
+      },
+    });
     response.on("error", () => undefined);
     const fault = now?.on.test(path) ? now.fault : undefined;
     switch (fault?.kind) {

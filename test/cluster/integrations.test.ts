@@ -1,10 +1,11 @@
-/** The GitHub Action, the workflows and Neovim, each as the docs set it up. */
+/** The workflows and Neovim, each as the docs set it up. recipes.test.ts runs the GitHub Action. */
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { folderWith } from "../support/folder.ts";
 import { repositoryWith } from "../support/repository.ts";
+import { findDocumentedBlock } from "./documentedRole.ts";
 import { playHistory } from "./play.ts";
 import { runProgram } from "./runProgram.ts";
 import { deployment } from "./scenarios/deployments.ts";
@@ -32,38 +33,9 @@ test("the workflows, the documented one and the Action's inputs pass actionlint"
   const own = readdirSync(path.join(checkout, ".github/workflows")).map((name) => `.github/workflows/${name}`);
   const { root } = repositoryWith({
     ...Object.fromEntries([...own, "action.yml"].map((name) => [name, read(name)])),
-    ".github/workflows/plan.yml": firstBlockOf("ci.md").replace("OWNER/REPOSITORY@REF", "./"),
+    ".github/workflows/plan.yml": findDocumentedBlock("runs-on:").replace("OWNER/REPOSITORY@REF", "./"),
   });
   expect(await runProgram(path.join(programs, "actionlint"), [], { folder: root })).toEqual({ code: 0, stdout: "", stderr: "" });
-});
-
-test("the Action's script annotates, writes the summary, comments and fails", async () => {
-  const repository = repositoryWith({ "my deploy/web.yaml": deployment("integrated", {}) });
-  repository.write("my deploy/web.yaml", manifest);
-  const { root, write } = folderWith();
-  write("gh", `#!/bin/sh\necho "$GH_TOKEN $1 $2 $3" >"${root}/comment"; cat "$5" >>"${root}/comment"\n`, 0o755);
-  const environment = {
-    PATH: `${root}:${process.env.PATH}`,
-    KUBECONFIG: cluster.kubeconfig,
-    GITHUB_ACTION_PATH: checkout,
-    RUNNER_TEMP: root,
-    GITHUB_STEP_SUMMARY: write("summary", ""),
-    GITHUB_OUTPUT: write("output", ""),
-    PULL_REQUEST: "7",
-    INPUT_PATH: "my deploy",
-    INPUT_CHANGED_SINCE: "main",
-    INPUT_FAIL_ON: "error",
-    INPUT_ARGS: "--context=getter\n--strict\n",
-    INPUT_TOKEN: "token",
-  };
-  const { code, stdout } = await runProgram("bash", [path.join(checkout, "scripts/githubAction.sh")], {
-    folder: repository.root,
-    environment,
-  });
-  expect(stdout).toMatch(/^::error file=my deploy\/web.yaml,.*the autoscaler sets replicas/);
-  expect(read(root, "summary")).toMatch(/^### Apply will fail/);
-  expect(read(root, "comment")).toBe(`token pr comment 7\n${read(root, "summary")}`);
-  expect(code).toBe(1);
 });
 
 const neovimScript = `

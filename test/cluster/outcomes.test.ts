@@ -1,6 +1,4 @@
-/** A build is called failing only where the real kubectl or Helm fails, and the documented role passes the documented workflow. */
-import { readFileSync } from "node:fs";
-import path from "node:path";
+/** A build is called failing only where the real kubectl or Helm fails. */
 import { describe, expect, inject, test } from "vitest";
 import { createHelmProject, type HelmProject } from "./helmProject.ts";
 import { programsIn } from "./repositories/programs.ts";
@@ -90,36 +88,4 @@ test.each([
   const { findings, gaps } = await project.check(`--helm chart --release shop ${flags} --live live.yaml`);
   expect(findings).toEqual([]);
   expect(gaps).not.toEqual([]);
-});
-
-/** Binds a role to a new service account, and returns the flag that signs in as it. */
-async function signInWithRole(project: HelmProject, role: string): Promise<string> {
-  const { namespace } = project;
-  project.write("role.yaml", role.replace("name: field-ownership", `name: ${namespace}`));
-  await project.kubectl("apply -f role.yaml");
-  await project.kubectl("create serviceaccount ci");
-  await project.kubectl(`create clusterrolebinding ${namespace} --clusterrole ${namespace} --serviceaccount ${namespace}:ci`);
-  const token = (await project.kubectl("create token ci")).trim();
-  const kubeconfig = JSON.parse(readFileSync(sharedServer().kubeconfig, "utf8"));
-  project.write("kubeconfig", JSON.stringify({ ...kubeconfig, users: [{ name: "admin", user: { token } }] }));
-  return "--kubeconfig kubeconfig";
-}
-
-test("the role of docs/ci.md passes its workflow on an unchanged release, and sees a deletion", async () => {
-  const page = readFileSync(path.resolve(import.meta.dirname, "../../docs/ci.md"), "utf8");
-  const [role = ""] = /^apiVersion: rbac[^`]*/m.exec(page) ?? [];
-  const workflowFlags = page.match(/(?<=^ +)--(?:strict|out-of-scope).*/gm)?.join(" ");
-  expect(workflowFlags).toContain("--strict");
-  const project = createChart("helm4", {
-    "chart/templates/login.yaml": "apiVersion: v1\nkind: Secret\nmetadata: {name: login}\n",
-    "chart/templates/role.yaml": "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: web}\n",
-  });
-  await project.helm("install shop chart -f prod.yaml --create-namespace");
-  const line = `--helm chart --release shop --values prod.yaml ${await signInWithRole(project, role)}`;
-  const gaps = expect.arrayContaining([expect.stringContaining("you may not list"), expect.stringContaining("may be pending")]);
-  expect(await project.check(line)).toMatchObject({ code: 3, gaps });
-  const actions = { "ConfigMap web": "unchanged", "Role web": "unchanged", "Secret login": "outOfScope" };
-  expect(await project.check(`${line} ${workflowFlags}`)).toMatchObject({ code: 0, actions, gaps: [] });
-  project.write("chart/templates/web.yaml", "");
-  expect((await project.check(`${line} ${workflowFlags}`)).actions).toMatchObject({ "ConfigMap web": "delete" });
 });

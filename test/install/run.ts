@@ -1,9 +1,10 @@
 /** Installs the committed state of this repository as users do, outside the checkout, and runs the installed command. */
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
+import { parse } from "yaml";
 import { withTemporaryFolder } from "../../server/files/temporaryFolder.ts";
 import { assertStandsAlone, installExecutable } from "./executable.ts";
 
@@ -31,6 +32,16 @@ const installers: Readonly<Record<string, (folder: string) => string>> = {
     return path.join(folder, "bin");
   },
   executable: installExecutable,
+  action(folder) {
+    execFileSync("bash", ["-eo", "pipefail", "-c", 'git -C "$0" archive HEAD | tar -x', root], { cwd: folder });
+    const [buildStep] = parse(readFileSync(path.join(root, "action.yml"), "utf8")).runs.steps;
+    execFileSync("bash", ["-c", buildStep.run], { cwd: folder, env: { ...env, npm_config_prefer_offline: "true" }, stdio: "inherit" });
+    const megabytes = Number.parseInt(execFileSync("du", ["-sm", "node_modules"], { cwd: folder, encoding: "utf8" }), 10);
+    console.log(`The Action installs ${megabytes} MB`);
+    assert.ok(megabytes < 40, "the Action installs more than it needs to build");
+    symlinkSync("dist/cli.cjs", path.join(folder, "kubectl-ownership"));
+    return folder;
+  },
 };
 
 function assertReportsConflict(bin: string, cwd: string, commandEnv: NodeJS.ProcessEnv): void {

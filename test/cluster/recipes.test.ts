@@ -1,0 +1,188 @@
+/** The role, the workflow and the GitLab job of docs/ci.md, run as they are written there, for manifests, an overlay and a chart. */
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { beforeAll, expect, inject, test } from "vitest";
+import { parse } from "yaml";
+import { folderWith } from "../support/folder.ts";
+import { type MockGithub, startGithub } from "../support/github.ts";
+import { repositoryWith } from "../support/repository.ts";
+import { findDocumentedBlock, getDocumentedRole } from "./documentedRole.ts";
+import { type ProgramResult, runProgram } from "./runProgram.ts";
+import { deployment } from "./scenarios/deployments.ts";
+import { sharedServer } from "./sharedServer.ts";
+
+type Variables = Readonly<Record<string, string>>;
+
+interface WorkflowStep {
+  readonly id?: string;
+  readonly uses?: string;
+  readonly run?: string;
+  readonly with?: Variables;
+  readonly env?: Variables;
+}
+
+const checkout = path.resolve(import.meta.dirname, "../..");
+const cluster = sharedServer();
+const object = (kind: string, name: string, rest = ""): string => `apiVersion: v1\nkind: ${kind}\nmetadata: {name: ${name}}\n${rest}`;
+const web = (spec: string): string => deployment("web", { spec }).replace(/^metadata:\n/m, "metadata:\n  namespace: recipes\n");
+const overlay = (mode: string): string =>
+  `namespace: recipes\nresources: [../base]\npatches: [{target: {name: mail}, patch: '[{"op": "add", "path": "/data/mode", "value": "${mode}"}]'}]\n`;
+const claim = object("PersistentVolumeClaim", "data", "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}\n");
+const repository = repositoryWith({
+  ".field-ownership.yaml": findDocumentedBlock("release: shop").replace("namespace: shop", "namespace: recipes"),
+  "deploy/manifests/web.yaml": web("replicas: 2"),
+  "deploy/mail/base/kustomization.yaml": "resources: [mail.yaml]\n",
+  "deploy/mail/base/mail.yaml": object("ConfigMap", "mail", "data: {mode: base}\n"),
+  "deploy/mail/prod/kustomization.yaml": overlay("slow"),
+  "deploy/chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+  "deploy/chart/values.yaml": "persistence: true\npassword: planted-password\n",
+  "deploy/chart/templates/settings.yaml": object("ConfigMap", "settings", "data: {a: b}\n"),
+  "deploy/chart/templates/login.yaml": object("Secret", "login", "stringData:\n  password: {{ .Values.password }}\n"),
+  "deploy/chart/templates/data.yaml": `{{- if .Values.persistence }}\n${claim}{{- end }}\n`,
+});
+const tools = folderWith();
+let [baseCommit, planKubeconfig] = ["", ""];
+
+/** Runs a script in the repository, as a job does: with a new home folder, and the tools of a runner on PATH. */
+function runScript(script: string, variables: Variables): Promise<ProgramResult> {
+  const environment = { HOME: folderWith().root, KUBECONFIG: "", PATH: `${tools.root}:${process.env.PATH}`, ...variables };
+  return runProgram("bash", ["-eo", "pipefail", "-c", script], { folder: repository.root, environment });
+}
+
+beforeAll(async () => {
+  tools.write("kubectl", `#!/bin/sh\nexec "${cluster.kubectlPath}" "$@"\n`, 0o755);
+  tools.write("helm", `#!/bin/sh\nexec "${path.join(inject("deployers"), "helm4")}" "$@"\n`, 0o755);
+  tools.write("release/kubectl-ownership", `#!/bin/sh\nexec "${process.execPath}" "${checkout}/dist/cli.cjs" "$@"\n`, 0o755);
+  execFileSync("tar", ["-czf", "kubectl-ownership_linux_amd64.tar.gz", "kubectl-ownership"], { cwd: path.join(tools.root, "release") });
+  const setup = `helm install shop deploy/chart --namespace recipes --create-namespace
+    kubectl apply -f deploy/manifests
+    kubectl apply -k deploy/mail/prod
+    cd "${tools.root}"
+    ${findDocumentedBlock("create token")}`;
+  tools.write("role.yaml", getDocumentedRole("field-ownership"));
+  const { code, stderr } = await runScript(setup, { KUBECONFIG: cluster.kubeconfig });
+  expect(code, stderr).toBe(0);
+  planKubeconfig = readFileSync(path.join(tools.root, "plan.kubeconfig"), "utf8");
+  baseCommit = repository.git("rev-parse", "HEAD").trim();
+});
+
+function commitOnBase(files: Variables): void {
+  repository.git("reset", "--quiet", "--hard", baseCommit);
+  for (const [name, text] of Object.entries(files)) repository.write(name, text);
+  repository.commit();
+}
+
+/** Plays the documented workflow as a runner does. The repository is already checked out, and the Action built. */
+async function runWorkflow(github: MockGithub, inputOverrides: Variables = {}): Promise<ProgramResult & { readonly summary: string }> {
+  const action = parse(readFileSync(path.join(checkout, "action.yml"), "utf8"));
+  const runner = folderWith({ summary: "", output: "" });
+  const context: Record<string, string> = {
+    "github.token": "workflow",
+    "github.event.pull_request.base.sha": baseCommit,
+    "github.event.pull_request.number": "7",
+    "secrets.PLAN_KUBECONFIG": planKubeconfig,
+    "strategy.job-index": "0",
+  };
+  const evaluate = (variables: Variables = {}): Variables =>
+    Object.fromEntries(
+      Object.entries(variables).map(([name, text]) => [
+        name,
+        text.replace(/\$\{\{ (.*?) \}\}/g, (_, expression: string) => context[expression] ?? expect.unreachable(expression)),
+      ]),
+    );
+  const runStep = ({ run = "", env }: WorkflowStep): Promise<ProgramResult> =>
+    runScript(run, {
+      ...github.variables,
+      HOME: runner.root,
+      RUNNER_TEMP: runner.root,
+      GITHUB_ACTION_PATH: checkout,
+      GITHUB_STEP_SUMMARY: path.join(runner.root, "summary"),
+      GITHUB_OUTPUT: path.join(runner.root, "output"),
+      ...evaluate(env),
+    });
+  const steps: readonly WorkflowStep[] = parse(findDocumentedBlock("runs-on:")).jobs.plan.steps;
+  for (const step of steps.filter(({ run }) => run !== undefined)) expect(await runStep(step)).toMatchObject({ code: 0 });
+  const defaults = Object.entries<{ readonly default: string }>(action.inputs).map(([name, input]) => [name, input.default]);
+  const inputs = evaluate({ ...Object.fromEntries(defaults), ...steps.at(-1)?.with, ...inputOverrides });
+  for (const [name, value] of Object.entries(inputs)) context[`inputs.${name}`] = value;
+  const result = await runStep(action.runs.steps.find(({ id }: WorkflowStep) => id === "check"));
+  return { ...result, summary: readFileSync(path.join(runner.root, "summary"), "utf8") };
+}
+
+async function runGitlabJob(variables: Variables): Promise<ProgramResult & { readonly issues: readonly object[] }> {
+  const releaseUrl = pathToFileURL(path.join(tools.root, "release")).href;
+  const job = parse(findDocumentedBlock("codequality:").replace(/https:\S*\/download/, releaseUrl))["apply-plan"];
+  const KUBECONFIG = path.join(tools.root, "plan.kubeconfig");
+  const result = await runScript([...job.before_script, ...job.script].join("\n"), { KUBECONFIG, ...variables });
+  const issues = JSON.parse(readFileSync(path.join(repository.root, job.artifacts.reports.codequality), "utf8"));
+  repository.git("clean", "--quiet", "--force");
+  return { ...result, issues };
+}
+
+const changeOfAll = {
+  "deploy/manifests/web.yaml": web("replicas: 3"),
+  "deploy/mail/prod/kustomization.yaml": overlay("fast"),
+  "deploy/chart/values.yaml": "persistence: false\npassword: planted-password\n",
+};
+
+test("the kubeconfig for the pipeline has none of the administrator's credentials", () => {
+  expect(parse(planKubeconfig).users).toEqual([{ name: "field-ownership", user: { token: expect.stringMatching(/^ey/) } }]);
+});
+
+test("the workflow keeps one comment while a pull request changes", async () => {
+  const github = await startGithub();
+  commitOnBase(changeOfAll);
+  const changed = await runWorkflow(github);
+  expect(changed.code, changed.stdout + changed.stderr).toBe(0);
+  expect(changed.summary).toMatch(/^### Apply will lose data: 2 to update, 1 to delete, 1 unchanged, \d out of scope\n\n#### Data loss\n/);
+  for (const line of ["+  replicas: 3", "+  mode: fast"]) expect(changed.summary).toContain(line);
+  expect(JSON.stringify(changed)).not.toMatch(/planted|cGxhbnRlZ/);
+
+  commitOnBase({ "deploy/manifests/web.yaml": web("replicas: many") });
+  const broken = await runWorkflow(github);
+  expect(broken).toMatchObject({ code: 1, stdout: expect.stringMatching(/^::error file=deploy\/manifests\/web.yaml,/) });
+  expect(github.comments).toMatchObject([{ body: expect.stringContaining("### Apply will fail") }]);
+
+  commitOnBase({ "notes.txt": "hello" });
+  expect(await runWorkflow(github)).toMatchObject({ code: 0 });
+  expect(github.comments).toMatchObject([{ body: expect.stringContaining("no apply unit is affected") }]);
+});
+
+test("the Action checks a chart that its arguments name, and posts nothing for an empty plan", async () => {
+  const github = await startGithub();
+  commitOnBase({});
+  const args = "--helm=deploy/chart\n--release=shop\n--namespace=recipes\n--out-of-scope=Secret,unlisted-kinds\n";
+  const result = await runWorkflow(github, { args, "changed-since": "" });
+  expect(result).toMatchObject({ code: 0, summary: expect.stringContaining("No changes: 2 unchanged") });
+  expect(github.comments).toEqual([]);
+});
+
+test("the GitLab job passes on the default branch, and its log says why a merge request fails", async () => {
+  expect(parse(findDocumentedBlock("codequality:"))["apply-plan"].rules).toContainEqual({ if: "$CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH" });
+  commitOnBase({});
+  expect(await runGitlabJob({})).toMatchObject({ code: 0, stderr: expect.stringMatching(/4 unchanged.*no findings\n$/) });
+  commitOnBase({ ...changeOfAll, "deploy/manifests/web.yaml": web("replicas: many") });
+  const { code, stderr, issues } = await runGitlabJob({ CI_MERGE_REQUEST_DIFF_BASE_SHA: baseCommit });
+  expect(stderr).toMatch(/replicas must be a number.*^Apply will fail/ms);
+  expect(issues.slice(0, 2)).toMatchObject([{ check_name: "wrong-type", severity: "critical" }, { check_name: "removes-object" }]);
+  expect(code).toBe(1);
+});
+
+test("--as, --as-group and --as-uid reach the server", async () => {
+  commitOnBase({});
+  const run = (script: string): Promise<ProgramResult> =>
+    runScript(`PATH="${tools.root}/release:$PATH"\n${script}`, { KUBECONFIG: cluster.kubeconfig });
+  const check = "kubectl ownership check -f deploy/manifests";
+  const [documented, stranger, reader, nobody] = await Promise.all([
+    run(findDocumentedBlock("--as ")),
+    run(`${check} --as ann --as-uid 7`),
+    run(`${check} --as ann --as-group other --as-group readers`),
+    run(`${check} --as-group readers`),
+  ]);
+  expect(documented).toMatchObject({ code: 0, stdout: expect.stringContaining("out of scope (not-permitted, unlisted-kinds)") });
+  expect(stranger).toMatchObject({ code: 3, stderr: expect.stringContaining('User "ann" cannot get') });
+  expect(reader).toMatchObject({ code: 0, stdout: expect.stringContaining("1 unchanged") });
+  expect(nobody).toMatchObject({ code: 3, stderr: expect.stringContaining("add --as USER") });
+});

@@ -1,0 +1,93 @@
+/** How many requests the check of a 100-object chart sends, and how many of them are refused. TEST_CRD_COUNT sets the number of CRDs. */
+import { readFileSync } from "node:fs";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { getDocumentedRole } from "./documentedRole.ts";
+import { type FaultProxy, startFaultProxy } from "./faultProxy.ts";
+import { createHelmProject } from "./helmProject.ts";
+import { sharedServer } from "./sharedServer.ts";
+
+const cluster = sharedServer();
+const project = createHelmProject(cluster, "helm4");
+const { namespace } = project;
+const groups = Array.from({ length: Number(process.env.TEST_CRD_COUNT ?? 8) }, (_, index) => `g${1_000 + index}.counted.example`);
+/** The group that the user adds to the role. Discovery lists it last. */
+const deployedGroup = groups.at(-1);
+const podSpec = "selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: a, image: a}]}}";
+const roleRef = (kind: string): string => `roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ${kind}, name: none}`;
+const chartKinds: readonly (readonly [count: number, apiVersion: string, kind: string, fields?: string])[] = [
+  [22, "v1", "ConfigMap", 'data: {first: "{{ .Release.IsInstall | toString | len | min 1 }}"}'],
+  [12, "v1", "Service", "spec: {clusterIP: None}"],
+  [12, "v1", "ServiceAccount"],
+  [12, "v1", "Secret"],
+  [11, "apps/v1", "Deployment", `spec: {${podSpec}}`],
+  [3, "apps/v1", "DaemonSet", `spec: {${podSpec}}`],
+  [6, "rbac.authorization.k8s.io/v1", "Role"],
+  [6, "rbac.authorization.k8s.io/v1", "RoleBinding", roleRef("Role")],
+  [3, "rbac.authorization.k8s.io/v1", "ClusterRole"],
+  [3, "rbac.authorization.k8s.io/v1", "ClusterRoleBinding", roleRef("ClusterRole")],
+  [4, "networking.k8s.io/v1", "NetworkPolicy", "spec: {podSelector: {}}"],
+  [4, "policy/v1", "PodDisruptionBudget", "spec: {minAvailable: 1}"],
+  [
+    1,
+    "autoscaling/v2",
+    "HorizontalPodAutoscaler",
+    "spec: {maxReplicas: 2, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: a}}",
+  ],
+  [1, `${deployedGroup}/v1`, "Counted"],
+];
+/** Each is the only object of its kind, so nothing in the new chart hints at it. */
+const droppedKinds = ["HorizontalPodAutoscaler", "Counted"];
+let proxy: FaultProxy;
+
+beforeAll(async () => {
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }];
+  for (const group of groups) {
+    const spec = { group, scope: "Namespaced", names: { kind: "Counted", plural: "counteds" }, versions };
+    await cluster.create({
+      apiVersion: "apiextensions.k8s.io/v1",
+      kind: "CustomResourceDefinition",
+      metadata: { name: `counteds.${group}` },
+      spec,
+    });
+  }
+  await project.kubectl(`wait --for condition=Established --timeout 200s crd/counteds.${deployedGroup}`);
+  project.write("chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
+  for (const [count, apiVersion, kind, fields = ""] of chartKinds) {
+    const manifest = `---\napiVersion: ${apiVersion}\nkind: ${kind}\nmetadata:\n  name: ${namespace}-{{ $index }}\n${fields.replace(".Release", "$.Release")}`;
+    project.write(`chart/templates/${kind}.yaml`, `{{ range $index := until ${count} }}\n${manifest}\n{{ end }}\n`);
+  }
+  await project.helm("install shop chart --create-namespace");
+  project.write("released.yaml", await project.helm("get manifest shop"));
+  for (const kind of droppedKinds) project.write(`chart/templates/${kind}.yaml`, "");
+  const role = getDocumentedRole(namespace).replace("      - apps\n", `      - apps\n      - ${deployedGroup}\n`);
+  expect(await cluster.kubectl(["apply", "-f", "-"], role)).toMatchObject({ code: 0 });
+  proxy = await startFaultProxy(cluster);
+  const kubeconfig = JSON.parse(readFileSync(cluster.kubeconfig, "utf8"));
+  project.write("kubeconfig", JSON.stringify({ ...kubeconfig, clusters: [{ name: "test", cluster: proxy.cluster }] }));
+}, 900_000);
+
+afterAll(async () => {
+  await proxy.close();
+  for (const group of groups)
+    await cluster.must({ method: "DELETE", path: `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/counteds.${group}` });
+});
+
+const asRole = `--out-of-scope Secret --as system:serviceaccount:default:${namespace}`;
+
+test.each([
+  { title: "an administrator who reads the release", flags: "--read-release", maxRequests: 60, isSearched: false },
+  { title: "the documented role with the last manifest", flags: `${asRole} --released released.yaml`, maxRequests: 60, isSearched: false },
+  { title: "the documented role alone", flags: asRole, maxRequests: 120, isSearched: true },
+])("$title finds the deletions with few requests", async ({ title, flags, maxRequests, isSearched }) => {
+  const start = proxy.requests.length;
+  const { actions, gaps, stderr } = await project.check(`--helm chart --release shop --kubeconfig kubeconfig ${flags}`);
+  const requests = proxy.requests.slice(start);
+  const refusedPaths = requests.filter(({ status }) => status === 403).map(({ path }) => path);
+  console.info(`${title}: ${requests.length} requests, ${refusedPaths.length} refused`);
+  const deletedObjects = Object.keys(actions).filter((name) => actions[name] === "delete");
+  expect(deletedObjects.sort(), stderr).toEqual(droppedKinds.map((kind) => `${kind} ${namespace}-0`).sort());
+  expect(gaps).toEqual(isSearched ? [expect.stringContaining("you may not list")] : []);
+  expect(requests.length, requests.map(({ path }) => path).join("\n")).toBeLessThanOrEqual(maxRequests);
+  expect(refusedPaths.length, refusedPaths.join("\n")).toBeLessThanOrEqual(10);
+  expect(requests.filter(({ method }) => method !== "GET")).toEqual([]);
+});
