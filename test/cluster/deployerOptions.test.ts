@@ -1,4 +1,4 @@
-/** Each scenario is planned by `check`, then performed by Argo CD's sync engine, Flux's library or Helm. The plan must be what happened. */
+/** Each scenario is planned by `check`, then performed by Flux's library or Helm. The plan must be what happened. */
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -28,23 +28,6 @@ interface Tool {
 const sourceRef = { kind: "GitRepository", name: "flux-system" };
 
 const tools: Readonly<Record<DeployerScenario["tool"], Tool>> = {
-  Application: {
-    manifestFile: "app/object.yaml",
-    controller: ({ flags = [], annotations }, namespace) => ({
-      apiVersion: "argoproj.io/v1alpha1",
-      kind: "Application",
-      metadata: { name: namespace, namespace: "argocd", annotations },
-      spec: {
-        source: { path: "app", repoURL: "https://example.test/shop" },
-        destination: { namespace },
-        syncPolicy: { syncOptions: flags },
-      },
-    }),
-    apply: (programs, revision, namespace) =>
-      programs.run("argo", [JSON.stringify(tools.Application.controller(revision, namespace))], {
-        input: printManifest(revision, namespace),
-      }),
-  },
   Kustomization: {
     manifestFile: "app/object.yaml",
     controller: ({ spec }, name) => ({
@@ -85,7 +68,7 @@ function observeAction(before: ClusterObject | null, after: ClusterObject | null
 }
 
 test.each(deployerScenarios)("$tool: $title", async (scenario) => {
-  const { first, kubectl = [], next, action, planned = action, finding, data } = scenario;
+  const { first, kubectl = [], next, action, finding, data } = scenario;
   const tool = tools[scenario.tool];
   const namespace = `options-${deployerScenarios.indexOf(scenario)}`;
   const { root, write } = folderWith({ ".git/HEAD": "", "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n" });
@@ -109,7 +92,7 @@ test.each(deployerScenarios)("$tool: $title", async (scenario) => {
   const after = await read();
   expect(code === 0 ? observeAction(before, after) : "fail", stderr).toBe(action);
   if (data !== undefined) expect(after?.data).toEqual(data);
-  expect(report.units.flatMap(({ objects }) => objects.map((object) => object.action))).toEqual([planned]);
+  expect(report.units.flatMap(({ objects }) => objects.map((object) => object.action))).toEqual([action]);
   expect(report.findings.map(({ severity, message }) => `${severity}: ${message}`)).toEqual(
     finding ? [expect.stringMatching(finding)] : [],
   );

@@ -14,7 +14,7 @@ import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
 import { createSourceEnvironment } from "../support/remoteSources.ts";
-import { printApplication } from "./repositories/deployers.ts";
+import { applyAsArgo } from "./repositories/deployers.ts";
 import { type Programs, programsIn } from "./repositories/programs.ts";
 import { runProgram } from "./runProgram.ts";
 import { sharedServer } from "./sharedServer.ts";
@@ -143,10 +143,8 @@ const byFlux: Deploy = async ({ must }, namespace, root) => {
   const input = await must("fluxBuild", [root], { input: JSON.stringify({ spec: { path: "./prod", targetNamespace: namespace } }) });
   return must("flux", ["web", "flux-system"], { input });
 };
-const byArgo: Deploy = async ({ must }, namespace) =>
-  must("argo", [printApplication(["ServerSideApply=true"], { name: "web", namespace })], {
-    input: await must("kubectl", ["kustomize", "prod"]),
-  });
+const byArgo: Deploy = async (programs, namespace) =>
+  applyAsArgo(programs, await programs.must("kubectl", ["kustomize", "prod"]), { name: "web", namespace, serverSide: true });
 
 /** Helm and kustomize stand in for helm-controller, which links both. */
 const byHelmRelease: Deploy = async ({ must }, namespace, root) => {

@@ -18,7 +18,7 @@ import { migrationFor } from "./ask.ts";
 import type { ClusterObject } from "./connect.ts";
 import { definitions, type EveryKind, everyKind, setAt } from "./everyKind.ts";
 import { define, playHistory, readLive } from "./play.ts";
-import { printApplication } from "./repositories/deployers.ts";
+import { applyAsArgo } from "./repositories/deployers.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { runProgram } from "./runProgram.ts";
 import { migrations } from "./scenarios/migrations.ts";
@@ -144,12 +144,12 @@ describe("other tools", () => {
     const before = recordsIn(await readLive(cluster, manifest));
     const { migrate, undo } = userOf(manifest, "argocd-controller");
     expect(await migrate()).toEqual([expect.stringMatching(/^# Argo CD migrates its objects/)]);
-    const { must } = programsIn(cluster.folder, cluster, inject("deployers"));
-    await must("argo", [printApplication(["ServerSideApply=true"])], { input: manifest });
+    const programs = programsIn(cluster.folder, cluster, inject("deployers"));
+    await applyAsArgo(programs, manifest, { serverSide: true });
     await expectAsPredicted(manifest, move);
 
     // As advised: a sync without ServerSideApply=true first.
-    await must("argo", [printApplication([])], { input: manifest });
+    await applyAsArgo(programs, manifest);
     await undo();
     expect(recordsIn(await readLive(cluster, manifest))).toEqual(before);
     await expectRemovalsNoticed(manifest);

@@ -1,6 +1,6 @@
 /**
  * For each way to name a remote source: install for real, see no findings, change the cluster and the version, and compare the plan with
- * the real upgrade. Helm 4 stands in for helm-controller and helmfile. All servers are on loopback.
+ * the real upgrade. Helm 4 stands in for helm-controller and helmfile, and kubectl for Argo CD. All servers are on loopback.
  */
 import { randomUUID } from "node:crypto";
 import path from "node:path";
@@ -11,6 +11,7 @@ import { configMap, deployerObject } from "../support/catalog.ts";
 import { folderWith } from "../support/folder.ts";
 import { createSourceEnvironment, startChartRepository, startGitServer, startOciRegistry } from "../support/remoteSources.ts";
 import { define } from "./play.ts";
+import { applyAsArgo } from "./repositories/deployers.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { installedText } from "./repositories/repository.ts";
 import { type Form, type FormInputs, forms, liveApplication, ownRepository, password, unknownValueForms } from "./scenarios/remoteUnits.ts";
@@ -108,11 +109,11 @@ async function deploy(tool: Form["tool"], inputs: FormInputs): Promise<void> {
   }
   await kubectl("apply -f -", liveApplication(inputs));
   const rendered = await programs.must("helm4", ["template", ...chart], { environment });
-  const input = rendered.replaceAll("metadata:", `metadata:\n  namespace: ${namespace}`);
-  const resources = await programs.must("argo", [await kubectl(`get application ${namespace} -n default -o json`)], { input });
-  await kubectl(
-    `patch application ${namespace} -n default --type=merge -p ${JSON.stringify({ status: { resources: JSON.parse(resources) } })}`,
-  );
+  const synced = await applyAsArgo(programs, rendered, { name: namespace, namespace });
+  const resources = synced.map(({ kind, metadata: { name } }) => ({ group: "", version: "v1", kind, namespace, name }));
+  await kubectl(`patch application ${namespace} -n default --type=merge -p ${JSON.stringify({ status: { resources } })}`);
+  const kept = resources.map(({ name }) => `metadata.name!=${name}`).join();
+  await kubectl(`delete configmaps -n ${namespace} --field-selector=${kept}`);
 }
 
 const editByHand = (namespace: string): Promise<string> => kubectl(`patch configmap settings -n ${namespace} -p {"data":{"color":"red"}}`);

@@ -1,4 +1,4 @@
-/** Applies a part of a repository as its deployer does: by the real kubectl, Helm 3, Helm 4, Flux's libraries and Argo CD's sync engine. */
+/** Applies a part of a repository as its deployer does: by the real kubectl, Helm 3, Helm 4 and Flux's libraries. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseAllDocuments } from "yaml";
@@ -27,7 +27,8 @@ interface HelmStep {
 export function deploy(step: Step, folder: string, programs: Programs): Promise<readonly ClusterObject[]> {
   if ("kubectl" in step) return byKubectl(step.kubectl, folder, programs);
   if ("flux" in step) return byFlux(step.flux, step.path, folder, programs);
-  if ("argocd" in step) return byArgo(step.argocd, objectsIn(textsBelow(join(folder, step.path))), step.serverSide === true, programs);
+  if ("argocd" in step)
+    return applyAsArgo(programs, textsBelow(join(folder, step.path)), { name: step.argocd, serverSide: step.serverSide === true });
   return byHelm(step, folder, programs);
 }
 
@@ -51,25 +52,28 @@ function decrypted(object: ClusterObject): ClusterObject {
   return sops === undefined ? object : JSON.parse(JSON.stringify(rest).replaceAll(/ENC\[[^\]]*\]/g, "decrypted"));
 }
 
-async function byArgo(
-  name: string,
-  objects: readonly ClusterObject[],
-  serverSide: boolean,
+/**
+ * Leaves objects as a sync does, which calls kubectl's code. It runs no hooks and prunes nothing: test/controllers has the real Argo CD.
+ * Returns the objects without their tracking annotation.
+ */
+export async function applyAsArgo(
   programs: Programs,
+  manifests: string,
+  { name = "shop", namespace, serverSide = false }: { name?: string; namespace?: string; serverSide?: boolean } = {},
 ): Promise<readonly ClusterObject[]> {
-  // A hook would never finish: the test server runs no Jobs.
-  const synced = objects.filter(({ metadata }) => !JSON.stringify(metadata).includes("argocd.argoproj.io/hook"));
-  const input = synced.map((object) => `---\n${JSON.stringify(object)}\n`).join("");
-  await programs.must("argo", [printApplication(serverSide ? ["ServerSideApply=true"] : [], { name })], { input });
+  const synced = objectsIn(manifests).filter(({ metadata }) => !JSON.stringify(metadata).includes("argocd.argoproj.io/hook"));
+  const tracked = synced.map(({ metadata, ...rest }) => {
+    const group = rest.apiVersion.replace(/\/?[^/]*$/, "");
+    const id = `${name}:${group}/${rest.kind}:${metadata.namespace ?? namespace ?? ""}/${metadata.name}`;
+    return {
+      ...rest,
+      metadata: { ...metadata, annotations: { ...(metadata.annotations as object), "argocd.argoproj.io/tracking-id": id } },
+    };
+  });
+  const flags = [...(serverSide ? ["--server-side", "--force-conflicts"] : []), ...(namespace ? [`--namespace=${namespace}`] : [])];
+  const input = textOf(tracked.toSorted((a, b) => Number(b.kind === "Namespace") - Number(a.kind === "Namespace")));
+  await programs.must("kubectl", ["apply", "--field-manager=argocd-controller", ...flags, "-f", "-"], { input });
   return synced;
-}
-
-/** The argument of the program `argo`. */
-export function printApplication(
-  syncOptions: readonly string[],
-  { name = "shop", namespace = "default" }: { name?: string; namespace?: string } = {},
-): string {
-  return JSON.stringify({ metadata: { name }, spec: { destination: { namespace }, syncPolicy: { syncOptions } } });
 }
 
 async function byHelm(step: HelmStep, folder: string, programs: Programs): Promise<readonly ClusterObject[]> {

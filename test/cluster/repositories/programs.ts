@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { ClusterAddress } from "../connect.ts";
 import { type ProgramOptions, type ProgramResult, runProgram } from "../runProgram.ts";
 
-export type Program = "kubectl" | "helm3" | "helm4" | "flux" | "fluxBuild" | "argo" | "check" | "git";
+export type Program = "kubectl" | "helm3" | "helm4" | "flux" | "fluxBuild" | "check" | "git";
 
 export interface Programs {
   /** Runs a program to its end, whatever its exit code. */
@@ -18,11 +18,6 @@ type RunOptions = Omit<ProgramOptions, "folder">;
 /** The folder with Helm 3, Helm 4 and the program that applies as Flux does. They are built first if they are missing. */
 export function buildDeployers(): string {
   return runBuildScript("deployers/build.sh");
-}
-
-/** The program with Argo CD's sync engine. Its name is the field manager of the writes for which the engine names none. */
-export function buildArgo(): string {
-  return runBuildScript("buildProgram.sh", "-u", "cluster/argo", "argocd-application-controller");
 }
 
 /** The program with Flux's own kustomize build. */
@@ -45,10 +40,7 @@ export function programsIn(folder: string, cluster: ClusterAddress, built: strin
     helm3: [join(built, "helm3")],
     helm4: [join(built, "helm4")],
     flux: [join(built, "flux"), cluster.kubeconfig],
-    // Getters, so that a suite that runs neither does not build them.
-    get argo() {
-      return [buildArgo(), cluster.kubeconfig] as const;
-    },
+    // A getter, so that a suite that does not run it does not build it.
     get fluxBuild() {
       return [buildFluxBuild()] as const;
     },

@@ -1,8 +1,9 @@
 /** What decides whether a sync starts and how far it gets: the sync policy, options, AppProjects, waves and hooks. */
 import { getAt, type Json, type Manifest, merge } from "../../manifest.ts";
 import { createArgoObject, inClusterServer, toRepositoryUrl } from "../../tools/argoRepository.ts";
-import { type Draft, defineChange, defineSetup, findContainer, findObject, type Step, takeObject } from "../draft.ts";
+import { type Draft, defineChange, defineDisturbance, defineSetup, findContainer, findObject, type Step, takeObject } from "../draft.ts";
 import { createClusterRole, createConfigMap, createJob, createManifest } from "../objects.ts";
+import { printYaml } from "../print.ts";
 import { annotate, editSpec, findNamed, ignoreDifferences, setObjectOption, setSyncOption } from "./edits.ts";
 
 function setUpOption(name: string, weight: number, option: string, needs: readonly string[] = []): Step {
@@ -37,6 +38,13 @@ export const syncSetups: readonly Step[] = [
   setUpAutomation("allow-empty", 8, { allowEmpty: true }),
   setUpAutomation("manual", 8, null),
   setUpOption("server-side", 30, "ServerSideApply=true"),
+  defineSetup(
+    "migrates-creator",
+    2,
+    ({ argo }) => merge(argo.metadata, { annotations: { "argocd.argoproj.io/client-side-apply-migration-manager": "kubectl-create" } }),
+    ["server-side"],
+  ),
+  setUpOption("no-migration", 2, "ClientSideApplyMigration=false", ["server-side"]),
   defineSetup("server-side-diff", 10, ({ argo }) =>
     merge(argo.metadata, { annotations: { "argocd.argoproj.io/compare-options": "ServerSideDiff=true" } }),
   ),
@@ -122,6 +130,12 @@ function removeClaim(name: string, setup: string): Step {
 }
 
 export const syncChanges: readonly Step[] = [
+  defineDisturbance("applied-by-kubectl", { weight: 0 }, async (cluster, { namespace }) => {
+    const input = printYaml(createConfigMap("earlier", { mode: "plain", old: "1" }));
+    const { code, stderr } = await cluster.kubectl(["apply", `--namespace=${namespace}`, "-f", "-"], input);
+    if (code !== 0) throw new Error(stderr);
+  }),
+  defineChange("adopt-from-kubectl", { needs: ["applied-by-kubectl"] }, ({ objects }) => void objects.push(createConfigMap("earlier"))),
   defineChange("switch-server-side", { weight: 2 }, (draft, random) => {
     const isOn = String(getAt(draft.units.apps.spec, "syncPolicy.syncOptions")).includes("ServerSideApply=true");
     setSyncOption(draft, `ServerSideApply=${!isOn}`);
