@@ -65,7 +65,7 @@ export interface Tool {
 export interface RunningTool {
   /** Deploys one commit of each scenario and waits until the tool is done. Returns the results by scenario id. */
   deploy(scenarios: readonly Scenario[], commit: "before" | "after"): Promise<ReadonlyMap<string, DeployResult>>;
-  /** Lets other managers repeat their writes, and returns the controller objects that are then out of sync, or sync again. */
+  /** Lets other managers write again and caches expire, and returns the controller objects that are then out of sync, or sync again. */
   listUnsettled?(scenarios: readonly Scenario[]): Promise<readonly Manifest[]>;
   stop(): Promise<void>;
 }
@@ -93,7 +93,7 @@ export interface Outcome {
   readonly before: ClusterState;
   readonly after: readonly Manifest[];
   readonly isDisturbed?: boolean;
-  /** The names of the controller objects that do not stay in sync, because another manager writes again. */
+  /** The names of the controller objects that do not stay in sync, because another manager writes again or the rendering varies. */
   readonly unsettled?: readonly string[];
   /** The tool's errors; none if it succeeded. */
   readonly errors: readonly string[];

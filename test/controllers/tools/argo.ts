@@ -34,14 +34,19 @@ async function startArgo(cluster: ClusterClient, programs: Programs): Promise<Ru
   return {
     deploy: (scenarios, commit) => deploy(toBatch(scenarios), scenarios, commit),
     async listUnsettled(scenarios) {
-      const rewritten = scenarios.filter(({ rewrites }) => rewrites.length > 0);
+      // A chart with random values is Synced only while its rendering is cached, which a hard refresh ends.
+      const rewritten = scenarios.filter(
+        ({ rewrites, after }) => rewrites.length > 0 || /randAlphaNum/.test(Object.values(after.files).join()),
+      );
       const batch = toBatch(rewritten);
       const before = await listArgoObjects(batch);
       if (before.length === 0) return [];
       // The commit may have removed the object.
       for (const rewrite of rewritten.flatMap(({ rewrites }) => rewrites)) await rewrite(cluster).catch(ignoreNotFound);
       resume(batch);
-      await refresh(batch, await waitForRest(batch));
+      await waitForRest(batch);
+      const hardRefresh = { metadata: { annotations: { "argocd.argoproj.io/refresh": "hard" } } };
+      for (const object of before) if (object.kind === "Application") await patch(batch, object, hardRefresh);
       const after = await waitForRest(batch);
       pause(batch);
       return after.filter((object) => isOutOfSync(object) || before.some((old) => isSame(old, object) && hasStartedSync(old, object)));
