@@ -1,12 +1,15 @@
 import { withoutLastApplied } from "../../shared/apply/lastApplied.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
+import { dropFields } from "../../shared/manifest/dropFields.ts";
+import { findFieldLocations } from "../../shared/manifest/locate.ts";
+import type { TextEdit } from "../../shared/manifest/model.ts";
 import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
-import { findUnsettledField, type UnsettledField } from "../../shared/ownership/comparison/settling.ts";
+import { emptiesParent, findUnsettledField, type UnsettledField } from "../../shared/ownership/comparison/settling.ts";
 import { predictStoredObject } from "../../shared/ownership/comparison/storedObject.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { pluralize } from "../../shared/ownership/words.ts";
 import type { Fix, FixProposal } from "./fix.ts";
-import { withoutManifestField } from "./leaveField.ts";
+import { simulateEdits } from "./simulate.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
 
 /** Makes the manifest say what the server stores, so that the deployer sees no difference. The stored object stays the same. */
@@ -21,16 +24,23 @@ export const writeAsStored: Fix = {
 };
 
 function proposeRemoval(snapshot: Snapshot, { path }: UnsettledField): FixProposal | readonly [] {
-  // The removal takes emptied parents with it, and an empty map may mean something: `emptyDir: {}`.
-  const [before, after] = [snapshot, withoutManifestField(snapshot, path)].map((state) => predictStoredObject(state)?.object ?? null);
-  if (!equalValues(withoutLastApplied(before ?? null), withoutLastApplied(after ?? null))) return [];
-  return {
-    title: fitFieldIntoTitle(path, (name) => `Remove ${name} from the file`),
-    link: "Remove from file",
-    preferred: true,
-    isSkippedOnSave: true,
-    fieldRemovals: [{ path }],
-  };
+  const { object, kind } = snapshot;
+  // The removal takes emptied parents with it, and an empty map may mean something: `automated: {}`.
+  if (storesSameObject(snapshot, dropFields(object, [path], kind.type).edits)) {
+    const title = fitFieldIntoTitle(path, (name) => `Remove ${name} from the file`);
+    return { title, link: "Remove from file", preferred: true, isSkippedOnSave: true, fieldRemovals: [{ path }] };
+  }
+  const parentPath = path.slice(0, -1);
+  const [parent] = emptiesParent(snapshot, path) ? findFieldLocations(object, parentPath, kind.type) : [];
+  const edits = parent?.key === undefined ? [] : [{ range: { start: parent.key.end, end: parent.value.end }, newText: ": {}" }];
+  const title = fitFieldIntoTitle(parentPath.slice(-1), (name) => `Change the file to ${name}: {}`);
+  return storesSameObject(snapshot, edits) ? { title, link: title, edits } : [];
+}
+
+function storesSameObject(snapshot: Snapshot, edits: readonly TextEdit[]): boolean {
+  const edited = edits.length === 0 ? undefined : simulateEdits([snapshot], edits)?.[0];
+  const [before, after] = [snapshot, edited].map((state) => state && predictStoredObject(state)?.object);
+  return before !== undefined && after !== undefined && equalValues(withoutLastApplied(before), withoutLastApplied(after));
 }
 
 function proposeStoredValues({ object, kind }: Snapshot, { path, cause, differences }: UnsettledField): FixProposal | readonly [] {

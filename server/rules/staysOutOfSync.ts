@@ -1,6 +1,7 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { isMap } from "../../shared/fieldpath/value.ts";
 import { compareAsDeployer } from "../../shared/ownership/comparison/compareAsDeployer.ts";
-import { isEmptyValue, listUnsettledFields, type UnsettledField } from "../../shared/ownership/comparison/settling.ts";
+import { emptiesParent, isEmptyValue, listUnsettledFields, type UnsettledField } from "../../shared/ownership/comparison/settling.ts";
 import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
 import { adviseFieldRemoval, type FindingStatement } from "../../shared/ownership/finding.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
@@ -15,7 +16,7 @@ import type { Rule } from "./rule.ts";
  * syncs again and again. Flux keeps finding drift.
  *
  * The usual causes are a default that the server adds inside a list, such as `apiVersion` and `kind` in `volumeClaimTemplates` under
- * `ServerSideApply=true`; a value that the server does not store, such as `preserveUnknownFields: false`; and an empty value that the
+ * `ServerSideApply=true`; a value that the server does not store, such as `preserveUnknownFields: false`; an empty value that Argo CD removes from a child Application, such as `directory.recurse: false`; and an empty value that the
  * server fills in, such as `clusterIP: ""`.
  *
  * If the field has another warning, such as `takes-over` for a field that a controller keeps rewriting, that warning says so instead.
@@ -63,7 +64,12 @@ function explainDifference(snapshot: Snapshot, field: UnsettledField): Omit<Find
       return { detail: `the server fills in the empty ${name}`, ...adviseFieldRemoval() };
     case "dropped": {
       const value = written !== undefined && isEmptyValue(written) ? `: ${formatShortValue(written)}` : "";
-      return { detail: `the server does not store ${name}${value}`, ...adviseFieldRemoval() };
+      const isDiscarded = (snapshot.policy?.comparison?.discardedFields ?? []).some((keys) => keys.at(-1) === formatLastKey(path));
+      const detail = isDiscarded
+        ? `${snapshot.policy?.tool} removes ${name}${value} when it syncs this ${snapshot.object.kind}`
+        : `the server does not store ${name}${value}`;
+      if (emptiesParent(snapshot, path)) return { detail, advice: `Write ${formatLastKey(path.slice(0, -1))}: {}` };
+      return { detail, ...adviseFieldRemoval("", isMap(written) && written.size > 0 ? "it" : undefined) };
     }
     case "converted":
       return {

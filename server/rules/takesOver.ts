@@ -1,4 +1,5 @@
 import { compareCollections, describeValueChange, explainEquivalentValues } from "../../shared/ownership/changeText.ts";
+import { mayBeRewritten } from "../../shared/ownership/comparison/settling.ts";
 import type { FindingStatement } from "../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { attributeCollectionChanges } from "../../shared/ownership/mergeBase.ts";
@@ -54,8 +55,10 @@ function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): Fi
   const changeText = describeValueChange(snapshot, conflict);
   if (isManualEdit(managers))
     return { verdict: "changes", detail: `undo a change made in the cluster with ${ownerNames}: ${fieldName} (${changeText})` };
-  if (!managers.every((owner) => findKnownManager(owner)?.revertsChanges === "yes"))
-    return { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set (${changeText})` };
+  if (!managers.every((owner) => findKnownManager(owner)?.revertsChanges === "yes")) {
+    const risk = mayBeRewritten(snapshot, conflict) ? `. If that is written again, ${snapshot.policy?.comparison?.consequence}` : "";
+    return { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set (${changeText})${risk}` };
+  }
   if (typeof live !== "number" || typeof sent !== "number")
     return { verdict: "changesRepeatedly", detail: `overwrite ${fieldName} until ${ownerNames} writes it again (${changeText})` };
   const [verb, reverseVerb] = sent < live ? ["cut", "raises"] : ["raise", "lowers"];

@@ -8,6 +8,7 @@ import { argoManager } from "../../../shared/ownership/managers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { findBundledType } from "../../../shared/schema/bundled.ts";
 import { type ApplyRequest, type DeployerConfig, describeController, identifyObject, toControllerObject } from "../deployer.ts";
+import { listDiscardedFields } from "./discardedFields.ts";
 import { listIgnoreRuleSets } from "./ignoreDifferences.ts";
 import { parseYaml } from "./settings.ts";
 import { hasSyncOption, readAppSyncOptions } from "./syncOptions.ts";
@@ -21,6 +22,7 @@ export function getArgoComparison(request: ApplyRequest): ComparisonPolicy | und
   const ruleSets = listIgnoreRuleSets(request);
   const incompleteSource = ruleSets.find(({ isComplete }) => !isComplete)?.source;
   const typedFields = listKnownTypeFields(request);
+  const reportedState = readReportedState(request);
   return {
     method: chooseMethod(request),
     manager: argoManager,
@@ -35,7 +37,9 @@ export function getArgoComparison(request: ApplyRequest): ComparisonPolicy | und
           ? "a type in knownTypeFields of argocd-cm is not modelled"
           : undefined,
     skipsEqualObjects: readAppSyncOptions(request).includes("ApplyOutOfSyncOnly=true"),
-    reportedState: readReportedState(request),
+    hasAllIgnoreRules: request.settings !== undefined,
+    discardedFields: listDiscardedFields(request, reportedState === "differs"),
+    reportedState,
     wasJustCorrected: wasHealedLast(request),
     dryRunOption: "server-side diff",
   };

@@ -23,6 +23,10 @@ export interface ComparisonPolicy {
   readonly typedFields?: readonly { readonly keys: readonly string[]; readonly typeName: string }[];
   /** Why fields may be ignored beyond those listed here. */
   readonly unmodelled?: string | undefined;
+  /** Set if the deployer's cluster-wide ignore rules were read. */
+  readonly hasAllIgnoreRules?: boolean;
+  /** The fields of the manifest that the deployer itself later removes from the stored object. */
+  readonly discardedFields?: readonly FieldSelector[];
   /** Set if an apply leaves out the objects that compare as equal. */
   readonly skipsEqualObjects?: boolean;
   /** What the deployer last reported for the object, if it compared with the same options. */

@@ -4,7 +4,7 @@
  */
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
-import { type FieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
+import { type FieldPath, field, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { has } from "../../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../fieldpath/value.ts";
@@ -15,7 +15,7 @@ import { findKnownManager } from "../managers.ts";
 import { memoize } from "../memoize.ts";
 import { getFinalApplyOutcome } from "../outcome.ts";
 import { isEntryOfApplier, readLastAppliedObject } from "../owners.ts";
-import { listOverwrittenFields } from "../predict.ts";
+import { type FieldConflict, listOverwrittenFields } from "../predict.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { compareAsDeployer, compareWithObject } from "./compareAsDeployer.ts";
 import type { ComparisonPolicy, DeployerComparison, FieldDifference } from "./model.ts";
@@ -25,7 +25,7 @@ export interface RemainingDifference extends FieldDifference {
   /**
    * - `defaulted`: the server adds a field that the manifest lacks.
    * - `filled`: the server replaces an empty value.
-   * - `dropped`: the server does not store the field.
+   * - `dropped`: the server does not store the field, or the deployer removes it.
    * - `converted`: the server stores another value.
    * - `kept`: the apply does not touch the live value.
    * - `mutated`: the last apply sent this value, and admission changed it.
@@ -50,7 +50,13 @@ export const listRemainingDifferences: (snapshot: Snapshot) => readonly Remainin
   if (differences.length === 0 || comparison.reportedState !== "same") return differences;
   // The deployer sees no difference now, so options that are not known here hide those that the last apply already left.
   const currentPaths = new Set(getDifferences(compareAsDeployer(snapshot)).map(({ path }) => printPath(path)));
-  return differences.filter((difference) => !currentPaths.has(printPath(difference.path)) || isNewInManifest(snapshot, difference));
+  // A rewritten field is Synced for a moment after each apply, so there only unknown ignore rules are a reason for doubt.
+  return differences.filter(
+    (difference) =>
+      (difference.cause === "rewritten" && comparison.hasAllIgnoreRules) ||
+      !currentPaths.has(printPath(difference.path)) ||
+      isNewInManifest(snapshot, difference),
+  );
 });
 
 /** A field of the manifest, with the remaining differences in it that one edit cures. */
@@ -66,14 +72,28 @@ export function findUnsettledField(snapshot: Snapshot, path: FieldPath): Unsettl
   return indexUnsettledFields(snapshot).get(printPath(path));
 }
 
+/** Whether all fields of the map that holds this one are dropped. Without them it must be written as `{}`, or it would be null. */
+export function emptiesParent(snapshot: Snapshot, path: FieldPath): boolean {
+  const parentPath = path.slice(0, -1);
+  const parent = parentPath.at(-1)?.kind === "field" ? valueAtPath(snapshot.object.value, parentPath, snapshot.kind.type) : undefined;
+  return isMap(parent) && [...parent.keys()].every((key) => findUnsettledField(snapshot, [...parentPath, field(key)])?.cause === "dropped");
+}
+
+/** Whether the field would keep the deployer from settling, should its owners, which are programs of unknown habits, write it again. */
+export function mayBeRewritten(snapshot: Snapshot, { path, managers }: FieldConflict): boolean {
+  if (snapshot.policy?.comparison === undefined || findUnsettledField(snapshot, path) !== undefined) return false;
+  const arePrograms = managers.every((owner) => ["program", "platform"].includes(findKnownManager(owner)?.kind ?? "program"));
+  return arePrograms && getDifferences(compareAsDeployer(snapshot)).some((difference) => isAtOrBelow(difference.path, path));
+}
+
 const indexUnsettledFields = memoize((snapshot: Snapshot): ReadonlyMap<string, UnsettledField> => {
   const fieldsByPath = new Map<string, UnsettledField & { readonly differences: FieldDifference[] }>();
   for (const difference of listRemainingDifferences(snapshot)) {
     const { cause, managers } = difference;
     const path = locateCause(snapshot, difference);
-    const field = fieldsByPath.get(printPath(path)) ?? { path, cause, managers, differences: [] };
-    if (field.cause === cause) field.differences.push(difference);
-    fieldsByPath.set(printPath(path), field);
+    const unsettled = fieldsByPath.get(printPath(path)) ?? { path, cause, managers, differences: [] };
+    if (unsettled.cause === cause) unsettled.differences.push(difference);
+    fieldsByPath.set(printPath(path), unsettled);
   }
   return fieldsByPath;
 });
@@ -82,7 +102,7 @@ const indexUnsettledFields = memoize((snapshot: Snapshot): ReadonlyMap<string, U
 function locateCause(snapshot: Snapshot, { path, cause }: RemainingDifference): FieldPath {
   if (cause === "defaulted") return getOutermostAtomicList(path) ?? path.slice(0, -1);
   const wholeFields = cause === "rewritten" ? listOverwrittenFields(snapshot) : cause === "kept" ? findListsWithLostEdits(snapshot) : [];
-  return wholeFields.find((field) => isAtOrBelow(path, field.path))?.path ?? path;
+  return wholeFields.find((whole) => isAtOrBelow(path, whole.path))?.path ?? path;
 }
 
 function getDifferences(comparison: DeployerComparison | undefined): readonly FieldDifference[] {
@@ -94,7 +114,9 @@ function listDifferencesFromStored(snapshot: Snapshot, comparison: ComparisonPol
   const isDryRun = comparison.method === "dry-run";
   const keptLists = findListsWithLostEdits(snapshot);
   // A dry run repeats a server-side apply, and drift correction patches whatever a dry run shows.
-  if (isDryRun && keptLists.length === 0 && ((applier.decided && applier.with === "server-side") || policy?.correctsDrift)) return [];
+  const agreesWithDryRun = (applier.decided && applier.with === "server-side") || policy?.correctsDrift;
+  const discardsFields = (comparison.discardedFields ?? []).length > 0;
+  if (isDryRun && agreesWithDryRun && keptLists.length === 0 && !discardsFields) return [];
   const compareWithStored = (state: Snapshot): readonly FieldDifference[] => {
     const stored = predictStoredObject(state);
     return getDifferences(stored && compareWithObject(state, stored, comparison));
@@ -107,7 +129,7 @@ function listDifferencesFromStored(snapshot: Snapshot, comparison: ComparisonPol
     differences = differences.filter(({ path }) => otherPaths.has(printPath(path)));
   }
   return differences.map((difference) => {
-    const isKept = isDryRun || keptLists.some(({ path }) => isAtOrBelow(difference.path, path));
+    const isKept = (isDryRun && !discardsFields) || keptLists.some(({ path }) => isAtOrBelow(difference.path, path));
     const written = valueAtPath(object.value, difference.path, kind.type);
     return { ...difference, cause: isKept ? "kept" : classifyDifference(difference, written), managers: [] };
   });

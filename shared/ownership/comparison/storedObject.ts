@@ -11,6 +11,7 @@ import { dropUndeclaredFields } from "../predictWrite.ts";
 import { convertMaskedStringData } from "../secrets.ts";
 import { getSentObject } from "../sentObject.ts";
 import type { LiveObject, Snapshot } from "../snapshot.ts";
+import { removeSelectedFields } from "./normalize.ts";
 
 /** Undefined if the apply is not predicted to succeed. */
 export function predictStoredObject(snapshot: Snapshot): LiveObject | undefined {
@@ -18,7 +19,8 @@ export function predictStoredObject(snapshot: Snapshot): LiveObject | undefined 
   const written = verdict === "creates" ? predictCreatedObject(snapshot) : result?.object;
   if (written === undefined) return undefined;
   const live = snapshot.live.state === "live" ? withoutManagedFields(snapshot.live.live.object) : undefined;
-  const object = withAllocatedValues(withDefaults(snapshot, [], written, live).value);
+  const stored = withAllocatedValues(withDefaults(snapshot, [], written, live).value);
+  const object = (snapshot.policy?.comparison?.discardedFields ?? []).reduce(removeSelectedFields, stored);
   return { object, managedFields: result?.managedFields ?? [], problems: [] };
 }
 

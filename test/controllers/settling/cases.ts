@@ -77,6 +77,21 @@ webhooks:
 const harden =
   'patch validatingwebhookconfiguration/$ID --type=json -p [{"op":"add","path":"/webhooks/0/failurePolicy","value":"Fail"}] --field-manager=pilot-discovery';
 
+/** Deploys the folder `child`, next to its own file. */
+const printChild = (source: string, automated: string): string => `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: $ID-child, namespace: argocd}
+spec:
+  project: default
+  destination: {name: in-cluster, namespace: $ID}
+  source:
+    repoURL: git://127.0.0.1/acme/$ID.git
+    path: app/child
+${source}  syncPolicy:
+    automated:${automated}
+`;
+const childFiles = { "child/settings.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n" };
+
 const everyFix = ["write-as-stored", "server-side-diff", "ignore-difference"];
 
 export const settlingCases: readonly SettlingCase[] = [
@@ -103,6 +118,16 @@ export const settlingCases: readonly SettlingCase[] = [
   { name: "an empty address", files: { "object.yaml": service }, fixes: ["write-as-stored", "ignore-difference"] },
   { name: "a zero value in an atomic map", files: { "object.yaml": withDivisor }, isServerSide: true, fixes: everyFix },
   { name: "a dropped false", files: { "object.yaml": definition }, fixes: ["write-as-stored", "ignore-difference"] },
+  {
+    name: "an empty source option of a child Application",
+    files: { ...childFiles, "object.yaml": printChild("    directory:\n      recurse: false\n", " {}") },
+    fixes: ["write-as-stored", "ignore-difference"],
+  },
+  {
+    name: "the only sync option of a child Application",
+    files: { ...childFiles, "object.yaml": printChild("", "\n      prune: false") },
+    fixes: ["write-as-stored", "ignore-difference"],
+  },
   { name: "autoscaled replicas", files: { "object.yaml": deployment }, rewrite: scale, fixes: ["leave-field"] },
   {
     name: "autoscaled replicas, server-side",

@@ -93,6 +93,35 @@ spec:
       containers: [{name: web, image: "web:1", imagePullPolicy: "", resources: {requests: {cpu: 0.1m}}}]
 ${application()}`));
 
+describe("a child Application", () => {
+  const child = (spec: string): string =>
+    `${clientSideManifest}\napiVersion: argoproj.io/v1alpha1\nkind: Application\nspec:\n${spec}${application()}`;
+
+  test("loses the empty values of its Go type, and keeps the others", () =>
+    checkDiagnostics(
+      child(`  revisionHistoryLimit: 0
+  sources:
+    - helm:
+        valuesObject: {debug: false}
+  source:
+    path: web
+    directory: {recurse: false}
+    ^^^^^^^^^ warning stays-out-of-sync 💡 Argo CD removes source.directory when it syncs this Application. Remove it
+  ignoreDifferences:
+    - kind: Service
+      group: ""
+      ^^^^^ warning stays-out-of-sync 💡 Argo CD removes
+  syncPolicy: {automated: {prune: false}}
+`),
+    ));
+
+  test("keeps a map that loses all its fields", () => {
+    const source = child("  syncPolicy:\n    retry:\n      limit: 0\n      ^^^^^ warning stays-out-of-sync 💡 Write retry: {}\n");
+    checkDiagnostics(source);
+    checkFix(source, "write-as-stored", "apiVersion: argoproj.io/v1alpha1\nkind: Application\nspec:\n  syncPolicy:\n    retry: {}\n");
+  });
+});
+
 describe("a field that the autoscaler keeps rewriting", () => {
   const fixture = (manager: string, words: string, deployer: string): string => `//- manifest manager=${manager} force=on
 kind: Deployment
@@ -175,7 +204,7 @@ describe("an Application that is OutOfSync now", () => {
     const sync = { autoHealAttemptsCount: 1, resources: [{ kind: "ConfigMap", name: "web" }] };
     const healed = { phase: "Succeeded", operation: { sync } };
     expect(await check("tuner", healed)).toContain("so Application shop will stay OutOfSync");
-    expect(await check("tuner")).not.toContain("will stay OutOfSync");
+    expect(await check("tuner")).toContain("If that is written again, Application shop will stay OutOfSync");
     expect(await check("kubectl-edit", healed)).not.toContain("will stay OutOfSync");
   });
 });
