@@ -22,6 +22,7 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
   "Helm, kustomize, Flux and Argo CD": [
     ...[
       "build-fails",
+      "unused-file",
       "deferred-apply",
       "invalid-values",
       "random-value",

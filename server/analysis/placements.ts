@@ -30,6 +30,8 @@ export interface PlacementResolver {
   findOtherCluster(file: OpenFile): OtherCluster | undefined;
   /** Lists the file's deployers, except those for other clusters. */
   listPossibleDeployers(file: OpenFile): readonly DeployerObject[];
+  /** Records what other units show about a build, for the target with this ID. */
+  setOtherCluster(file: OpenFile, targetId: string, otherCluster: OtherCluster | undefined): void;
   /** Compares the destinations of the file's deployers with its kubeconfig context. Sends no request. */
   matchContext(file: OpenFile): Promise<void>;
 }
@@ -49,6 +51,9 @@ const here: Placement = { runsHere: true };
 export function createPlacementResolver(graph: IncrementalGraph, options: PlacementOptions): PlacementResolver {
   const { live, documentCache, files } = options;
   const contextMatches = graph.createInputTable<boolean>(Object.is);
+  const getVerdicts = memoize((_: OpenFile) =>
+    graph.input<{ readonly targetId: string; readonly otherCluster: OtherCluster | undefined } | undefined>(undefined, isSameJson),
+  );
   const trackingByDeployerId = new Map<string, Derived<boolean>>();
 
   function readController(target: ClusterTarget, deployer: DeployerObject) {
@@ -94,8 +99,14 @@ export function createPlacementResolver(graph: IncrementalGraph, options: Placem
     graph.derived(() => file.deployers.map((deployer) => place(file, deployer)), isSameJson),
   );
 
+  function findVerdict(file: OpenFile): OtherCluster | undefined {
+    const verdict = file.rendered === undefined ? undefined : getVerdicts(file).get();
+    return verdict !== undefined && verdict.targetId === getTargetId(file.target) ? verdict.otherCluster : undefined;
+  }
+
   function getPlacement(file: OpenFile): Placement | undefined {
-    if (file.deployers.length === 0) return undefined;
+    const otherCluster = findVerdict(file);
+    if (otherCluster !== undefined || file.deployers.length === 0) return otherCluster;
     const placements = derivePlacements(file).get();
     return placements.includes(undefined) || placements.some((placement) => placement?.runsHere)
       ? placements.find((placement) => placement?.runsHere)
@@ -108,7 +119,9 @@ export function createPlacementResolver(graph: IncrementalGraph, options: Placem
       const placement = getPlacement(file);
       return placement?.runsHere === false ? placement : undefined;
     },
-    listPossibleDeployers: (file) => file.deployers.filter((_, index) => derivePlacements(file).get()[index]?.runsHere !== false),
+    setOtherCluster: (file, targetId, otherCluster) => getVerdicts(file).set({ targetId, otherCluster }),
+    listPossibleDeployers: (file) =>
+      findVerdict(file) ? [] : file.deployers.filter((_, index) => derivePlacements(file).get()[index]?.runsHere !== false),
     async matchContext({ target, deployers, path }) {
       for (const deployer of deployers) {
         const destination = findDestination(deployer.value);

@@ -7,7 +7,9 @@ import { describeApplier } from "../features/applierText.ts";
 import type { LiveStatus, Plan } from "../model/plan.ts";
 import { describeOtherClusters, isForOtherCluster } from "../plan/otherCluster.ts";
 import { listReasonsNotChecked, listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
+import { unknownKind } from "../rules/unknownKind.ts";
 import type { PlanRun } from "./model.ts";
+import { describeWrongCluster, needsShortReport, shortenNotes } from "./wrongCluster.ts";
 
 /** Lists all notes, in file order. `savedLivePath` is the `--live` path, if live objects come from saved files rather than a cluster. */
 export function listStderrNotes({ plans: allPlans, getFileName }: PlanRun, savedLivePath: string | undefined): string[] {
@@ -15,7 +17,7 @@ export function listStderrNotes({ plans: allPlans, getFileName }: PlanRun, saved
   const otherClusters = describeOtherClusters(allPlans);
   const sentObjects = listSentObjects(plans).filter(({ action }) => action !== "outOfScope");
   const brokenDocuments = allPlans.flatMap(({ leftOut }) => leftOut.filter((document) => document.broken));
-  return [
+  const notes = [
     ...new Set(brokenDocuments.map(({ file, reason }) => `error: ${getFileName(file)}: ${reason}`)),
     ...new Set(plans.flatMap(({ warnings }) => warnings.map((text) => `warning: ${text}`))),
     ...new Set(plans.flatMap((plan) => plan.notes ?? []).map((text) => `note: ${text}`)),
@@ -27,8 +29,13 @@ export function listStderrNotes({ plans: allPlans, getFileName }: PlanRun, saved
     ...groupNotes(sentObjects.flatMap(noteMissingSchema)),
     ...groupNotes(sentObjects.flatMap((object) => noteMissingLiveObject(object, savedLivePath))),
     ...groupNotes(plans.flatMap((plan) => noteSkippedDocuments(plan, getFileName))),
-    ...(otherClusters === undefined ? [] : [`not checked: ${otherClusters}`]),
     ...suggestScope(sentObjects),
+  ];
+  const wrongCluster = describeWrongCluster(allPlans);
+  return [
+    ...(needsShortReport(allPlans) ? shortenNotes(notes) : notes),
+    ...(otherClusters === undefined ? [] : [`not checked: ${otherClusters}`]),
+    ...(wrongCluster === undefined ? [] : [`warning: ${wrongCluster}`]),
   ];
 }
 
@@ -83,7 +90,10 @@ function noteMissingSchema({ object, live, schemaSource, action, caveats }: Sent
   return [{ group: "schema", subject: formatObjectKey(object), text: format }];
 }
 
-function noteMissingLiveObject({ object, live, notChecked }: SentObject, savedLivePath: string | undefined): StderrNote[] {
+function noteMissingLiveObject({ object, live, notChecked, findings }: SentObject, savedLivePath: string | undefined): StderrNote[] {
+  // The finding says the same, unless the server offers the kind in other versions.
+  if (live.state === "noSuchKind" && live.message.endsWith(object.apiVersion) && findings.some(({ code }) => code === unknownKind.code))
+    return [];
   const subject = formatObjectKey(object);
   const reason = notChecked?.cause === "other-target" ? notChecked.reason : describeNotChecked(live, savedLivePath);
   return reason === undefined ? [] : [{ group: reason, subject, text: (subjectText) => `not checked: ${subjectText}; ${reason}` }];

@@ -17,20 +17,28 @@ import {
   willUnitFail,
 } from "../plan/summary.ts";
 import { listVerdictLines } from "../plan/verdicts.ts";
+import { namespaceMissing } from "../rules/namespaces.ts";
+import { unknownKind } from "../rules/unknownKind.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";
 import { type FindingGroup, type FindingOccurrence, groupFindingsByCause } from "./reports/findingGroups.ts";
+import { listShortFindings, needsShortReport } from "./wrongCluster.ts";
 
 /** How many repeats of the same finding are listed. The JSON report lists all. */
 const maxListedRepeatFindings = 10;
+/** The findings that one action settles for all their objects, so that their repeats are only counted. */
+const countedCodes: ReadonlySet<string> = new Set([unknownKind.code, namespaceMissing.code]);
+/** A longer report is cut short if the cluster may be the wrong one. */
+const maxLinesOnWrongCluster = 16;
 
 /**
  * Formats each object's findings, followed by the API server's response for it. Identical findings are printed once, and hints are omitted.
  */
 export function printTextReport(run: PlanRun, useColor: boolean): string {
   const styles = createTextStyles(useColor);
-  const groupsByFirstFinding = new Map(groupFindingsByCause(run.plans).map((group) => [group[0].finding, group]));
+  const groups = groupFindingsByCause(run.plans);
+  const groupsByFirstFinding = new Map(groups.map((group) => [group[0].finding, group]));
   const printedServerMessages = new Set<string>();
   const printedCommands = new Set<string>();
   const formatFindings = (findings: readonly PlanFinding[]): string[] =>
@@ -50,6 +58,10 @@ export function printTextReport(run: PlanRun, useColor: boolean): string {
     if (verified !== undefined) blocks.push(formatServerAnswer(object, verified.summary, verified.details));
   }
   const summary = [...listVerdictLines(run.plans).map(sanitizeLine), formatSummary(run, styles)].join("\n");
+  if (needsShortReport(run.plans) && blocks.join("\n\n").split("\n").length > maxLinesOnWrongCluster) {
+    const lines = listShortFindings(run.plans, groups, ({ plan, finding }) => formatLocation(run, plan, finding));
+    blocks.splice(0, blocks.length, lines.map(sanitizeLine).join("\n"));
+  }
   return `${[...blocks, summary].join("\n\n")}\n`;
 }
 
@@ -69,6 +81,7 @@ function formatFindingGroup(
     command && (printedCommands.has(command.line) ? `To ${command.purpose}, run the command above` : describeAdvisedCommand(command));
   if (command !== undefined) printedCommands.add(command.line);
   const prefix = `${styles.strong(`${formatLocation(run, plan, finding)}:`)} ${styles.severity(severity, `${severity}:`)}`;
+  const listedCount = countedCodes.has(code) ? 0 : maxListedRepeatFindings;
   const formatRepeat = (repeat: FindingOccurrence): string => {
     const unitSuffix = repeat.plan === plan || repeat.finding.unitName === undefined ? "" : ` of ${repeat.finding.unitName}`;
     const subject = repeat.finding.object === undefined ? repeat.plan.unit.name : formatObjectKey(repeat.finding.object) + unitSuffix;
@@ -85,8 +98,8 @@ function formatFindingGroup(
     }),
     ...[advice, commandHelp].flatMap((help) => (help === undefined ? [] : `  ${styles.strong("help:")} ${sanitizeLine(help)}`)),
     ...finding.related.map((note) => `${formatLocation(run, plan, note)}: note: ${sanitizeLine(note.message)}`),
-    ...repeats.slice(0, maxListedRepeatFindings).map(formatRepeat),
-    ...(repeats.length > maxListedRepeatFindings ? [`  and for ${repeats.length - maxListedRepeatFindings} more; -o json lists all`] : []),
+    ...repeats.slice(0, listedCount).map(formatRepeat),
+    ...(repeats.length > listedCount ? [`  and for ${repeats.length - listedCount} more; -o json lists all`] : []),
   ].join("\n");
 }
 

@@ -96,7 +96,12 @@ async function isPinnedRef({ ref = "", rangeOf, isPinned }: GitFolder, workspace
   const refKind = await workspace.classifyRef(ref);
   if (refKind !== undefined) return refKind === "tag";
   // A range such as 1.x may name a branch that was not fetched.
-  return (rangeOf !== undefined && /[^\w.-]/.test(ref)) || /^(?:(?=[a-f]*\d)[\da-f]{7,64}$|v?\d+\.\d+\.\d|refs\/tags\/)/.test(ref);
+  return (rangeOf !== undefined && /[^\w.-]/.test(ref)) || looksPinned(ref);
+}
+
+/** Whether a ref has the form of a commit or a version. */
+export function looksPinned(ref: string): boolean {
+  return /^(?:(?=[a-f]*\d)[\da-f]{7,64}$|v?\d+\.\d+\.\d|refs\/tags\/)/.test(ref);
 }
 
 /** Reports the submodules that the deployer would read and that are not checked out, since their objects would look deleted. */

@@ -93,31 +93,3 @@ export async function readTextWithin(file: string, folder: string, limit: number
   const isInside = await resolvesInside(file, [await resolveRealPath(folder)]);
   return isInside ? decodeText(await readRegularFile(file, limit)) : undefined;
 }
-
-/** Compares two Git URLs by repository name only, because a fork or mirror has a different owner or host. */
-export function hasSameRepositoryName(url: string, otherUrl: string): boolean {
-  return getRepositoryName(url) === getRepositoryName(otherUrl);
-}
-
-/** Whether two Git URLs have the same host but different owners, like two unrelated repositories named helm-charts. */
-export function hasSameHostButOtherOwner(url: string, otherUrl: string): boolean {
-  const [segments, otherSegments] = [splitGitUrl(url), splitGitUrl(otherUrl)];
-  return segments[0] === otherSegments[0] && segments.at(-2) !== otherSegments.at(-2);
-}
-
-function getRepositoryName(url: string): string {
-  return (
-    splitGitUrl(url)
-      .at(-1)
-      ?.replace(/\.git$/, "") ?? ""
-  );
-}
-
-/** Splits a Git URL into its host followed by its path segments. */
-function splitGitUrl(url: string): readonly string[] {
-  return url
-    .toLowerCase()
-    .replace(/^(?:\w+:\/\/)?(?:[^/@]*@)?/, "")
-    .split(/[/:]/)
-    .filter(Boolean);
-}

@@ -76,6 +76,8 @@ function listDistinct(texts: readonly (string | undefined)[]): readonly string[]
 function findObstacle(objects: readonly PlannedObject[], isMostUrgent: boolean): { icon: StatusIcon; text?: string } | undefined {
   if (objects.some(needsApplierChoice)) return { icon: "question", text: applierQuestion };
   if (!isMostUrgent) return undefined;
+  if (objects.length > 0 && objects.every(({ notChecked }) => notChecked?.cause === "other-target"))
+    return { icon: "information", text: "not checked: for another cluster" };
   const uncheckedObjects = objects.filter(({ action }) => action === "notChecked");
   for (const object of uncheckedObjects) {
     const text = describeClusterFailure(object);

@@ -3,6 +3,7 @@ import { deferredApply } from "./deferredApply.ts";
 import { dropsValues, existingHook, releaseBlocked, removedApi, skippedCrds } from "./helmRelease.ts";
 import { projectRefuses } from "./projectRefuses.ts";
 import type { UnitRule } from "./rule.ts";
+import { unusedFile } from "./unusedFile.ts";
 
 /** The rules about a whole unit. `units/unitFindings.ts` holds the checks that report them. */
 export const unitRules: readonly UnitRule[] = [
@@ -14,4 +15,5 @@ export const unitRules: readonly UnitRule[] = [
   existingHook,
   dropsValues,
   skippedCrds,
+  unusedFile,
 ];

@@ -29,6 +29,8 @@ export interface PollSchedulerOptions {
   readonly pruning: PruneAnalyzer;
   /** Lists further objects that the file's plan depends on, once its own objects are known. */
   readonly listRelatedObjects: (file: OpenFile) => readonly Pick<ClusterObjectKey, "key">[];
+  /** Called last, when the file's objects have been read. */
+  readonly placeUnit: (file: OpenFile) => Promise<void> | undefined;
   readonly matchContext: (file: OpenFile) => Promise<void>;
   readonly fetchReleaseRevisions: (file: OpenFile) => Promise<void>;
   readonly documentCache: DocumentCache;
@@ -99,6 +101,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
       await fetchDueObjects(options.listRelatedObjects(file));
     }
     if (options.keepsFresh) updateWatches();
+    if (options.isVisible(file)) await options.placeUnit(file);
   }
 
   function updateWatches(): void {

@@ -6,7 +6,7 @@ import { groupBy } from "../common/groupBy.ts";
 import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import type { InputFileText } from "../model/plan.ts";
-import { findUnrenderedSource, isDeployedJsonnet, isUnusedInput } from "./unappliedInputs.ts";
+import { findUnrenderedSource, isJsonnetOfOtherUnit, isUnusedInput } from "./unappliedInputs.ts";
 
 export interface UnitSelection {
   readonly unit: ApplyUnit;
@@ -47,7 +47,7 @@ export async function selectUnits(
   const inputPaths = new Set(inputs.map((input) => input.path));
   const [appliedInputs, unusedInputs, unrenderedUnits] = [[] as InputFileText[], [] as InputFileText[], [] as ApplyUnit[]];
   for (const [index, input] of inputs.entries()) {
-    if (listedUnitsPerInput[index]?.length !== 0 || isDeployedJsonnet(workspace, input)) continue;
+    if (listedUnitsPerInput[index]?.length !== 0 || isJsonnetOfOtherUnit(workspace, input, inputPaths)) continue;
     const unrenderedUnit = findUnrenderedSource(workspace, input, inputPaths);
     if (unrenderedUnit !== undefined) unrenderedUnits.push(unrenderedUnit);
     else (isUnusedInput(workspace, input) ? unusedInputs : appliedInputs).push(input);

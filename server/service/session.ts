@@ -35,6 +35,7 @@ import { createBuilds, extendAnalysisWithBuilds } from "../units/builds.ts";
 import { listChartCrds } from "../units/chartCrds.ts";
 import { fetchReleaseRevisions, listReleaseReads } from "../units/preflight.ts";
 import { listUnitFindings } from "../units/unitFindings.ts";
+import { createOpenUnitPlacer } from "./placeOpenUnits.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
 
 /** The interval at which the schemas of visible kinds are revalidated. */
@@ -204,11 +205,16 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     listFiles: openFiles.listAll,
     waitForDiskReads: waitForDiskScan,
   });
+  const unitPlacer =
+    isBatch || options.openService === undefined
+      ? undefined
+      : createOpenUnitPlacer({ builds, analysis, placements, createService: () => session.createService() });
   const scheduler = createPollScheduler({
     live: liveStore,
     namespaces,
     pruning,
     matchContext: placements.matchContext,
+    placeUnit: (file) => unitPlacer?.place(file),
     fetchReleaseRevisions: (file) => fetchReleaseRevisions(snapshotSources, builds, file),
     listRelatedObjects: (file) => [
       ...listReleaseReads(snapshotSources, builds, file),
@@ -313,7 +319,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
   disk.configure({ liveGlobs: options.settings["live.files"], trusted: options.trusted });
   diskScanner.scan();
 
-  return {
+  const session: Session & UnitPlanner = {
     ...createQueries({
       openFiles,
       analysis: analysisWithBuilds,
@@ -415,6 +421,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
       scheduleAllLiveReads(maxLiveAgeMs.save);
     },
     filesChanged(changed) {
+      unitPlacer?.recheck();
       diskScanner.scan();
       crds.onFilesChanged(changed);
     },
@@ -473,6 +480,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
       openFiles.clear();
     },
   };
+  return session;
 }
 
 /** Strips the settings whose change requires no new cluster reads: how objects are applied, checked and displayed. */

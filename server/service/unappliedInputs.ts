@@ -1,11 +1,17 @@
 /** Finds the files of a searched folder that kubectl does not apply as they are: unused manifests, and the sources of tools that we never run. */
 import path from "node:path";
 import { couldBeManifest } from "../../shared/manifest/couldBeManifest.ts";
+import type { UnitCatalog } from "../catalog/model.ts";
 import { listUnitAndAncestors } from "../catalog/unitFinder.ts";
 import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName, type NotCheckedReason } from "../deployers/applyUnit.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
 import { listFolderAndAncestors } from "../files/findFiles.ts";
 import type { InputFileText } from "../model/plan.ts";
-import type { Workspace } from "./selectUnits.ts";
+
+interface Workspace {
+  readonly files: WorkspaceFiles;
+  readonly catalog: UnitCatalog;
+}
 
 /** Whether a file that the user did not name is left out by the kustomizations around it. */
 export function isUnusedInput({ files, catalog }: Workspace, { path: file, text, isNamed, isInNamedFolder }: InputFileText): boolean {
@@ -33,7 +39,7 @@ export function findUnrenderedSource(
   const { path: file, isNamed } = input;
   if (file === undefined || isNamed || !/(?:\.jsonnet|cdk8s\.yaml|values[\w.-]{0,100}\.ya?ml)$/.test(path.basename(file))) return undefined;
   const { files, catalog } = workspace;
-  if (files.getRole(file).kind !== "manifest" || catalog.findUnitsUsing(file).length > 0 || couldBeManifest(input.text)) return undefined;
+  if (files.getRole(file).kind !== "manifest" || catalog.findUnitsUsing(file).length > 0) return undefined;
   const { repositoryRoots } = files.getWorkspaceScope();
   const folder = path.dirname(file);
   const create = (target: string, explanation: NotCheckedReason): ApplyUnit => ({
@@ -46,7 +52,7 @@ export function findUnrenderedSource(
   if (path.basename(file) === "cdk8s.yaml")
     return create(folder, describePipe("cdk8s is never run", `(cd ${folderArgument} && cdk8s synth --stdout)`));
   if (!file.endsWith(".jsonnet"))
-    return input.text.trim() === ""
+    return input.text.trim() === "" || couldBeManifest(input.text)
       ? undefined
       : create(file, {
           cause: "unknown-applier",
@@ -62,10 +68,16 @@ export function findUnrenderedSource(
     : create(file, describePipe(reason, `kubecfg show ${fileArgument}`));
 }
 
-/** Whether a Jsonnet file is left to the plan of the Application whose folder holds it. */
-export function isDeployedJsonnet({ files }: Workspace, { path: file = "", isNamed }: InputFileText): boolean {
+/** Whether a Jsonnet file is data of a chart, or is left to the plan of the Application whose folder holds it. */
+export function isJsonnetOfOtherUnit(
+  { files }: Workspace,
+  { path: file = "", isNamed }: InputFileText,
+  inputPaths: ReadonlySet<string | undefined>,
+): boolean {
   if (isNamed || !file.endsWith(".jsonnet")) return false;
-  return listFolderAndAncestors(path.dirname(file)).some((folder) => files.index.findNaming(folder).some(({ tool }) => tool === "argo"));
+  return listFolderAndAncestors(path.dirname(file)).some(
+    (folder) => inputPaths.has(path.join(folder, "Chart.yaml")) || files.index.findNaming(folder).some(({ tool }) => tool === "argo"),
+  );
 }
 
 function describePipe(reason: string, command: string): NotCheckedReason {

@@ -96,7 +96,8 @@ export function clusterWith({ objects = [], missingNamespaces = [], missingKinds
     async get(target, key, signal) {
       const answer = await cluster.get(target, key, signal);
       if (answer.state !== "absent") return answer;
-      if (missingKinds.includes(key.kind)) return { state: "noSuchKind", source: answer.source, message: `no kind ${key.kind}` };
+      if (missingKinds.includes(key.kind))
+        return { state: "noSuchKind", source: answer.source, message: `no kind ${key.kind} in ${key.apiVersion}` };
       const object = values.find(
         (value) =>
           stringAt(value, "kind") === key.kind &&

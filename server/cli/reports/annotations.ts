@@ -10,9 +10,11 @@ import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { NotCheckedReason, SourceLocation } from "../../deployers/applyUnit.ts";
 import { getDisplayName, toSlashes } from "../../files/findFiles.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
+import { describeOtherClusters, isForOtherCluster } from "../../plan/otherCluster.ts";
 import { describeOutOfScope, listOutOfScope } from "../../plan/scope.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../printable.ts";
+import { describeWrongCluster } from "../wrongCluster.ts";
 
 export interface CiAnnotation {
   readonly code: string;
@@ -50,9 +52,18 @@ export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun, counts
         file,
         range: { start, end: start },
       }));
+  // What concerns the choice of cluster is said once, at the first unit that it applies to.
+  const clusterStatements = [
+    { plan: plans.find(isForOtherCluster), code: notCheckedCode, severity: "information", message: describeOtherClusters(plans) },
+    { plan: plans.find(({ objects }) => objects.length > 0), code: "note", severity: "warning", message: describeWrongCluster(plans) },
+  ] as const;
+  const listClusterDrafts = (plan: Plan): readonly AnnotationDraft[] =>
+    clusterStatements.flatMap(({ plan: firstPlan, code, severity, message }) =>
+      plan === firstPlan && message !== undefined ? { ...plan.unit.declaredAt, code, severity, message, subject: "cluster" } : [],
+    );
   const countByIdentity = new Map<string, number>();
   const annotations = plans.flatMap((plan) =>
-    [...listAnnotationDrafts(plan), ...(plan === scopedPlan ? listScopeDrafts(plan) : [])].map(
+    [...listAnnotationDrafts(plan), ...listClusterDrafts(plan), ...(plan === scopedPlan ? listScopeDrafts(plan) : [])].map(
       ({ code, severity, message, file, range, subject, subjectName, statement, isDeletion = false }): CiAnnotation => {
         const displayPath = toRepositoryPath(file, repositoryRoots);
         // For plain files, use the path instead of the unit ID, which depends on which other files are checked.
@@ -90,7 +101,9 @@ function getSortRank({ severity, isDeletion }: CiAnnotation): number {
   return 2 * ["error", "warning", "information"].indexOf(severity) + (isDeletion ? 0 : 1);
 }
 
-function listAnnotationDrafts({ objects, findings, gaps, leftOut, notes = [], unit }: Plan): readonly AnnotationDraft[] {
+function listAnnotationDrafts(plan: Plan): readonly AnnotationDraft[] {
+  const { objects, findings, gaps, leftOut, notes = [], unit } = plan;
+  const isListed = ({ code }: AnnotationDraft): boolean => code !== notCheckedCode || !isForOtherCluster(plan);
   const brokenDocuments = leftOut.filter((document) => document.broken);
   return [
     ...findings.flatMap((finding): AnnotationDraft | readonly never[] =>
@@ -98,8 +111,8 @@ function listAnnotationDrafts({ objects, findings, gaps, leftOut, notes = [], un
         ? []
         : { ...finding, severity: finding.severity, message: composeMessageWithCommand(finding), subject: unit.name },
     ),
-    ...objects.flatMap(listObjectAnnotationDrafts),
-    ...gaps.map((gap) => toNotCheckedAnnotation(gap, gap, unit.name)),
+    ...objects.flatMap(listObjectAnnotationDrafts).filter(isListed),
+    ...gaps.map((gap) => toNotCheckedAnnotation(gap, gap, unit.name)).filter(isListed),
     ...notes.map(
       (note): AnnotationDraft => ({
         ...unit.declaredAt,

@@ -7,11 +7,13 @@ import { composeAdviceWithCommand, composeFindingHeadline } from "../../../share
 import { formatCount, formatObjectKey } from "../../../shared/ownership/words.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import type { Plan, PlanFinding } from "../../model/plan.ts";
+import { describeOtherClusters } from "../../plan/otherCluster.ts";
 import { countActions, describeDeferredChanges, formatActionCounts, listFindings, summarize } from "../../plan/summary.ts";
 import { groupUnitsByVerdict } from "../../plan/verdicts.ts";
 import type { CheckOptions } from "../arguments.ts";
 import type { PlanRun } from "../model.ts";
 import { describeFailures } from "../textReport.ts";
+import { describeWrongCluster } from "../wrongCluster.ts";
 import { type CiAnnotation, listAnnotations, notCheckedCode, toRepositoryPath } from "./annotations.ts";
 import { type FindingGroup, type FindingOccurrence, groupFindingsByCause } from "./findingGroups.ts";
 import { listChangeItems } from "./markdownChanges.ts";
@@ -52,7 +54,10 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], option
   const hasActions = formatActionCounts({ ...countActions(run.plans), unchanged: 0, outOfScope: 0 }) !== "";
   const isEmpty = run.isComplete && !hasActions && items.every(({ topic }) => topic === "notes");
   const headline = printHeadline(run, countOf("errors"), options.changedSince !== undefined || run.preexisting !== undefined);
-  const caveat = run.caveat === undefined ? [] : [`> ${toCodeSpan(run.caveat)}`];
+  const otherClusters = describeOtherClusters(run.plans);
+  const caveat = [run.caveat, describeWrongCluster(run.plans), otherClusters && `Not checked: ${otherClusters}`].flatMap((text) =>
+    text === undefined ? [] : `> ${toCodeSpan(text)}`,
+  );
   const verdicts = groupUnitsByVerdict(run.plans).map(({ label, names }) => `**${label}:** ${listFirst(names)}`);
   return `${[headline, ...caveat, ...verdicts, ...sections, ...(isEmpty ? [emptyPlanMarker] : [])].join("\n\n")}\n`;
 }

@@ -5,7 +5,7 @@
 import path from "node:path";
 import { isMap, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { DeclaredApply, DeclaredSource, Repository } from "../../files/declarations.ts";
-import { hasSameRepositoryName } from "../../files/repository.ts";
+import { isSameRepository } from "../../files/gitUrls.ts";
 import { attachTemplateLocations } from "../../render/locatedValues.ts";
 import { throwFailureAt } from "../../render/refusals.ts";
 import type { UnitDiscovery } from "../discovery.ts";
@@ -68,7 +68,7 @@ export const applicationDiscovery: UnitDiscovery = {
     deploysFromRepository: (object, { remoteUrls }) =>
       hasInClusterDestination(object) &&
       listSources(object).some(
-        (source) => !isRegistrySource(source) && remoteUrls.some((url) => hasSameRepositoryName(url, stringAt(source, "repoURL") ?? "")),
+        (source) => !isRegistrySource(source) && remoteUrls.some((url) => isSameRepository(url, stringAt(source, "repoURL") ?? "")),
       ),
   },
 };

@@ -16,9 +16,10 @@ import {
   valueAt,
 } from "../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../files/declarations.ts";
+import { listMissingSubmodules } from "../../files/partialCheckout.ts";
 import { parsePathGlob, parseSlashMatchingGlob } from "../globs.ts";
 import { parseFirstYamlValue } from "../locatedFields.ts";
-import { mayBeThisRepository } from "../sourceFolders.ts";
+import { looksPinned, mayBeThisRepository } from "../sourceFolders.ts";
 import type { TemplateData, WorkBudget } from "./goTemplate.ts";
 import { GenerationError, quoteBriefly } from "./setRejection.ts";
 import { normalizeName } from "./templateFunctions.ts";
@@ -164,11 +165,22 @@ async function expandMergeGenerator(settings: Value, expansion: GeneratorContext
   return [...parametersByMergeKey.values()].map(toCompleteParameterSet);
 }
 
+async function searchesMissingSubmodule(gitGenerator: Value, root: string): Promise<boolean> {
+  const entries = [...listAt(gitGenerator, "directories"), ...listAt(gitGenerator, "files")];
+  const searchedPaths = entries.map((entry) => path.join(root, (stringAt(entry, "path") ?? "").split(/[*?[{]/, 1)[0] ?? ""));
+  return (await listMissingSubmodules(root)).some((submodule) =>
+    searchedPaths.some((searchedPath) => submodule.startsWith(searchedPath) || searchedPath.startsWith(submodule + path.sep)),
+  );
+}
+
 async function generateFromGit(
   gitGenerator: Value,
   { repository, budget, usesGoTemplate, gitGeneratorsWithoutMatch }: GeneratorContext,
 ): Promise<readonly TemplateData[]> {
   if (!mayBeThisRepository(stringAt(gitGenerator, "repoURL"), repository.remoteUrls)) return unknownParameterSets;
+  // The working tree shows neither a pinned revision nor a submodule that is not checked out.
+  if (looksPinned(stringAt(gitGenerator, "revision") ?? "") || (await searchesMissingSubmodule(gitGenerator, repository.top)))
+    return unknownParameterSets;
   const isDirectoryGenerator = listAt(gitGenerator, "directories").length > 0;
   const patterns = listAt(gitGenerator, isDirectoryGenerator ? "directories" : "files").map((entry) => {
     const pattern = stringAt(entry, "path") ?? "";

@@ -86,14 +86,3 @@ export function findUnknownOptions(
   const unknownOptions = isMap(options) ? [...options.keys()].filter((key) => !knownOptions.includes(key)) : [];
   return unknownOptions.slice(0, 5).map((key) => `${[...path, key].join(".")} of ${describeController(controller)} is not modelled`);
 }
-
-/**
- * Warns if `spec.kubeConfig` may point Flux at a different cluster than the one being compared. Only Flux's owner labels on the live object
- * rule that out.
- */
-export function listTargetClusterWarnings(group: string, { controller, live }: ApplyRequest): readonly string[] {
-  if (controller === undefined || !isMap(valueAt(controller.value, "spec", "kubeConfig"))) return [];
-  const tracker = readOwnerLabels(group, live?.object);
-  if (tracker !== undefined && isSameTrackingOwner(tracker, controller)) return [];
-  return [`spec.kubeConfig of ${describeController(controller)} may name another cluster`];
-}

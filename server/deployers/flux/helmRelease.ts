@@ -31,7 +31,6 @@ import {
   findUnknownOptions,
   getPauseReason,
   hasLabelOrAnnotation,
-  listTargetClusterWarnings,
   readDependencies,
   readOwnerLabels,
   readSameClusterInventory,
@@ -177,7 +176,6 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
         : []),
       ...findUnknownOptions(request, ["spec"], knownSpecOptions),
       ...["install", "upgrade"].flatMap((action) => findUnknownOptions(request, ["spec", action], knownInstallUpgradeOptions)),
-      ...listTargetClusterWarnings(apiGroup, request),
     ],
   };
 }

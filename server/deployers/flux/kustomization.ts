@@ -22,7 +22,6 @@ import {
   findUnknownOptions,
   getPauseReason,
   hasLabelOrAnnotation,
-  listTargetClusterWarnings,
   readDependencies,
   readInventory,
   readOwnerLabels,
@@ -123,7 +122,6 @@ function createApplyPolicy(request: ApplyRequest): ApplyPolicy {
     unmodelled: [
       ...(areAllRulesEvaluated || live === undefined ? [] : [`a rule in spec.ignore of ${controllerLabel} is not modelled`]),
       ...findUnknownOptions(request, ["spec"], knownSpecOptions),
-      ...listTargetClusterWarnings(apiGroup, request),
     ],
   };
 }

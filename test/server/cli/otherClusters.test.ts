@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { readSettings } from "../../../server/lsp/editorSettings.ts";
+import { openSession } from "../../../server/service/factory.ts";
 import {
   application,
   applied,
@@ -125,6 +127,27 @@ describe("overlays of one base", () => {
       'overlays/test seems to be for another cluster: this one runs overlays/prod. To decide it yourself, set "overlay"',
     );
     expect(code).toBe(1);
+  });
+
+  test("the editor decides the same, for the base and for each overlay's own file", async () => {
+    const root = folder(files);
+    const session = openSession({
+      settings: readSettings({ cluster: { connect: "auto" } }),
+      disk: { roots: [root], liveGlobs: [] },
+      cluster: async () => clusterWith(prod),
+      ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
+    });
+    async function planInEditor(name: keyof typeof files): Promise<readonly string[]> {
+      session.open({ uri: name, path: path.join(root, name), text: files[name], version: 1 });
+      await session.waitForLiveReads(name);
+      expect(await session.getDiagnostics(name)).toEqual([]);
+      return (await session.getPlans(name)).map(({ unit, objects }) => `${unit.name}: ${objects.map(({ action }) => action)}`);
+    }
+    expect(await planInEditor("base/data.yaml")).toEqual(["overlays/prod: unchanged"]);
+    expect(await planInEditor("overlays/test/kustomization.yaml")).toEqual(["overlays/test: notChecked"]);
+    expect(await planInEditor("overlays/prod/kustomization.yaml")).toEqual(["overlays/prod: unchanged"]);
+    expect((await session.getStatus("overlays/test/kustomization.yaml"))?.tooltip).toContain("seems to be for another cluster");
+    session.dispose();
   });
 
   test.each(["-k overlays/test", "-R -f overlays/test"])("a named one is checked: %s", async (flags) => {

@@ -48,7 +48,7 @@ test("a commented-out folder or Flux object deploys nothing", async () => {
 
 test("sources that are never rendered are named with their pipe, and vendor/ is skipped", async () => {
   const root = folder({
-    "environments/prod/main.jsonnet": "{}\n",
+    "environments/prod/main.jsonnet": "{ web: { apiVersion: 'v1', kind: 'ConfigMap' } }\n",
     "environments/prod/spec.json": '{"apiVersion": "tanka.dev/v1alpha1", "kind": "Environment", "metadata": {"name": "prod"}}',
     "synth/cdk8s.yaml": "language: typescript\n",
     "helm/prod-values.yaml": "replicas: 3\n",
