@@ -170,6 +170,7 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
   if (!applier.decided && applier.isForOtherCluster)
     return { cause: "other-target", reason: applier.evidence, nextStep: adviseOnOtherCluster({ evidence: "destination" }) };
   if (live.state === "ownersUnknown") return { cause, reason, nextStep: "Save the live object again with --show-managed-fields" };
+  if (live.state === "off" && live.nextStep !== undefined) return { cause, reason: live.message, nextStep: live.nextStep };
   if (live.state === "off" || live.state === "untrusted")
     return { cause, reason, nextStep: "Connect to its cluster, or save its live object" };
   if (live.state === "pending") return { cause, reason: "its live object has not been read yet", nextStep: "Check it again" };

@@ -70,6 +70,8 @@ export interface RenderedUnit {
   /** The Helm release, if the unit renders a chart. */
   readonly release?: Release;
   readonly rendering: Rendering;
+  /** The objects that its deployer looked up, such as its source, by kind and name. The value is undefined if none was found. */
+  readonly referencedObjects?: ReadonlyMap<string, Value | undefined>;
   /** Set if a source is a tag or commit of this repository, which edits in the working tree do not change. */
   readonly isPinned?: true;
   /** How many of the unit's objects `OpenFileUnitQueries.findUnitsConfiguredBy` removed from the rendering. */

@@ -5,7 +5,7 @@
 
 import path from "node:path";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { valueAt } from "../../shared/fieldpath/value.ts";
+import { type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { getOrCompute } from "../common/maps.ts";
@@ -43,6 +43,7 @@ interface RenderOutcome extends RenderingWithRelease {
 interface RenderRecord {
   /** The texts of the files that it read. */
   readonly texts: Map<string, string>;
+  readonly referencedObjects: Map<string, Value | undefined>;
   readonly revisions: LocalRevisions;
   isSourceUncertain: boolean;
   isPinned: boolean;
@@ -156,7 +157,11 @@ export function createUnitRenderer(
       if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), mayBeIncomplete: true } };
       const builtUnit = withDeclaration(unit, { ...writtenDeclaration, ...declaration });
       throwIfUnavailable(builtUnit);
-      const { rendering, ...deployedResult } = await discovery.render(declaration, object, createWorkspace(builtUnit));
+      const { rendering, ...deployedResult } = await discovery.render(
+        declaration,
+        object,
+        recordLookups(createWorkspace(builtUnit), record),
+      );
       return {
         ...deployedResult,
         unit: builtUnit,
@@ -210,7 +215,13 @@ export function createUnitRenderer(
   async function render(requestedUnit: ApplyUnit, context: RenderContext): Promise<RenderedUnit> {
     const texts = new Map<string, string>();
     const recorder = context.sources && recordStaleSources(context.sources);
-    const record: RenderRecord = { texts, revisions: openRevisions(recorder?.sources), isSourceUncertain: false, isPinned: false };
+    const record: RenderRecord = {
+      texts,
+      referencedObjects: new Map(),
+      revisions: openRevisions(recorder?.sources),
+      isSourceUncertain: false,
+      isPinned: false,
+    };
     const {
       unit,
       release,
@@ -243,6 +254,7 @@ export function createUnitRenderer(
       path: getUnitEntryFile(unit),
       deployer: unit.deployer,
       ...(record.isPinned && { isPinned: true }),
+      referencedObjects: record.referencedObjects,
       ...(release && { release }),
       rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
       listOtherUnitNamesUsing(file) {
@@ -284,6 +296,17 @@ export function createUnitRenderer(
     const isParent = context.trace !== "objects" && listRenderedDeployerObjects(renderedUnit.rendering).length > 0;
     if (isParent) parents.set(unit.id, Promise.resolve(renderedUnit));
     return renderedUnit;
+  };
+}
+
+function recordLookups(workspace: UnitWorkspace, { referencedObjects }: RenderRecord): UnitWorkspace {
+  return {
+    ...workspace,
+    async findObject(kind, name, namespace) {
+      const object = await workspace.findObject(kind, name, namespace);
+      referencedObjects.set(`${kind} ${name}`, object?.value);
+      return object;
+    },
   };
 }
 

@@ -54,6 +54,8 @@ export interface CheckOptions extends ClusterOptions {
   /** The causes and kinds that need not be checked. */
   readonly outOfScope?: readonly string[];
   readonly changedSince?: string | undefined;
+  /** The Git revision to compare with, in place of a cluster. */
+  readonly base?: string | undefined;
   readonly shard?: UnitFilter["shard"];
   /** The lowest severity that fails the command; default error. `data-loss` fails on errors and on findings with `dataLoss`. */
   readonly failOn?: Severity | "data-loss" | "never" | undefined;

@@ -2,17 +2,19 @@
 import { isScopeName, scopeNameHint } from "../../shared/manifest/gapCause.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "./flagGroups.ts";
-import { combineFlags, type FlagGroup, UsageError } from "./flags.ts";
+import { combineFlags, type FlagGroup, type ParsedFlags, UsageError } from "./flags.ts";
 
-const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "shard" | "failOn" | "outOfScope">> = {
+const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "base" | "shard" | "failOn" | "outOfScope">> = {
   flags: [
     { name: "changed-since", value: "REF", description: "only the units that the changes since this Git revision affect" },
+    { name: "base", value: "REF", description: "compare with what this Git revision deploys, without a cluster" },
     { name: "shard", value: "I/N", description: "only the I-th of N shares of the units, counted from 1" },
     { name: "fail-on", value: "SEVERITY", description: "error, data-loss, warning, information, hint, never (default: error)" },
     { name: "out-of-scope", value: "KIND|CAUSE", description: "accept that these are not checked, such as Secret,encrypted" },
   ],
   read: (parsedFlags) => ({
     changedSince: parsedFlags.getString("changed-since"),
+    base: readBase(parsedFlags),
     shard: parsedFlags.list("shard").map(parseShard).at(-1),
     failOn: parsedFlags.getChoice("fail-on", ["error", "data-loss", "warning", "information", "hint", "never"]),
     outOfScope: parsedFlags
@@ -21,6 +23,15 @@ const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "shard" | "failOn" 
       .map(parseScopeName),
   }),
 };
+
+function readBase(parsedFlags: ParsedFlags): string | undefined {
+  const [base, changedSince] = [parsedFlags.getString("base"), parsedFlags.getString("changed-since")];
+  if (base === undefined) return undefined;
+  if (changedSince !== undefined && changedSince !== base) throw new UsageError("--base and --changed-since must name the same revision");
+  const otherSource = ["live", "released"].find((name) => parsedFlags.getString(name) !== undefined);
+  if (otherSource !== undefined) throw new UsageError(`--base and --${otherSource} both say what is deployed: use one of them`);
+  return base;
+}
 
 function parseScopeName(name: string): string {
   if (!isScopeName(name)) throw new UsageError(`invalid value "${name}" for --out-of-scope: write ${scopeNameHint}`);

@@ -10,7 +10,7 @@ import { exitCodes, type PlanRun } from "./model.ts";
  */
 export function chooseExitCode(
   { plans, isComplete }: PlanRun,
-  options: Pick<CheckOptions, "strict" | "live" | "failOn">,
+  options: Pick<CheckOptions, "strict" | "live" | "base" | "failOn">,
   willFail: boolean = reachesFailOnSeverity(plans, options.failOn ?? "error"),
 ): number {
   if (!isComplete || plans.some(({ leftOut }) => leftOut.some(({ broken }) => broken))) return exitCodes.usage;
@@ -20,8 +20,8 @@ export function chooseExitCode(
   );
   const dryRunReports = objects.flatMap((object) => object.verified ?? []);
   if (dryRunReports.some(({ accepted }) => accepted === false || (options.strict && accepted === undefined))) return exitCodes.findings;
-  // With `--live`, no cluster is asked. Without it, a refusal and a missing kubeconfig count as failed reads too.
-  const hasUnansweredRead = options.live === undefined && objects.some(({ live }) => isLiveReadUnanswered(live));
+  // With `--live` or `--base`, no cluster is asked. Otherwise a refusal and a missing kubeconfig count as failed reads too.
+  const hasUnansweredRead = (options.live ?? options.base) === undefined && objects.some(({ live }) => isLiveReadUnanswered(live));
   return hasUnansweredRead || dryRunReports.some(({ unreachable }) => unreachable) ? exitCodes.unreachable : exitCodes.clean;
 }
 

@@ -88,7 +88,7 @@ export async function readInputs(pathArguments: readonly string[], readOptions: 
 }
 
 /** Splits `a.yaml,b.yaml` into two paths, as kubectl and Helm do, unless a file with that exact name exists. */
-function splitAtCommas(name: string, cwd: string): readonly string[] {
+export function splitAtCommas(name: string, cwd: string): readonly string[] {
   return name.includes(",") && !pathExistsSync(path.resolve(cwd, name)) ? name.split(",").filter(Boolean) : [name];
 }
 

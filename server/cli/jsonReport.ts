@@ -22,6 +22,15 @@ export interface JsonReport {
   readonly leftOut: readonly JsonLeftOut[];
   readonly units: readonly JsonUnit[];
   readonly summary: RunCounts;
+  /** What limits the whole report; present with `--base`. */
+  readonly caveat?: string;
+  /** The problems of units that the change does not affect; absent if none was found. They count nowhere else. */
+  readonly preexisting?: readonly JsonPreexistingProblems[];
+}
+
+interface JsonPreexistingProblems extends Pick<JsonUnit, "id" | "name" | "notChecked"> {
+  readonly findings: readonly JsonFinding[];
+  readonly leftOut: readonly JsonLeftOut[];
 }
 
 /** One apply and what it does to each object. */
@@ -125,7 +134,18 @@ export function buildJsonReport(run: PlanRun): JsonReport {
     ),
     units: plans.map((plan) => toJsonUnit(run, plan)),
     summary: countRunTotals(run),
+    ...(run.caveat !== undefined && { caveat: run.caveat }),
+    ...(run.preexisting?.length ? { preexisting: run.preexisting.map((plan) => toJsonProblems(run, plan)) } : {}),
   };
+}
+
+function toJsonProblems(run: PlanRun, plan: Plan): JsonPreexistingProblems {
+  const { findings, leftOut } = buildJsonReport({ ...run, plans: [plan], preexisting: [] });
+  const { id, name, notChecked } = toJsonUnit(run, plan);
+  const objectGaps = plan.objects.flatMap((object) =>
+    object.action === "notChecked" && object.notChecked ? { ...toJsonLocation(run, plan, object), ...object.notChecked } : [],
+  );
+  return { id, name, findings, notChecked: [...notChecked, ...objectGaps], leftOut };
 }
 
 function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {

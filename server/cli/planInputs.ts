@@ -6,12 +6,12 @@ import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import { parseCrds } from "../files/customKinds.ts";
 import { getDisplayName } from "../files/findFiles.ts";
-import { type GitChanges, listChangedFiles } from "../files/gitChanges.ts";
-import type { Plan, PlanOptions } from "../model/plan.ts";
-import { listSentObjects } from "../plan/summary.ts";
+import type { Plan, PlanFinding, PlanOptions } from "../model/plan.ts";
+import { countActions, listFindings, listSentObjects } from "../plan/summary.ts";
 import { buildFails } from "../rules/buildFails.ts";
 import { openOwnershipService } from "../service/factory.ts";
 import type { CheckOptions } from "./arguments.ts";
+import { createUnknownCluster, describeSimulation, openBase } from "./baseInputs.ts";
 import { correctGuessedRelease, hintIfReleaseNotInCluster } from "./chart.ts";
 import { describePartlyUnreadable, describeUnreadable, type InputFile, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
 import type { CliEnvironment, PlanRun } from "./model.ts";
@@ -40,6 +40,17 @@ export async function planInputs(
   environment: CliEnvironment,
   request: PlanRequest = {},
 ): Promise<PlanRun | undefined> {
+  const { base } = options;
+  if (base !== undefined) {
+    // The base reads stdin too. Without a schema, lists merge differently only where another manager is involved.
+    let stdin: Promise<Uint8Array> | undefined;
+    return planWithSavedLiveFiles(
+      { inputs: [], problems: [] },
+      { ...options, allowsProjectConfigContext: true, readRelease: false, outOfScope: [...(options.outOfScope ?? []), "no-schema"] },
+      { ...environment, stdin: () => (stdin ??= environment.stdin()), cluster: async () => createUnknownCluster(base) },
+      { ...request, readReleases: { onRead: () => undefined, onProblem: () => undefined } },
+    );
+  }
   const savedLiveFiles = await readInputs(options.live === undefined ? [] : [options.live], {
     ...environment,
     recursive: options.recursive,
@@ -89,8 +100,8 @@ async function planWithSavedLiveFiles(
     unit ? [path.resolve(cwd, unit.declaredAt.file)] : inputs.map((input) => input.path ?? subject.anchor),
     cwd,
   );
-  const changesResult = await findGitChanges(options, repositoryRoots, environment);
-  if ("problem" in changesResult) return void printNote(`error: --changed-since: ${changesResult.problem}`);
+  const base = await openBase(options, repositoryRoots, environment);
+  if (base !== undefined && "problem" in base) return void printNote(`error: ${base.problem}`);
   // Collect the CRDs among the inputs, so that a custom resource applied together with its CRD is checked against that schema.
   const inputCrds = inputs.flatMap(({ text, name, path = name }) => parseCrds(text, getDisplayName(path, repositoryRoots)).definitions);
   const filesOptions = {
@@ -109,42 +120,59 @@ async function planWithSavedLiveFiles(
   if (inputs.length > largeRunFileCount && options.changedSince === undefined) environment.limitHeapGrowth?.();
   const applyScope = (plan: Plan): Plan => (request.isForReport ? service.applyScope(plan, options.outOfScope) : plan);
   const plans: Plan[] = [];
+  const unaffectedPlans: Plan[] = [];
+  const caveat = options.base === undefined ? {} : { caveat: describeSimulation(options.base) };
   try {
     const units = await service.findUnits(inputs, {
       only: unit,
       whole: request.whole === true,
-      changed: changesResult.changes,
+      base,
       shard: options.shard,
     });
-    if (changesResult.changes !== undefined)
+    if (options.changedSince !== undefined)
       printNote(`the changes since ${options.changedSince} affect ${formatCount(units.length, "apply unit")}`);
     const planOptions = { ...request, ...toClusterRequestOptions(options, printNote), onProgress: progress.show };
     for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
+      if (plan.isUnaffected) {
+        unaffectedPlans.push(applyScope(plan));
+        continue;
+      }
       const isRequestedUnit = plan.unit.id === unit?.id && (options.chart !== undefined || subject.needsRenderToValidate === true);
       const unreadableReason = isRequestedUnit ? explainUnrenderable(applyScope(plan)) : undefined;
       if (unreadableReason !== undefined) {
         printNote(`error: ${describeUnreadable(options.chart?.folder ?? options.kustomize ?? "", unreadableReason)}`);
         if (!request.isForReport) return undefined;
-        return { plans: [plan], getFileName, repositoryRoots, fileCount: Math.max(1, inputs.length), isComplete: false };
+        return { plans: [plan], getFileName, repositoryRoots, fileCount: Math.max(1, inputs.length), isComplete: false, ...caveat };
       }
       const correctedChartFlags =
-        isRequestedUnit && subject.isReleaseGuessed && options.chart !== undefined ? correctGuessedRelease(options.chart, plan) : undefined;
+        isRequestedUnit && subject.isReleaseGuessed && options.chart !== undefined && options.base === undefined
+          ? correctGuessedRelease(options.chart, plan)
+          : undefined;
       if (correctedChartFlags !== undefined && correctedChartFlags.release === undefined)
         printNote(
           "no Helm release owns these objects, so they are checked as applied from helm template; to check helm upgrade, pass --release NAME",
         );
       if (correctedChartFlags !== undefined)
         return await planWithSavedLiveFiles(savedLiveFiles, { ...options, chart: correctedChartFlags }, environment, request);
-      if (isRequestedUnit && subject.isReleaseGuessed) hintIfReleaseNotInCluster(plan).forEach(printNote);
+      if (isRequestedUnit && subject.isReleaseGuessed && options.base === undefined) hintIfReleaseNotInCluster(plan).forEach(printNote);
       plans.push(applyScope(request.transformPlan?.(plan, getFileName) ?? plan));
     }
   } finally {
     progress.clear();
     service.dispose();
+    base?.revision.close();
   }
   const savedFileErrors = listSavedLiveParseErrors(plans, savedLiveFiles.inputs);
   const fileCount = new Set([...displayNamesByPath.keys(), ...plans.flatMap(({ objects }) => objects.map(({ file }) => file))]).size;
-  const planRun = { plans, getFileName, repositoryRoots, fileCount, isComplete: subject.problems.length + savedFileErrors.length === 0 };
+  const planRun = {
+    plans,
+    getFileName,
+    repositoryRoots,
+    fileCount,
+    isComplete: subject.problems.length + savedFileErrors.length === 0,
+    ...(base && { preexisting: unaffectedPlans.filter(hasProblems) }),
+    ...caveat,
+  };
   for (const line of [...savedFileErrors, ...listStderrNotes(planRun, options.live)]) printNote(line);
   return planRun;
 }
@@ -157,15 +185,9 @@ function explainUnrenderable({ objects, findings, gaps }: Plan): string | undefi
   return failure?.detail ?? (gap && [gap.reason, gap.nextStep ?? []].flat().join(". "));
 }
 
-async function findGitChanges(
-  { changedSince }: CheckOptions,
-  repositoryRoots: readonly string[],
-  { variables }: CliEnvironment,
-): Promise<{ readonly changes?: GitChanges } | { readonly problem: string }> {
-  if (changedSince === undefined) return {};
-  const [root, ...otherRoots] = repositoryRoots;
-  if (root === undefined || otherRoots.length > 0) return { problem: "the inputs must be files of one Git repository" };
-  return listChangedFiles(root, changedSince, { ...process.env, ...variables });
+function hasProblems(plan: Plan): boolean {
+  const isProblem = ({ severity }: PlanFinding): boolean => severity === "error" || severity === "warning";
+  return countActions([plan]).notChecked > 0 || plan.leftOut.some(({ broken }) => broken) || listFindings([plan]).some(isProblem);
 }
 
 /** Builds the plan options for `--verify` and `--read-release`, which print a note before each request that they send. */

@@ -15,7 +15,14 @@ export type ApiVersionKind = Pick<ObjectKey, "apiVersion" | "kind">;
 
 /** The result of reading one object. Failures are states, never exceptions. */
 export type ObjectReadResult =
-  | { readonly state: "live"; readonly object: Value; readonly source: LiveSource; readonly readAt: number }
+  | {
+      readonly state: "live";
+      readonly object: Value;
+      readonly source: LiveSource;
+      readonly readAt: number;
+      /** Set if `maskSecret` has already replaced the object's Secret values, in this process. */
+      readonly isMasked?: true;
+    }
   | { readonly state: "absent"; readonly source: LiveSource }
   | {
       readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind";

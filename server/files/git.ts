@@ -4,6 +4,7 @@
  */
 import os from "node:os";
 import { findProgramOutsideRoots } from "./findProgram.ts";
+import { findWorkingTree } from "./mounts.ts";
 import { hasSucceeded, runProgram } from "./runProgram.ts";
 
 /** Runs git and returns its output; undefined if it fails or exceeds a limit. */
@@ -32,8 +33,9 @@ export function toGitConfigArgs(settings: readonly string[]): readonly string[] 
   return settings.flatMap((setting) => ["-c", setting]);
 }
 
-/** Returns the runner for the repository at `root`; undefined if git is not installed. */
-export function findLocalGit(root: string, { roots, env, maxMs, maxBytes }: GitOptions): LocalGit | undefined {
+/** Returns the runner for the repository at `repositoryRoot`; undefined if git is not installed. */
+export function findLocalGit(repositoryRoot: string, { roots, env, maxMs, maxBytes }: GitOptions): LocalGit | undefined {
+  const root = findWorkingTree(repositoryRoot);
   const program = findProgramOutsideRoots("git", [root, ...roots], env);
   if (program === undefined) return undefined;
   const offlineEnv = {

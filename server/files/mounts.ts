@@ -106,6 +106,11 @@ export function toWorkingTreePath({ folder, root }: Pick<Mount, "folder" | "root
   return startsWithFolder(file, folder) ? root + file.slice(folder.length) : file;
 }
 
+/** Returns the working tree whose revision a mount shows, or `root` itself if that is no mount. Programs can only run in the former. */
+export function findWorkingTree(root: string): string {
+  return mounts.reduce((folder, mount) => toWorkingTreePath(mount, folder), root);
+}
+
 function startsWithFolder(file: string, folder: string): boolean {
   return file.startsWith(folder) && (file.length === folder.length || file[folder.length] === path.sep);
 }

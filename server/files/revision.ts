@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { lstat, readlink } from "node:fs/promises";
 import path from "node:path";
 import { findLocalGit, type GitOptions, type LocalGit, readBlobs, toGitConfigArgs } from "./git.ts";
-import { addMount, type Mount, type MountEntry } from "./mounts.ts";
+import { addMount, findWorkingTree, type Mount, type MountEntry } from "./mounts.ts";
 import { readRegularFile, resolveRealPath, withDiskTimeout } from "./regularFile.ts";
 import { pathExists } from "./repository.ts";
 
@@ -46,10 +46,15 @@ const maxSubmodules = 200;
 const missingBlobCode = "ENODATA";
 
 /**
- * Opens the revision `ref` of the repository at `root`. The folder's path depends only on the commit. It shows the revision as long as the
+ * Opens the revision `ref` of the repository at `repositoryRoot`. The folder's path depends only on the commit. It shows the revision as long as the
  * working tree does not change: open it again after that.
  */
-export async function openRevision(root: string, ref: string, request: RevisionRequest): Promise<Revision | { readonly problem: string }> {
+export async function openRevision(
+  repositoryRoot: string,
+  ref: string,
+  request: RevisionRequest,
+): Promise<Revision | { readonly problem: string }> {
+  const root = findWorkingTree(repositoryRoot);
   const options = { ...request, ...gitLimits, roots: [root, ...request.roots] };
   const git = findLocalGit(root, options);
   if (git === undefined) return { problem: "git was not found in PATH" };

@@ -14,7 +14,7 @@ export function decodeClusterAnswer(answer: ObjectReadResult): LiveLookupResult 
   if (answer.state !== "live") return answer;
   return {
     state: "live",
-    live: decodeLiveObject(maskSecret(answer.object, hashWithProcessKey)),
+    live: decodeLiveObject(answer.isMasked ? answer.object : maskSecret(answer.object, hashWithProcessKey)),
     source: answer.source,
     readAt: answer.readAt,
   };

@@ -29,7 +29,7 @@ import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/a
 import type { ComparisonFacts } from "../deployers/comparedUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
 import type { Placement } from "../deployers/destination.ts";
-import type { GitChanges } from "../files/gitChanges.ts";
+import type { Revision } from "../files/revision.ts";
 import type { FixDrawback } from "../fixes/fix.ts";
 import type { DisablingChartValue } from "../render/helm/disablingValue.ts";
 import type { FileEdits, LocatedUnownedField } from "./unowned.ts";
@@ -59,6 +59,8 @@ export interface Plan {
   readonly rewrites?: readonly FileRewrite[];
   /** True if the plan covers only those objects of the unit that one open file contributes to. */
   readonly isPartial?: boolean;
+  /** Set if the change does not affect the unit. It is then planned as a first install, and only its problems mean anything. */
+  readonly isUnaffected?: true;
   /** The arguments that Helm rendered with. Present where `PlanOptions.snapshots` asks for it. */
   readonly release?: NonNullable<RenderedUnit["release"]>;
 }
@@ -330,9 +332,20 @@ export interface InputFileText {
   readonly text: string;
 }
 
+/** The revision that a change starts from, with the same inputs as they were then. */
+export interface BaseOfChange {
+  readonly revision: Revision;
+  readonly inputs: readonly InputFileText[];
+  readonly only: ApplyUnit | undefined;
+  /** Plans against what the base would deploy to an empty cluster, in place of a real one. */
+  readonly isSimulated: boolean;
+  /** Plans the units that the change does not affect too, to find the problems that they already had. */
+  readonly keepsUnaffected: boolean;
+}
+
 export interface UnitFilter {
-  /** Keeps the units that these files affect; deleted files count too. */
-  readonly changed?: GitChanges | undefined;
+  /** Keeps the units that differ from those of the base. */
+  readonly base?: BaseOfChange | undefined;
   /** Selects one of `count` shards of the units. `index` counts from 1. */
   readonly shard?: { readonly index: number; readonly count: number } | undefined;
 }

@@ -12,7 +12,12 @@ import { createCrashPlan } from "./unplannedInputs.ts";
 
 const maxOverlaysAtOnce = 8;
 
-export async function confirmInnerOverlays(planner: Planner, selections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
+/** Without a cluster to tell, an included overlay is kept if it looks like an environment. */
+export async function confirmInnerOverlays(
+  planner: Planner,
+  selections: readonly UnitSelection[],
+  hasCluster = true,
+): Promise<readonly UnitSelection[]> {
   const renderingsById = new Map<string, Promise<Rendering>>();
   const render = (unit: ApplyUnit): Promise<Rendering> =>
     getOrCompute(renderingsById, unit.id, async () => (await planner.render(unit, { trace: "objects" })).rendering);
@@ -20,6 +25,7 @@ export async function confirmInnerOverlays(planner: Planner, selections: readonl
   async function confirm(selection: UnitSelection): Promise<readonly UnitSelection[]> {
     const verdict = selection.inner === undefined || (await judgeInnerUnit(selection.inner, render));
     if (typeof verdict === "boolean") return verdict ? [selection] : [];
+    if (!hasCluster) return selection.inner?.isEnvironment ? [selection] : [];
     const { plan } = await planSelectedUnit(planner, selection, { snapshots: true });
     const objects = plan.objects.flatMap(({ snapshot }) => (snapshot ? { value: snapshot.object.value, live: snapshot.live } : []));
     return verdict(objects) ? [selection] : keepCrash(plan);

@@ -2,10 +2,14 @@
 
 import { type CatalogOptions, createCatalog } from "../catalog/catalog.ts";
 import { createWorkspaceFiles, type WorkspaceFilesOptions } from "../files/files.ts";
+import { removeWorkspaceFromPath } from "../files/findProgram.ts";
+import { toMountPath } from "../files/mounts.ts";
+import type { Revision } from "../files/revision.ts";
 import type { OwnershipService } from "../model/plan.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
 import { createEditorRemoteSources, type EditorRemoteSources } from "./editorSources.ts";
 import { createOwnershipService } from "./ownershipService.ts";
+import type { Workspace } from "./selectUnits.ts";
 import { createSession } from "./session.ts";
 
 export interface WorkspaceOptions extends Omit<SessionOptions, "files" | "renderings" | "openService"> {
@@ -45,7 +49,19 @@ export function openSession(options: WorkspaceOptions): Session {
 
 /** Creates a service, which plans whole apply units once instead of following edits. */
 export function openOwnershipService(options: WorkspaceOptions): OwnershipService {
-  return createOwnershipService(openWorkspace({ ...options, disk: { ...options.disk, assumesUnchangingDisk: true } }), options);
+  const disk = { ...options.disk, assumesUnchangingDisk: true };
+  function openRevisionWorkspace(revision: Revision): Workspace {
+    const { roots, repositoryRoots = roots } = disk;
+    const toRevisionPath = (folder: string): string => toMountPath(revision, folder);
+    // The revision's roots are elsewhere, so they would not keep a program in the working tree from being run.
+    const env = options.catalog?.env ?? process.env;
+    return openWorkspace({
+      ...options,
+      disk: { ...disk, roots: roots.map(toRevisionPath), repositoryRoots: repositoryRoots.map(toRevisionPath) },
+      catalog: { ...options.catalog, env: { ...env, PATH: removeWorkspaceFromPath(repositoryRoots, env) } },
+    });
+  }
+  return createOwnershipService(openWorkspace({ ...options, disk }), options, openRevisionWorkspace);
 }
 
 function openWorkspace({ disk, catalog, settings, trusted }: WorkspaceOptions) {

@@ -1,54 +1,55 @@
 import { setMaxListeners } from "node:events";
 import { availableParallelism } from "node:os";
 import path from "node:path";
-import { getUnitEntryFile } from "../catalog/units.ts";
 import type { Cluster } from "../cluster/ports.ts";
-import { createGraph } from "../common/graph.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { createTargetResolver } from "../documents/targets.ts";
-import { createChartTargets } from "../live/chartTargets.ts";
-import { createClusterAccess } from "../live/clusters.ts";
+import type { Revision } from "../files/revision.ts";
 import { readObjectKey } from "../live/liveStore.ts";
-import type { InputFileText, OwnershipService, Plan, PlanOptions } from "../model/plan.ts";
-import type { PlanningSession, SessionOptions } from "../model/session.ts";
+import type { BaseOfChange, OwnershipService, Plan, PlanOptions } from "../model/plan.ts";
+import type { PlanningSession } from "../model/session.ts";
 import { getUnitOrdering } from "../plan/commit/unitOrder.ts";
 import { withDecisionOnFailedBuild } from "../plan/comparedDecision.ts";
 import { isForOtherCluster } from "../plan/otherCluster.ts";
 import { applyScope } from "../plan/scope.ts";
 import { createDuplicateCreationCheck } from "../plan/sharedCreations.ts";
-import { filterUnitsByChangesAndShard } from "./affectedUnits.ts";
+import { findAffectedUnits } from "./changes/affectedUnits.ts";
+import { confirmInnerOverlays } from "./confirmInnerOverlays.ts";
 import { areAllInputsEmpty, withEmptyInputGap } from "./emptyInputs.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
+import { listEntryFiles, openUnitTree, type ServiceOptions } from "./openUnitTree.ts";
 import { createUnitPlacer, type PlanInCluster } from "./placeUnits.ts";
 import { type CommitContext, type CommitUnit, planCommit } from "./planCommit.ts";
 import { planGeneratorDeletions } from "./planGenerators.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import { selectReleasesUsingInputs } from "./selectConfigured.ts";
-import { selectUnits, type UnitSelection, type Workspace } from "./selectUnits.ts";
-import { createSession } from "./session.ts";
+import type { UnitSelection, Workspace } from "./selectUnits.ts";
+import { discoverChildUnits, isInShard } from "./shards.ts";
+import { type FindClusterView, simulateBase } from "./simulation/simulateBase.ts";
+import { withSimulatedCluster } from "./simulation/simulatedCluster.ts";
 import { createStoredControllers } from "./storedControllers.ts";
-import { type FormerTexts, readCommittedVersions } from "./unitEvidence.ts";
-import { createUnitFilesFactory } from "./unitFiles.ts";
+import { type FormerTexts, readCommittedVersions, readFormerTexts } from "./unitEvidence.ts";
+import type { UnitTree } from "./unitTree.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
 
 /** Higher than the core count, because units also wait for the cluster, and concurrent reads are batched into one LIST request. */
 const maxUnitsAtOnce = Math.min(64, 8 * availableParallelism());
 
-export function createOwnershipService(workspace: Workspace, options: Omit<SessionOptions, "files" | "renderings">): OwnershipService {
-  const { files, catalog } = workspace;
-  const selectionsByUnitId = new Map<string, UnitSelection>();
-  const inputs: InputFileText[] = [];
-  const inputTextsByPath = new Map<string, string>();
-  const indexedFiles = new Set<string>();
-  const getFilesForUnit = createUnitFilesFactory(files, inputs);
-  const { cluster: loadCluster } = options;
+/** `openRevisionWorkspace` gives the same workspace as another revision has it. */
+export function createOwnershipService(
+  workspace: Workspace,
+  serviceOptions: ServiceOptions,
+  openRevisionWorkspace: (revision: Revision) => Workspace,
+): OwnershipService {
+  const { files } = workspace;
+  const { cluster: loadCluster, trusted, flags = false } = serviceOptions;
   let clusterPromise: Promise<Cluster> | undefined;
   let generatorSession: PlanningSession | undefined;
-  let gitOpsScan: Promise<unknown> | undefined;
-  let hasIndexed = false;
   let formerTexts: Promise<FormerTexts> | undefined;
   let planInCluster: PlanInCluster | undefined;
+  /** The units that the change affects, if there is a base to compare with. */
+  let affectedIds: ReadonlySet<string> | undefined;
+  let findClusterView: FindClusterView | undefined;
 
   const loadSharedCluster =
     loadCluster &&
@@ -56,53 +57,11 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       clusterPromise ??= loadCluster();
       return { ...(await clusterPromise), dispose: () => undefined };
     });
-
-  const { settings, folders = [], trusted, contexts = {}, flags = false, now: clock, capabilities: givenCapabilities } = options;
-  const sessionConfig = { settings, folders, trusted, contexts: new Map(Object.entries(contexts)) };
-  const targets = createTargetResolver(createGraph(), { getSessionConfig: () => sessionConfig, isFromCliFlags: flags, clock });
-  const clusters = createClusterAccess({ ...options, files, ...(loadSharedCluster && { cluster: loadSharedCluster }) });
-  const chartTargets = createChartTargets({ files, targets, clusters, given: givenCapabilities });
-  catalog.setChartClusterLookup(chartTargets);
-
-  const planner: Planner = {
-    ...workspace,
-    getRuleConfig: createRuleConfig(workspace, options),
-    render: (unit, context) => catalog.render(unit, { ...context, open: inputTextsByPath }),
-    readLastRelease: chartTargets.readLastRelease,
-    prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
-    openSession: (rendered, { states, snapshots, detailsFor, earlierResults, runsHere } = {}) =>
-      createSession({
-        ...options,
-        earlierResults,
-        runsHere,
-        ...(loadSharedCluster && { cluster: loadSharedCluster }),
-        files: getFilesForUnit(rendered),
-        allowsAnyNamespace: rendered?.release !== undefined || rendered?.unit.deployer !== undefined,
-        keepsFresh: false,
-        isBatch: true,
-        keepsSnapshots: (states === true || snapshots === true) && detailsFor === undefined,
-        debounceMs: 0,
-        objectsPerFile: Number.POSITIVE_INFINITY,
-      }),
-  };
-
-  /** Indexes the repository around these files, unless their folders are already indexed. */
-  async function indexFiles(paths: readonly string[]): Promise<void> {
-    const indexedFolders = new Set([...indexedFiles].map((file) => path.dirname(file)));
-    const unindexedFiles = paths.filter((file) => path.isAbsolute(file) && !indexedFolders.has(path.dirname(file)));
-    if (hasIndexed && unindexedFiles.length === 0) return;
-    hasIndexed = true;
-    // Stdin has no repository around it, so the scan waits for the first file on disk.
-    if (unindexedFiles.length > 0) gitOpsScan ??= files.refreshRepositoryIndex();
-    await gitOpsScan;
-    for (const file of unindexedFiles) indexedFiles.add(file);
-    await files.refresh([...indexedFiles]);
-  }
-
-  async function discoverUnits(): Promise<void> {
-    const session = planner.openSession(undefined);
-    await catalog.discover({ open: inputTextsByPath, listLiveObjects: session.listLiveObjects }).finally(() => session.dispose());
-  }
+  const options = { ...serviceOptions, ...(loadSharedCluster && { cluster: loadSharedCluster }) };
+  const planner = openUnitTree(workspace, options, (unit) => findClusterView?.(unit).hasRelease);
+  const { selections: selectionsByUnitId, inputs } = planner;
+  const getPlanner = (selection: UnitSelection): Planner =>
+    findClusterView === undefined ? planner : withSimulatedCluster(planner, selection, findClusterView(selection.unit));
 
   const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined));
   const commitContext: Omit<CommitContext, "findStoredSpec"> = {
@@ -124,7 +83,9 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
         ...(storedSpec && { storedSpec }),
       };
       const unit = deployer && (changesFolder || storedSpec) ? { ...selection.unit, deployer } : selection.unit;
-      return (await planSelectedUnit(planner, { ...selection, unit }, { ...planOptions, ...(earlierResults && { earlierResults }) })).plan;
+      return (
+        await planSelectedUnit(getPlanner(selection), { ...selection, unit }, { ...planOptions, ...(earlierResults && { earlierResults }) })
+      ).plan;
     };
   }
 
@@ -132,44 +93,46 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
     (formerTexts ??= readCommittedVersions(trusted ? files.getWorkspaceScope().repositoryRoots : []));
 
   async function planWithGenerators(requestedSelection: UnitSelection, planOptions: PlanOptions) {
+    const unitPlanner = getPlanner(requestedSelection);
+    const isSimulated = unitPlanner !== planner;
     planInCluster ??= createUnitPlacer(planner, [], { loadFormerTexts, hasBase: false });
-    const { selection, ...plannedSelection } = await planInCluster(requestedSelection, planOptions);
+    const { selection, ...plannedSelection } = isSimulated
+      ? { ...(await planSelectedUnit(unitPlanner, requestedSelection, planOptions)), selection: requestedSelection }
+      : await planInCluster(requestedSelection, planOptions);
     if (isForOtherCluster(plannedSelection.plan)) return { ...plannedSelection, selection, generated: [] };
-    const generatorPlans = await planGeneratorDeletions(planner, getSession, selection, plannedSelection.plan, planOptions).catch(
-      (error: unknown) => [createCrashPlan(selection, error)],
-    );
+    let ownSession: PlanningSession | undefined;
+    const getUnitSession = isSimulated ? (): PlanningSession => (ownSession ??= unitPlanner.openSession(undefined)) : getSession;
+    const generatorPlans = await planGeneratorDeletions(planner, getUnitSession, selection, plannedSelection.plan, planOptions)
+      .catch((error: unknown) => [createCrashPlan(selection, error)])
+      .finally(() => ownSession?.dispose());
     return { ...plannedSelection, selection, generated: generatorPlans };
   }
 
+  async function openBaseTree({ revision, inputs: baseInputs, only }: BaseOfChange, whole: boolean): Promise<UnitTree> {
+    const tree = openUnitTree(openRevisionWorkspace(revision), options);
+    await addSelections(tree, await tree.selectUnits(baseInputs, only), whole);
+    return tree;
+  }
+
   return {
-    async findUnits(namedInputs, { only, whole = false, ...filter } = {}) {
-      for (const input of namedInputs) {
-        inputs.push(input);
-        inputTextsByPath.set(input.path ?? input.name, input.text);
+    async findUnits(namedInputs, { only, whole = false, base, shard } = {}) {
+      if (base !== undefined) formerTexts = readFormerTexts(base.revision);
+      const [inputSelections, baseTree] = await Promise.all([planner.selectUnits(namedInputs, only), base && openBaseTree(base, whole)]);
+      const narrowedSelections = base?.isSimulated
+        ? await confirmInnerOverlays(planner, inputSelections, false)
+        : await narrowByCluster(planner, inputSelections, loadFormerTexts);
+      await addSelections(planner, narrowedSelections, whole);
+      planInCluster = createUnitPlacer(planner, [...selectionsByUnitId.values()], { loadFormerTexts, hasBase: base !== undefined });
+      if (base !== undefined && baseTree !== undefined) {
+        const sides = { head: planner, base: baseTree, revision: base.revision };
+        const changes = await findAffectedUnits(sides);
+        affectedIds = changes.affectedIds;
+        if (base.isSimulated) findClusterView = await simulateBase(sides, changes);
       }
-      await indexFiles([
-        ...inputTextsByPath.keys(),
-        ...(filter.changed?.files.map(({ file }) => file) ?? []),
-        ...(only === undefined ? [] : listEntryFiles(only)),
-      ]);
-      if (only === undefined) await discoverUnits();
-      const inputSelections = only
-        ? [{ unit: only, inputs: namedInputs, isWhole: true, isRequested: true as const }]
-        : await selectUnits(workspace, namedInputs, options.applySetMode === "applied");
-      await indexFiles(inputSelections.flatMap(({ unit }) => listEntryFiles(unit)));
-      if (filter.changed) formerTexts = Promise.resolve(new Map(filter.changed.files.map(({ file, formerText }) => [file, formerText])));
-      const narrowedSelections = await narrowByCluster(planner, inputSelections, loadFormerTexts);
-      const configuredSelections = only ? [] : await selectReleasesUsingInputs(planner, narrowedSelections);
-      for (const selection of [...narrowedSelections, ...configuredSelections])
-        selectionsByUnitId.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
-      planInCluster = createUnitPlacer(planner, [...selectionsByUnitId.values()], {
-        loadFormerTexts,
-        hasBase: filter.changed !== undefined,
-      });
-      return filterUnitsByChangesAndShard(
-        { ...planner, index: (units) => indexFiles(units.flatMap(listEntryFiles)) },
-        selectionsByUnitId,
-        filter,
+      const keptIds = base?.keepsUnaffected ? undefined : affectedIds;
+      if (shard !== undefined && keptIds === undefined) await discoverChildUnits(planner);
+      return [...selectionsByUnitId.values()].flatMap(({ unit }) =>
+        (keptIds?.has(unit.id) ?? true) && isInShard(unit, shard) ? unit : [],
       );
     },
     async *analyze(units, planOptions = {}) {
@@ -189,7 +152,7 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
       };
       let [doneCount, totalCount] = [0, units.length];
       for (let currentLevel = units; currentLevel.length > 0; ) {
-        await indexFiles(currentLevel.flatMap(listEntryFiles));
+        await planner.index(currentLevel);
         const nextLevel: ApplyUnit[] = [];
         const levelSelections = currentLevel.map((unit) => selectionsByUnitId.get(unit.id) ?? { unit, inputs: [], isWhole: true });
         for await (const { plan, childUnits, generated, selection, prerequisites = [] } of mapConcurrently(
@@ -205,6 +168,10 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
             totalCount++;
           }
           onProgress?.(++doneCount, totalCount);
+          if (findClusterView !== undefined && !affectedIds?.has(selection.unit.id)) {
+            yield { ...plan, isUnaffected: true };
+            continue;
+          }
           storedControllers.record(plan);
           if (getUnitOrdering(plan.unit) === undefined || isForOtherCluster(plan)) yield finishPlan(plan);
           else commitUnits.push({ plan, prerequisites, planAgain: bindPlanAgain(selection, planOptions) });
@@ -233,20 +200,9 @@ export function createOwnershipService(workspace: Workspace, options: Omit<Sessi
   };
 }
 
-/** Creates a lookup of the rule severities and ignores for files that are not open in any session. */
-function createRuleConfig(
-  { files }: Workspace,
-  { settings, folders = [], trusted, now }: Pick<SessionOptions, "settings" | "folders" | "trusted" | "now">,
-) {
-  const sessionConfig = { settings, folders, trusted, contexts: new Map<string, string>() };
-  const targets = createTargetResolver(createGraph(), { getSessionConfig: () => sessionConfig, isFromCliFlags: false, clock: now });
-  return (file: string) => ({
-    levels: targets.resolveSeverities(file, files.getRules(file)),
-    ignores: targets.listActiveIgnores(files.getRules(file)),
-  });
-}
-
-/** Lists the files whose paths determine which `.field-ownership.yaml` settings apply to a unit. */
-function listEntryFiles(unit: ApplyUnit): readonly string[] {
-  return [unit.declaredAt.file, getUnitEntryFile(unit)];
+/** Adds the selections to the tree, with the releases that take values from their inputs. */
+async function addSelections(tree: UnitTree, selections: readonly UnitSelection[], whole: boolean): Promise<void> {
+  const configuredSelections = selections.some(({ isRequested }) => isRequested) ? [] : await selectReleasesUsingInputs(tree, selections);
+  for (const selection of [...selections, ...configuredSelections])
+    tree.selections.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
 }

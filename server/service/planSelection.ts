@@ -5,6 +5,7 @@ import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
+import type { Cluster } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
@@ -27,7 +28,8 @@ export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;
   /** The rule severities and ignores for a file. */
   getRuleConfig(file: string): Pick<Snapshot, "levels" | "ignores">;
-  openSession(rendered: RenderedUnit | undefined, options?: PlanOptions): PlanningSession;
+  /** `wrapCluster` gives the session another view of the cluster. */
+  openSession(rendered: RenderedUnit | undefined, options?: PlanOptions, wrapCluster?: (cluster: Cluster) => Cluster): PlanningSession;
 }
 
 export interface PlannedSelection {

@@ -2,11 +2,11 @@
  * Reads what a cluster has of a unit. The cluster runs the files as they were before the change under review, so those are compared with
  * it: otherwise an edit would make the cluster's own overlay look like another environment's.
  */
-import path from "node:path";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { toMountPath } from "../files/mounts.ts";
 import { readRegularFile } from "../files/regularFile.ts";
-import { openRevision } from "../files/revision.ts";
+import { openRevision, type Revision } from "../files/revision.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import type { Plan } from "../model/plan.ts";
 import { isForOtherCluster } from "../plan/otherCluster.ts";
@@ -73,11 +73,15 @@ export async function readCommittedVersions(roots: readonly string[]): Promise<F
   for (const root of roots) {
     const revision = await openRevision(root, "HEAD", { roots, env: process.env });
     if ("problem" in revision) continue;
-    for (const file of revision.changedFiles.slice(0, maxChangedFiles)) {
-      const content = readRegularFile(path.join(revision.folder, path.relative(root, file)), maxFileBytes);
-      textsByFile.set(file, await content.then(decodeText).catch(() => undefined));
-    }
+    for (const [file, text] of await readFormerTexts(revision)) textsByFile.set(file, text);
     revision.close();
   }
+  return textsByFile;
+}
+
+export async function readFormerTexts(revision: Revision): Promise<FormerTexts> {
+  const textsByFile = new Map<string, string | undefined>();
+  for (const file of revision.changedFiles.slice(0, maxChangedFiles))
+    textsByFile.set(file, await readRegularFile(toMountPath(revision, file), maxFileBytes).then(decodeText, () => undefined));
   return textsByFile;
 }

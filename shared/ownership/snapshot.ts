@@ -172,7 +172,14 @@ export type LiveLookupResult =
    * No cluster is queried: there is no kubeconfig or context, the user has not connected, or cluster access is switched off. The message
    * says which, and what to do.
    */
-  | { readonly state: "off"; readonly message: string /** Connecting to it would help. */; readonly connect?: ConnectableContext };
+  | {
+      readonly state: "off";
+      readonly message: string;
+      /** Connecting to it would help. */
+      readonly connect?: ConnectableContext;
+      /** Set if the message explains this object alone. */
+      readonly nextStep?: string;
+    };
 
 /** A field that one manager took from another by writing a different value. */
 export interface OwnershipChange {

@@ -6,7 +6,7 @@ import { createCatalog } from "../../server/catalog/catalog.ts";
 import { readInputs } from "../../server/cli/inputs.ts";
 import { groupBy } from "../../server/common/groupBy.ts";
 import { createWorkspaceFiles } from "../../server/files/files.ts";
-import { createOwnershipService } from "../../server/service/ownershipService.ts";
+import { openUnitTree } from "../../server/service/openUnitTree.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { defaultSettings } from "../../shared/settings.ts";
 import type { ClusterClient, ClusterObject } from "../cluster/connect.ts";
@@ -57,8 +57,8 @@ async function buildKustomizations(root: string, folder: string, env: NodeJS.Pro
   const files = createWorkspaceFiles({ roots: [root], repositoryRoots: [root], liveGlobs: [], trusted: true, assumesUnchangingDisk: true });
   const catalog = createCatalog(files, { env });
   const settings = { ...defaultSettings, "cluster.connect": "off" } as const;
-  const service = createOwnershipService({ files, catalog }, { settings, trusted: true, now: Date.now, applySetMode: "found" });
-  const units = await service.findUnits(inputs).finally(() => service.dispose());
+  const tree = openUnitTree({ files, catalog }, { settings, trusted: true, now: Date.now, applySetMode: "found" });
+  const units = (await tree.selectUnits(inputs, undefined)).map(({ unit }) => unit);
   const context = { trace: "objects", open: new Map<string, string>() } as const;
   const fluxUnits = units.filter(({ tool, source }) => tool === "flux" && source.kind === "kustomization");
   return (await Promise.all(fluxUnits.map((unit) => catalog.render(unit, context)))).map(({ deployer, rendering }) => ({

@@ -26,6 +26,7 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
   examples: {
     "Check a repository against the current context": "-R -f .",
     "Check an overlay that CI applies server-side": "-k overlays/prod --server-side --field-manager ci",
+    "Check a pull request without a cluster": "-R -f . --base origin/main",
     "Check a Helm upgrade": "--helm charts/web --release web --values prod.yaml -n shop",
   },
   notes: "Exit codes: 0 no errors, 1 an apply will fail or a finding is an error, 2 bad usage or input, 3 no answer or no permission.",
@@ -38,6 +39,8 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
     const verify = parsedFlags.getBoolean("verify");
     if (verify && parsedFlags.getString("live") !== undefined)
       throw new UsageError("--verify asks the cluster, --live compares with saved objects: use one of them");
+    if (verify && parsedFlags.getString("base") !== undefined)
+      throw new UsageError("--verify asks the cluster, --base works without one: use one of them");
     return { ...planFlags.read(parsedFlags), verify, markdownFile: parsedFlags.getString("markdown-file") };
   },
   run: runCheck,

@@ -32,14 +32,13 @@ export function printGitlabCodeQuality(annotations: readonly CiAnnotation[]): st
   return `${printSafeJson(issues)}\n`;
 }
 
-export function printSarif(annotations: readonly CiAnnotation[], version: string): string {
+export function printSarif(annotations: readonly CiAnnotation[], version: string, caveat?: string): string {
   const sarifLevels = { error: "error", warning: "warning", information: "note" } as const;
   const rules = [...new Set(annotations.map(({ code }) => code))].sort().map(describeSarifRule);
   const results = annotations.map(({ code, severity, message, file, start, end, fingerprint }) => ({
     ruleId: code,
     level: sarifLevels[severity],
-    // Escape brackets and braces: in SARIF message text they denote links and placeholders.
-    message: { text: message.replace(/[\\[\]]/g, "\\$&").replace(/[{}]/g, "$&$&") },
+    message: toSarifMessage(message),
     locations: [
       {
         physicalLocation: {
@@ -51,6 +50,18 @@ export function printSarif(annotations: readonly CiAnnotation[], version: string
     // GitHub code scanning reads only `primaryLocationLineHash`, in the form HASH:OCCURRENCE.
     partialFingerprints: { "fieldOwnership/v1": fingerprint, primaryLocationLineHash: `${fingerprint.slice(0, 16)}:1` },
   }));
-  const sarifRun = { tool: { driver: { name: "kubectl-ownership", version, rules } }, columnKind: "utf16CodeUnits", results };
+  const sarifRun = {
+    tool: { driver: { name: "kubectl-ownership", version, rules } },
+    columnKind: "utf16CodeUnits",
+    results,
+    ...(caveat !== undefined && {
+      invocations: [{ executionSuccessful: true, toolExecutionNotifications: [{ level: "note", message: toSarifMessage(caveat) }] }],
+    }),
+  };
   return `${printSafeJson({ $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs: [sarifRun] })}\n`;
+}
+
+/** Escapes brackets and braces: in SARIF message text they denote links and placeholders. */
+function toSarifMessage(text: string): { readonly text: string } {
+  return { text: text.replace(/[\\[\]]/g, "\\$&").replace(/[{}]/g, "$&$&") };
 }

@@ -6,6 +6,7 @@ import type { CliEnvironment, PlanRun } from "../model.ts";
 import { printSafeJson } from "../printable.ts";
 import { printTextReport, summarizeRun } from "../textReport.ts";
 import { listAnnotations } from "./annotations.ts";
+import { listCaveatAnnotations, printBaseNotes } from "./baseNotes.ts";
 import { printGithubAnnotations, printGitlabCodeQuality, printSarif } from "./ciFormats.ts";
 import { printMarkdown } from "./markdown.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
@@ -13,21 +14,21 @@ import type { ObjectDiff } from "./objectDiffs.ts";
 export function printReport(run: PlanRun, diffs: readonly ObjectDiff[], options: CheckOptions, environment: CliEnvironment): string {
   switch (options.output) {
     case "text":
-      return printTextReport(run, shouldUseColor(options, environment));
+      return printTextReport(run, shouldUseColor(options, environment)) + printBaseNotes(run);
     case "json":
       return `${printSafeJson(buildJsonReport(run))}\n`;
     case "markdown":
       return printMarkdown(run, diffs, options);
     case "github":
-      return printGithubAnnotations(listAnnotations(run), summarizeRun(run));
+      return printGithubAnnotations(listAnnotations(run), summarizeRun(run)) + printBaseNotes(run);
     case "gitlab":
-      return printGitlabCodeQuality(listAnnotations(run, true));
+      return printGitlabCodeQuality([...listAnnotations(run, true), ...listCaveatAnnotations(run)]);
     case "sarif":
-      return printSarif(listAnnotations(run, true), environment.version());
+      return printSarif(listAnnotations(run, true), environment.version(), run.caveat);
   }
 }
 
 /** A code quality or SARIF report goes to a file, so the job's log gets the text report too. */
 export function logFindings(run: PlanRun, { output, color }: CheckOptions, { stderr }: CliEnvironment): void {
-  if (output === "gitlab" || output === "sarif") stderr(printTextReport(run, color === "always"));
+  if (output === "gitlab" || output === "sarif") stderr(printTextReport(run, color === "always") + printBaseNotes(run));
 }

@@ -38,6 +38,22 @@ type SavedAnswer =
   | Exclude<ObjectReadResult, LiveAnswer>
   | (Omit<LiveAnswer, "object"> & ({ readonly item: number } | { readonly masked: Value }));
 
+export function createEmptySavedCluster(context: string): Required<SavedCluster> {
+  return {
+    context,
+    namespace: "default",
+    capabilities: {},
+    items: [],
+    objects: new Map(),
+    kinds: new Map(),
+    releases: new Map(),
+    releaseExistence: new Map(),
+    releaseRevisions: new Map(),
+    lists: new Map(),
+    listFailures: new Map(),
+  };
+}
+
 const savedFilePrefix = '{"apiVersion":"v1","kind":"List","fieldOwnership":{"version":';
 
 export function printSavedCluster({ items, ...answers }: SavedCluster): string {

@@ -4,7 +4,7 @@ import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Atom, SchemaType, TypeRef } from "../../../shared/schema/model.ts";
 import type { Cluster, ClusterTarget } from "../../cluster/ports.ts";
-import { type SavedCluster, toListId, toRequestId } from "./format.ts";
+import { createEmptySavedCluster, type SavedCluster, toListId, toRequestId } from "./format.ts";
 
 export interface ClusterResponseRecorder {
   readonly saved: SavedCluster;
@@ -17,19 +17,7 @@ const maskWithoutDigest = (object: Value): Value => maskSecret(object, () => "")
 
 /** Creates a recorder of cluster responses. `namespace` is the value of `--namespace`. */
 export function createClusterResponseRecorder(namespace: string | undefined): ClusterResponseRecorder {
-  const saved: Required<SavedCluster> = {
-    context: "",
-    namespace: "default",
-    capabilities: {},
-    items: [],
-    objects: new Map(),
-    kinds: new Map(),
-    releases: new Map(),
-    releaseExistence: new Map(),
-    releaseRevisions: new Map(),
-    lists: new Map(),
-    listFailures: new Map(),
-  };
+  const saved = createEmptySavedCluster("");
   const contexts = new Set<string>();
 
   function recordContext(cluster: Cluster, target: ClusterTarget): void {

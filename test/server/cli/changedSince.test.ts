@@ -1,9 +1,8 @@
-/** `--changed-since` with changes that no rendering lists: behind links, deleted, or read by a generator. */
+/** `--changed-since` selects exactly the units whose builds differ, also where no rendering lists the changed file. */
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonUnit } from "../../../server/cli/jsonReport.ts";
-import { findSymlinkAliases } from "../../../server/files/symbolicLinks.ts";
 import { cli } from "../../support/cli.ts";
 import { pathWithHelm } from "../../support/helm.ts";
 import { type Repository, repositoryIn, repositoryWith } from "../../support/repository.ts";
@@ -77,13 +76,12 @@ describe.skipIf(process.platform === "win32")("links", () => {
       "deploy/app.yaml": `{apiVersion: argoproj.io/v1alpha1, kind: Application, ${application("web", "path: web, helm: {valueFiles: [/values.yaml]}")}}`,
     };
     expect(await listAffected(linked, { "other.txt": "" }, "deploy")).toEqual([]);
-    expect(await listAffected(linked, { [file]: `${linked[file]}\n` }, "deploy")).toEqual(["web"]);
+    expect(await listAffected(linked, { [file]: `${linked[file]}# edited\n` }, "deploy")).toEqual(["web"]);
   });
 
-  test("links that lead in circles end", () => {
-    const toTop = (name: string) => ({ file: `/top/${name}`, target: "/top" });
-    expect(findSymlinkAliases(["/top/a"], [toTop("loop")])).toEqual(new Map([["/top/loop/a", "/top/a"]]));
-    expect(findSymlinkAliases(["/top/a"], [..."bcdefghijklm"].map(toTop))).toBeUndefined();
+  test("links that lead in circles end", async () => {
+    const circles = Object.fromEntries([..."abcdefghijkl"].map((name) => [`loops/${name}`, "-> .."]));
+    expect(await listAffected({ ...tree, ...circles }, { "deploy/apart/d.yaml": account("new") }, "deploy")).toEqual(["deploy/apart"]);
   });
 });
 
@@ -99,8 +97,9 @@ describe("deleted inputs", () => {
     "shop/a.yaml": account("shop"),
     "mail/a.yaml": account("mail"),
     ...chart("charts/web"),
-    "values/one.yaml": '{"a": 1}',
-    "values/two.yaml": '{"b": 1}',
+    "charts/web/templates/a.yaml": account("{{ .Values.name }}"),
+    "values/one.yaml": '{"name": "one"}',
+    "values/two.yaml": '{"name": "two"}',
     "flux/app.yaml": `{apiVersion: argoproj.io/v1alpha1, kind: Application, ${application("web", 'path: charts/web, helm: {valueFiles: ["/values/*.yaml"]}')}}`,
   };
   test.each<[string, Tree, string[]]>([
@@ -109,8 +108,70 @@ describe("deleted inputs", () => {
     ["renamed variables", { "inputs/vars.yaml": configMap("renamed") }, ["shop"]],
     ["a deleted source", { "inputs/source.yaml": undefined }, ["mail"]],
     ["a values file that a pattern found", { "values/two.yaml": undefined }, ["web"]],
+    ["a values file that another overrides", { "values/one.yaml": undefined }, []],
     ["a ConfigMap that nothing refers to", { "inputs/unused.yaml": undefined }, []],
   ])("%s", async (_, change, names) => expect(await listAffected(tree, change, "flux")).toEqual(names));
+});
+
+describe("a Flux repository", () => {
+  const flux = (name: string, folder: string, more = ""): string =>
+    `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: ${name}, namespace: flux-system}\nspec:\n  path: ./${folder}\n  sourceRef: {kind: GitRepository, name: flux-system}\n${more}`;
+  const withVariables = "  postBuild: {substituteFrom: [{kind: ConfigMap, name: vars}, {kind: Secret, name: keys}]}\n";
+  const variables = (kind: string, name: string, data: string): string =>
+    `apiVersion: v1\nkind: ${kind}\nmetadata: {name: ${name}, namespace: flux-system}\ndata: {${data}}\n`;
+  const release = (name: string, more = ""): string =>
+    `apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: ${name}, namespace: shop}\nspec:\n  chartRef: {kind: OCIRepository, name: ${name}}\n${more}`;
+  const source = (name: string, tag: string): string =>
+    `apiVersion: source.toolkit.fluxcd.io/v1\nkind: OCIRepository\nmetadata: {name: ${name}, namespace: shop}\nspec: {url: "oci://example.org/${name}", ref: {tag: ${tag}}}\n`;
+  const tree: Tree = {
+    "cluster/apps.yaml": flux("apps", "apps"),
+    "cluster/vars.yaml": variables("ConfigMap", "vars", "cart: a, unused: a"),
+    "cluster/keys.yaml": variables("Secret", "keys", "web: YQ==, unused: YQ=="),
+    "cluster/sources.yaml": `${source("db", "1.0.0")}---\n${source("cache", "1.0.0")}`,
+    "apps/kustomization.yaml": "resources:\n- web/ks.yaml\n- cart/ks.yaml\n# - mail/ks.yaml\n",
+    "apps/web/ks.yaml": flux("web", "apps/web/app", withVariables),
+    "apps/web/app/a.yaml": account(`web-\${web}`),
+    "apps/web/app/releases.yaml": `${release("db")}---\n${release("cache")}`,
+    "apps/cart/ks.yaml": flux("cart", "apps/cart/app", withVariables),
+    "apps/cart/app/a.yaml": account(`cart-\${cart}`),
+    "apps/mail/ks.yaml": flux("mail", "apps/mail/app"),
+    "apps/mail/app/a.yaml": account("mail"),
+  };
+  const renamed = {
+    "apps/cart/app": undefined,
+    "apps/cart/main/a.yaml": tree["apps/cart/app/a.yaml"],
+    "apps/cart/ks.yaml": flux("cart", "apps/cart/main", withVariables),
+  };
+  test.each<[string, Tree, string[]]>([
+    ["a renamed folder", renamed, ["apps", "cart"]],
+    ["an enabled application", { "apps/kustomization.yaml": tree["apps/kustomization.yaml"]?.replace("# ", "") }, ["apps", "mail"]],
+    ["one variable", { "cluster/vars.yaml": variables("ConfigMap", "vars", "cart: b, unused: b") }, ["cart", "cluster"]],
+    ["one secret variable", { "cluster/keys.yaml": variables("Secret", "keys", "web: Yg==, unused: Yg==") }, ["cluster", "web"]],
+    [
+      "the source of an unfetched chart",
+      { "cluster/sources.yaml": `${source("db", "2.0.0")}---\n${source("cache", "1.0.0")}` },
+      ["cluster", "db"],
+    ],
+    [
+      "one release of a file",
+      { "apps/web/app/releases.yaml": `${release("db", "  values: {a: 1}\n")}---\n${release("cache")}` },
+      ["db", "web"],
+    ],
+    ["a file that nothing reads", { "notes.txt": "hello" }, []],
+  ])("%s", async (_, change, names) => expect(await listAffected(tree, change)).toEqual(names));
+});
+
+describe("a release that cannot be rendered", () => {
+  const tree: Tree = {
+    "deploy/helmfile.yaml":
+      "releases:\n- {name: ingress, chart: oci://example.org/ingress, version: 1.0.0, values: [ingress.yaml.gotmpl]}\n",
+    "deploy/ingress.yaml.gotmpl": "a: {{ .Values.a }}\n",
+    "deploy/web/a.yaml": account("a"),
+  };
+  test.each<[string, Tree, string[]]>([
+    ["is not affected by its neighbour", { "deploy/web/a.yaml": account("b"), "notes.txt": "" }, ["deploy/web/a.yaml"]],
+    ["is affected by its values", { "deploy/ingress.yaml.gotmpl": "b: {{ .Values.a }}\n" }, ["ingress"]],
+  ])("%s", async (_, change, names) => expect(await listAffected(tree, change, "deploy")).toEqual(names));
 });
 
 describe("the inputs of an ApplicationSet", () => {

@@ -1,0 +1,73 @@
+/** Opens the revision of `--base` or `--changed-since`, and reads there what the command line names. */
+import path from "node:path";
+import type { Cluster } from "../cluster/ports.ts";
+import { toMountPath } from "../files/mounts.ts";
+import { pathExistsSync } from "../files/regularFile.ts";
+import { openRevision } from "../files/revision.ts";
+import type { BaseOfChange } from "../model/plan.ts";
+import type { CheckOptions } from "./arguments.ts";
+import { splitAtCommas } from "./inputs.ts";
+import type { CliEnvironment } from "./model.ts";
+import { createEmptySavedCluster } from "./saved/format.ts";
+import { createReplayCluster } from "./saved/replay.ts";
+import { readCheckInputs } from "./subject.ts";
+
+/** Undefined if neither flag is given. The caller closes the revision. */
+export async function openBase(
+  options: CheckOptions,
+  repositoryRoots: readonly string[],
+  environment: CliEnvironment,
+): Promise<BaseOfChange | { readonly problem: string } | undefined> {
+  const ref = options.base ?? options.changedSince;
+  if (ref === undefined) return undefined;
+  const fail = (problem: string) => ({ problem: `${options.base === undefined ? "--changed-since" : "--base"}: ${problem}` });
+  const [root, ...otherRoots] = repositoryRoots;
+  if (root === undefined || otherRoots.length > 0) return fail("the inputs must be files of one Git repository");
+  const revision = await openRevision(root, ref, { roots: [root], env: { ...process.env, ...environment.variables }, isMergeBase: true });
+  if ("problem" in revision) return fail(revision.problem);
+  if (options.base !== undefined && !revision.isComplete) {
+    revision.close();
+    return fail(`this partial clone lacks the files of ${ref}. Clone without a filter, or fetch them with "git diff ${revision.commit}"`);
+  }
+
+  const { cwd } = environment;
+  const toBasePath = (name: string): string => (name === "-" ? name : toMountPath(revision, path.resolve(cwd, name)));
+  const toBasePaths = (names: readonly string[]): readonly string[] => names.flatMap((name) => splitAtCommas(name, cwd)).map(toBasePath);
+  const { inputs, kustomize, helmfile, chart } = options;
+  const baseOptions: CheckOptions = {
+    ...options,
+    inputs: toBasePaths(inputs),
+    kustomize: kustomize && toBasePath(kustomize),
+    ...(helmfile !== undefined && { helmfile: toBasePath(helmfile) }),
+    chart: chart && {
+      ...chart,
+      folder: pathExistsSync(path.resolve(cwd, chart.folder)) ? toBasePath(chart.folder) : chart.folder,
+      values: listExistingValues(toBasePaths(chart.values)),
+    },
+  };
+  // What cannot be read in the base is new, or was a problem then.
+  const subject = await readCheckInputs(baseOptions, { ...environment, cwd: toBasePath(cwd) });
+  const isNewChart = baseOptions.chart?.folder !== chart?.folder && !pathExistsSync(baseOptions.chart?.folder ?? "");
+  return {
+    revision,
+    inputs: isNewChart ? [] : subject.inputs,
+    only: isNewChart ? undefined : subject.unit,
+    isSimulated: options.base !== undefined,
+    keepsUnaffected: options.changedSince === undefined,
+  };
+}
+
+/** A values file that the change adds was not passed to the base's release. */
+function listExistingValues(files: readonly string[]): readonly string[] {
+  return files.filter((file) => file === "-" || pathExistsSync(file));
+}
+
+/** The cluster of a run with `--base`, before the base is applied to it. It knows nothing, and stands for any context. */
+export function createUnknownCluster(ref: string): Cluster {
+  const cluster = createReplayCluster(createEmptySavedCluster(ref), ref);
+  return { ...cluster, describe: ({ namespace }) => cluster.describe({ kubeconfig: undefined, context: undefined, namespace }) };
+}
+
+export function describeSimulation(ref: string): string {
+  return `Compared with ${ref}, not with a cluster: other managers' fields were not seen`;
+}

@@ -1,0 +1,27 @@
+/** What a report adds in a run with `--base`: that no cluster was asked, and the problems that the base already had. */
+import { createHash } from "node:crypto";
+import { formatCount, formatList } from "../../../shared/ownership/words.ts";
+import type { PlanRun } from "../model.ts";
+import { sanitizeLine } from "../printable.ts";
+import { type CiAnnotation, toRepositoryPath } from "./annotations.ts";
+
+export function printBaseNotes({ preexisting = [], caveat }: PlanRun): string {
+  const names = formatList([...new Set(preexisting.map(({ unit }) => unit.name))]);
+  const units = formatCount(preexisting.length, "unaffected apply unit");
+  const lines = [
+    preexisting.length > 0 && `Not counted: problems that the base already had, in ${units} (${names}); -o json lists them`,
+    caveat,
+  ];
+  return lines.flatMap((line) => (line ? `${sanitizeLine(line)}\n` : [])).join("");
+}
+
+/** A code quality report has nothing but issues, so the caveat becomes one, at the first unit. */
+export function listCaveatAnnotations({ plans, caveat, repositoryRoots }: PlanRun): readonly CiAnnotation[] {
+  if (caveat === undefined) return [];
+  const start = { line: 1, column: 1 };
+  const file = toRepositoryPath(plans[0]?.objects[0]?.file ?? plans[0]?.unit.declaredAt.file ?? ".", repositoryRoots);
+  const fingerprint = createHash("sha256").update(caveat).digest("hex");
+  return [
+    { code: "note", severity: "information", message: sanitizeLine(caveat), file, start, end: start, fingerprint, isDeletion: false },
+  ];
+}

@@ -1,0 +1,200 @@
+/**
+ * Finds the units that a change affects, by building those that it can reach in base and head. A unit is affected if its deployer object
+ * or its rendering differs. If the rendering is only partly known, a changed input is enough.
+ */
+import path from "node:path";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
+import { getOrCompute } from "../../common/maps.ts";
+import type { ApplyUnit } from "../../deployers/applyUnit.ts";
+import { isWithin } from "../../files/findFiles.ts";
+import { formatKindNamespaceName } from "../../files/indexedFile.ts";
+import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
+import { projectConfigName } from "../../files/projectConfig.ts";
+import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits } from "../unitTree.ts";
+import { createFileClosure, createTextLoader, isPathChanged, listUnitPaths, type Sides } from "./changedInputs.ts";
+import {
+  haveOtherComments,
+  haveOtherOutput,
+  isPartlyKnown,
+  listChangedReferences,
+  listChangedVariables,
+  usesVariable,
+} from "./compareBuilds.ts";
+import { findReach, isReferenceable, listDifferingObjects, printDeclaration } from "./reach.ts";
+
+export interface UnitChanges {
+  readonly affectedIds: ReadonlySet<string>;
+  /** Returns the unit of the base that a unit of the head continues; undefined if the change adds it. */
+  findFormerUnit(unit: ApplyUnit): ApplyUnit | undefined;
+}
+
+interface UnitPair {
+  readonly unit: ApplyUnit;
+  readonly former: ApplyUnit | undefined;
+  /** False if the units hold their deployer objects as written, which a parent's build may change. */
+  readonly isAsBuilt: boolean;
+  /** Set if its parent did not apply its deployer object in the base. */
+  readonly isNewChild?: boolean;
+}
+
+interface Comparison {
+  readonly isAffected: boolean;
+  readonly children: readonly UnitPair[];
+  /** The changed objects that other units may refer to. */
+  readonly changedObjects: readonly Value[];
+  readonly changedVariables: readonly string[];
+}
+
+export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
+  const { head, base, revision } = sides;
+  await head.indexFiles(revision.changedFiles);
+  await base.indexFiles(revision.changedFiles.map((file) => toMountPath(revision, file)));
+  const loadTexts = createTextLoader(sides);
+  const changed = createFileClosure(sides, loadTexts);
+  await changed.add(revision.changedFiles);
+  const reach = await findReach(sides, changed, loadTexts);
+  await addUnitsWithoutInputs(sides);
+
+  const configFolders = revision.changedFiles.flatMap((file) => (path.basename(file) === projectConfigName ? path.dirname(file) : []));
+  const isReconfigured = (unit: ApplyUnit): boolean =>
+    configFolders.some((folder) => [unit.declaredAt.file, ...listUnitPaths(unit, revision.root)].some((file) => isWithin(file, folder)));
+  const pairsById = new Map<string, UnitPair>();
+  const findFormerKubectlUnit = createKubectlUnitMatcher(sides);
+  const findFormerUnit = (unit: ApplyUnit): ApplyUnit | undefined =>
+    pairsById.get(unit.id)?.former ?? base.selections.get(unit.id)?.unit ?? findFormerKubectlUnit(unit);
+
+  /** A parent outside the run is not visited, although its patches change the unit. */
+  const hasReachedOuterParent = ({ parent }: ApplyUnit): boolean =>
+    listUnitAndAncestors(parent).some((ancestor) => !head.selections.has(ancestor.id) && reach.includes(ancestor));
+  const needsComparison = ({ unit, former }: UnitPair): boolean =>
+    former === undefined ||
+    isRedeclared(former, unit) ||
+    isReconfigured(unit) ||
+    reach.includes(unit) ||
+    reach.includes(former) ||
+    hasReachedOuterParent(unit);
+
+  async function hasChangedInput(unit: ApplyUnit, former: ApplyUnit): Promise<boolean> {
+    const formerPaths = listUnitPaths(former, revision.folder).map((target) => toWorkingTreePath(revision, target));
+    for (const target of new Set([...listUnitPaths(unit, revision.root), ...formerPaths]))
+      if (path.isAbsolute(target) && (await isPathChanged(changed, target))) return true;
+    const { references = [], isManifest = true, file = "" } = unit.declaration ?? {};
+    // Values from a Secret are never read, and a helmfile's other settings are not part of a release's entry.
+    const hasChangedSecret = references.some((reference) => reference.startsWith("Secret ") && reach.hasChangedSecret(reference.slice(7)));
+    return hasChangedSecret || (!isManifest && changed.files.has(file) && haveOtherSettings(file));
+  }
+
+  function haveOtherSettings(helmfile: string): boolean {
+    const withoutReleases = (text = ""): string => text.replace(/^releases:.*(?:\n[ \t#-].*|\n(?=\n))*/gm, "");
+    return withoutReleases(base.inputTexts.get(toMountPath(revision, helmfile))) !== withoutReleases(head.inputTexts.get(helmfile));
+  }
+
+  function pairChildren(after: BuiltUnit, before: BuiltUnit | undefined): readonly UnitPair[] {
+    const formerChildren = new Map(before?.children.flatMap((child) => [child.id, getIdentity(child)].map((key) => [key, child] as const)));
+    return after.children.map((unit) => {
+      // A deployer object that moves to another file gets another ID.
+      const formerChild = formerChildren.get(unit.id) ?? formerChildren.get(getIdentity(unit));
+      const isNewChild = formerChild === undefined && before !== undefined && after.rendered !== undefined && before.rendered !== undefined;
+      const pair = { unit, former: formerChild ?? findFormerUnit(unit), isAsBuilt: true, isNewChild };
+      pairsById.set(unit.id, pair);
+      return pair;
+    });
+  }
+
+  async function compare({ unit, former, isAsBuilt }: UnitPair): Promise<Comparison> {
+    const buildFormer = (): Promise<BuiltUnit> | undefined => former && buildUnit(base, getOrAddSelection(base, former));
+    const isKnownToDiffer =
+      isReconfigured(unit) || (former === undefined ? unit.source.kind !== "files" : isAsBuilt && isRedeclared(former, unit));
+    const [after, builtFormer] = await Promise.all([
+      buildUnit(head, getOrAddSelection(head, unit)),
+      isKnownToDiffer ? undefined : buildFormer(),
+    ]);
+    // A unit that is known to differ is built in the base only to tell which of its children do.
+    const before = builtFormer ?? (after.children.length > 0 ? await buildFormer() : undefined);
+    const children = pairChildren(after, before);
+    const [was, is] = [before?.rendered, after.rendered];
+    const references = was && is ? listChangedReferences(was, is) : [];
+    const changedVariables = listChangedVariables(references);
+    const listReferenceable = (built: BuiltUnit | undefined): readonly Value[] =>
+      children.length === 0 ? [] : (built?.rendered?.rendering.objects ?? []).map(({ value }) => value).filter(isReferenceable);
+    const changedObjects = listDifferingObjects(listReferenceable(before), listReferenceable(after));
+
+    async function differs(formerUnit: ApplyUnit, formerChildren: readonly ApplyUnit[]): Promise<boolean> {
+      const keptIds = new Set(children.map((child) => child.former?.id));
+      if (formerChildren.some(({ id }) => !keptIds.has(id))) return true;
+      if (was === undefined || is === undefined) return was !== is || hasChangedInput(unit, formerUnit);
+      if (!isAsBuilt && isRedeclared(was.unit, is.unit)) return true;
+      if (haveOtherOutput(was, is, revision) || haveOtherComments(was, is, revision)) return true;
+      if (is.rendering.objects.some(({ value }) => usesVariable(value, changedVariables))) return true;
+      return isPartlyKnown(is.rendering) && (references.length > 0 || (!is.isPinned && hasChangedInput(is.unit, was.unit)));
+    }
+    // Plain manifests without a counterpart need not be new: the change may have removed the kustomization that listed them.
+    const isAffected = isKnownToDiffer || (await differs(former ?? unit, before?.children ?? []));
+    return { isAffected, children, changedObjects, changedVariables };
+  }
+
+  const comparisonsById = new Map<string, Promise<Comparison>>();
+  const affectedIds = new Set<string>();
+  const changedObjects: Value[] = [];
+  async function visit(pair: UnitPair): Promise<readonly UnitPair[]> {
+    const { isAffected, children, changedVariables, ...comparison } = await getOrCompute(comparisonsById, pair.unit.id, () =>
+      compare(pair),
+    );
+    if (isAffected) affectedIds.add(pair.unit.id);
+    for (const { unit, isNewChild } of children)
+      if (isNewChild || usesVariable(unit.declaration?.value ?? null, changedVariables)) affectedIds.add(unit.id);
+    changedObjects.push(...comparison.changedObjects);
+    return children.filter((child) => affectedIds.has(child.unit.id) || needsComparison(child));
+  }
+
+  const indexLevel = (level: readonly UnitPair[]): Promise<unknown> =>
+    Promise.all([head.index(level.map(({ unit }) => unit)), base.index(level.flatMap(({ former }) => former ?? []))]);
+  const roots = [...head.selections.values()].map(({ unit }) => ({
+    unit,
+    former: findFormerUnit(unit),
+    isAsBuilt: unit.parent === undefined,
+  }));
+  // A build can change an object that no changed file holds. The units that refer to it are then visited in another round.
+  do {
+    // Parents go first, so that their children are compared as built.
+    const reachedRoots = roots.filter(needsComparison);
+    await traverseUnits(
+      reachedRoots.filter(({ isAsBuilt }) => isAsBuilt),
+      indexLevel,
+      visit,
+    );
+    await traverseUnits(reachedRoots.map((pair) => pairsById.get(pair.unit.id) ?? pair).filter(needsComparison), indexLevel, visit);
+  } while (await reach.addChangedObjects(changedObjects.splice(0)));
+  return { affectedIds, findFormerUnit };
+}
+
+/** Adds the units that are still declared, but that no input selects any more because the change deletes their last file. */
+async function addUnitsWithoutInputs({ head, base, revision }: Sides): Promise<void> {
+  const changedFiles = new Set(revision.changedFiles.map((file) => toMountPath(revision, file)));
+  for (const { unit, inputs } of base.selections.values()) {
+    if (head.selections.has(unit.id) || !inputs.some(({ path: file = "" }) => changedFiles.has(file))) continue;
+    const headUnit = head.catalog.findDeployedUnitsNamed(unit.name).find(({ id }) => id === unit.id);
+    if (headUnit !== undefined) getOrAddSelection(head, headUnit);
+  }
+}
+
+/** A unit of plain manifests is named after its files, and gets another ID when one is added or a kustomization is put beside them. */
+function createKubectlUnitMatcher({ head, base, revision }: Sides): (unit: ApplyUnit) => ApplyUnit | undefined {
+  const listPaths = ({ tool, source }: ApplyUnit): readonly string[] => {
+    if (tool !== "kubectl") return [];
+    if (source.kind === "files") return [...source.files, ...source.files.map((file) => path.dirname(file))];
+    return source.kind === "kustomization" ? [source.folder] : [];
+  };
+  const removedUnits = [...base.selections.values()].flatMap(({ unit }) => (head.selections.has(unit.id) ? [] : unit));
+  const unitsByPath = new Map(removedUnits.flatMap((unit) => listPaths(unit).map((file) => [toWorkingTreePath(revision, file), unit])));
+  return (unit) => listPaths(unit).flatMap((file) => unitsByPath.get(file) ?? [])[0];
+}
+
+function isRedeclared({ declaration: before }: ApplyUnit, { declaration: after }: ApplyUnit): boolean {
+  return (before && printDeclaration(before)) !== (after && printDeclaration(after));
+}
+
+function getIdentity({ tool, name, declaration }: ApplyUnit): string {
+  return [tool, name, formatKindNamespaceName(declaration?.value ?? null)].join(" ");
+}

@@ -1,0 +1,148 @@
+/**
+ * Decides which units a change can reach, so that no other is built. Invariant: it errs only towards "reached", which costs time and
+ * nothing else, since the reached units are then compared.
+ */
+import path from "node:path";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
+import type { ApplyUnit } from "../../deployers/applyUnit.ts";
+import { findObjectGenerator, unitDiscoveries } from "../../deployers/registry.ts";
+import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
+import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
+import { readRegularFile } from "../../files/regularFile.ts";
+import { decodeText } from "../../files/textEncoding.ts";
+import { createFileClosure, type FileClosure, type LoadTexts, listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
+
+export interface Reach {
+  /** Whether the change can reach a unit, of the base or the head. */
+  includes(unit: ApplyUnit): boolean;
+  /** Extends the reach to whatever refers to these changed objects. Resolves to true if that is news. */
+  addChangedObjects(objects: readonly Value[]): Promise<boolean>;
+  /** Whether a Secret of this name has changed. */
+  hasChangedSecret(name: string): boolean;
+}
+
+/** The kinds from which deployers take variables, values and sources, by name. */
+const referencedKindPattern = /^(?:ConfigMap|Secret|HelmChart|Bucket|ExternalArtifact)$|Repository$/;
+const referencedKindTextPattern = /ConfigMap|Secret|HelmChart|Bucket|Artifact|Repository/;
+const maxFileBytes = 32 * 1024 * 1024;
+
+export function isReferenceable(object: Value): boolean {
+  return referencedKindPattern.test(stringAt(object, "kind") ?? "");
+}
+
+/** Lists the objects that only one of two lists has. */
+export function listDifferingObjects(before: readonly Value[], after: readonly Value[]): readonly Value[] {
+  const [beforeByText, afterByText] = [before, after].map((objects) => new Map(objects.map((object) => [printJson(object), object])));
+  return [...(beforeByText ?? []), ...(afterByText ?? [])].flatMap(([text, object]) =>
+    beforeByText?.has(text) && afterByText?.has(text) ? [] : [object],
+  );
+}
+
+export async function findReach(sides: Sides, changed: FileClosure, loadTexts: LoadTexts): Promise<Reach> {
+  const { head, base, revision } = sides;
+  const hasDeployers = [head, base].some(({ files }) => files.index.listUnrenderedObjects().length > 0);
+  const listDeclaringFiles = (target: string): readonly string[] =>
+    [...head.files.index.findNaming(target), ...base.files.index.findNaming(toMountPath(revision, target))].map(({ file }) =>
+      toWorkingTreePath(revision, file),
+    );
+  // A reached unit is found through its parent, so the file that declares it counts as reached too.
+  const reached = createFileClosure(sides, loadTexts, listDeclaringFiles);
+  const [objectNames, secretNames, fileNames] = [new Set<string>(), new Set<string>(), new Set<string>()];
+
+  /** A reference is found by its text alone, because patches, templates and variables can add one anywhere. */
+  const mentionsChange = (text: string): boolean =>
+    text
+      .split(/[^\w.-]+/)
+      .some((word, index, words) => fileNames.has(word) || (objectNames.has(word) && /^(?:name|value)$/.test(words[index - 1] ?? "")));
+
+  async function addMentioningFiles(): Promise<void> {
+    // A HelmChart passes a change of its repository on to the releases that refer to it.
+    for (const { value } of head.files.index.listUnrenderedObjects())
+      if (isReferenceable(value) && mentionsChange(printJson(value))) objectNames.add(stringAt(value, "metadata", "name") ?? "");
+    const names = [...objectNames, ...fileNames];
+    const mayMention = (text: string): boolean => names.length > 50 || names.some((name) => text.includes(name));
+    await reached.add([...(await loadTexts())].flatMap(([file, text]) => (mayMention(text) && mentionsChange(text) ? file : [])));
+  }
+
+  function addObjectNames(objects: readonly Value[]): boolean {
+    const countBefore = objectNames.size + secretNames.size;
+    for (const object of hasDeployers ? objects.filter(isReferenceable) : []) {
+      const name = stringAt(object, "metadata", "name") ?? "";
+      objectNames.add(name);
+      if (stringAt(object, "kind") === "Secret") secretNames.add(name);
+    }
+    return objectNames.size + secretNames.size > countBefore;
+  }
+
+  let reachesEverything = [head, base].some(({ files }) => files.findFirstUnindexedPath() !== undefined);
+  for (const file of hasDeployers ? changed.files : []) {
+    if (!/\.(?:ya?ml|json)$/.test(file)) continue;
+    const [before = "", after = ""] = await Promise.all([toMountPath(revision, file), file].map(readText));
+    if (before === after) continue;
+    const [objectsBefore = [], objectsAfter = []] = [before, after].map((text) =>
+      referencedKindTextPattern.test(text) ? readDocumentsAsKubectl(text).documents : [],
+    );
+    const objects = listDifferingObjects(objectsBefore, objectsAfter);
+    addObjectNames(objects);
+    reachesEverything ||= haveOtherSettings(before, after) || objects.some((object) => stringAt(object, "kind") === "ArtifactGenerator");
+  }
+  await reached.add(changed.files);
+  for (const file of revision.changedFiles) {
+    const includingFolders = listIncludingFolders(sides, file);
+    const isDeclared = [file, ...includingFolders].flatMap(listFolderAndAncestors).some((target) => listDeclaringFiles(target).length > 0);
+    // The indexes lack rare kinds of references, such as a kustomization's `openapi` or an Application's `fileParameters`.
+    if (includingFolders.length === 0 && !isDeclared)
+      fileNames.add(
+        path
+          .basename(file)
+          .split(/[^\w.-]+/)
+          .at(-1) ?? "",
+      );
+    // A build can point a deployer at a folder in ways that the index misses. If the folder is an input, it is a unit anyway.
+    const isInput = head.inputTexts.has(file) || base.inputTexts.has(toMountPath(revision, file));
+    reachesEverything ||= hasDeployers && !isDeclared && !isInput && (includingFolders.length > 0 || /^kind:/m.test(await readText(file)));
+  }
+  if (objectNames.size + fileNames.size > 0) await addMentioningFiles();
+  // What templates and generators declare is known only from their output, so that is always compared.
+  const generatorFiles = head.files.index.listUnrenderedObjects().flatMap(({ value, file }) => (findObjectGenerator(value) ? file : []));
+  await reached.add([...head.files.index.listFilesNeedingRendering(), ...generatorFiles]);
+
+  const settingFolders = revision.changedFiles.flatMap((file) =>
+    /\.sourceignore$|helmfile.*\.lock$/.test(file) ? path.dirname(file) : [],
+  );
+  return {
+    includes(unit) {
+      const { declaration, declaredAt } = unit;
+      const declaringFile = toWorkingTreePath(revision, declaredAt.file);
+      const paths = listUnitPaths(unit, revision.root).map((target) => toWorkingTreePath(revision, target));
+      return (
+        reachesEverything ||
+        reached.hasFolder() ||
+        changed.files.has(declaringFile) ||
+        paths.some(reached.covers) ||
+        settingFolders.some((folder) => [declaringFile, ...paths].some((unitPath) => isWithin(unitPath, folder))) ||
+        (declaration !== undefined && objectNames.size + fileNames.size > 0 && mentionsChange(printDeclaration(declaration)))
+      );
+    },
+    async addChangedObjects(objects) {
+      if (!addObjectNames(objects)) return false;
+      await addMentioningFiles();
+      return true;
+    },
+    hasChangedSecret: (name) => secretNames.has(name),
+  };
+}
+
+export const printDeclaration: (declaration: { readonly value: Value }) => string = memoize(({ value }) => printJson(value));
+
+function readText(file: string): Promise<string> {
+  return readRegularFile(file, maxFileBytes).then(decodeText, () => "");
+}
+
+/** Whether a file's settings for a deployer differ, such as the kustomize options in argocd-cm. */
+function haveOtherSettings(before: string, after: string): boolean {
+  return unitDiscoveries.some(({ readSettings }) => JSON.stringify(readSettings?.(before)) !== JSON.stringify(readSettings?.(after)));
+}

@@ -1,0 +1,122 @@
+/** Opens the units of one revision for planning: indexes its repository once, and selects the units of the input files. */
+import path from "node:path";
+import { getUnitEntryFile } from "../catalog/units.ts";
+import type { Cluster } from "../cluster/ports.ts";
+import { createGraph } from "../common/graph.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { createTargetResolver } from "../documents/targets.ts";
+import { createChartTargets } from "../live/chartTargets.ts";
+import { createClusterAccess } from "../live/clusters.ts";
+import type { InputFileText } from "../model/plan.ts";
+import type { SessionOptions } from "../model/session.ts";
+import { selectUnits, type UnitSelection, type Workspace } from "./selectUnits.ts";
+import { createSession } from "./session.ts";
+import { createUnitFilesFactory } from "./unitFiles.ts";
+import type { UnitTree } from "./unitTree.ts";
+
+export type ServiceOptions = Omit<SessionOptions, "files" | "renderings">;
+
+export interface OpenUnitTree extends UnitTree {
+  readonly inputs: readonly InputFileText[];
+  /** Reads the inputs' context and returns their units, without adding those to the tree. `only` assigns all inputs to that unit. */
+  selectUnits(inputs: readonly InputFileText[], only: ApplyUnit | undefined): Promise<readonly UnitSelection[]>;
+}
+
+/** `knowsRelease` tells whether a unit's Helm release exists, in place of the cluster. */
+export function openUnitTree(
+  workspace: Workspace,
+  options: ServiceOptions,
+  knowsRelease: (unit: ApplyUnit) => boolean | undefined = () => undefined,
+): OpenUnitTree {
+  const { files, catalog } = workspace;
+  const inputs: InputFileText[] = [];
+  const inputTexts = new Map<string, string>();
+  const indexedFiles = new Set<string>();
+  const getFilesForUnit = createUnitFilesFactory(files, inputs);
+  let gitOpsScan: Promise<unknown> | undefined;
+  let hasIndexed = false;
+
+  const { settings, folders = [], trusted, contexts = {}, flags = false, now: clock, capabilities: givenCapabilities } = options;
+  const sessionConfig = { settings, folders, trusted, contexts: new Map(Object.entries(contexts)) };
+  const targets = createTargetResolver(createGraph(), { getSessionConfig: () => sessionConfig, isFromCliFlags: flags, clock });
+  const clusters = createClusterAccess({ ...options, files });
+  const chartTargets = createChartTargets({ files, targets, clusters, given: givenCapabilities });
+  catalog.setChartClusterLookup({
+    ...chartTargets,
+    hasRelease: async (unit, release) => knowsRelease(unit) ?? chartTargets.hasRelease(unit, release),
+  });
+
+  /** Indexes the repository around these files, unless their folders are already indexed. */
+  async function indexFiles(paths: readonly string[]): Promise<void> {
+    const indexedFolders = new Set([...indexedFiles].map((file) => path.dirname(file)));
+    const unindexedFiles = paths.filter((file) => path.isAbsolute(file) && !indexedFolders.has(path.dirname(file)));
+    if (hasIndexed && unindexedFiles.length === 0) return;
+    hasIndexed = true;
+    // Stdin has no repository around it, so the scan waits for the first file on disk.
+    if (unindexedFiles.length > 0) gitOpsScan ??= files.refreshRepositoryIndex();
+    await gitOpsScan;
+    for (const file of unindexedFiles) indexedFiles.add(file);
+    await files.refresh([...indexedFiles]);
+  }
+
+  const tree: OpenUnitTree = {
+    ...workspace,
+    inputs,
+    inputTexts,
+    selections: new Map(),
+    indexFiles,
+    index: (units) => indexFiles(units.flatMap(listEntryFiles)),
+    getRuleConfig: createRuleConfig(workspace, options),
+    render: (unit, context) => catalog.render(unit, { ...context, open: inputTexts }),
+    readLastRelease: chartTargets.readLastRelease,
+    prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
+    openSession(rendered, { states, snapshots, detailsFor, earlierResults, runsHere } = {}, wrapCluster) {
+      const { cluster: loadCluster } = options;
+      return createSession({
+        ...options,
+        earlierResults,
+        runsHere,
+        ...(loadCluster && wrapCluster && { cluster: (): Promise<Cluster> => loadCluster().then(wrapCluster) }),
+        files: getFilesForUnit(rendered),
+        allowsAnyNamespace: rendered?.release !== undefined || rendered?.unit.deployer !== undefined,
+        keepsFresh: false,
+        isBatch: true,
+        keepsSnapshots: (states === true || snapshots === true) && detailsFor === undefined,
+        debounceMs: 0,
+        objectsPerFile: Number.POSITIVE_INFINITY,
+      });
+    },
+    async selectUnits(namedInputs, only) {
+      for (const input of namedInputs) {
+        inputs.push(input);
+        inputTexts.set(input.path ?? input.name, input.text);
+      }
+      await indexFiles([...inputTexts.keys(), ...(only === undefined ? [] : listEntryFiles(only))]);
+      if (only !== undefined) return [{ unit: only, inputs: namedInputs, isWhole: true, isRequested: true }];
+      const session = tree.openSession(undefined);
+      await catalog.discover({ open: inputTexts, listLiveObjects: session.listLiveObjects }).finally(() => session.dispose());
+      const selections = await selectUnits(workspace, namedInputs, options.applySetMode === "applied");
+      await tree.index(selections.map(({ unit }) => unit));
+      return selections;
+    },
+  };
+  return tree;
+}
+
+/** Creates a lookup of the rule severities and ignores for files that are not open in any session. */
+function createRuleConfig(
+  { files }: Workspace,
+  { settings, folders = [], trusted, now }: Pick<SessionOptions, "settings" | "folders" | "trusted" | "now">,
+) {
+  const sessionConfig = { settings, folders, trusted, contexts: new Map<string, string>() };
+  const targets = createTargetResolver(createGraph(), { getSessionConfig: () => sessionConfig, isFromCliFlags: false, clock: now });
+  return (file: string) => ({
+    levels: targets.resolveSeverities(file, files.getRules(file)),
+    ignores: targets.listActiveIgnores(files.getRules(file)),
+  });
+}
+
+/** Lists the files whose paths determine which `.field-ownership.yaml` settings apply to a unit. */
+export function listEntryFiles(unit: ApplyUnit): readonly string[] {
+  return [unit.declaredAt.file, getUnitEntryFile(unit)];
+}

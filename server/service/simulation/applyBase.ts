@@ -1,0 +1,134 @@
+/**
+ * Applies units of the base to an empty cluster, in memory. Each unit is planned as a first install, and the predicted objects are kept.
+ * Invariant: they come from snapshots, in which Secret values are already masked.
+ */
+import { encodeManagedFields } from "../../../shared/apply/managedFields.ts";
+import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { fromPlainJson, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { predictStoredObject } from "../../../shared/ownership/comparison/storedObject.ts";
+import { kubectlClientSideManager } from "../../../shared/ownership/managers.ts";
+import { maskSecret } from "../../../shared/ownership/secrets.ts";
+import type { Applier, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { RenderedUnit } from "../../catalog/renderings.ts";
+import type { ObjectKey, StoredRelease } from "../../cluster/ports.ts";
+import { createAppliedStatus, listTrackingMetadata, storesRelease, type TrackingMetadata } from "../../deployers/appliedState.ts";
+import type { ApplyUnit } from "../../deployers/applyUnit.ts";
+import { hashWithProcessKey } from "../../files/processDigest.ts";
+import { readObjectKey } from "../../live/liveStore.ts";
+import { planSelectedUnit } from "../planSelection.ts";
+import type { UnitSelection } from "../selectUnits.ts";
+import type { UnitTree } from "../unitTree.ts";
+import { type AppliedObject, type AppliedUnit, emptyClusterView, withSimulatedCluster } from "./simulatedCluster.ts";
+
+/** What kubectl does unless a flag, a setting or a comment says otherwise. */
+const defaultApplier: Applier = {
+  decided: true,
+  manager: kubectlClientSideManager,
+  with: "client-side",
+  force: null,
+  inferred: true,
+  evidence: "",
+};
+
+export async function applyUnit(
+  base: UnitTree,
+  selection: UnitSelection,
+): Promise<{ readonly applied: AppliedUnit; readonly children: readonly ApplyUnit[] }> {
+  let rendered: RenderedUnit | undefined;
+  const planner = withSimulatedCluster(base, selection, emptyClusterView);
+  const { plan, childUnits } = await planSelectedUnit(
+    { ...planner, render: async (unit, context) => (rendered = await planner.render(unit, context)) },
+    { ...selection, isWhole: true },
+    { snapshots: true, objectFindings: false },
+  );
+  const { unit = selection.unit, release, rendering } = rendered ?? {};
+  const objects = plan.objects.flatMap(({ object: key, snapshot, hook }): readonly AppliedObject[] => {
+    // Hooks, and objects whose name is not known yet, are never looked up.
+    if (snapshot?.live.state !== "absent" || hook !== undefined) return [];
+    const { source } = snapshot.live;
+    const storedKey = { ...key, namespace: snapshot.kind.namespaced && source.from === "cluster" ? source.namespace : undefined };
+    return [{ key: storedKey, value: storeObject(snapshot, storedKey, listTrackingMetadata(unit, release, storedKey)) }];
+  });
+  const chartCrds = (rendering?.crds ?? []).flatMap((text) => readDocumentsAsKubectl(text).documents).map(storeAsWritten);
+  const isComplete = unit.source.kind !== "unavailable" && rendering?.refusal === undefined && !plan.leftOut.some(({ broken }) => broken);
+  const { deployer } = unit;
+  const keys = objects.map(({ key }) => key);
+  const applied: AppliedUnit = {
+    unit,
+    objects: [...objects, ...chartCrds],
+    mayHaveMore: (kind) => !isComplete || (rendering?.leftOut ?? []).some(({ kinds }) => kinds?.includes(kind) ?? true),
+    controller: deployer && {
+      ...storeAsWritten(withMetadata(deployer.value, describeGenerated(deployer))),
+      status: isComplete ? createAppliedStatus(unit.tool, deployer, keys, release) : undefined,
+    },
+    release:
+      rendered && isComplete && storesRelease(unit, release) ? { name: release.name, ...storeRelease(rendered, plan.objects) } : undefined,
+  };
+  return { applied, children: childUnits };
+}
+
+/** Predicts the object that the API server stores; undefined if it would refuse the object, or if that cannot be known. */
+function storeObject(snapshot: Snapshot, key: ObjectKey, tracking: TrackingMetadata): Value | undefined {
+  const applier = snapshot.applier.decided ? snapshot.applier : defaultApplier;
+  const sentValue = withTracking(snapshot.object.value, tracking);
+  const stored = predictStoredObject({ ...snapshot, applier, object: { ...snapshot.object, value: sentValue } });
+  if (stored === undefined || !applier.decided) return undefined;
+  const { type, resetFields } = snapshot.kind;
+  const entries =
+    applier.with === "server-side"
+      ? stored.managedFields
+      : predictUpdate({ live: undefined, object: stored.object, type, manager: applier.manager, subresource: "", resetFields });
+  const object = withMetadata(stored.object, {
+    namespace: key.namespace,
+    managedFields: encodeManagedFields(entries),
+    resourceVersion: "1",
+  });
+  return key.kind === "PersistentVolumeClaim" ? bindClaim(object) : object;
+}
+
+/** A claim in use is bound, and only then may it grow. */
+function bindClaim(claim: Value): Value {
+  const capacity = valueAt(claim, "spec", "resources", "requests") ?? null;
+  const status = new Map<string, Value>().set("phase", "Bound").set("capacity", capacity);
+  return isMap(claim) ? new Map(claim).set("status", status) : claim;
+}
+
+/** Stores an object that no planned unit applies, and that is only read: a deployer object, or a CRD of a chart's `crds/`. */
+function storeAsWritten(object: Value): { readonly key: ObjectKey; readonly value: Value } {
+  return { key: readObjectKey(object), value: maskSecret(object, hashWithProcessKey) };
+}
+
+function describeGenerated({ generatedBy, namespace }: NonNullable<ApplyUnit["deployer"]>): Readonly<Record<string, Value | undefined>> {
+  if (generatedBy === undefined) return { namespace };
+  const { apiVersion, kind, name } = readObjectKey(generatedBy);
+  return { namespace, ownerReferences: fromPlainJson([{ apiVersion, kind, name, controller: true }]) };
+}
+
+function storeRelease({ rendering }: RenderedUnit, objects: readonly { readonly snapshot?: Snapshot }[]): StoredRelease {
+  const manifests = rendering.objects.filter(({ value }) => stringAt(value, "metadata", "annotations", hookAnnotation) === undefined);
+  const isServerSide = objects.some(({ snapshot }) => snapshot?.applier.decided && snapshot.applier.with === "server-side");
+  return {
+    manifest: manifests.map(({ value }) => `---\n${printJson(value)}\n`).join(""),
+    ...(isServerSide && { isServerSide }),
+    values: { supplied: new Map(), chartDefaults: new Map() },
+  };
+}
+
+function withTracking(object: Value, tracking: TrackingMetadata): Value {
+  const sections = Object.entries(tracking).flatMap(([section, entries]) => {
+    const written = valueAt(object, "metadata", section);
+    const merged = new Map<string, Value>([...(isMap(written) ? written : []), ...Object.entries(entries)]);
+    return Object.keys(entries).length === 0 ? [] : [[section, merged] as const];
+  });
+  return withMetadata(object, Object.fromEntries(sections));
+}
+
+function withMetadata(object: Value, fields: Readonly<Record<string, Value | undefined>>): Value {
+  const metadata = valueAt(object, "metadata");
+  if (!isMap(object) || !isMap(metadata)) return object;
+  const definedFields = Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
+  return new Map(object).set("metadata", new Map([...metadata, ...definedFields]));
+}

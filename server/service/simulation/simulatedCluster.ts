@@ -1,0 +1,105 @@
+/**
+ * The cluster that one unit is planned against in a run with `--base`. It has what the base applied. An object that the unit sends and the
+ * base lacks is absent; anything else is unknown, since a real cluster has more than the repository shows.
+ */
+import { isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import type { RenderedUnit } from "../../catalog/renderings.ts";
+import type { Cluster, ObjectKey, StoredRelease, StoredReleaseResult } from "../../cluster/ports.ts";
+import type { ApplyUnit } from "../../deployers/applyUnit.ts";
+import { formatKindAndName } from "../../files/indexedFile.ts";
+import type { Planner } from "../planSelection.ts";
+import type { UnitSelection } from "../selectUnits.ts";
+
+export interface AppliedObject {
+  readonly key: ObjectKey;
+  /** The stored object, with Secret values masked. Undefined if the base's version is invalid or encrypted. */
+  readonly value: Value | undefined;
+}
+
+/** What the apply of one unit of the base leaves in the cluster. */
+export interface AppliedUnit {
+  readonly unit: ApplyUnit;
+  readonly objects: readonly AppliedObject[];
+  /** Whether it may apply further objects of this kind, because it could not be rendered in full. */
+  mayHaveMore(kind: string): boolean;
+  /** Its deployer object. `status` is undefined if its inventory is unknown. */
+  readonly controller: (AppliedObject & { readonly status: Value | undefined }) | undefined;
+  readonly release: (StoredRelease & { readonly name: string }) | undefined;
+}
+
+/** The part of the applied base that one unit sees. */
+export interface ClusterView {
+  /** The unit's own apply in the base; undefined if the unit is new. */
+  readonly own: AppliedUnit | undefined;
+  /** Whether the unit's Helm release exists; undefined if that is unknown. */
+  readonly hasRelease?: boolean | undefined;
+  findObject(key: ObjectKey): AppliedObject | undefined;
+  /** Lists the deployer objects of a kind. */
+  listControllers(kind: string): readonly Value[];
+}
+
+export const emptyClusterView: ClusterView = { own: undefined, findObject: () => undefined, listControllers: () => [] };
+
+/** Returns a planner that plans this unit against the view. */
+export function withSimulatedCluster(planner: Planner, selection: UnitSelection, view: ClusterView): Planner {
+  return {
+    ...planner,
+    prefetchRelease: async () => undefined,
+    readLastRelease: async (_unit, { name }) => view.own?.release && { name: undefined, answer: findRelease(view, name) },
+    openSession: (rendered, options) =>
+      planner.openSession(rendered, { ...options, runsHere: true }, (cluster) =>
+        simulate(cluster, view, listSentNames(selection, rendered)),
+      ),
+  };
+}
+
+/** Lists "Deployment web" for each object that the unit sends, and for its deployer object. */
+function listSentNames({ unit, inputs }: UnitSelection, rendered: RenderedUnit | undefined): ReadonlySet<string> {
+  const { objects, crds = [] } = rendered?.rendering ?? {};
+  const texts = objects === undefined ? inputs.map(({ text }) => text) : crds;
+  const values = [...(objects ?? []).map(({ value }) => value), ...texts.flatMap((text) => readDocumentsAsKubectl(text).documents)];
+  return new Set([...values, (rendered?.unit ?? unit).deployer?.value].map(formatKindAndName));
+}
+
+function findRelease({ own }: ClusterView, name: string): StoredReleaseResult {
+  return own?.release?.name === name ? own.release : { problem: `the base has no release ${name}` };
+}
+
+const nextStep = "Check it against the cluster";
+
+function simulate(cluster: Cluster, view: ClusterView, sentNames: ReadonlySet<string>): Cluster {
+  const { own } = view;
+  return {
+    ...cluster,
+    async get(target, key) {
+      const description = cluster.describe(target);
+      if ("problem" in description) return { state: "off", message: description.problem };
+      const isClusterScoped = findBundledKind(key.apiVersion, key.kind)?.namespaced === false;
+      const namespace = isClusterScoped ? undefined : (key.namespace ?? description.namespace);
+      const { context, namespaceFrom } = description;
+      const source = { from: "cluster", context, namespace, namespaceAssumed: key.namespace === undefined, namespaceFrom } as const;
+      const object = view.findObject({ ...key, namespace }) ?? view.findObject({ ...key, namespace: undefined });
+      if (object?.value !== undefined)
+        return { state: "live", object: atVersion(object.value, key.apiVersion), source, readAt: Date.now(), isMasked: true };
+      if (object !== undefined) return { state: "off", message: "its version in the base is invalid or encrypted", nextStep };
+      if (own?.mayHaveMore(key.kind)) return { state: "off", message: `${own.unit.name} could not be rendered in the base`, nextStep };
+      return sentNames.has(`${key.kind} ${key.name}`) ? { state: "absent", source } : { state: "off", message: "no cluster was asked" };
+    },
+    async findReleaseObjects(_target, { name }) {
+      if (own?.mayHaveMore("")) return { problem: `${own.unit.name} could not be rendered in the base` };
+      return { objects: own?.release?.name === name ? own.objects.map(({ key }) => key) : [], unlistedKinds: [] };
+    },
+    listReleaseRevisions: async (_target, { name }) => (own?.release?.name === name ? [{ number: 1, status: "deployed" }] : []),
+    readStoredRelease: async (_target, { name }) => findRelease(view, name),
+    listObjects: async (_target, { kind }, namespace) => ({
+      objects: view.listControllers(kind).filter((object) => [undefined, stringAt(object, "metadata", "namespace")].includes(namespace)),
+    }),
+  };
+}
+
+/** The API server converts an object to the requested version. Without its conversion, only the name of the version can change. */
+function atVersion(object: Value, apiVersion: string): Value {
+  return isMap(object) && object.get("apiVersion") !== apiVersion ? new Map(object).set("apiVersion", apiVersion) : object;
+}

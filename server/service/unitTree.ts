@@ -1,0 +1,61 @@
+/** The units of one revision, before any is planned: those that the inputs select, and those that they declare in turn. */
+import type { RenderedUnit } from "../catalog/renderings.ts";
+import { mapConcurrently } from "../common/mapConcurrently.ts";
+import { getOrCompute } from "../common/maps.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { Planner } from "./planSelection.ts";
+import type { UnitSelection } from "./selectUnits.ts";
+
+export interface UnitTree extends Planner {
+  /** The units by ID. Child units are added as rendering discovers them. */
+  readonly selections: Map<string, UnitSelection>;
+  /** The texts of the input files, by path. */
+  readonly inputTexts: ReadonlyMap<string, string>;
+  /** Loads the context of these units, which must happen before they are rendered. */
+  index(units: readonly ApplyUnit[]): Promise<void>;
+  /** Loads the context of these files. */
+  indexFiles(files: readonly string[]): Promise<void>;
+}
+
+export interface BuiltUnit {
+  readonly selection: UnitSelection;
+  /** Undefined for plain manifests and for a unit that is unavailable. */
+  readonly rendered: RenderedUnit | undefined;
+  /** The units that its objects declare, with their deployer objects as built. */
+  readonly children: readonly ApplyUnit[];
+}
+
+const maxRendersAtOnce = 8;
+
+export function getOrAddSelection({ selections }: UnitTree, unit: ApplyUnit): UnitSelection {
+  return getOrCompute(selections, unit.id, () => ({ unit, inputs: [], isWhole: true }));
+}
+
+/** Renders a unit without planning it, and adds its children to the tree. */
+export async function buildUnit(tree: UnitTree, selection: UnitSelection): Promise<BuiltUnit> {
+  const { unit, inputs, isWhole } = selection;
+  if (unit.source.kind === "unavailable") return { selection, rendered: undefined, children: [] };
+  const rendered = unit.source.kind === "files" ? undefined : await tree.render(unit, { trace: "objects" });
+  const children =
+    rendered !== undefined && isWhole
+      ? await tree.catalog.findChildUnits(rendered)
+      : (await Promise.all(inputs.map(({ name, path = name, text }) => tree.catalog.findUnitsDeclaredIn(path, text)))).flat();
+  for (const child of children) getOrAddSelection(tree, child);
+  return { selection, rendered, children };
+}
+
+/** Visits units breadth-first, each at most once, and continues with those that `visit` returns. `prepare` is called before each level. */
+export async function traverseUnits<Node extends { readonly unit: ApplyUnit }>(
+  roots: readonly Node[],
+  prepare: (level: readonly Node[]) => Promise<unknown>,
+  visit: (node: Node) => Promise<readonly Node[]>,
+): Promise<void> {
+  const visitedIds = new Set(roots.map(({ unit }) => unit.id));
+  for (let level = roots; level.length > 0; ) {
+    await prepare(level);
+    const nextLevel: Node[] = [];
+    for await (const children of mapConcurrently(level, maxRendersAtOnce, visit))
+      for (const child of children) if (!visitedIds.has(child.unit.id) && visitedIds.add(child.unit.id)) nextLevel.push(child);
+    level = nextLevel;
+  }
+}
