@@ -6,7 +6,7 @@
 
 import { type BigIntStats, readFileSync, statSync } from "node:fs";
 import { stat } from "node:fs/promises";
-import { createErrorWithCode, readRegularFile } from "../files/regularFile.ts";
+import { allowsBlocking, createErrorWithCode, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 
 export interface CachedFileReader {
@@ -23,8 +23,9 @@ export function createCachedFileReader(): CachedFileReader {
   const contentsByPath = new Map<string, { readonly fingerprint: string; readonly text: string }>();
   return {
     async text(file) {
-      const fingerprint = fingerprintFile(await stat(file, { bigint: true }));
       const cachedFile = contentsByPath.get(file);
+      // This runs for each request, and the thread pool costs more than the call.
+      const fingerprint = fingerprintFile(await (cachedFile && allowsBlocking() ? statSync : stat)(file, { bigint: true }));
       if (cachedFile?.fingerprint === fingerprint) return cachedFile.text;
       const content = await readRegularFile(file, maxBytes).catch((error: Error) => {
         throw Object.assign(error, { path: file });

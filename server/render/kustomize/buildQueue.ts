@@ -18,6 +18,7 @@ interface WaitingBuild {
   readonly copy: KustomizeFiles;
   readonly objectCount: number;
   readonly options: KustomizeRunOptions;
+  readonly queuedAt: number;
   resolve(output: Promise<KustomizeOutput> | KustomizeOutput): void;
 }
 
@@ -25,16 +26,35 @@ interface WaitingBuild {
 const minBuildsToMerge = 12;
 /** kustomize compares all objects with each other, so a larger run costs more than it saves. */
 const maxObjectsPerRun = 160;
+const [idleCheckMs, maxWaitMs] = [10, 2_000];
 
 export function createBuildQueue(run: typeof runKustomize = runKustomize, cores: number = availableParallelism()): QueueBuild {
   let waitingBuilds: WaitingBuild[] = [];
   let runCount = 0;
   let isMerging = false;
+  let isWatchingIdleness = false;
 
-  function startRuns(): void {
+  /** While this process has other work, more builds are likely to follow, and a run that is not full can wait for them. */
+  function startRunsWhenIdle(): void {
+    if (isWatchingIdleness) return;
+    isWatchingIdleness = true;
+    const before = performance.eventLoopUtilization();
+    setTimeout(() => {
+      isWatchingIdleness = false;
+      startRuns(performance.eventLoopUtilization(before).utilization < 0.5);
+    }, idleCheckMs);
+  }
+
+  function startRuns(isIdle = false): void {
     isMerging ||= runCount + waitingBuilds.length >= minBuildsToMerge;
-    // Fewer runs at once make each larger, and leave cores for the analysis of their results.
-    while (waitingBuilds.length > 0 && runCount < (isMerging ? Math.ceil(cores / 2) : cores)) {
+    while (waitingBuilds.length > 0 && runCount < cores) {
+      const isFull = waitingBuilds.reduce((sum, { objectCount }) => sum + objectCount, 0) >= maxObjectsPerRun;
+      // The results of a run that is under way will bring more builds too.
+      if (isMerging && !isFull && runCount >= Math.ceil(cores / 2)) return;
+      if (isMerging && !isFull && !isIdle && performance.now() - (waitingBuilds[0]?.queuedAt ?? 0) < maxWaitMs) {
+        startRunsWhenIdle();
+        return;
+      }
       const builds = takeBuilds();
       runCount++;
       runTogether(builds)
@@ -93,9 +113,9 @@ export function createBuildQueue(run: typeof runKustomize = runKustomize, cores:
     objectCount === undefined || objectCount > maxObjectsPerRun / 2
       ? run(copy, options)
       : new Promise((resolve) => {
-          waitingBuilds.push({ copy, objectCount: Math.max(1, objectCount), options, resolve });
+          waitingBuilds.push({ copy, objectCount: Math.max(1, objectCount), options, queuedAt: performance.now(), resolve });
           // The builds that are requested in this turn of the event loop can then join.
-          setImmediate(startRuns);
+          setImmediate(() => startRuns());
         });
 }
 
