@@ -34,7 +34,7 @@ export function evaluateYaml(root: YamlNode): { readonly value: Value; readonly 
 
 class YamlEvaluator {
   readonly overriddenKeys: OverriddenDuplicateKey[] = [];
-  /** The node count and height of each evaluated collection; undefined while its evaluation is in progress. */
+  /** The node count and height of each anchored collection; undefined while its evaluation is in progress. */
   private readonly sizesByCollection: Map<CollectionNode, { readonly nodeCount: number; readonly height: number } | undefined> = new Map();
   private nodeCount = 0;
   /** The greatest nesting height so far in the current collection. */
@@ -68,12 +68,12 @@ class YamlEvaluator {
     const nodeCountBefore = this.nodeCount;
     const heightBefore = this.maxNestingHeight;
     this.maxNestingHeight = 0;
-    this.sizesByCollection.set(node, undefined);
+    if (node.anchor !== undefined) this.sizesByCollection.set(node, undefined);
     const value = node.kind === "map" ? this.evaluateMap(node) : this.evaluateList(node);
     const height = this.maxNestingHeight + 1;
     if (height > maxNestingDepth)
       throw new YamlError("too-deep", `with its aliases this nests deeper than ${maxNestingDepth} levels`, node.start, node.start + 1);
-    this.sizesByCollection.set(node, { nodeCount: this.nodeCount - nodeCountBefore, height });
+    if (node.anchor !== undefined) this.sizesByCollection.set(node, { nodeCount: this.nodeCount - nodeCountBefore, height });
     this.maxNestingHeight = Math.max(heightBefore, height);
     return value;
   }
@@ -112,7 +112,8 @@ class YamlEvaluator {
 
   private evaluateMap(node: MapNode): Value {
     const map = new Map<string, Value>();
-    const entriesByKey = new Map<string, CollectionEntry>();
+    // Built only at the first repeated key, which few maps have.
+    let entriesByKey: Map<string | undefined, CollectionEntry> | undefined;
     for (const entry of node.entries) {
       const key = entry.key as YamlNode;
       entry.merge = isYamlMergeKey(key);
@@ -121,10 +122,12 @@ class YamlEvaluator {
         continue;
       }
       const name = internKey(this.evaluateKey(key, map));
-      const overriddenEntry = entriesByKey.get(name);
+      if (entriesByKey === undefined && map.has(name))
+        entriesByKey = new Map(node.entries.slice(0, node.entries.indexOf(entry)).map((earlierEntry) => [earlierEntry.name, earlierEntry]));
+      const overriddenEntry = entriesByKey?.get(name);
       if (overriddenEntry !== undefined) this.overriddenKeys.push({ entry: overriddenEntry, name });
       entry.name = name;
-      entriesByKey.set(name, entry);
+      entriesByKey?.set(name, entry);
       map.set(name, this.evaluateNode(entry.value));
     }
     node.value = map;

@@ -62,8 +62,9 @@ class Parser {
     return { root, end: this.isNextTokenOneOf("documentEnd") ? this.scanner.peek().start : root.end };
   }
 
-  private isNextTokenOneOf(...kinds: readonly TokenKind[]): boolean {
-    return kinds.includes(this.scanner.peek().kind);
+  private isNextTokenOneOf(a: TokenKind, b?: TokenKind, c?: TokenKind, d?: TokenKind): boolean {
+    const { kind } = this.scanner.peek();
+    return kind === a || kind === b || kind === c || kind === d;
   }
 
   /**

@@ -13,6 +13,7 @@ import {
   isLineBreakOrEnd,
   isSpaceOrTab,
   isWhitespaceOrEnd,
+  isWordCharacter,
   spaceCode,
   tabCode,
 } from "./cursor.ts";
@@ -60,7 +61,7 @@ export function scanQuotedScalar(cursor: Cursor): ScannedScalar {
       throw new YamlError("syntax", "this quoted string has no closing quote", start, findLineEnd(cursor.text, start));
     let hasEscapedBreak = false;
     let chunkStart = cursor.pos;
-    for (let code = cursor.peek(); !isWhitespaceOrEnd(code); code = cursor.peek()) {
+    for (let code = cursor.peek(); !isWhitespaceOrEnd(code) || isSpaceBeforeWord(cursor, code); code = cursor.peek()) {
       if (code === quote && (isDoubleQuoted || cursor.peek(1) !== quote)) break;
       if (code === quote) {
         text += `${cursor.text.slice(chunkStart, cursor.pos)}'`;
@@ -116,8 +117,13 @@ function scanWhitespace(cursor: Cursor, followsEscapedBreak: boolean, minColumn:
   return { text: firstBreak === "\n" ? furtherBreaks || " " : firstBreak + furtherBreaks, hasLineBreak: true };
 }
 
+/** A single space before a word needs no folding, so a sentence is copied as one piece. */
+function isSpaceBeforeWord(cursor: Cursor, code: number): boolean {
+  return code === spaceCode && isWordCharacter(cursor.peek(1));
+}
+
 function skipPlainWord(cursor: Cursor, inFlow: boolean): void {
-  for (let code = cursor.peek(); !isWhitespaceOrEnd(code); code = cursor.peek()) {
+  for (let code = cursor.peek(); !isWhitespaceOrEnd(code) || isSpaceBeforeWord(cursor, code); code = cursor.peek()) {
     if (code === 0x3a && isWhitespaceOrEnd(cursor.peek(1))) return;
     if (inFlow && (code === 0x2c || code === 0x3f || code === 0x5b || code === 0x5d || code === 0x7b || code === 0x7d)) return;
     cursor.pos++;

@@ -48,6 +48,8 @@ export interface Token {
   readonly style: ScalarStyle;
 }
 
+const consumedToken: Token = { kind: "end", start: 0, end: 0, text: "", style: "plain" };
+
 export class Scanner {
   /** Whether the scanner has seen a template expression (`{{`). */
   sawTemplateExpression = false;
@@ -55,6 +57,7 @@ export class Scanner {
   private readonly tokens: Token[] = [];
   /** Index of the next token to hand out. */
   private nextTokenIndex = 0;
+  private peekedToken: Token | undefined;
   /** The column of the innermost open block collection; −1 if none is open. */
   private indent = -1;
   private readonly outerIndents: number[] = [];
@@ -69,13 +72,19 @@ export class Scanner {
   }
 
   peek(): Token {
+    if (this.peekedToken !== undefined) return this.peekedToken;
     while (this.needsMoreTokens()) this.fetchNextToken();
-    return this.tokens[this.nextTokenIndex] as Token;
+    this.peekedToken = this.tokens[this.nextTokenIndex] as Token;
+    return this.peekedToken;
   }
 
   next(): Token {
     const token = this.peek();
-    if (token.kind !== "end") this.nextTokenIndex++;
+    if (token.kind === "end") return token;
+    // Frees the previous token, so that those of a long document die young. The last one may still be needed for an error.
+    if (this.nextTokenIndex > 0) this.tokens[this.nextTokenIndex - 1] = consumedToken;
+    this.nextTokenIndex++;
+    this.peekedToken = undefined;
     return token;
   }
 
