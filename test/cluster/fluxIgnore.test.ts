@@ -35,6 +35,15 @@ describe("Kustomization options", () => {
     expect(((await live(manifest)) as { readonly data?: object }).data).toEqual({ mode: "slow", level: "a" });
   });
 
+  test("cannot ignore an immutable field", async () => {
+    const text = (mode: string): string =>
+      `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: flux-immutable, namespace: default}\nimmutable: true\ndata: {mode: ${mode}}\n`;
+    const spec = { ignore: [{ paths: ["/data/mode"] }] };
+    await flux(text("fast"));
+    expect(await findings(text("slow"), spec)).toEqual([expect.stringMatching(/^error /)]);
+    await expect(flux(text("slow"), spec)).rejects.toThrow("immutable");
+  });
+
   test("ignores part of an atomic map", async () => {
     const manifest =
       "apiVersion: v1\nkind: Service\nmetadata: {name: flux-rollout, namespace: default}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n";
