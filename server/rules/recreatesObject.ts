@@ -1,9 +1,9 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { listInvalidPaths } from "../../shared/ownership/decisiveWrite.ts";
 import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
-import { getFinalApplyOutcome } from "../../shared/ownership/outcome.ts";
+import { getFinalApplyOutcome, listEntriesAdoptedAfterDeletion } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatShortFieldPath } from "../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { describeDataLostByDeletion } from "./advice/dataLoss.ts";
 import { describeInvalidField } from "./invalidField.ts";
 import type { Rule } from "./rule.ts";
@@ -13,6 +13,9 @@ import type { Rule } from "./rule.ts";
  * invalid, not only for an immutable field: a smaller claim is enough. If the manifest is invalid by itself, the object is deleted and not
  * created again. A HelmRelease does so with each object when it [reinstalls its release](reinstalls-release.md).
  *
+ * If kubectl has written to the object, the Kustomization fails between the deletion and the creation. That is an error, because the object
+ * is missing until the next retry.
+ *
  * The message starts with "Data loss" for claims, volumes, Namespaces and CRDs. In a reinstall, other objects are information.
  *
  * What to do: correct the value, or remove `force` so that the apply fails and the object stays.
@@ -21,6 +24,15 @@ export const recreatesObject: Rule = {
   code: "recreates-object",
   severity: "warning",
   check(snapshot, _prediction, report) {
+    const adoptedEntries = listEntriesAdoptedAfterDeletion(snapshot);
+    if (adoptedEntries.length > 0)
+      report({
+        path: fieldPath("metadata", "name"),
+        severity: "error",
+        verdict: "fails",
+        detail: `${snapshot.policy?.tool} deletes the object and then tries to take over what ${formatOwnerNames(snapshot, adoptedEntries)} set in it. Only its next retry creates it again`,
+        advice: "To shorten the time without it, run flux reconcile kustomization after the failure",
+      });
     if (snapshot.deletedFirst === undefined) return;
     const { live, because, refusedSnapshot } = snapshot.deletedFirst;
     const losesData = describeDataLostByDeletion(live) !== undefined;

@@ -1,11 +1,13 @@
 /** The final outcome of an apply: the merge result, unless the API server rejects the merged object. */
 
+import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { refuseFailedPrecondition } from "../apply/refusals.ts";
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, valueAt } from "../fieldpath/value.ts";
 import { findMetadataTypeError } from "../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../manifest/placeholders.ts";
 import { getDecisiveSnapshot, listInvalidPaths } from "./decisiveWrite.ts";
+import { isEntryAdoptedByApplier } from "./deployers.ts";
 import { findImmutableFieldChanges } from "./immutable.ts";
 import { findInvalidFields, formatValidationError } from "./invalidFields.ts";
 import { memoize } from "./memoize.ts";
@@ -23,6 +25,12 @@ import { findFieldsHelm3LeavesDrifted, unknownLastReleaseCaveat } from "./unpatc
 export type FinalApplyOutcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
 
 export const getFinalApplyOutcome: (snapshot: Snapshot) => FinalApplyOutcome = memoize((snapshot) => {
+  const outcome = getOutcomeOfDecisiveWrite(snapshot);
+  const failsAfterDeletion = outcome.verdict === "changes" && listEntriesAdoptedAfterDeletion(snapshot).length > 0;
+  return failsAfterDeletion ? { ...outcome, verdict: "refused" } : outcome;
+});
+
+function getOutcomeOfDecisiveWrite(snapshot: Snapshot): FinalApplyOutcome {
   const decisiveSnapshot = getDecisiveSnapshot(snapshot);
   if (decisiveSnapshot !== snapshot) {
     const outcome = getFinalApplyOutcome(decisiveSnapshot);
@@ -32,7 +40,18 @@ export const getFinalApplyOutcome: (snapshot: Snapshot) => FinalApplyOutcome = m
   return caveat === undefined
     ? getOutcomeGivenUnknownInputs(snapshot)
     : { verdict: "undecided", serverMessage: undefined, uncertain: [caveat] };
-});
+}
+
+/**
+ * The managedFields entries that the deployer tries to adopt in an object that it has just deleted. That request fails, so only its next
+ * retry creates the object. Counterpart in Go: `ApplyAll` of Flux's pkg/ssa.
+ */
+export function listEntriesAdoptedAfterDeletion(snapshot: Snapshot): readonly ManagedFieldsEntry[] {
+  const { live } = snapshot.deletedFirst?.refusedSnapshot ?? snapshot;
+  if (snapshot.policy?.managerAdoption?.followsDryRun !== true || live.state !== "live") return [];
+  const entries = live.live.managedFields.filter((entry) => isEntryAdoptedByApplier(snapshot, entry));
+  return entries.length > 0 && (snapshot.deletedFirst !== undefined || isRecreatedByDeployer(snapshot)) ? entries : [];
+}
 
 const getOutcomeGivenUnknownInputs: (snapshot: Snapshot) => FinalApplyOutcome = memoize((snapshot) =>
   softenOutcomeForUnknownInputs(snapshot, computeOutcome(snapshot), () => [...listRefusedFields(snapshot), ...listRefusedPaths(snapshot)]),

@@ -25,6 +25,22 @@ describe("force", () => {
     expect(code).toBe(1);
   });
 
+  test.each([
+    ["an invalid change", [claimFile, "2Gi", "3Gi"]],
+    ["an immutable change", [claimFile, /ReadWriteOnce(.*)2Gi/s, "ReadWriteMany$15Gi"]],
+  ] as const)("fails after the deletion for %s if kubectl has written to the object", async (_, [file, old, replacement]) => {
+    const entry =
+      "{manager: kubectl-label, operation: Update, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {f:metadata: {f:labels: {f:a: {}}}}}";
+    const { code, findings, report } = await checkFleet("force-deletes-claim", {
+      [file]: [old, replacement],
+      "live.yaml": [/(kind: PersistentVolumeClaim\n.*?managedFields:\n)/s, `$1    - ${entry}\n`],
+    });
+    expect(findings).toContainEqual(expect.stringMatching(/^error recreates-object: .*kubectl label.*next retry/));
+    expect(findings).toContainEqual(expect.stringMatching(/Data loss/));
+    expect(report.units.flatMap(({ objects }) => objects.filter(({ deletedFirst }) => deletedFirst))).toMatchObject([{ action: "fail" }]);
+    expect(code).toBe(1);
+  });
+
   test("deletes nothing for a wrong type, but may still delete a claim beside it", async () => {
     const { changes, findings } = await checkFleet("force-deletes-claim", { [deploymentFile]: [/replicas: \d+/, "replicas: two"] });
     expect(changes.toSorted()).toEqual(["apps: fail Deployment web", "apps: replace PersistentVolumeClaim data (uncertain)"]);
