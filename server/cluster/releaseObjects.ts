@@ -119,6 +119,7 @@ export function createReleaseObjectFinder(
       if (kinds.length > maxKinds) return { problem: `the cluster has more than ${maxKinds} kinds` };
       const renderedKeys = search.purpose === "deletions" ? search.renderedKeys : [];
       const namespaces = [...new Set([namespace, ...renderedKeys.flatMap((key) => key.namespace ?? [])])];
+      const indexesByKind = new Map(kinds.map((kind, index) => [getGroupKind(kind), index]));
       const keysById = new Map<string | ObjectKey, ObjectKey>();
       const unlistedKinds: string[] = [];
       let hasFailedRequest = false;
@@ -133,9 +134,15 @@ export function createReleaseObjectFinder(
           if (release.name === name && release.namespace === namespace && !keysById.has(uid ?? key)) keysById.set(uid ?? key, key);
         if (search.purpose === "existence" && keysById.size > 0) break;
       }
-      return { objects: [...keysById.values()], ...(hasFailedRequest && { hasFailedRequest }), unlistedKinds };
+      const getDiscoveryIndex = (key: ObjectKey): number => indexesByKind.get(getGroupKind(key)) ?? 0;
+      const objects = [...keysById.values()].sort((a, b) => getDiscoveryIndex(a) - getDiscoveryIndex(b));
+      return { objects, ...(hasFailedRequest && { hasFailedRequest }), unlistedKinds };
     },
   };
+}
+
+function getGroupKind({ apiVersion, kind }: ApiVersionKind): string {
+  return apiVersion.slice(0, apiVersion.indexOf("/") + 1) + kind;
 }
 
 function isCommonKind({ apiVersion, kind }: ListableKind): boolean {
@@ -144,7 +151,6 @@ function isCommonKind({ apiVersion, kind }: ListableKind): boolean {
 
 /** Puts first the kinds that a release most likely has and a limited role may most likely list, since refusals can end the search. */
 function sortByLikelihood(kinds: readonly ListableKind[], renderedKeys: readonly ObjectKey[]): readonly ListableKind[] {
-  const getGroupKind = ({ apiVersion, kind }: ApiVersionKind): string => apiVersion.slice(0, apiVersion.indexOf("/") + 1) + kind;
   const renderedKinds = new Set(renderedKeys.map(getGroupKind));
   function getRank(kind: ListableKind): number {
     if (isCommonKind(kind)) return commonKinds.indexOf(kind.kind) - commonKinds.length;

@@ -1,6 +1,6 @@
 /** How many requests the check of a 100-object chart sends, and how many of them are refused. TEST_CRD_COUNT sets the number of CRDs. */
 import { readFileSync } from "node:fs";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { getDocumentedRole } from "./documentedRole.ts";
 import { type FaultProxy, startFaultProxy } from "./faultProxy.ts";
 import { createHelmProject } from "./helmProject.ts";
@@ -40,6 +40,7 @@ const droppedKinds = ["HorizontalPodAutoscaler", "Counted"];
 let proxy: FaultProxy;
 
 beforeAll(async () => {
+  proxy = await startFaultProxy(cluster);
   const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }];
   for (const group of groups) {
     const spec = { group, scope: "Namespaced", names: { kind: "Counted", plural: "counteds" }, versions };
@@ -50,18 +51,21 @@ beforeAll(async () => {
       spec,
     });
   }
-  await project.kubectl(`wait --for condition=Established --timeout 200s crd/counteds.${deployedGroup}`);
+  const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
+  await vi.waitUntil(async () => (await cluster.request({ path: "/apis", accept })).text.includes(`"${deployedGroup}"`), {
+    timeout: 200_000,
+    interval: 500,
+  });
   project.write("chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
   for (const [count, apiVersion, kind, fields = ""] of chartKinds) {
     const manifest = `---\napiVersion: ${apiVersion}\nkind: ${kind}\nmetadata:\n  name: ${namespace}-{{ $index }}\n${fields.replace(".Release", "$.Release")}`;
     project.write(`chart/templates/${kind}.yaml`, `{{ range $index := until ${count} }}\n${manifest}\n{{ end }}\n`);
   }
-  await project.helm("install shop chart --create-namespace");
+  await project.helm("install shop chart --create-namespace --disable-openapi-validation");
   project.write("released.yaml", await project.helm("get manifest shop"));
   for (const kind of droppedKinds) project.write(`chart/templates/${kind}.yaml`, "");
   const role = getDocumentedRole(namespace).replace("      - apps\n", `      - apps\n      - ${deployedGroup}\n`);
   expect(await cluster.kubectl(["apply", "-f", "-"], role)).toMatchObject({ code: 0 });
-  proxy = await startFaultProxy(cluster);
   const kubeconfig = JSON.parse(readFileSync(cluster.kubeconfig, "utf8"));
   project.write("kubeconfig", JSON.stringify({ ...kubeconfig, clusters: [{ name: "test", cluster: proxy.cluster }] }));
 }, 900_000);

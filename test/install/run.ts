@@ -1,7 +1,7 @@
 /** Installs the committed state of this repository as users do, outside the checkout, and runs the installed command. */
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { parse } from "yaml";
@@ -39,7 +39,7 @@ const installers: Readonly<Record<string, (folder: string) => string>> = {
     const megabytes = Number.parseInt(execFileSync("du", ["-sm", "node_modules"], { cwd: folder, encoding: "utf8" }), 10);
     console.log(`The Action installs ${megabytes} MB`);
     assert.ok(megabytes < 40, "the Action installs more than it needs to build");
-    symlinkSync("dist/cli.cjs", path.join(folder, "kubectl-ownership"));
+    writeFileSync(path.join(folder, "kubectl-ownership"), `#!/bin/sh\nexec node "${folder}/dist/cli.cjs" "$@"\n`, { mode: 0o755 });
     return folder;
   },
 };

@@ -90,7 +90,7 @@ describe("under a limited role", () => {
 
   test("lists every kind that the bound roles allow", async () => {
     const foundKinds = await search(/(service|rendered|custom99)s\?/, allow("services", "rendereds", "custom99s"));
-    expect(foundKinds).toEqual(["Service", "Rendered", "Custom99"]);
+    expect(foundKinds).toEqual(["Custom99", "Rendered", "Service"]);
   });
 
   test("goes on trying if the bound roles are only a part of the permissions", async () => {
@@ -98,6 +98,6 @@ describe("under a limited role", () => {
   });
 
   test.each([/(service|rendered)s\?/, /shop\/(service|rendered)s\?/])("finds the likely kinds without reading roles: %s", async (paths) => {
-    expect(await search(paths)).toEqual(["Service", "Rendered"]);
+    expect(await search(paths)).toEqual(["Rendered", "Service"]);
   });
 });
