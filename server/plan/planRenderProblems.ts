@@ -6,14 +6,15 @@ import { listBuildFailures } from "../units/buildFailures.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import { listRenderGaps } from "./planBuild.ts";
 
-/** Plans a unit that has no build. `isNamed` is as for `listBuildFailures`. */
+/** Plans a unit that has no build. `isNamed` and `isSuspended` are as for `listBuildFailures`. */
 export function planRenderProblems(
   renderedUnit: RenderedUnit,
   config: Pick<Snapshot, "levels" | "ignores">,
   isNamed = true,
+  isSuspended = false,
 ): Pick<Plan, "findings" | "gaps"> {
   const { files } = renderedUnit.rendering;
-  const findings = listBuildFailures(renderedUnit, isNamed).flatMap(
+  const findings = listBuildFailures(renderedUnit, isNamed, isSuspended).flatMap(
     (draft) => createUnitFinding(draft, config, files.get(draft.file)) ?? [],
   );
   return { findings, gaps: listRenderGaps(renderedUnit, findings) };

@@ -8,6 +8,7 @@ import { formatList } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { chooseOverlayByCluster, compareWithRival } from "../units/clusterEvidence.ts";
 import { confirmInnerOverlays } from "./confirmInnerOverlays.ts";
+import { dropFormerFolders } from "./formerFolders.ts";
 import type { Planner } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 import { type FormerTexts, readEvidence } from "./unitEvidence.ts";
@@ -20,7 +21,7 @@ export async function narrowByCluster(
   allSelections: readonly UnitSelection[],
   loadFormerTexts: () => Promise<FormerTexts>,
 ): Promise<readonly UnitSelection[]> {
-  const selections = await confirmInnerOverlays(planner, allSelections);
+  const selections = await confirmInnerOverlays(planner, await dropFormerFolders(planner, allSelections));
   const overlaysByBaseFiles = groupBy(selections.filter(isOverlaySelectedViaBase), ({ inputs }) =>
     inputs.map(({ name }) => name).join("\n"),
   );

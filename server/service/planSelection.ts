@@ -7,6 +7,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { findDeployer } from "../deployers/registry.ts";
 import { readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../live/chartTargets.ts";
@@ -19,6 +20,7 @@ import { listFindings } from "../plan/summary.ts";
 import { hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { buildFails } from "../rules/buildFails.ts";
+import { fetchLiveController } from "./liveController.ts";
 import { withRefusedDocuments } from "./namedFiles.ts";
 import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";
 import type { UnitSelection, Workspace } from "./selectUnits.ts";
@@ -170,6 +172,7 @@ async function planUnrenderableUnit(
     renderedUnit,
     isReported ? { ...config, levels: { [buildFails.code]: "off" } } : config,
     isNamedUnit(selection),
+    refusal?.failure !== undefined && (await staysSuspended(planner, renderedUnit.unit)),
   );
   const textsByPath = new Map([
     ...renderedUnit.rendering.files,
@@ -179,6 +182,13 @@ async function planUnrenderableUnit(
     if (range.end > 0 && !textsByPath.has(file))
       textsByPath.set(file, await readRegularFile(file, maxFileBytes).then(decodeText, () => ""));
   return { plan: { ...plan, findings, gaps, leftOut, texts: createSourceTexts(textsByPath, plan.objects) }, childUnits };
+}
+
+async function staysSuspended(planner: Planner, { deployer: controller, declaredAt }: ApplyUnit): Promise<boolean> {
+  const decide = findDeployer({ controller })?.decide;
+  if (controller === undefined || decide === undefined) return false;
+  const liveController = await fetchLiveController(planner.openSession(undefined), controller, declaredAt.file);
+  return decide({ controller, liveController })?.cause === "suspended";
 }
 
 /** Whether the user named the unit, its folder or a file in that folder. */

@@ -16,10 +16,13 @@ export function locateRenderProblem({ declaredAt }: ApplyUnit, { file, range }: 
   return /\.\w+$|Kustomization$/.test(file) ? { file, range } : declaredAt;
 }
 
-/** `isNamed` says whether the user asked for this unit, which matters for an overlay that nothing is known to deploy. */
-export function listBuildFailures(renderedUnit: RenderedUnit, isNamed = true): readonly UnitFindingDraft[] {
+/**
+ * `isNamed` says whether the user asked for this unit, which matters for an overlay that nothing is known to deploy. `isSuspended` is for
+ * a suspension that only the cluster shows.
+ */
+export function listBuildFailures(renderedUnit: RenderedUnit, isNamed = true, isSuspended = false): readonly UnitFindingDraft[] {
   const { unit, name, rendering } = renderedUnit;
-  const condition = findFailureCondition(unit, isNamed);
+  const condition = findFailureCondition(unit, isNamed, isSuspended);
   return listRenderProblems(renderedUnit).flatMap((problem): UnitFindingDraft | readonly never[] => {
     if (problem.failure === undefined) return [];
     const { detail = problem.message } = problem.failure;
@@ -38,8 +41,12 @@ export function listBuildFailures(renderedUnit: RenderedUnit, isNamed = true): r
   });
 }
 
-function findFailureCondition({ source, declaration, deployer, isBootstrap }: ApplyUnit, isNamed: boolean): string | undefined {
-  if (valueAt(deployer?.value, "spec", "suspend") === true) return "once it is resumed";
+function findFailureCondition(
+  { source, declaration, deployer, isBootstrap }: ApplyUnit,
+  isNamed: boolean,
+  isSuspended: boolean,
+): string | undefined {
+  if (isSuspended || valueAt(deployer?.value, "spec", "suspend") === true) return "once it is resumed";
   return isNamed || declaration !== undefined || isBootstrap || source.kind === "chart" ? undefined : "if it is deployed";
 }
 

@@ -137,6 +137,19 @@ test("a unit that is pointed at another folder still has its deletions", async (
   expect([code, changes]).toEqual([0, ["apps: delete PersistentVolumeClaim data"]]);
 });
 
+test("the folder that a mistyped path meant is not taken for one that kubectl applies", async () => {
+  const { changes, findings } = await checkFleet("force-deletes-claim", { "clusters/prod/apps.yaml": ["./apps/prod", "./aps/prod"] });
+  expect([changes, findings]).toEqual([[], [expect.stringMatching(/^error build-fails: .*aps\/prod is not in this repository/)]]);
+});
+
+test("a unit that is suspended in the cluster fails to build only once it is resumed", async () => {
+  const { code, findings } = await checkFleet("suspended", {
+    "apps/prod/kustomization.yaml": ["resources:\n", "resources:\n- gone.yaml\n"],
+  });
+  expect(findings).toContainEqual(expect.stringMatching(/^warning build-fails: .*will fail once it is resumed/));
+  expect(code).toBe(0);
+});
+
 test("a renamed unit races with the deletion of the old one, and relabels what it keeps", async () => {
   const { changes, run } = await checkFleet("suspended", {
     "clusters/prod/apps.yaml": ["name: apps", "name: shop"],

@@ -1,0 +1,19 @@
+/** Reads a deployer's live object for a unit that has no rendering, and therefore no session that reads it. */
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { getControllerKey } from "../deployers/deployedBy.ts";
+import type { DeployerObject } from "../files/gitOps.ts";
+import type { PlanningSession } from "../model/session.ts";
+
+/** Undefined if the cluster of `file` does not have the object, or it cannot be listed. Disposes of the session. */
+export async function fetchLiveController(session: PlanningSession, controller: DeployerObject, file: string): Promise<Value | undefined> {
+  try {
+    const { apiVersion, kind, namespace, name } = getControllerKey(controller) ?? {};
+    if (apiVersion === undefined || kind === undefined || namespace === undefined) return undefined;
+    const objects = await session.listLiveObjects(file, { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace });
+    return objects.find(
+      (object) => stringAt(object, "metadata", "name") === name && stringAt(object, "metadata", "namespace") === namespace,
+    );
+  } finally {
+    session.dispose();
+  }
+}
