@@ -6,11 +6,10 @@ import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Plan } from "../model/plan.ts";
 import type { Rendering } from "../render/model.ts";
+import { maxUnitsAtOnce } from "./concurrency.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
-
-const maxOverlaysAtOnce = 8;
 
 /** Without a cluster to tell, an included overlay is kept if it looks like an environment. */
 export async function confirmInnerOverlays(
@@ -34,7 +33,7 @@ export async function confirmInnerOverlays(
   const confirmedSelections: UnitSelection[] = [];
   const confirmSafely = (selection: UnitSelection): Promise<readonly UnitSelection[]> =>
     confirm(selection).catch((error: unknown) => keepCrash(createCrashPlan(selection, error)));
-  for await (const keptSelections of mapConcurrently(selections, maxOverlaysAtOnce, confirmSafely))
+  for await (const keptSelections of mapConcurrently(selections, maxUnitsAtOnce, confirmSafely))
     confirmedSelections.push(...keptSelections);
   return confirmedSelections;
 }

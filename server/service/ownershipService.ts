@@ -1,5 +1,4 @@
 import { setMaxListeners } from "node:events";
-import { availableParallelism } from "node:os";
 import path from "node:path";
 import type { Cluster } from "../cluster/ports.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
@@ -14,6 +13,7 @@ import { isForOtherCluster } from "../plan/otherCluster.ts";
 import { applyScope } from "../plan/scope.ts";
 import { createDuplicateCreationCheck } from "../plan/sharedCreations.ts";
 import { findAffectedUnits } from "./changes/affectedUnits.ts";
+import { maxUnitsAtOnce } from "./concurrency.ts";
 import { confirmInnerOverlays } from "./confirmInnerOverlays.ts";
 import { areAllInputsEmpty, withEmptyInputGap } from "./emptyInputs.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
@@ -31,9 +31,6 @@ import { createStoredControllers } from "./storedControllers.ts";
 import { type FormerTexts, readCommittedVersions, readFormerTexts } from "./unitEvidence.ts";
 import type { UnitTree } from "./unitTree.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
-
-/** Higher than the core count, because units also wait for the cluster, and concurrent reads are batched into one LIST request. */
-const maxUnitsAtOnce = Math.min(64, 8 * availableParallelism());
 
 /** `openRevisionWorkspace` gives the same workspace as another revision has it. */
 export function createOwnershipService(

@@ -6,10 +6,9 @@ import { findReleasesConfiguredByFile } from "../catalog/configuredUnits.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { maxUnitsAtOnce } from "./concurrency.ts";
 import type { Planner } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
-
-const maxRendersAtOnce = 8;
 
 export async function selectReleasesUsingInputs(planner: Planner, selections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
   const { files, catalog, render } = planner;
@@ -50,9 +49,9 @@ export async function selectReleasesUsingInputs(planner: Planner, selections: re
 
   const partialSelections = selections.filter(({ unit, isWhole }) => !isWhole && unit.source.kind === "kustomization");
   const configuredUnits: ApplyUnit[] = [];
-  for await (const units of mapConcurrently([...referringUnitsById.values()], maxRendersAtOnce, keepUnitIfItReadsFiles))
+  for await (const units of mapConcurrently([...referringUnitsById.values()], maxUnitsAtOnce, keepUnitIfItReadsFiles))
     configuredUnits.push(...units);
-  for await (const units of mapConcurrently(partialSelections, maxRendersAtOnce, findReleasesViaKustomizeBuild))
+  for await (const units of mapConcurrently(partialSelections, maxUnitsAtOnce, findReleasesViaKustomizeBuild))
     configuredUnits.push(...units.filter(isNotYetSelected));
   return [...new Map(configuredUnits.map((unit) => [unit.id, unit])).values()].map((unit) => ({ unit, inputs: [], isWhole: true }));
 }

@@ -3,6 +3,7 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { maxUnitsAtOnce } from "./concurrency.ts";
 import type { Planner } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
@@ -24,8 +25,6 @@ export interface BuiltUnit {
   /** The units that its objects declare, with their deployer objects as built. */
   readonly children: readonly ApplyUnit[];
 }
-
-const maxRendersAtOnce = 8;
 
 export function getOrAddSelection({ selections }: UnitTree, unit: ApplyUnit): UnitSelection {
   return getOrCompute(selections, unit.id, () => ({ unit, inputs: [], isWhole: true }));
@@ -54,7 +53,7 @@ export async function traverseUnits<Node extends { readonly unit: ApplyUnit }>(
   for (let level = roots; level.length > 0; ) {
     await prepare(level);
     const nextLevel: Node[] = [];
-    for await (const children of mapConcurrently(level, maxRendersAtOnce, visit))
+    for await (const children of mapConcurrently(level, maxUnitsAtOnce, visit))
       for (const child of children) if (!visitedIds.has(child.unit.id) && visitedIds.add(child.unit.id)) nextLevel.push(child);
     level = nextLevel;
   }
