@@ -60,11 +60,12 @@ export function predictApply(request: ApplyRequest): ApplyOutcome {
         )) ??
     buildAcceptedOutcome(request, preparedApply, writeResult);
   if (outcome.kind === "written") return toFinalOutcome(outcome);
+  let forcedOutcome: ApplyOutcome | undefined;
   return {
     verdict: "conflict",
     message: formatConflictMessage(conflicts),
     conflicts,
-    predictWithForce: () => toFinalOutcome(outcome.writeWithForce()),
+    predictWithForce: () => (forcedOutcome ??= toFinalOutcome(outcome.writeWithForce())),
   };
 }
 

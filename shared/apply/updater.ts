@@ -146,14 +146,20 @@ function formatComparisonError(live: Value, object: Value, type: SchemaType): st
   return `failed to compare objects: ${problems.length > 0 ? printValidationProblems(problems) : "a list's items cannot be told apart"}`;
 }
 
+/** The type that a set is known to fit. The owners stay the same over many predictions. */
+const fittingTypeBySet = new WeakMap<FieldSet, SchemaType>();
+
 /** Reconciles each owner's set with the current schema of its version, or returns an error message. */
 function reconcileOwnersWithSchema({ owners, type, apiVersion, typeAt }: WriteRequest): OwnedSetsByManager | string {
   let reconciledOwners: Map<string, VersionedSet> | undefined;
   for (const [key, ownedSet] of owners) {
     const ownerType = ownedSet.apiVersion === apiVersion ? type : (typeAt?.(ownedSet.apiVersion) ?? type);
+    const fittingType = fittingTypeBySet.get(ownedSet.set);
+    if (fittingType?.schema === ownerType.schema && fittingType.type === ownerType.type) continue;
     const { set, problem } = reconcileFieldSetWithSchema(ownedSet.set, ownerType);
     if (problem !== undefined) return `errors reconciling field set with schema: ${problem}`;
-    if (set !== ownedSet.set) {
+    if (set === ownedSet.set) fittingTypeBySet.set(set, ownerType);
+    else {
       reconciledOwners ??= new Map(owners);
       reconciledOwners.set(key, { ...ownedSet, set });
     }

@@ -80,6 +80,7 @@ function memoizeScalarPrinter(print: (scalar: Value) => string): (scalar: Value)
 
 /** Prints a value on one line, valid inside a flow collection. */
 export function printFlowStyleYaml(value: Value): string {
+  if (typeof value === "boolean" || (typeof value === "number" && value > 0 && Number.isSafeInteger(value))) return String(value);
   return new Document([value], createDocumentOptions())
     .toString({ ...printOptions, collectionStyle: "flow", flowCollectionPadding: false })
     .slice(1, -2);

@@ -41,8 +41,7 @@ export function listOwnedPathsNotInManifest(
   snapshot: Snapshot,
   ownerEntry: Pick<ManagedFieldsEntry, "manager" | "fields">,
 ): readonly FieldPath[] {
-  const { kind, object } = snapshot;
-  const manifestFields = addSecretDataPaths(snapshot, stripMeta(computeFieldSet(object.value, kind.type)));
+  const manifestFields = getManifestFields(snapshot);
   return [...iteratePaths(leaves(difference(ownerEntry.fields, manifestFields)))].filter(
     (path) =>
       !isMetadataAddedByManager(ownerEntry.manager, path, snapshot.policy) &&
@@ -51,6 +50,10 @@ export function listOwnedPathsNotInManifest(
       !wasSentEmpty(snapshot, path),
   );
 }
+
+const getManifestFields = memoize((snapshot: Snapshot) =>
+  addSecretDataPaths(snapshot, stripMeta(computeFieldSet(snapshot.object.value, snapshot.kind.type))),
+);
 
 /** Lists a Secret's stringData fields under data too, because some deployers convert them before applying. */
 function addSecretDataPaths({ object }: Snapshot, set: FieldSet): FieldSet {

@@ -11,7 +11,8 @@ import { equalPaths, type FieldPath, field, isAtOrBelow } from "../fieldpath/pat
 import { printPath } from "../fieldpath/printPath.ts";
 import { has, hasAtOrBelow } from "../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
-import { hasPlaceholderAtOrBelow } from "../manifest/placeholders.ts";
+import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../manifest/placeholders.ts";
+import { hasSecretValues } from "../manifest/writtenText.ts";
 import { resolveSchemaType } from "../schema/resolve.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import { findPreviouslySentFields, getManifestCompleteness, listOwnedPathsNotInManifest } from "./completeness.ts";
@@ -22,9 +23,10 @@ import { isManualClient, writesWholeObjects } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { findAppliersManagedFieldsEntry, isAppliersSecondaryEntry } from "./owners.ts";
 import { dropRefusedFields, type FieldConflict, listOverwrittenFields, predict, withoutFields } from "./predict.ts";
+import { isSameData } from "./sameData.ts";
 import { findValidationErrors, getValidationErrorPath, listIntendedPathsOfTypos } from "./schemaProblems.ts";
 import { mergeStringDataIntoData } from "./secrets.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { LiveObject, Snapshot } from "./snapshot.ts";
 import { isRequiredField } from "./withoutField.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } from "./words.ts";
 
@@ -211,8 +213,23 @@ const predictWithoutContestedFields: (snapshot: Snapshot) => Value | undefined =
   const { object, kind } = snapshot;
   const contestedPaths = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].map(({ path }) => path);
   const value = withoutFields(object.value, contestedPaths, kind.type);
-  return predictObjectAfterApply({ ...snapshot, object: { ...object, value } });
+  const simulated = { ...snapshot, object: { ...object, value } };
+  if (snapshot.live.state !== "live" || hasSecretValues(object) || containsPlaceholder(object)) return predictObjectAfterApply(simulated);
+  const last = lastSimulationByLive.get(snapshot.live.live);
+  const inputs = listPredictionInputs(simulated);
+  if (last !== undefined && isSameData(last.inputs, inputs)) return last.result;
+  const result = predictObjectAfterApply(simulated);
+  lastSimulationByLive.set(snapshot.live.live, { inputs, result });
+  return result;
 });
+
+/** While a contested value is typed, the manifest without it stays the same. */
+const lastSimulationByLive = new WeakMap<LiveObject, { readonly inputs: unknown; readonly result: Value | undefined }>();
+
+/** Apart from placeholders, a prediction reads the manifest's value, and neither its text nor its history. */
+function listPredictionInputs({ document: _document, earlier: _earlier, committed: _committed, object, ...inputs }: Snapshot): unknown {
+  return [object.value, object.namespace, inputs];
+}
 
 function findReplacingDefault({ object, kind }: Snapshot, objectAfterApply: Value, path: FieldPath): FieldDefault {
   const siblings = path.length === 1 ? objectAfterApply : valueAtPath(objectAfterApply, path.slice(0, -1), kind.type);

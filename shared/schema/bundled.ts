@@ -28,8 +28,17 @@ export function findBundledKind(apiVersion: string, kind: string): BundledKind |
   const entry = getOwnProperty(getOwnProperty(builtInSchemaBundle.kinds, apiVersion) ?? {}, kind);
   if (entry === undefined) return undefined;
   const [index, resource, namespaced, subresources] = entry;
-  const type = { schema: { types: decodedTypes }, type: decodeTypeWithReferences(index) };
-  const bundledKind = { type, namespaced: namespaced === 1, resource, subresources };
+  let type: SchemaType | undefined;
+  const bundledKind = {
+    // Most callers only ask whether the kind is built in, or namespaced.
+    get type() {
+      type ??= { schema: { types: decodedTypes }, type: decodeTypeWithReferences(index) };
+      return type;
+    },
+    namespaced: namespaced === 1,
+    resource,
+    subresources,
+  };
   decodedKinds.set(apiVersion, (decodedKinds.get(apiVersion) ?? new Map<string, BundledKind>()).set(kind, bundledKind));
   return bundledKind;
 }

@@ -164,7 +164,7 @@ export async function schemaRows(): Promise<readonly Row[]> {
   return [
     await weigh("built-in kinds, bundled", async () => {
       const { findBundledKind: bundledKind, listBundledKinds: bundledKinds } = await import("../../shared/schema/bundled.ts");
-      return bundledKinds().map(({ apiVersion, kind }) => bundledKind(apiVersion, kind));
+      return bundledKinds().map(({ apiVersion, kind }) => bundledKind(apiVersion, kind)?.type);
     }),
     await weigh("group-versions of a server of another version", async () =>
       [...openApiIndex("1.37").values()].map((file) => schemaFromOpenApi(openApiDocument("1.37", file))),
