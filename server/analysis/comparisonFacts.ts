@@ -10,8 +10,7 @@ import { predict } from "../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listRegeneratedFields } from "../../shared/ownership/unknownInputs.ts";
 import type { ComparisonFacts } from "../deployers/comparedUnit.ts";
-import { toControllerObject } from "../deployers/deployer.ts";
-import { findDeployer } from "../deployers/registry.ts";
+import { deployers } from "../deployers/registry.ts";
 import type { ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { listIgnoredEdits } from "../rules/ignoredEdit.ts";
 
@@ -36,11 +35,13 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
   };
 }
 
-/** Returns the `specs` of an object that declares such a unit. A masked value must not reach a renderer. */
+/** Returns the `specs` of an object that declares such a unit, or is its project. A masked value must not reach a renderer. */
 export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, "specs"> {
   const { object, live } = snapshot;
-  const deployer = findDeployer({ controller: toControllerObject(object.value) });
-  if (deployer?.decideAfterComparison === undefined || object.hasMaskedValues || containsPlaceholder(object)) return {};
+  const isRead = deployers.some(
+    ({ decideAfterComparison, kind, projectKind }) => decideAfterComparison && [kind, projectKind].includes(object.kind),
+  );
+  if (!isRead || object.hasMaskedValues || containsPlaceholder(object)) return {};
   return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after: valueAt(predict(snapshot).result?.object, "spec") } };
 }
 

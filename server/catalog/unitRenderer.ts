@@ -5,7 +5,7 @@
 
 import path from "node:path";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { getOrCompute } from "../common/maps.ts";
@@ -18,7 +18,7 @@ import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
 import { createChartRenderer } from "../render/helm/renderer.ts";
 import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";
-import type { LocatedValue } from "../render/locatedValues.ts";
+import { attachTemplateLocations, type LocatedValue } from "../render/locatedValues.ts";
 import { RenderError, type RenderProblem } from "../render/model.ts";
 import { addRenderOmissions, describeUnexpectedError, throwRenderError, withoutCertainty } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
@@ -147,7 +147,9 @@ export function createUnitRenderer(
       });
     const isDeclaringObject = (builtObject: RenderedDeployerObject): boolean => builtObject.file === file && builtObject.key === key;
 
-    async function renderFromDeployerObject(object: LocatedValue | undefined): Promise<RenderOutcome> {
+    async function renderFromDeployerObject(writtenObject: LocatedValue | undefined): Promise<RenderOutcome> {
+      const stored = unit.deployer?.stored;
+      const object = withSpec(writtenObject, stored?.own);
       const declarations =
         object &&
         (await getOrCompute(runCache.declared, object, () => files.index.readDeclarations({ value: object.value, key, range }, file)));
@@ -155,7 +157,11 @@ export function createUnitRenderer(
       const discovery = declaration && unitDiscoveries.find((candidate) => candidate.canRender(declaration));
       // An overlay deletes the object, so it applies nothing.
       if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), mayBeIncomplete: true } };
-      const builtUnit = withDeclaration(unit, { ...writtenDeclaration, ...declaration });
+      const builtUnit = withDeclaration(unit, {
+        ...writtenDeclaration,
+        ...declaration,
+        ...(stored && declaration.deployer && { deployer: { ...declaration.deployer, stored } }),
+      });
       throwIfUnavailable(builtUnit);
       const { rendering, ...deployedResult } = await discovery.render(
         declaration,
@@ -308,6 +314,10 @@ function recordLookups(workspace: UnitWorkspace, { referencedObjects }: RenderRe
       return object;
     },
   };
+}
+
+function withSpec(object: LocatedValue | undefined, spec: Value | undefined): LocatedValue | undefined {
+  return spec !== undefined && isMap(object?.value) ? attachTemplateLocations(object, new Map(object.value).set("spec", spec)) : object;
 }
 
 function throwIfUnavailable({ source, declaredAt }: ApplyUnit): void {

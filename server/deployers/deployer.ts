@@ -16,6 +16,8 @@ import type { HookRequest, HookRun, PreflightFinding, PreflightRequest } from ".
 export interface Deployer {
   /** The Kubernetes kind that configures this deployer, such as "Application"; undefined for a command-line tool. */
   readonly kind: string | undefined;
+  /** The kind whose objects limit what a unit may deploy, such as "AppProject". */
+  readonly projectKind?: string;
   /** Finds and renders the apply units that this deployer's objects declare. */
   readonly discovery?: UnitDiscovery;
   /** The field manager name that this deployer applies with. */
@@ -167,7 +169,7 @@ export interface CascadingDeletion {
   deletesObject(liveObject: Value): boolean | undefined;
 }
 
-export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value" | "writtenProjects">;
+export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value" | "writtenProjects" | "stored">;
 
 /** What is known of the deployer's configuration for a unit. It is empty where the tool is only inferred from managedFields. */
 export interface DeployerConfig {

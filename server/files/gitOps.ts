@@ -16,10 +16,17 @@ export interface DeployerObject {
   readonly changesFolder?: true;
   /** Set if several overlays or releases build the object, each perhaps for another cluster. */
   readonly isBuiltRepeatedly?: true;
-  /** The `spec` that the cluster will hold after the commit, if that is not the one written. */
-  readonly storedSpec?: Value;
+  readonly stored?: StoredSpecs;
   /** The repository's definitions of the project that the object belongs to; absent if it has none. */
   readonly writtenProjects?: readonly Value[];
+}
+
+/** What the cluster will hold after the commit, where that cannot be told from the object as it is written. */
+export interface StoredSpecs {
+  /** The object's own `spec`. */
+  readonly own: Value | undefined;
+  /** The `spec` of its project. */
+  readonly project: Value | undefined;
 }
 
 export interface GitOpsObject extends DeployerObject {

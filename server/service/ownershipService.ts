@@ -61,7 +61,7 @@ export function createOwnershipService(
     findClusterView === undefined ? planner : withSimulatedCluster(planner, selection, findClusterView(selection.unit));
 
   const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined));
-  const commitContext: Omit<CommitContext, "findStoredSpec"> = {
+  const commitContext: Omit<CommitContext, "findStoredSpecs"> = {
     getSettings: planner.getRuleConfig,
     async isMissing(file, { apiVersion, kind, namespace = "", name }) {
       // The commit may add it through a unit that is not part of this run.
@@ -73,13 +73,13 @@ export function createOwnershipService(
   };
 
   function bindPlanAgain(selection: UnitSelection, planOptions: PlanOptions): CommitUnit["planAgain"] {
-    return async (earlierResults, changesFolder, storedSpec) => {
+    return async (earlierResults, changesFolder, stored) => {
       const deployer = selection.unit.deployer && {
         ...selection.unit.deployer,
         ...(changesFolder && { changesFolder }),
-        ...(storedSpec && { storedSpec }),
+        ...(stored && { stored }),
       };
-      const unit = deployer && (changesFolder || storedSpec) ? { ...selection.unit, deployer } : selection.unit;
+      const unit = deployer && (changesFolder || stored) ? { ...selection.unit, deployer } : selection.unit;
       return (
         await planSelectedUnit(getPlanner(selection), { ...selection, unit }, { ...planOptions, ...(earlierResults && { earlierResults }) })
       ).plan;

@@ -1,7 +1,7 @@
 /** Plans the units of one commit together, for deployers whose controllers apply them in a known order. */
 
-import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
+import type { StoredSpecs } from "../files/gitOps.ts";
 import type { EarlierResults, Plan } from "../model/plan.ts";
 import { findBlockedUnits } from "../plan/commit/blockedUnits.ts";
 import { resolveMovedObjects } from "../plan/commit/movedObjects.ts";
@@ -23,10 +23,10 @@ import type { StoredControllers } from "./storedControllers.ts";
 export interface CommitUnit {
   readonly plan: Plan;
   readonly prerequisites: readonly Prerequisite[];
-  planAgain(earlierResults: EarlierResults | undefined, changesFolder: boolean, storedSpec: Value | undefined): Promise<Plan>;
+  planAgain(earlierResults: EarlierResults | undefined, changesFolder: boolean, stored: StoredSpecs | undefined): Promise<Plan>;
 }
 
-export interface CommitContext extends Pick<StoredControllers, "findStoredSpec"> {
+export interface CommitContext extends Pick<StoredControllers, "findStoredSpecs"> {
   getSettings(file: string): RuleSettings;
   /** Whether it is certain that neither the file's repository nor its cluster has the object. */
   isMissing(file: string, key: ObjectKey): Promise<boolean>;
@@ -49,7 +49,7 @@ export async function planCommit(units: readonly CommitUnit[], context: CommitCo
 
 async function judgeAgainstEarlierUnits(
   units: readonly CommitUnit[],
-  { getSettings, findStoredSpec }: CommitContext,
+  { getSettings, findStoredSpecs }: CommitContext,
 ): Promise<readonly Plan[]> {
   const order = createUnitOrder(units.map(({ plan }) => plan));
   const provided = units.flatMap(({ plan, prerequisites }) => prerequisites.map((prerequisite) => ({ ...prerequisite, provider: plan })));
@@ -58,9 +58,9 @@ async function judgeAgainstEarlierUnits(
     const needs = listNeeds(plan, provided, order);
     const earlierResults = collectEarlierResults(plan, needs);
     const changesFolder = isPointedAtOtherFolder(plan, order);
-    const storedSpec = findStoredSpec(plan);
-    const needsNewPlan = earlierResults !== undefined || changesFolder || storedSpec !== undefined;
-    const currentPlan = needsNewPlan ? await planAgain(earlierResults, changesFolder, storedSpec) : plan;
+    const stored = findStoredSpecs(plan);
+    const needsNewPlan = earlierResults !== undefined || changesFolder || stored !== undefined;
+    const currentPlan = needsNewPlan ? await planAgain(earlierResults, changesFolder, stored) : plan;
     plans.push(reportLatePrerequisites(currentPlan, needs, getSettings));
   }
   return plans;

@@ -1,33 +1,70 @@
 /**
- * Plans a unit from its controller object as the cluster will hold it. That differs from the written one if the apply drops a null, keeps
- * what somebody set in the cluster, or does not happen.
+ * Finds a unit's controller object and project as the cluster will hold them. They differ from the written ones if an overlay patches them,
+ * or if their apply drops a null, keeps what somebody set in the cluster, or does not happen.
  */
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { getOrCompute } from "../common/maps.ts";
+import { getSettingsObjectKeys } from "../deployers/deployedBy.ts";
+import type { StoredSpecs } from "../files/gitOps.ts";
 import type { Plan } from "../model/plan.ts";
+import { projectRefuses } from "../rules/projectRefuses.ts";
 
 export interface StoredControllers {
-  /** Remembers the controller objects that a plan applies. */
+  /** Remembers the controller objects and projects that a plan applies. */
   record(plan: Plan): void;
-  /** The `spec` that the unit's controller object will have; undefined if it is the planned one, or is not known. */
-  findStoredSpec(plan: Plan): Value | undefined;
+  /** Undefined if planning the unit with them would change nothing. */
+  findStoredSpecs(plan: Plan): StoredSpecs | undefined;
+}
+
+interface StoredObject {
+  readonly parentId: string;
+  readonly file: string;
+  readonly spec: Value;
+  readonly isChanged: boolean;
 }
 
 export function createStoredControllers(): StoredControllers {
-  const specsById = new Map<string, { readonly parentId: string; readonly spec: Value }[]>();
+  const objectsByName = new Map<string, StoredObject[]>();
+
+  /** An object that several units apply is not known. */
+  function findOnly(name: string, isCandidate: (object: StoredObject) => boolean): StoredObject | undefined {
+    const candidates = objectsByName.get(name)?.filter(isCandidate);
+    return candidates?.length === 1 ? candidates[0] : undefined;
+  }
+
   return {
     record({ unit, objects }) {
       for (const { object, file, specs, isDeferred, action } of objects) {
-        const spec = isDeferred || action === "fail" || action === "unchanged" ? specs?.before : specs?.after;
-        const id = [file, object.kind, object.name].join("\n");
-        if (spec !== undefined) specsById.set(id, [...(specsById.get(id) ?? []), { parentId: unit.id, spec }]);
+        const isChanged = !isDeferred && action !== "fail" && action !== "unchanged";
+        const spec = isChanged ? specs?.after : specs?.before;
+        if (spec !== undefined)
+          getOrCompute(objectsByName, `${object.kind} ${object.name}`, () => []).push({ parentId: unit.id, file, spec, isChanged });
       }
     },
-    findStoredSpec({ unit: { deployer, declaredAt, parent } }) {
-      const entries = specsById.get([declaredAt.file, stringAt(deployer?.value, "kind"), deployer?.name].join("\n")) ?? [];
-      const [entry, ...otherEntries] = entries.filter(({ parentId }) => parent === undefined || parentId === parent.id);
-      const isAsPlanned = equalValues(entry?.spec ?? null, valueAt(deployer?.value, "spec") ?? null);
-      return otherEntries.length > 0 || isAsPlanned ? undefined : entry?.spec;
+    findStoredSpecs({ unit: { deployer, declaredAt, parent }, findings }) {
+      if (deployer === undefined) return undefined;
+      const ownSpec = findOnly(
+        `${stringAt(deployer.value, "kind")} ${deployer.name}`,
+        ({ file, parentId }) => file === declaredAt.file && parentId === (parent?.id ?? parentId),
+      )?.spec;
+      const projectKey = getSettingsObjectKeys(deployer).project;
+      const project = projectKey && findOnly(`${projectKey.kind} ${projectKey.name}`, () => true);
+      const own = ownSpec !== undefined && !isSameSpec(ownSpec, valueAt(deployer.value, "spec") ?? null) ? ownSpec : undefined;
+      const needsProject = project !== undefined && (project.isChanged || findings.some(({ code }) => code === projectRefuses.code));
+      return own !== undefined || needsProject ? { own, project: project?.spec } : undefined;
     },
   };
+}
+
+/** A controller writes its object back without zero values, which is no reason to plan it again. */
+function isSameSpec(a: Value, b: Value): boolean {
+  return equalValues(withoutZeroValues(a), withoutZeroValues(b));
+}
+
+/** Helm values are left as they are, since false and null count there. */
+function withoutZeroValues(value: Value): Value {
+  if (!isMap(value)) return value;
+  const fields = [...value].filter(([, child]) => child !== false && child !== "");
+  return new Map(fields.map(([key, child]) => [key, key === "helm" ? child : withoutZeroValues(child)]));
 }

@@ -26,6 +26,7 @@ import { isVersionAtLeast } from "./version.ts";
 export const argoApplicationDeployer: Deployer = {
   discovery: applicationDiscovery,
   kind: "Application",
+  projectKind: "AppProject",
   manager: argoManager,
   matchesApplier: ({ manager }) => manager === argoManager || manager === "argocd-application-controller",
   runsHook: () => true,

@@ -32,7 +32,7 @@ export function findApplicationRefusal(config: DeployerConfig, { isFromChart }: 
   const { controller, settings, project } = config;
   const application = controller?.value ?? null;
   // Without argocd-cm beside it, the Application may be outside the namespace that holds the projects.
-  if (project === null && settings !== undefined && controller?.writtenProjects === undefined) {
+  if (project === null && settings !== undefined && !(controller?.writtenProjects ?? controller?.stored?.project)) {
     const reason = `AppProject ${getProjectName(application)} does not exist`;
     return createRefusal(
       reason,
@@ -76,7 +76,10 @@ function findSourceRefusal(config: DeployerConfig, sources: readonly Value[]): P
     getProjectName(liveController) === getProjectName(controller?.value) &&
     listAt(config.project, "metadata", "managedFields").every((entry) => (stringAt(entry, "time") ?? "") < reconciledAt);
   const listUrls = (list: readonly Value[]): readonly string[] => list.flatMap((source) => stringAt(source, "repoURL") ?? []);
-  const acceptedUrls = isAcceptedNow ? listUrls(listSources(liveController ?? null)) : [];
+  // Only a URL that is accepted although the project does not list it shows that there is such a Secret.
+  const acceptedUrls = isAcceptedNow
+    ? listUrls(listSources(liveController ?? null)).filter((url) => !(config.project && allowsRepository(config.project, url)))
+    : [];
   const urls = listUrls(sources).filter((url) => !acceptedUrls.includes(url) && !/\{\{|\$\{/.test(url));
   return checkProject(
     config,
@@ -86,22 +89,21 @@ function findSourceRefusal(config: DeployerConfig, sources: readonly Value[]): P
   );
 }
 
-/** Judges by the repository's AppProject if it has one, since the commit may change it, and otherwise by the cluster's. */
+/** Judges by the AppProject as the commit leaves it. Where that is not planned, the repository's definition may replace the cluster's. */
 function checkProject(
   { controller, settings, project: liveProject }: DeployerConfig,
   check: ProjectCheck,
   exception?: string,
 ): ProjectRefusal | undefined {
-  const writtenProjects = controller?.writtenProjects ?? [];
   // Global projects add to the lists of other projects.
   if (valueAt(settings, "data", "globalProjects") !== undefined) return undefined;
-  const [problem, ...otherProblems] = (writtenProjects.length > 0 ? writtenProjects : [liveProject]).map(
-    (project) => project && check(project),
-  );
+  const storedSpec = controller?.stored?.project;
+  const projects = storedSpec === undefined ? (controller?.writtenProjects ?? [liveProject]) : [new Map([["spec", storedSpec]])];
+  const [problem, ...otherProblems] = projects.map((project) => project && check(project));
   if (!problem || otherProblems.some((other) => !other)) return undefined;
   const reason = `AppProject ${getProjectName(controller?.value)} does not allow ${problem.subject}`;
   const advice = `Change ${problem.field} of the AppProject, or use another project`;
-  if (liveProject !== null && !(liveProject && check(liveProject)))
+  if (storedSpec === undefined && !(liveProject && check(liveProject)))
     return createRefusal(reason, advice, "with the repository's AppProject", false);
   const condition = exception ?? (settings === undefined ? "unless a global project allows it" : undefined);
   return createRefusal(reason, advice, condition, true);
