@@ -7,6 +7,9 @@ inputs:
   changed-since:
     description: A Git revision. Only the units that the changes since then affect are checked.
     default: ${{ github.event.pull_request.base.sha }}
+  base:
+    description: A Git revision to compare with instead of a cluster, so that the job needs no credentials.
+    default: ""
   fail-on:
     description: The lowest severity that fails the step (error, warning, information, hint or never), or data-loss for errors and findings that destroy data.
     default: error
@@ -37,6 +40,7 @@ runs:
       env:
         INPUT_PATH: ${{ inputs.path }}
         INPUT_CHANGED_SINCE: ${{ inputs.changed-since }}
+        INPUT_BASE: ${{ inputs.base }}
         INPUT_FAIL_ON: ${{ inputs.fail-on }}
         INPUT_ARGS: ${{ inputs.args }}
         INPUT_TOKEN: ${{ inputs.github-token }}

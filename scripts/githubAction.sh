@@ -12,7 +12,9 @@ while IFS= read -r argument; do
   case $argument in -k* | --kustomize* | --helm*) path= ;; esac
 done <<<"${INPUT_ARGS:-}"
 [ -z "$path" ] || check+=(--recursive "--filename=$path")
-[ -z "${INPUT_CHANGED_SINCE:-}" ] || check+=("--changed-since=$INPUT_CHANGED_SINCE")
+[ -z "${INPUT_BASE:-}" ] || check+=("--base=$INPUT_BASE")
+# The two flags must name the same revision.
+[ -z "${INPUT_CHANGED_SINCE:-}" ] || check+=("--changed-since=${INPUT_BASE:-$INPUT_CHANGED_SINCE}")
 
 report=$(mktemp "$RUNNER_TEMP/field-ownership.XXXXXX")
 status=0
@@ -23,7 +25,7 @@ echo "report=$report" >>"$GITHUB_OUTPUT"
 
 if [ -n "$token" ] && [ -n "${PULL_REQUEST:-}" ]; then
   # Each check has a comment of its own, so that an empty plan for one cluster never replaces a failure for another.
-  key=${INPUT_COMMENT_ID:-"${GITHUB_WORKFLOW:-} ${GITHUB_JOB:-} ${JOB_INDEX:-} $INPUT_PATH ${INPUT_ARGS:-}"}
+  key=${INPUT_COMMENT_ID:-"${GITHUB_WORKFLOW:-} ${GITHUB_JOB:-} ${JOB_INDEX:-} ${INPUT_BASE:+base} $INPUT_PATH ${INPUT_ARGS:-}"}
   GH_TOKEN=$token COMMENT_KEY=$key CHECK_STATUS=$status NODE_USE_ENV_PROXY=1 node "$GITHUB_ACTION_PATH/dist/githubComment.cjs" "$report"
 fi
 exit "$status"

@@ -159,6 +159,13 @@ test("the Action checks a chart that its arguments name, and posts nothing for a
   expect(github.comments).toEqual([]);
 });
 
+test("the Action compares with the base, without the cluster", async () => {
+  commitOnBase(changeOfAll);
+  const { code, summary } = await runWorkflow(await startGithub(), { base: "HEAD~1", args: "--kubeconfig=missing" });
+  expect(summary).toMatch(/^### Apply will lose data: 2 to update, 1 to delete.*\n\n> .*not with a cluster/);
+  expect(code).toBe(0);
+});
+
 test("the GitLab job passes on the default branch, and its log says why a merge request fails", async () => {
   expect(parse(findDocumentedBlock("codequality:"))["apply-plan"].rules).toContainEqual({ if: "$CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH" });
   commitOnBase({});
