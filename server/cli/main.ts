@@ -3,22 +3,18 @@
  * ownership`.
  */
 
-import { setFlagsFromString } from "node:v8";
 import type { Impersonation } from "../cluster/impersonation.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import { cleanUpOnSignals } from "../common/exitHandlers.ts";
 import { allowBlockingReads } from "../files/regularFile.ts";
+import { limitHeapGrowth, limitHeapOfLongRun } from "./heapLimits.ts";
 import { describeUnreadable, noSuchFileMessage, readStream } from "./inputs.ts";
 import { readInstalledVersion } from "./installation.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";
 import { printLine } from "./printable.ts";
 import { runCommandLine } from "./run.ts";
 
-// By default V8 lets the heap grow to four times its live size before collecting, which is too much with 20,000 files. A short run stays
-// small, and would only be slowed down by the collections.
-const limitHeapGrowth = (): void => setFlagsFromString("--heap-growing-percent=15");
-setTimeout(limitHeapGrowth, 2_000).unref();
-
+limitHeapOfLongRun();
 cleanUpOnSignals();
 allowBlockingReads();
 
