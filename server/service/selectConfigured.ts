@@ -2,10 +2,16 @@
  * Selects the Helm releases that take values, a source or a version from the input files, because a release's error may be located in such
  * a file.
  */
+
+import { stringAt } from "../../shared/fieldpath/value.ts";
 import { findReleasesConfiguredByFile } from "../catalog/configuredUnits.ts";
+import { listUnitAndAncestors } from "../catalog/unitFinder.ts";
+import { groupBy } from "../common/groupBy.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { countLevelsToCommonFolder } from "../files/findFiles.ts";
+import { formatKindAndName } from "../files/indexedFile.ts";
 import { maxUnitsAtOnce } from "./concurrency.ts";
 import type { Planner } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
@@ -20,8 +26,9 @@ export async function selectReleasesUsingInputs(planner: Planner, selections: re
   const isNotYetSelected = ({ id, declaredAt }: ApplyUnit): boolean => !selectedUnitIds.has(id) && !inputPaths.has(declaredAt.file);
 
   const referringUnitsById = new Map<string, { readonly unit: ApplyUnit; readonly paths: string[] }>();
+  const isHiddenFrom = createHiddenFileCheck(planner);
   for (const file of inputPaths)
-    for (const unit of catalog.findUnitsReferringTo(file).filter(isNotYetSelected))
+    for (const unit of catalog.findUnitsReferringTo(file).filter((referrer) => isNotYetSelected(referrer) && !isHiddenFrom(file, referrer)))
       getOrCompute(referringUnitsById, unit.id, () => ({ unit, paths: [] })).paths.push(file);
 
   /**
@@ -54,4 +61,31 @@ export async function selectReleasesUsingInputs(planner: Planner, selections: re
   for await (const units of mapConcurrently(partialSelections, maxUnitsAtOnce, findReleasesViaKustomizeBuild))
     configuredUnits.push(...units.filter(isNotYetSelected));
   return [...new Map(configuredUnits.map((unit) => [unit.id, unit])).values()].map((unit) => ({ unit, inputs: [], isWhole: true }));
+}
+
+/**
+ * Tells from the index alone that a unit does not read the objects that it names from a file, as with the same source in the folders of two
+ * clusters. A unit finds an object in the builds of its ancestors, or else in the nearest file that has one in the right namespace.
+ */
+function createHiddenFileCheck({ files, catalog }: Planner): (file: string, unit: ApplyUnit) => boolean {
+  const objectsByName = groupBy(files.index.listUnrenderedObjects(), ({ value }) => formatKindAndName(value));
+  return (file, { declaration, parent }) => {
+    const ancestorIds = new Set(listUnitAndAncestors(parent).map(({ id }) => id));
+    if (declaration === undefined || catalog.findUnitsUsing(file).some(({ id }) => ancestorIds.has(id))) return false;
+    const isNearer = (other: string): boolean =>
+      countLevelsToCommonFolder(declaration.file, other) < countLevelsToCommonFolder(declaration.file, file);
+    return (declaration.references ?? []).every((reference) => {
+      const [kind = "", name = ""] = reference.split(" ");
+      if (!files.index.findFilesWithObject(kind, name).includes(file)) return true;
+      // The index keeps no ConfigMaps and Secrets, so their namespaces are unknown.
+      const objects = (objectsByName.get(reference) ?? []).map((object) => ({
+        file: object.file,
+        namespace: stringAt(object.value, "metadata", "namespace"),
+      }));
+      const isHidden = (namespace: string | undefined): boolean =>
+        objects.some((other) => (other.namespace ?? namespace) === namespace && isNearer(other.file));
+      const ownObjects = objects.filter((object) => object.file === file);
+      return ownObjects.length > 0 && ownObjects.every(({ namespace }) => isHidden(namespace));
+    });
+  };
 }
