@@ -6,6 +6,7 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { findIndexedObjects } from "../files/indexedFile.ts";
+import type { RenderContext } from "../render/renderer.ts";
 import type { RemoteSourceResolver } from "../sources/model.ts";
 import { createOpenFileUnitQueries } from "./fileRenderings.ts";
 import { createIndirectUnitDiscovery } from "./indirectUnits.ts";
@@ -15,7 +16,7 @@ import { createUnitFinder, type OverlayChoice } from "./unitFinder.ts";
 import { createUnitRenderer } from "./unitRenderer.ts";
 import { createUnindexedUnit } from "./units.ts";
 
-export interface CatalogOptions extends OverlayChoice {
+export interface CatalogOptions extends OverlayChoice, Pick<RenderContext, "sharedOutputs"> {
   /** The environment used to find kubectl and helm. Defaults to the process's environment. */
   readonly env?: NodeJS.ProcessEnv;
   /** Finds remote charts and bases. Without it they are not checked. */

@@ -1,6 +1,7 @@
 /** The interface that kustomize and Helm rendering share. */
 import type { HelmCapabilities, HelmRelease, StoredRelease } from "../cluster/ports.ts";
 import type { RemoteSourceResolver } from "../sources/model.ts";
+import type { SharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";
 import type { Rendering } from "./model.ts";
 
 export interface Renderer<Source, Options extends RenderContext> {
@@ -21,6 +22,8 @@ export interface RenderContext {
   readonly signal?: AbortSignal;
   /** Resolves remote charts and bases. If absent, they are not checked. */
   readonly sources?: RemoteSourceResolver;
+  /** The results of kustomize that the renderers of several revisions share. */
+  readonly sharedOutputs?: SharedKustomizeOutputs;
   /** Fetches the target cluster's version and API versions. Called only for a chart that depends on them. */
   readonly capabilities?: () => Promise<HelmCapabilities>;
   /** Reads the last Helm release with its values, if the user allows that. Called only for an upgrade that reuses those values. */

@@ -7,6 +7,7 @@ import { toMountPath } from "../files/mounts.ts";
 import type { Revision } from "../files/revision.ts";
 import type { OwnershipService } from "../model/plan.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
+import { createSharedKustomizeOutputs } from "../render/kustomize/sharedOutputs.ts";
 import { createEditorRemoteSources, type EditorRemoteSources } from "./editorSources.ts";
 import { createOwnershipService } from "./ownershipService.ts";
 import type { Workspace } from "./selectUnits.ts";
@@ -50,6 +51,7 @@ export function openSession(options: WorkspaceOptions): Session {
 /** Creates a service, which plans whole apply units once instead of following edits. */
 export function openOwnershipService(options: WorkspaceOptions): OwnershipService {
   const disk = { ...options.disk, assumesUnchangingDisk: true };
+  const catalog = { ...options.catalog, sharedOutputs: createSharedKustomizeOutputs() };
   function openRevisionWorkspace(revision: Revision): Workspace {
     const { roots, repositoryRoots = roots } = disk;
     const toRevisionPath = (folder: string): string => toMountPath(revision, folder);
@@ -58,10 +60,10 @@ export function openOwnershipService(options: WorkspaceOptions): OwnershipServic
     return openWorkspace({
       ...options,
       disk: { ...disk, roots: roots.map(toRevisionPath), repositoryRoots: repositoryRoots.map(toRevisionPath) },
-      catalog: { ...options.catalog, env: { ...env, PATH: removeWorkspaceFromPath(repositoryRoots, env) } },
+      catalog: { ...catalog, env: { ...env, PATH: removeWorkspaceFromPath(repositoryRoots, env) } },
     });
   }
-  return createOwnershipService(openWorkspace({ ...options, disk }), options, openRevisionWorkspace);
+  return createOwnershipService(openWorkspace({ ...options, disk, catalog }), options, openRevisionWorkspace);
 }
 
 function openWorkspace({ disk, catalog, settings, trusted }: WorkspaceOptions) {

@@ -34,7 +34,9 @@ export function getOrAddSelection({ selections }: UnitTree, unit: ApplyUnit): Un
 export async function buildUnit(tree: UnitTree, selection: UnitSelection): Promise<BuiltUnit> {
   const { unit, inputs, isWhole } = selection;
   if (unit.source.kind === "unavailable") return { selection, rendered: undefined, children: [] };
-  const rendered = unit.source.kind === "files" ? undefined : await tree.render(unit, { trace: "objects" });
+  // A child needs its parent's fields traced, which can then run beside the plain build.
+  const isParent = [...tree.selections.values()].some((other) => other.unit.parent?.id === unit.id);
+  const rendered = unit.source.kind === "files" ? undefined : await tree.render(unit, { trace: isParent ? "fields" : "objects" });
   const children =
     rendered !== undefined && isWhole
       ? await tree.catalog.findChildUnits(rendered)

@@ -2,17 +2,19 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { maskSecretsInError } from "../maskError.ts";
 import { RenderError, type RenderedObject } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
+import type { RenderContext } from "../renderer.ts";
 import type { QueueBuild } from "./buildQueue.ts";
 import { explainCertainFailure } from "./certainFailures.ts";
-import { collectFieldsUsedInSelectors, createSanitizedTree } from "./copies.ts";
+import { collectFieldsUsedInSelectors, createSanitizedTree, type KustomizeFiles } from "./copies.ts";
 import { restoreFileNames } from "./errorText.ts";
 import { containsOnlyCrds, renderCrdFiles } from "./inProcess.ts";
 import { isLayer, type KustomizeLayer } from "./layerModel.ts";
 import { countMergeableObjects } from "./mergedTrees.ts";
 import { locateByOriginAnnotation, locateObjectsByKindAndName } from "./origins.ts";
-import type { KustomizeRunOptions } from "./runKustomize.ts";
+import type { KustomizeOutput, KustomizeRunOptions } from "./runKustomize.ts";
 import { listNonSecretObjectNames, listSecretTexts } from "./secretTexts.ts";
 import { createSentinels } from "./sentinels.ts";
+import { reuseOrBuild } from "./sharedOutputs.ts";
 import { attachFieldSources, type NamespaceSetting } from "./sources.ts";
 
 export interface KustomizeBuild {
@@ -26,15 +28,24 @@ export interface KustomizeBuild {
   locateFields(plainObjects: Promise<readonly Value[]>): Promise<readonly RenderedObject[]>;
 }
 
-export function createKustomizeBuild(root: KustomizeLayer, queueBuild: QueueBuild, options: KustomizeRunOptions): KustomizeBuild {
+/** `digest` stands for all that the tree was read from, wherever its repository lies. */
+export function createKustomizeBuild(
+  root: KustomizeLayer,
+  queueBuild: QueueBuild,
+  options: KustomizeRunOptions & Pick<RenderContext, "sharedOutputs">,
+  digest: string,
+): KustomizeBuild {
   const layers = [...listKustomizeLayers(root)];
   const crds = renderCrdFiles(root, layers);
   const isOmittedFromCopy = crds === undefined ? (): boolean => false : containsOnlyCrds;
   const objectCount = countMergeableObjects(layers, isOmittedFromCopy);
 
+  const build = (variant: string, copy: KustomizeFiles): Promise<KustomizeOutput> =>
+    reuseOrBuild(options.sharedOutputs, `${digest} ${variant}`, () => queueBuild(copy, objectCount, options));
+
   async function runWithSentinels(addsSentinelKeys: boolean) {
     const sentinels = createSentinels({ addsSentinelKeys, ...collectFieldsUsedInSelectors(layers) });
-    return { sentinels, ...(await queueBuild(createSanitizedTree(root, isOmittedFromCopy, sentinels), objectCount, options)) };
+    return { sentinels, ...(await build(`traced ${addsSentinelKeys}`, createSanitizedTree(root, isOmittedFromCopy, sentinels))) };
   }
 
   async function locateByOriginAnnotations(objects: readonly Value[]): Promise<readonly RenderedObject[]> {
@@ -56,7 +67,7 @@ export function createKustomizeBuild(root: KustomizeLayer, queueBuild: QueueBuil
 
   return {
     async runWithoutSentinels(repositoryRoot) {
-      const plainOutput = await queueBuild(createSanitizedTree(root, isOmittedFromCopy), objectCount, options);
+      const plainOutput = await build("plain", createSanitizedTree(root, isOmittedFromCopy));
       if ("objects" in plainOutput) return plainOutput.objects;
       // The plain copy concatenates files, so build the copy with origin annotations, which keeps them separate, to learn which file is
       // broken.

@@ -28,7 +28,8 @@ const minBuildsToMerge = 12;
 const maxObjectsPerRun = 160;
 const [idleCheckMs, maxWaitMs] = [10, 2_000];
 
-export function createBuildQueue(run: typeof runKustomize = runKustomize, cores: number = availableParallelism()): QueueBuild {
+export function createBuildQueue(): QueueBuild {
+  const cores = availableParallelism();
   let waitingBuilds: WaitingBuild[] = [];
   let runCount = 0;
   let isMerging = false;
@@ -83,13 +84,13 @@ export function createBuildQueue(run: typeof runKustomize = runKustomize, cores:
     const [first] = builds;
     if (first === undefined) return;
     if (builds.length === 1) return void (await runAlone(first));
-    const output = await run(mergeTrees(builds.map(({ copy }) => copy)), first.options);
+    const output = await runKustomize(mergeTrees(builds.map(({ copy }) => copy)), first.options);
     const failingBuild = "stderr" in output ? builds[findFailingMember(output.stderr ?? "") ?? -1] : undefined;
     if (failingBuild !== undefined) {
       // Only one retry, so that a tree that many builds share and that is broken does not cost two runs for each.
       void runAlone(failingBuild);
       const others = builds.filter((build) => build !== failingBuild);
-      return distribute(others, await run(mergeTrees(others.map(({ copy }) => copy)), first.options));
+      return distribute(others, await runKustomize(mergeTrees(others.map(({ copy }) => copy)), first.options));
     }
     distribute(builds, output);
   }
@@ -104,14 +105,14 @@ export function createBuildQueue(run: typeof runKustomize = runKustomize, cores:
   }
 
   function runAlone({ copy, options, resolve }: WaitingBuild): Promise<unknown> {
-    const output = run(copy, options);
+    const output = runKustomize(copy, options);
     resolve(output);
     return output.catch(() => undefined);
   }
 
   return (copy, objectCount, options) =>
     objectCount === undefined || objectCount > maxObjectsPerRun / 2
-      ? run(copy, options)
+      ? runKustomize(copy, options)
       : new Promise((resolve) => {
           waitingBuilds.push({ copy, objectCount: Math.max(1, objectCount), options, queuedAt: performance.now(), resolve });
           // The builds that are requested in this turn of the event loop can then join.

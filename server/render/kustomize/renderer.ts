@@ -59,10 +59,10 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
     // Units that build a folder without deployer edits share one cached build.
     const buildKey = root.isEditedByDeployer ? `${folder}\n${options.cacheKey}` : folder;
     const { trace = "fields", top } = options;
-    const digest = hashBuildInputs(layers, files);
+    const digest = hashBuildInputs(layers, files, top);
     const buildAndLocate = (depth: typeof trace): Promise<readonly RenderedObject[]> =>
       getLocatedBuild(`${buildKey}\n${depth}`, digest, async () => {
-        const build = createKustomizeBuild(rootToBuild, queueBuild, options);
+        const build = createKustomizeBuild(rootToBuild, queueBuild, options, digest);
         const plainObjects = getPlainBuild(buildKey, digest, () => build.runWithoutSentinels(top));
         return depth === "fields"
           ? build.locateFields(plainObjects)
@@ -114,17 +114,24 @@ function explainRemoteDependency(
   return { code: "remote", message, file: source?.file ?? "", range: source?.value ?? { start: 0, end: 0 } };
 }
 
-/** Hashes everything that a build depends on: the input files and the deployer's edits to the root kustomization. */
-function hashBuildInputs(layers: readonly KustomizeLayer[], files: ReadonlyMap<string, string>): string {
+/**
+ * Hashes everything that a build depends on: the input files and the deployer's edits to the root kustomization. Paths count from `top`,
+ * so that the digest is the same in another revision's folder.
+ */
+function hashBuildInputs(layers: readonly KustomizeLayer[], files: ReadonlyMap<string, string>, top: string): string {
+  const shorten = (file: string): string => (file.startsWith(top) ? `.${file.slice(top.length)}` : file);
   const hash = createHash("sha256");
-  for (const [file, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1))) hash.update(`${file}\0${text.length}\0${text}`);
+  // A symbolic link can change which files a kustomization gets, while all of them are still read.
+  for (const { file, resources, components, inputs } of layers)
+    hash.update(JSON.stringify([{ file }, ...resources, ...components, ...inputs.values()].map((part) => shorten(part.file))));
+  for (const [file, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1))) hash.update(`${shorten(file)}\0${text.length}\0${text}`);
   // Hash the raw bytes too, since inputs may be binary.
   for (const { inputs } of layers)
-    for (const { file, content } of inputs.values()) hash.update(`${file}\0${content.length}\0`).update(content);
+    for (const { file, content } of inputs.values()) hash.update(`${shorten(file)}\0${content.length}\0`).update(content);
   const hashLocatedValue = (locatedValue: LocatedValue): void => {
     const { file, value } = locateValue(locatedValue);
     hash.update(
-      `${file}\0${value.start}\0${isMap(locatedValue.value) || isList(locatedValue.value) ? "" : printJson(locatedValue.value)}\0`,
+      `${shorten(file)}\0${value.start}\0${isMap(locatedValue.value) || isList(locatedValue.value) ? "" : printJson(locatedValue.value)}\0`,
     );
     for (const [name, field] of getFields(locatedValue)) {
       hash.update(`${name}\0`);
