@@ -1,7 +1,7 @@
 /** Opens the revision of `--base` or `--changed-since`, and reads there what the command line names. */
 import path from "node:path";
 import type { Cluster } from "../cluster/ports.ts";
-import { toMountPath } from "../files/mounts.ts";
+import { toMountPath, toWorkingTreePath } from "../files/mounts.ts";
 import { pathExistsSync } from "../files/regularFile.ts";
 import { openRevision } from "../files/revision.ts";
 import type { BaseOfChange } from "../model/plan.ts";
@@ -12,12 +12,17 @@ import { createEmptySavedCluster } from "./saved/format.ts";
 import { createReplayCluster } from "./saved/replay.ts";
 import { readCheckInputs } from "./subject.ts";
 
+interface OpenBase extends BaseOfChange {
+  /** Whether a file that was found in a folder was unreadable for the same reason in the base. */
+  hadProblem(problem: string): boolean;
+}
+
 /** Undefined if neither flag is given. The caller closes the revision. */
 export async function openBase(
   options: CheckOptions,
   repositoryRoots: readonly string[],
   environment: CliEnvironment,
-): Promise<BaseOfChange | { readonly problem: string } | undefined> {
+): Promise<OpenBase | { readonly problem: string } | undefined> {
   const ref = options.base ?? options.changedSince;
   if (ref === undefined) return undefined;
   const fail = (problem: string) => ({ problem: `${options.base === undefined ? "--changed-since" : "--base"}: ${problem}` });
@@ -48,8 +53,19 @@ export async function openBase(
   // What cannot be read in the base is new, or was a problem then.
   const subject = await readCheckInputs(baseOptions, { ...environment, cwd: toBasePath(cwd) });
   const isNewChart = baseOptions.chart?.folder !== chart?.folder && !pathExistsSync(baseOptions.chart?.folder ?? "");
+  // The base's messages have absolute paths. A path that the user typed must be readable in any case.
+  const isAboutArgument = (problem: string): boolean => baseOptions.inputs.some((name) => problem.includes(` ${name}: `));
+  const formerProblems = new Set(
+    subject.problems.flatMap((problem) => {
+      const [, file = ""] = /^cannot read (.*): /s.exec(problem) ?? [];
+      const headFile = toWorkingTreePath(revision, file);
+      if (headFile === file || baseOptions.inputs.length === 0 || isAboutArgument(problem)) return [];
+      return [headFile, path.relative(cwd, headFile)].map((name) => problem.replace(file, () => name));
+    }),
+  );
   return {
     revision,
+    hadProblem: (problem) => formerProblems.has(problem),
     inputs: isNewChart ? [] : subject.inputs,
     only: isNewChart ? undefined : subject.unit,
     isSimulated: options.base !== undefined,

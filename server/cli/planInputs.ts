@@ -91,17 +91,22 @@ async function planWithSavedLiveFiles(
   const crds = await readCrdFiles(options.crds, readOptions);
   const releaseManifests = await readInputs(options.released === undefined ? [] : [options.released], readOptions);
   const fatalProblems = [...savedLiveFiles.problems, ...crds.problems, ...releaseManifests.problems];
-  for (const problem of [...subject.problems, ...fatalProblems]) printNote(`error: ${problem}`);
+  const printErrors = (problems: readonly string[]): undefined => {
+    for (const problem of problems) printNote(`error: ${problem}`);
+  };
   const { unit } = subject;
   const inputs = subject.inputs.filter(({ text }) => subject.inputs.length === 1 || !isSavedCluster(text));
-  if (fatalProblems.length > 0 || (inputs.length === 0 && unit === undefined)) return undefined;
+  if (fatalProblems.length > 0 || (inputs.length === 0 && unit === undefined)) return printErrors([...subject.problems, ...fatalProblems]);
 
   const repositoryRoots = findRepositoryRoots(
     unit ? [path.resolve(cwd, unit.declaredAt.file)] : inputs.map((input) => input.path ?? subject.anchor),
     cwd,
   );
   const base = await openBase(options, repositoryRoots, environment);
-  if (base !== undefined && "problem" in base) return void printNote(`error: ${base.problem}`);
+  if (base !== undefined && "problem" in base) return printErrors([...subject.problems, base.problem]);
+  const inputProblems = subject.problems.filter((problem) => !base?.hadProblem(problem));
+  printErrors(inputProblems);
+  for (const problem of subject.problems) if (base?.hadProblem(problem)) printNote(`not counted, as in the base: ${problem}`);
   // Collect the CRDs among the inputs, so that a custom resource applied together with its CRD is checked against that schema.
   const inputCrds = inputs.flatMap(({ text, name, path = name }) => parseCrds(text, getDisplayName(path, repositoryRoots)).definitions);
   const filesOptions = {
@@ -169,7 +174,7 @@ async function planWithSavedLiveFiles(
     getFileName,
     repositoryRoots,
     fileCount,
-    isComplete: subject.problems.length + savedFileErrors.length === 0,
+    isComplete: inputProblems.length + savedFileErrors.length === 0,
     ...(base && { preexisting: unaffectedPlans.filter(hasProblems) }),
     ...caveat,
   };

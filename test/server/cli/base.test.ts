@@ -57,6 +57,11 @@ describe("kubectl", () => {
     expect([code, stdout.match(/^[-+] .*/gm)]).toEqual([1, ["-  mode: a", "-  old: x", "+  mode: b"]]);
   });
 
+  test("a file that was already unreadable does not fail the run, unless it is named", async () => {
+    const run = (inputs: string) => runAfter({ ...tree, "app/old.yaml": "\0" }, { "app/settings.yaml": settings("b") }, `check ${inputs}`);
+    expect([(await run("-f app")).code, (await run("-f app/old.yaml,app/settings.yaml")).code]).toEqual([0, 2]);
+  });
+
   test.each<[string, Tree, string[]]>([
     ["a claim may grow", { "app/claim.yaml": claim("3Gi") }, ["app: update PersistentVolumeClaim data"]],
     ["an immutable field", { "app/claim.yaml": claim("2Gi", "slow") }, ["app: fail PersistentVolumeClaim data", "error immutable-field"]],
