@@ -12,7 +12,7 @@ import type { PlanRun } from "./model.ts";
 import { describeWrongCluster, needsShortReport, shortenNotes } from "./wrongCluster.ts";
 
 /** Lists all notes, in file order. `savedLivePath` is the `--live` path, if live objects come from saved files rather than a cluster. */
-export function listStderrNotes({ plans: allPlans, getFileName }: PlanRun, savedLivePath: string | undefined): string[] {
+export function listStderrNotes({ plans: allPlans, getFileName, caveat }: PlanRun, savedLivePath: string | undefined): string[] {
   const plans = allPlans.filter((plan) => !isForOtherCluster(plan));
   const otherClusters = describeOtherClusters(allPlans);
   const sentObjects = listSentObjects(plans).filter(({ action }) => action !== "outOfScope");
@@ -23,7 +23,7 @@ export function listStderrNotes({ plans: allPlans, getFileName }: PlanRun, saved
     ...new Set(plans.flatMap((plan) => plan.notes ?? []).map((text) => `note: ${text}`)),
     ...groupNotes(
       sentObjects.flatMap(({ object, applier, live }) =>
-        live.state === "live" ? noteInferredManager(formatObjectKey(object), applier) : [],
+        live.state === "live" && caveat === undefined ? noteInferredManager(formatObjectKey(object), applier) : [],
       ),
     ),
     ...groupNotes(sentObjects.flatMap(noteMissingSchema)),

@@ -23,7 +23,9 @@ const isMissingPrerequisite = ({ code, severity }: FindingOccurrence["finding"])
 /** The sentence that warns of the wrong cluster; undefined if nothing suggests it. */
 export const describeWrongCluster: (plans: readonly Plan[]) => string | undefined = memoize((plans: readonly Plan[]) => {
   const answers = listSentObjects(plans).flatMap(({ live }) =>
-    (live.state === "live" || live.state === "absent" || live.state === "noSuchKind") && live.source.from === "cluster"
+    (live.state === "live" || live.state === "absent" || live.state === "noSuchKind") &&
+    live.source.from === "cluster" &&
+    !live.source.isSimulated
       ? { exists: live.state === "live", context: live.source.context }
       : [],
   );

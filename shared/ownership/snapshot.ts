@@ -125,6 +125,8 @@ export type LiveSource =
   | {
       readonly from: "cluster";
       readonly context: string;
+      /** Set if the cluster holds only what another revision would deploy. */
+      readonly isSimulated?: true;
       /** The kubeconfig path, if it is not kubectl's default. */
       readonly kubeconfig?: string;
       /** True if the kubeconfig has several contexts and none was chosen, so the current context is used. */

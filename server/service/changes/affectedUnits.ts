@@ -4,7 +4,10 @@
  */
 import path from "node:path";
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
+import { createDeclaredUnit } from "../../catalog/units.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { isWithin } from "../../files/findFiles.ts";
@@ -78,11 +81,18 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   async function hasChangedInput(unit: ApplyUnit, former: ApplyUnit): Promise<boolean> {
     const formerPaths = listUnitPaths(former, revision.folder).map((target) => toWorkingTreePath(revision, target));
     for (const target of new Set([...listUnitPaths(unit, revision.root), ...formerPaths]))
-      if (path.isAbsolute(target) && (await isPathChanged(changed, target))) return true;
+      if (path.isAbsolute(target) && (unit.source.kind !== "files" || holdsObjects(target)) && (await isPathChanged(changed, target)))
+        return true;
     const { references = [], isManifest = true, file = "" } = unit.declaration ?? {};
     // Values from a Secret are never read, and a helmfile's other settings are not part of a release's entry.
     const hasChangedSecret = references.some((reference) => reference.startsWith("Secret ") && reach.hasChangedSecret(reference.slice(7)));
     return hasChangedSecret || (!isManifest && changed.files.has(file) && haveOtherSettings(file));
+  }
+
+  /** A recursive search also finds workflows and other YAML that no apply sends. */
+  function holdsObjects(file: string): boolean {
+    const texts = [head.inputTexts.get(file), base.inputTexts.get(toMountPath(revision, file))];
+    return texts.some((text) => text !== undefined && (couldBeManifest(text) || isLockedByGitCrypt(text)));
   }
 
   function haveOtherSettings(helmfile: string): boolean {
@@ -169,13 +179,19 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   return { affectedIds, findFormerUnit };
 }
 
-/** Adds the units that are still declared, but that no input selects any more because the change deletes their last file. */
+/** Adds the units that are still declared, in a file or in the cluster, but that no input selects any more because the change deletes their last file. */
 async function addUnitsWithoutInputs({ head, base, revision }: Sides): Promise<void> {
   const changedFiles = new Set(revision.changedFiles.map((file) => toMountPath(revision, file)));
   for (const { unit, inputs } of base.selections.values()) {
     if (head.selections.has(unit.id) || !inputs.some(({ path: file = "" }) => changedFiles.has(file))) continue;
     const headUnit = head.catalog.findDeployedUnitsNamed(unit.name).find(({ id }) => id === unit.id);
+    const { declaration } = unit;
     if (headUnit !== undefined) getOrAddSelection(head, headUnit);
+    else if (declaration?.isLive && ![...head.selections.values()].some((other) => other.unit.name === unit.name)) {
+      const { value, objectKey: key, range, file } = declaration;
+      for (const headDeclaration of await head.files.index.readDeclarations({ value, key, range }, toWorkingTreePath(revision, file)))
+        getOrAddSelection(head, createDeclaredUnit({ ...headDeclaration, isLive: true }, [revision.root]));
+    }
   }
 }
 
@@ -192,6 +208,8 @@ function createKubectlUnitMatcher({ head, base, revision }: Sides): (unit: Apply
 }
 
 function isRedeclared({ declaration: before }: ApplyUnit, { declaration: after }: ApplyUnit): boolean {
+  // Both were read from the cluster, whose status may have moved on in between.
+  if (before?.isLive && after?.isLive) return false;
   return (before && printDeclaration(before)) !== (after && printDeclaration(after));
 }
 

@@ -5,6 +5,7 @@
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
@@ -103,7 +104,11 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
       );
     // A build can point a deployer at a folder in ways that the index misses. If the folder is an input, it is a unit anyway.
     const isInput = head.inputTexts.has(file) || base.inputTexts.has(toMountPath(revision, file));
-    reachesEverything ||= hasDeployers && !isDeclared && !isInput && (includingFolders.length > 0 || /^kind:/m.test(await readText(file)));
+    reachesEverything ||=
+      hasDeployers &&
+      !isDeclared &&
+      !isInput &&
+      (includingFolders.length > 0 || (/\.(?:ya?ml|json)$/.test(file) && couldBeManifest(await readText(file))));
   }
   if (objectNames.size + fileNames.size > 0) await addMentioningFiles();
   // What templates and generators declare is known only from their output, so that is always compared.

@@ -9,9 +9,9 @@ import { fromPlainJson, isMap, stringAt, type Value, valueAt } from "../../../sh
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { predictStoredObject } from "../../../shared/ownership/comparison/storedObject.ts";
-import { kubectlClientSideManager } from "../../../shared/ownership/managers.ts";
+import { inferApplierForFirstApply } from "../../../shared/ownership/inferApplier.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
-import type { Applier, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
 import type { ObjectKey, StoredRelease } from "../../cluster/ports.ts";
 import { createAppliedStatus, listTrackingMetadata, storesRelease, type TrackingMetadata } from "../../deployers/appliedState.ts";
@@ -22,16 +22,6 @@ import { planSelectedUnit } from "../planSelection.ts";
 import type { UnitSelection } from "../selectUnits.ts";
 import type { UnitTree } from "../unitTree.ts";
 import { type AppliedObject, type AppliedUnit, emptyClusterView, withSimulatedCluster } from "./simulatedCluster.ts";
-
-/** What kubectl does unless a flag, a setting or a comment says otherwise. */
-const defaultApplier: Applier = {
-  decided: true,
-  manager: kubectlClientSideManager,
-  with: "client-side",
-  force: null,
-  inferred: true,
-  evidence: "",
-};
 
 export async function applyUnit(
   base: UnitTree,
@@ -72,7 +62,8 @@ export async function applyUnit(
 
 /** Predicts the object that the API server stores; undefined if it would refuse the object, or if that cannot be known. */
 function storeObject(snapshot: Snapshot, key: ObjectKey, tracking: TrackingMetadata): Value | undefined {
-  const applier = snapshot.applier.decided ? snapshot.applier : defaultApplier;
+  // An object that the deployer is told to ignore has no applier, but may exist all the same.
+  const applier = snapshot.applier.decided ? snapshot.applier : inferApplierForFirstApply(undefined);
   const sentValue = withTracking(snapshot.object.value, tracking);
   const stored = predictStoredObject({ ...snapshot, applier, object: { ...snapshot.object, value: sentValue } });
   if (stored === undefined || !applier.decided) return undefined;

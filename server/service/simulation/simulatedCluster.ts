@@ -79,7 +79,14 @@ function simulate(cluster: Cluster, view: ClusterView, sentNames: ReadonlySet<st
       const isClusterScoped = findBundledKind(key.apiVersion, key.kind)?.namespaced === false;
       const namespace = isClusterScoped ? undefined : (key.namespace ?? description.namespace);
       const { context, namespaceFrom } = description;
-      const source = { from: "cluster", context, namespace, namespaceAssumed: key.namespace === undefined, namespaceFrom } as const;
+      const source = {
+        from: "cluster",
+        isSimulated: true,
+        context,
+        namespace,
+        namespaceAssumed: key.namespace === undefined,
+        namespaceFrom,
+      } as const;
       const object = view.findObject({ ...key, namespace }) ?? view.findObject({ ...key, namespace: undefined });
       if (object?.value !== undefined)
         return { state: "live", object: atVersion(object.value, key.apiVersion), source, readAt: Date.now(), isMasked: true };

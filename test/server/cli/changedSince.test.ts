@@ -157,7 +157,7 @@ describe("a Flux repository", () => {
       { "apps/web/app/releases.yaml": `${release("db", "  values: {a: 1}\n")}---\n${release("cache")}` },
       ["db", "web"],
     ],
-    ["a file that nothing reads", { "notes.txt": "hello" }, []],
+    ["a file that nothing reads", { "notes.txt": "hello", ".github/workflows/test.yaml": "on: push\njobs: {}\n" }, []],
   ])("%s", async (_, change, names) => expect(await listAffected(tree, change)).toEqual(names));
 });
 
