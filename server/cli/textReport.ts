@@ -30,7 +30,7 @@ const maxListedRepeatFindings = 10;
 /** The findings that one action settles for all their objects, so that their repeats are only counted. */
 const countedCodes: ReadonlySet<string> = new Set([unknownKind.code, namespaceMissing.code]);
 /** A longer report is cut short if the cluster may be the wrong one. */
-const maxLinesOnWrongCluster = 16;
+const maxLinesOnWrongCluster = 14;
 
 /**
  * Formats each object's findings, followed by the API server's response for it. Identical findings are printed once, and hints are omitted.

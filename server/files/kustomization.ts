@@ -37,7 +37,7 @@ export interface KustomizationIndex {
   listInnerOverlays(file: string): readonly InnerOverlay[];
   /** Returns the kustomization in which the entry for a file, or for a kustomization's folder, is commented out, unless another lists it. */
   findDisablingKustomization(file: string): string | undefined;
-  /** Whether the file's folder has a valid kustomization, and no kustomization references the file. */
+  /** Whether no kustomization references the file, although its folder has one, or one further up takes its patches from there. */
   isUnlistedBesideKustomization(file: string): boolean;
   /** Lists the values of `namespace` in the kustomizations that include a file. */
   listImposedNamespaces(file: string): readonly string[];
@@ -77,6 +77,7 @@ export function createKustomizationIndex(onUnread: UnreadableFileHandler, assume
   let usagesByPath: ReadonlyMap<string, readonly KustomizationUsage[]> = new Map();
   let kustomizationsByFolder: ReadonlyMap<string, ParsedKustomization | undefined> = new Map();
   let disablersByPath: ReadonlyMap<string, string> = new Map();
+  let patchFolders: ReadonlySet<string> = new Set();
   let allKustomizationFiles: readonly string[] = [];
   const cycleFlagsByFolder = new Map<string, boolean>();
   const innerOverlaysByFolder = new Map<string, readonly InnerOverlay[]>();
@@ -123,6 +124,14 @@ export function createKustomizationIndex(onUnread: UnreadableFileHandler, assume
           ([file, { parsedContent }]) => parsedContent?.disabledPaths.map((target) => [target, file] as const) ?? [],
         ),
       );
+      patchFolders = new Set(
+        [...usagesByPath].flatMap(([target, usages]) =>
+          /\.ya?ml$/.test(target) &&
+          usages.some(({ isResource, kustomization }) => !isResource && isWithin(target, path.dirname(kustomization)))
+            ? path.dirname(target)
+            : [],
+        ),
+      );
       cycleFlagsByFolder.clear();
       innerOverlaysByFolder.clear();
     },
@@ -152,8 +161,13 @@ export function createKustomizationIndex(onUnread: UnreadableFileHandler, assume
       const disablers = (outermostFolders.length > 0 ? outermostFolders : [file]).map((target) => disablersByPath.get(target));
       return disablers.includes(undefined) ? undefined : disablers[0];
     },
-    isUnlistedBesideKustomization: (file) =>
-      !usagesByPath.has(file) && (kustomizationsByFolder.get(path.dirname(file))?.references.length ?? 0) > 0,
+    isUnlistedBesideKustomization(file) {
+      const folder = path.dirname(file);
+      const owningFolder = path.basename(folder) === "patches" && !kustomizationsByFolder.has(folder) ? path.dirname(folder) : folder;
+      return (
+        !usagesByPath.has(file) && (patchFolders.has(folder) || (kustomizationsByFolder.get(owningFolder)?.references.length ?? 0) > 0)
+      );
+    },
     listImposedNamespaces: (file) => listIncludingFolders(file).flatMap((folder) => kustomizationsByFolder.get(folder)?.namespace ?? []),
     existsIn: (folder) => kustomizationsByFolder.has(folder),
   };

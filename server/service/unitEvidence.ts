@@ -54,6 +54,7 @@ function toEvidence(plan: Plan): UnitEvidence {
   return {
     deployer: plan.unit.deployer,
     isOtherCluster: isForOtherCluster(plan),
+    isUpToDate: plan.objects.every(({ action }) => action === "unchanged"),
     objects: plan.objects.flatMap(({ snapshot }) => (snapshot ? { value: snapshot.object.value, live: snapshot.live } : [])),
   };
 }

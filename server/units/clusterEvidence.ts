@@ -14,6 +14,8 @@ export interface UnitEvidence {
   readonly deployer: DeployerObject | undefined;
   /** Set if the deployer is known to be for another cluster. */
   readonly isOtherCluster: boolean;
+  /** Set if applying the unit is known to change nothing. */
+  readonly isUpToDate?: boolean;
   readonly objects: readonly ObjectInCluster[];
 }
 
@@ -31,7 +33,7 @@ export function compareWithRival(unit: UnitEvidence, rival: UnitEvidence): Rival
   });
   // Units that merely include a few common objects are different applications.
   if (2 * pairs.length <= Math.min(listOwnObjects(unit).length, listOwnObjects(rival).length)) return "apart";
-  if (pairs.length < ownObjects.size) return "confirmed";
+  if (unit.isUpToDate || pairs.length < ownObjects.size) return "confirmed";
   if (isTracked(unit) !== isTracked(rival)) {
     if (isTracked(unit)) return "confirmed";
     // Without a deployer of its own, the unit may be the rival's base, or how the rival was first installed.

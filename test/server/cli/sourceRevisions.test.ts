@@ -129,6 +129,17 @@ describe("a submodule that is not checked out", () => {
     expect(stderr).toContain("deploy/common is a submodule that is not checked out");
   });
 
+  test("keeps a generator that searches it from being evaluated", async () => {
+    const { spec } = application("", "{{path}}");
+    const generators = [{ git: { repoURL: repositoryUrl, revision: "HEAD", directories: [{ path: "*" }, { path: "deploy/*" }] } }];
+    const set = {
+      ...application("shop", ""),
+      kind: "ApplicationSet",
+      spec: { generators, template: { metadata: { name: "{{path.basename}}" }, spec } },
+    };
+    expect((await check([set], [])).result).toBe("shop: unsupported");
+  });
+
   test("is no gap if the deployer does not read it", async () => {
     const flux = (recurseSubmodules: boolean) => [gitRepository({ recurseSubmodules }), fluxKustomization("shop", "./deploy")];
     expect((await check(flux(true), [])).result).toBe("shop: create not-fetched");

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { checkEnvironments, claim, clusterWith, fluxKustomization, toYaml } from "../../support/environments.ts";
 import { folderWith } from "../../support/folder.ts";
+import { repositoryWith } from "../../support/repository.ts";
 import { startSession } from "../../support/session.ts";
 
 const folder = (files: Readonly<Record<string, string>>): string => folderWith({ ".git/HEAD": "", ...files }).root;
@@ -11,12 +12,18 @@ const app = {
 };
 
 test("a file that no kustomization uses is a note, unless it is named", async () => {
-  const root = folder({ ...app, "app/patch.yaml": patch, "app/forgotten.yaml": toYaml(claim("a", "other")) });
+  const root = folder({
+    ...app,
+    "app/patch.yaml": patch,
+    "app/patches/old.yaml": patch,
+    "app/forgotten.yaml": toYaml(claim("a", "other")),
+  });
   const { code, units, report } = await checkEnvironments(root, "-R -f .", {});
   expect([code, units]).toEqual([0, ["app: create"]]);
   expect(report.findings.map(({ file, code }) => `${file} ${code}`)).toEqual([
     "app/forgotten.yaml unused-file",
     "app/patch.yaml unused-file",
+    "app/patches/old.yaml unused-file",
   ]);
   expect((await checkEnvironments(root, "-f app/patch.yaml", {})).code).toBe(1);
 });
@@ -72,4 +79,13 @@ test("a Namespace that a build renames exists", async () => {
     "base: create",
     "web/data.yaml: create",
   ]);
+});
+
+test("a change selects the unrendered source or unused file that it touches, and no other", async () => {
+  const { root, write } = repositoryWith({ ...app, "environments/a/main.jsonnet": "{}\n", "environments/b/main.jsonnet": "{}\n" });
+  write("environments/a/main.jsonnet", "{ a: {} }\n");
+  write("app/forgotten.yaml", toYaml(claim("a", "other")));
+  const { units, report } = await checkEnvironments(root, "-R -f . --changed-since HEAD", {});
+  expect(units).toEqual(["environments/a: unsupported"]);
+  expect(report.findings.map(({ code }) => code)).toEqual(["unused-file"]);
 });
