@@ -1,5 +1,5 @@
 /**
- * Our plans, compared with what the real Helm and Flux controllers did to recorded commits. A difference fails unless
+ * Our plans, compared with what the real Helm, Flux and Argo CD did to recorded commits. A difference fails unless
  * data/knownDifferences.json lists it, and so does a listed one that is gone.
  */
 import { describe, expect, test } from "vitest";

@@ -1,5 +1,6 @@
 /** `npm run test:controllers`: compares our plans of generated commits with what the real tools do. CONTRIBUTING.md has the options. */
 import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -86,7 +87,11 @@ function runInNetworkNamespace(): number {
 function listRecipes(tool: Tool): readonly Recipe[] {
   const seed = readCount("seed");
   const written = options.steps ?? (options.seed === undefined ? pinnedSteps[tool.name] : undefined) ?? [];
+  // Recordings from seed 1000 are replayed by `npm test`, and played live only to record them again.
+  const recordsAgain = options.record && options.seed === undefined && options.steps === undefined;
+  const recorded = recordsAgain && existsSync(toRecordingFile(tool.name)) ? readRecordings(toRecordingFile(tool.name)) : [];
   return [
+    ...recorded.map(({ recipe }) => recipe).filter((recipe) => recipe.seed >= 1000),
     ...written.map((names, index) => ({ seed: seed + index, steps: completeSteps(tool, names.split(",")) })),
     ...Array.from({ length: options.steps ? 0 : readCount("commits") }, (_, index) => drawRecipe(tool, seed + written.length + index)),
   ];
