@@ -8,6 +8,7 @@ import { clusterWideKinds, getAt, identify, listAt, type Manifest } from "./mani
 import type { Commit, Outcome } from "./model.ts";
 import type { Prediction } from "./predict.ts";
 import { bootstrapFolder } from "./tools/argoRepository.ts";
+import { isArgoObject } from "./tools/argoStatus.ts";
 
 export interface Difference {
   /** `loss`: a claim, Namespace or CRD was deleted or replaced, and the plan does not say so. `noise`: a change in an untouched Application. */
@@ -83,6 +84,8 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
     if (["created", "replaced", "deleted"].includes(effect)) counts.objects++;
     if (isLost && listContainers(old, before).some((container) => entries.get(container)?.some(announcesLoss))) continue;
     if (own.length === 0 && !isLost && real !== undefined && isImplied(real, effect)) continue;
+    // A hook that is deleted when it has succeeded leaves no trace.
+    if (old === undefined && real === undefined && outcome.commit.repository && own.some(({ planned }) => planned.hook)) continue;
     const expected = listExpectedEffects(own, old !== undefined);
     const text = `${name} was ${effect}, predicted ${own.map(describeEntry).join(" and ") || "nothing"}`;
     if (isLost && preciousKinds.has(old.kind) && !own.some(announcesLoss)) differences.push({ kind: "loss", text });
@@ -92,6 +95,8 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
       const [entry, ...others] = own.filter(({ planned }) => !planned.isDeferred && planned.action !== "delete");
       const states = entry?.planned.states;
       if (states?.after === undefined || others.length > 0 || real === undefined || (isLost && states.before !== undefined)) continue;
+      // Argo CD normalizes the spec of its own objects after each apply.
+      if (isArgoObject(real)) continue;
       const { changedValues, values, owners } = compareFields(states, states.after, isLost ? undefined : old, real);
       counts.values += changedValues;
       differences.push(...values.map((difference) => ({ kind: "value" as const, text: `${name} ${difference}` })));

@@ -53,7 +53,8 @@ export function compareFields(
     const [ours, theirs] = [predicted.get(path), real.get(path)];
     const isChanged = print(old.get(path)) !== print(theirs);
     if (isChanged && before !== undefined) changedValues++;
-    if (states.isUnknown(field.path)) continue;
+    // The annotation repeats the manifest, with its masked and unknown values.
+    if (states.isUnknown(field.path) || path.endsWith("/last-applied-configuration")) continue;
     if (before === undefined ? !isContained(ours?.value, theirs?.value) : print(ours) !== print(theirs))
       values.push(`${path} is ${print(theirs)}, predicted ${print(ours)}`);
     else if (isChanged && before !== undefined && printOwners(ours) !== printOwners(theirs))
