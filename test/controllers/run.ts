@@ -114,7 +114,7 @@ let settlingProblemCount = 0;
 
 async function checkSettling(cluster: ClusterClient, running: RunningTool, programs: Programs): Promise<void> {
   const start = performance.now();
-  const problems = await trySettling(cluster, running, programs);
+  const problems = await trySettling(cluster, running, programs, !options.settling);
   settlingProblemCount += problems.length;
   console.log(
     [...problems, `argo-cd: tried stays-out-of-sync and its fixes in ${Math.round((performance.now() - start) / 1000)} s`].join("\n"),

@@ -12,6 +12,7 @@ import { listDiscardedFields } from "./discardedFields.ts";
 import { listIgnoreRuleSets } from "./ignoreDifferences.ts";
 import { parseYaml } from "./settings.ts";
 import { hasSyncOption, readAppSyncOptions } from "./syncOptions.ts";
+import { isVersionAtLeast } from "./version.ts";
 
 export const compareOptionsKey = "argocd.argoproj.io/compare-options";
 
@@ -95,16 +96,19 @@ export function readCompareOptions(application: Value | undefined): readonly str
   return (stringAt(application, "metadata", "annotations", compareOptionsKey) ?? "").split(",").flatMap((text) => text.trim() || []);
 }
 
-/** The fields that `resource.compareoptions` of argocd-cm hides. Since 3.0, its default hides the status of every kind. */
+/** The fields that `resource.compareoptions` of argocd-cm hides. Its default changed in 3.0, from the status of CRDs to every status. */
 function listFieldsIgnoredByOptions(request: ApplyRequest): readonly FieldSelector[] {
   const options = parseYaml(valueAt(request.settings, "data", "resource.compareoptions"));
-  const statusOption = valueAt(options, "ignoreResourceStatusField");
-  const comparesStatus =
-    statusOption === "crd"
-      ? identifyObject(request).kind !== "CustomResourceDefinition"
-      : ["none", "off", "false", false].some((value) => value === statusOption);
+  const isBefore3 = isVersionAtLeast(request, 3, 0) === false;
+  const isCrd = identifyObject(request).kind === "CustomResourceDefinition";
+  const statusOption = valueAt(options, "ignoreResourceStatusField") ?? (isBefore3 ? "crd" : "all");
+  const comparesStatus = statusOption === "crd" ? !isCrd : ["none", "off", "false", false].some((value) => value === statusOption);
   const ignoresRules = valueAt(options, "ignoreAggregatedRoles") === true && isMap(valueAt(request.manifest, "aggregationRule"));
-  return [...(comparesStatus ? [] : [["status"]]), ...(ignoresRules ? [["rules"]] : [])];
+  return [
+    ...(comparesStatus ? [] : [["status"]]),
+    ...(ignoresRules ? [["rules"]] : []),
+    ...(isBefore3 && isCrd && statusOption === "crd" ? [["spec", "preserveUnknownFields"]] : []),
+  ];
 }
 
 /** The `knownTypeFields` of argocd-cm for the object's kind. A type that has no schema here gets the empty name. */

@@ -30,21 +30,26 @@ interface Trial {
   readonly scenario: Scenario;
 }
 
-/** Returns one line for each thing that went wrong. */
-export async function trySettling(cluster: ClusterClient, argo: RunningTool, programs: Programs): Promise<readonly string[]> {
+/** Returns one line for each thing that went wrong. A quick run tries one fix of each case, which still covers every kind of fix. */
+export async function trySettling(
+  cluster: ClusterClient,
+  argo: RunningTool,
+  programs: Programs,
+  isQuick: boolean,
+): Promise<readonly string[]> {
   await installDefinitions(cluster, [], parseManifests(routeDefinition));
   const context = { cluster: createCluster(), kubeconfig: cluster.kubeconfig, kubectl: cluster.kubectlPath, helm: programs.helm3 };
   try {
     const oddScenarios = listOddScenarios();
-    const trials = listTrials(cluster, oddScenarios.length);
+    const trials = listTrials(cluster, oddScenarios.length, isQuick);
     const predictedBefore = await listAll(oddScenarios, ({ before }) => listPredictedObjects(before, context));
     await argo.deploy([...oddScenarios, ...trials.map(({ scenario }) => scenario)], "before");
-    const predictedAfter = await listAll(oddScenarios, ({ before }) => listPredictedObjects(before, context));
+    const predictedAfter = isQuick ? undefined : await listAll(oddScenarios, ({ before }) => listPredictedObjects(before, context));
     const applications = await readApplications(cluster);
     const actual = oddScenarios.flatMap(({ id }) => listOutOfSyncObjects(applications.get(id)));
     return [
       ...describeMismatches("before it is created", predictedBefore, actual),
-      ...describeMismatches("once it exists", predictedAfter, actual),
+      ...(predictedAfter === undefined ? [] : describeMismatches("once it exists", predictedAfter, actual)),
       ...(await tryFixes(cluster, argo, context, trials)),
     ];
   } finally {
@@ -99,9 +104,12 @@ function listOddScenarios(): readonly Scenario[] {
   ];
 }
 
-function listTrials(cluster: ClusterClient, firstIndex: number): readonly Trial[] {
+function listTrials(cluster: ClusterClient, firstIndex: number, isQuick: boolean): readonly Trial[] {
   return settlingCases
-    .flatMap((settlingCase) => settlingCase.fixes.map((fixId) => ({ settlingCase, fixId })))
+    .flatMap((settlingCase, caseIndex) => {
+      const { fixes } = settlingCase;
+      return fixes.filter((_, index) => !isQuick || index === caseIndex % fixes.length).map((fixId) => ({ settlingCase, fixId }));
+    })
     .map(({ settlingCase, fixId }, index) => {
       const scenario = createScenario(firstIndex + index, settlingCase.files, settlingCase);
       const args = settlingCase.rewrite?.replaceAll("$ID", scenario.id).split(" ");
