@@ -1,14 +1,16 @@
 /** Collects what a deployer that compares before it applies needs to know of one object. */
 
+import { fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { findMetadataTypeError } from "../../shared/manifest/kubectlValues.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { compareAsDeployer } from "../../shared/ownership/comparison/compareAsDeployer.ts";
 import { listRemainingDifferences } from "../../shared/ownership/comparison/settling.ts";
 import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
+import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import { listRegeneratedFields } from "../../shared/ownership/unknownInputs.ts";
+import { listRandomFields } from "../../shared/ownership/unknownInputs.ts";
 import type { ComparisonFacts } from "../deployers/comparedUnit.ts";
 import { deployers } from "../deployers/registry.ts";
 import type { ObjectOutcome, PlanAction } from "../model/plan.ts";
@@ -25,7 +27,7 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
   return {
     state: isUnsendable ? "differs" : chooseState(snapshot, action),
     ...(comparison?.state === "fails" && { error: comparison.reason }),
-    differsAfterApply: action !== "fail" && listRemainingDifferences(snapshot).length > 0,
+    differsAfterApply: action !== "fail" && (listRemainingDifferences(snapshot).length > 0 || comparesRandomValue(snapshot)),
     hasHookAnnotation,
     hasIgnoredEdit: listIgnoredEdits(snapshot).length > 0,
     ...(isUnsendable && { isUnsendable }),
@@ -56,5 +58,16 @@ function chooseState(snapshot: Snapshot, action: PlanAction): ComparisonFacts["s
   if (state === "same" || listRemainingDifferences(snapshot).length > 0) return state;
   if (action === "unchanged")
     return renderFacts?.unknownInputs !== undefined || policy?.comparison?.reportedState === "same" ? "same" : state;
-  return listRegeneratedFields(snapshot).length > 0 ? "differs" : state;
+  return comparesRandomValue(snapshot) ? "differs" : state;
+}
+
+/** A value that the chart generates at random differs again as soon as the deployer renders the chart anew. */
+function comparesRandomValue(snapshot: Snapshot): boolean {
+  const selectors = snapshot.policy?.comparison?.ignoredFields ?? [];
+  return listRandomFields(snapshot).some(({ livePath }) =>
+    // Without a live object, the ignore rules are not resolved, so any rule for the same top-level field counts.
+    snapshot.live.state === "live"
+      ? findIgnoredField(snapshot, livePath) === undefined
+      : !selectors.some(([key]) => typeof key !== "string" || isAtOrBelow(livePath, fieldPath(key))),
+  );
 }

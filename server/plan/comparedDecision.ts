@@ -24,7 +24,9 @@ export function isDecidedByComparison({ deployers }: OpenFile): boolean {
 /** Adds the decision for a unit that could not be rendered. */
 export function withDecisionOnFailedBuild(plan: Plan): Plan {
   const { deployer: controller } = plan.unit;
-  if (!willUnitFail(plan) || plan.decision !== undefined) return plan;
+  // A syntax error that stops the build is reported as such, without a finding.
+  const hasSyntaxError = plan.leftOut.some(({ broken, file }) => broken && plan.gaps.some((gap) => gap.file === file));
+  if (!(willUnitFail(plan) || hasSyntaxError) || plan.decision !== undefined) return plan;
   const unit = { steps: [], hasAllObjects: false, hasGaps: true, failsToBuild: true, isFromChart: false };
   const decision = findDeployer({ controller })?.decideAfterComparison?.({ controller }, unit).decision;
   return decision === undefined ? plan : { ...plan, decision, objects: plan.objects.map(deferUnlessFailing) };
@@ -96,7 +98,11 @@ function toHook(object: PlannedObject, action: PlannedObject["action"] = "unchan
 
 /** An object that the deployer does not send is unchanged, unless it holds an edit or a failure for a later apply. */
 function leaveAlone(object: PlannedObject): PlannedObject {
-  const revisedObject = reviseFindings({ ...object, deployerStep: "skipped" });
+  const revisedObject = reviseFindings({
+    ...object,
+    deployerStep: "skipped",
+    ...(object.hook && object.action !== "fail" && { action: "unchanged" }),
+  });
   if (object.action === "fail") return { ...revisedObject, isDeferred: true, isFailureWaived: true };
   if (object.comparison?.hasIgnoredEdit) return { ...revisedObject, isDeferred: true };
   const { restartsPods: _, ...rest } = revisedObject;
@@ -125,7 +131,10 @@ const verdictsOfChanges: readonly FindingVerdict[] = [
 ];
 
 /** Adapts a finding to whether the deployer sends its object now. Undefined if it no longer holds. */
-export function reviseFinding<F extends Finding>({ deployerStep, comparison, isDeferred }: PlannedObject, finding: F): F | undefined {
+export function reviseFinding<F extends Finding>(object: PlannedObject, finding: F): F | undefined {
+  const { deployerStep, comparison, isDeferred, hook, action } = object;
+  // A hook is checked like a new object, and the notes about a first apply would come back at every sync.
+  if (hook !== undefined && action !== "create" && finding.severity === "information") return undefined;
   if (deployerStep === "stopped") return isDeferred ? downgradeError(rewordFinding(finding, { isDeferred })) : finding;
   if (deployerStep !== "skipped") return deployerStep === "applied" && finding.code === ignoredEdit.code ? undefined : finding;
   if (!verdictsOfChanges.includes(finding.verdict)) return downgradeError(finding);

@@ -48,6 +48,8 @@ export const skippedCrds: UnitRule = { code: "skipped-crds", severity: "warning"
  * If `helm.sh/hook-delete-policy` lacks `before-hook-creation`, a client-side upgrade fails with "already exists" instead. That is an error.
  * It typically follows a hook Job that failed and was left in place.
  *
+ * Argo CD deletes and recreates a hook at every sync, also one that a chart means only for its install.
+ *
  * What to do: delete the leftover Job. An object that holds data should be a hook of the first install at most.
  */
 export const existingHook: UnitRule = { code: "existing-hook", severity: "warning" };

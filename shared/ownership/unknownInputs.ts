@@ -53,20 +53,24 @@ export function findMissingRequiredSecretKey({ renderFacts, live }: Snapshot): s
 
 /** Lists the fields whose live value the apply replaces with a random one, whatever the other unknown inputs are. */
 export function listRegeneratedFields(snapshot: Snapshot): readonly FieldPath[] {
-  const { renderFacts, live, object, kind } = snapshot;
-  const liveObject = getUpToDateLiveObject(live) ?? snapshot.formerHook;
+  const liveObject = getUpToDateLiveObject(snapshot.live) ?? snapshot.formerHook;
   if (liveObject === undefined) return [];
+  // An ignore rule that only hides the difference does not keep the value.
+  const isReplaced = (livePath: FieldPath): boolean =>
+    valueAtPath(liveObject, livePath, snapshot.kind.type) !== undefined && findIgnoredField(snapshot, livePath)?.isApplied !== false;
+  return listRandomFields(snapshot).flatMap(({ path, livePath }) => (isReplaced(livePath) ? [path] : []));
+}
+
+/** Lists the fields that each rendering gives another value, with the path at which the server stores them. */
+export function listRandomFields(snapshot: Snapshot): readonly { readonly path: FieldPath; readonly livePath: FieldPath }[] {
+  const { renderFacts, object, kind } = snapshot;
   if (!renderFacts?.unknownInputs?.some(({ name }) => name === randomInputName)) return [];
-  return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].filter((path) => {
-    const isStringData = object.kind === "Secret" && equalPaths(path.slice(0, 1), fieldPath("stringData"));
-    const livePath = isStringData ? [...fieldPath("data"), ...path.slice(1)] : path;
-    return (
-      findUnknownInputAffecting(snapshot, path) === randomInputName &&
-      valueAtPath(liveObject, livePath, kind.type) !== undefined &&
-      // An ignore rule that only hides the difference does not keep the value.
-      findIgnoredField(snapshot, livePath)?.isApplied !== false
-    );
-  });
+  return [...iteratePaths(computeAppliedLeafFields([object.value], kind))]
+    .filter((path) => findUnknownInputAffecting(snapshot, path) === randomInputName)
+    .map((path) => {
+      const isStringData = object.kind === "Secret" && equalPaths(path.slice(0, 1), fieldPath("stringData"));
+      return { path, livePath: isStringData ? [...fieldPath("data"), ...path.slice(1)] : path };
+    });
 }
 
 /** The JSON pointer of a field, or of its nearest ancestor that the object has. */

@@ -51,7 +51,7 @@ function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome
   const applicationRefusal = findApplicationRefusal(config, unit);
   if (applicationRefusal?.blocksSync) return { ...block("project", applicationRefusal.reason), findings: [applicationRefusal.finding] };
   const refusals = steps.flatMap((step) => (step.role !== "removal" && findObjectRefusal(config, step)) || []);
-  const warnings = [applicationRefusal ?? [], refusals.filter(({ blocksSync }) => !blocksSync)].flat().slice(0, maxRefusals);
+  const warnings = applicationRefusal ? [applicationRefusal] : refusals.filter(({ blocksSync }) => !blocksSync).slice(0, maxRefusals);
   const certainRefusals = refusals.filter(({ blocksSync }) => blocksSync).slice(0, maxRefusals);
   // A refused object counts as missing, so it starts a sync by itself. A refused hook does not.
   const hasRefusedMember = certainRefusals.some(({ finding }) => finding.step?.role === "member");
@@ -80,7 +80,7 @@ function findComparisonError(steps: readonly ComparedStep[]): SyncOutcome | unde
 function findReasonNotToSync(config: DeployerConfig, { steps, hasAllObjects, hasGaps }: ComparedUnit): SyncOutcome | undefined {
   const members = steps.filter(({ role }) => role === "member");
   const extraSteps = listExtraSteps(steps);
-  const hasOutOfSyncMember = members.some(({ facts }) => facts?.state === "differs");
+  const hasOutOfSyncMember = members.some(isOutOfSync);
   const isKnown = hasAllObjects && !hasGaps && config.liveController !== undefined && members.every(isSynced);
   if (!hasOutOfSyncMember && extraSteps.length === 0 && !hasChangedNamespaceMetadata(config))
     return isKnown ? startNothing("unchanged", "no-sync", "Argo CD sees no difference") : undefined;
@@ -104,9 +104,7 @@ function findReasonNotToSync(config: DeployerConfig, { steps, hasAllObjects, has
 function findDryRunError(config: DeployerConfig, steps: readonly ComparedStep[]): SyncOutcome | undefined {
   if (!isSyncCertain(steps)) return undefined;
   const appOptions = readAppSyncOptions(config);
-  const sharedStep = appOptions.includes("FailOnSharedResource=true")
-    ? steps.find(({ sharedWith }) => sharedWith?.startsWith("Application "))
-    : undefined;
+  const sharedStep = appOptions.includes("FailOnSharedResource=true") ? steps.find(isTrackedByOther) : undefined;
   if (sharedStep !== undefined) return block("shared-object", `${sharedStep.sharedWith} tracks ${formatObjectKey(sharedStep.object)}`);
   const definedKinds = new Set(steps.map(({ facts }) => facts?.definedKind));
   const skipsDryRun = ({ object, facts }: ComparedStep): boolean =>
@@ -162,7 +160,7 @@ function describeFinishedSync(config: DeployerConfig, steps: readonly ComparedSt
 }
 
 function isSyncCertain(steps: readonly ComparedStep[]): boolean {
-  return steps.some(({ role, facts }) => role === "member" && facts?.state === "differs") || listExtraSteps(steps).length > 0;
+  return steps.some(isOutOfSync) || listExtraSteps(steps).length > 0;
 }
 
 /** The live objects that make the Application OutOfSync until they are pruned. */
@@ -203,8 +201,17 @@ function findPhaseOfSameSync({ controller, liveController }: DeployerConfig): st
   return sources.every(isPinned) && equalValues(sources, lastSources) ? stringAt(operation, "phase") : undefined;
 }
 
-function isSynced({ role, facts }: ComparedStep): boolean {
-  return role === "member" && facts?.state === "same";
+function isSynced(step: ComparedStep): boolean {
+  return step.role === "member" && step.facts?.state === "same" && !isTrackedByOther(step);
+}
+
+function isOutOfSync(step: ComparedStep): boolean {
+  return step.role === "member" && (step.facts?.state === "differs" || isTrackedByOther(step));
+}
+
+/** Such an object differs at least in its tracking annotation or label. */
+function isTrackedByOther({ sharedWith }: ComparedStep): boolean {
+  return sharedWith?.startsWith("Application ") === true;
 }
 
 function isCertainFailure({ action, isUncertain }: ComparedStep): boolean {

@@ -54,8 +54,8 @@ spec:
   source: {repoURL: "https://git.example/shop.git", path: app}
   destination: {server: "https://kubernetes.default.svc", namespace: shop}
 `;
-  const { stdout, stderr } = await checkChange(argoHook, ["kubectl"], "-f app", { "application.yaml": application, ".git/HEAD": "" });
-  expect(stderr).toContain(`a hook (${argoHook})`);
+  const { stdout } = await checkChange(argoHook, ["kubectl"], "-f app -o json", { "application.yaml": application, ".git/HEAD": "" });
+  expect(stdout).toContain('"hook": true');
   expect(stdout).not.toContain("will fail");
 });
 

@@ -92,7 +92,11 @@ spec:
 test.each([
   ["a list", set("[{list: {elements: [{app: web}, {app: api}]}}]", "apps/{{app}}"), ["x-{{path.basename}} (apps/web)"]],
   ["folders", set('[{git: {directories: [{path: "apps/*"}]}}]', "{{path}}"), ["x-web (apps/web)"]],
-  ["folders, for Go templates", set('[{git: {directories: [{path: "apps/*"}]}}]', "apps/{{ .path.basename }}"), ["x-web (apps/web)"]],
+  [
+    "folders, for Go templates",
+    `${set('[{git: {directories: [{path: "apps/*"}]}}]', "apps/{{ .path.basename }}").replace("{{path", "{{.path")}  goTemplate: true\n`,
+    ["x-web (apps/web)"],
+  ],
   ["folders with exclusions", set('[{git: {directories: [{path: "apps/*"}, {path: apps/web, exclude: true}]}}]', "{{path}}"), []],
   [
     "folders for each cluster",

@@ -87,7 +87,7 @@ const situations: readonly Situation[] = [
   {
     title: "a saved live object without its owners",
     change: ({ live }) => (live.state === "live" ? { live: { ...live, state: "ownersUnknown" } } : undefined),
-    speak: [...ofText, ...ofValues, ...ofTracking, "first-apply"],
+    speak: [...ofText, ...ofValues, ...ofTracking, "first-apply", "random-value"],
     unsure: ["first-apply"],
   },
   {
@@ -121,6 +121,7 @@ const situations: readonly Situation[] = [
       ...ofTracking,
       "apply-fails",
       "deployer-option",
+      "ignored-edit",
       "random-value",
       "reinstalls-release",
       // For these kinds the text alone decides, or a table that lists them.

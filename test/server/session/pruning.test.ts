@@ -86,7 +86,11 @@ test.each<[string, Tree, readonly string[]]>([
   ["Argo CD prunes", byArgo(), deleted],
   ["Argo CD does not", byArgo({ policy: "automated: {}" }), kept],
   ["the object has Prune=false", byArgo({ options: "Prune=false" }), kept],
-  ["the Application has Prune=confirm", byArgo({ policy: "automated: {prune: true}, syncOptions: [Prune=confirm]" }), kept],
+  [
+    "only newer versions follow the Application's Prune=confirm",
+    byArgo({ policy: "automated: {prune: true}, syncOptions: [Prune=confirm]" }),
+    deleted,
+  ],
   ["it is a hook", byArgo({ entry: ", hook: true" }), []],
   ["a plugin may make it", byArgo({ type: "Plugin" }), []],
   ["Jsonnet may make it", { ...loose(byArgo({ type: "Directory" })), "apps/old.jsonnet": "{}" }, []],

@@ -1,7 +1,9 @@
 /** The steps for Argo CD, in the order in which they edit a draft. A step with weight 0 is played only where it is named. */
+
 import { applicationSteps } from "../applicationSteps.ts";
 import { chartSteps } from "../chartSteps.ts";
 import type { Step } from "../draft.ts";
+import { adviceChanges, adviceSetups } from "./adviceSteps.ts";
 import { layoutChanges, layoutSetups } from "./layoutSteps.ts";
 import { settleChanges, settleSetups } from "./settleSteps.ts";
 import { sourceChanges, sourceSetups } from "./sourceSteps.ts";
@@ -28,9 +30,11 @@ export const argoSteps: readonly Step[] = [
   ...layoutSetups,
   ...chartSteps.map((step) => (step.phase === "change" ? { ...step, needs: [...(step.needs ?? []), "chart"] } : step)),
   ...syncSetups,
+  ...adviceSetups,
   ...settleSetups,
   ...sourceSetups,
   ...syncChanges,
+  ...adviceChanges,
   ...settleChanges,
   ...sourceChanges,
   ...layoutChanges,

@@ -1,0 +1,53 @@
+/** Each step follows a piece of advice about a sync, or plays an order of events that the random commits rarely reach. */
+import { merge } from "../../manifest.ts";
+import { type Draft, defineChange, defineSetup, findContainer, type Step, takeObject } from "../draft.ts";
+import { annotate, editSpec, setSyncOption } from "./edits.ts";
+
+const randomHookTemplate = `apiVersion: v1
+kind: Secret
+metadata:
+  name: admin
+  annotations: {helm.sh/hook: pre-install}
+data:
+  password: {{ .Values.adminPassword | default (randAlphaNum 16) | b64enc }}
+`;
+
+export const adviceSetups: readonly Step[] = [
+  defineSetup("password-hook", 0, ({ chart }) => merge(chart.templates, { "admin.yaml": randomHookTemplate }), ["chart"]),
+  defineSetup("admin-password-set", 0, ({ defaults }) => merge(defaults, { adminPassword: "fixed" }), ["password-hook"]),
+  defineSetup("claim-unpruned-in-application", 0, (draft) => setSyncOption(draft, "Prune=false"), ["claim"]),
+];
+
+function ignorePassword(draft: Draft): void {
+  editSpec(draft, { ignoreDifferences: [{ kind: "Secret", name: "database", jsonPointers: ["/data/password"] }] });
+  merge(draft.overrides, { tag: "1.2.0" });
+}
+
+export const adviceChanges: readonly Step[] = [
+  defineChange("keep-password", { weight: 0, needs: ["password"] }, (draft) => {
+    ignorePassword(draft);
+    setSyncOption(draft, "RespectIgnoreDifferences=true");
+  }),
+  defineChange("only-ignore-password", { weight: 0, needs: ["password"] }, ignorePassword),
+  defineChange("raise-tag", { weight: 0 }, ({ overrides }) => merge(overrides, { tag: "1.2.0" })),
+  defineChange("stop-ignoring-edit", { weight: 0, needs: ["replicas-ignored"] }, (draft) => {
+    merge(draft.overrides, { replicas: 4 });
+    editSpec(draft, { ignoreDifferences: null });
+  }),
+  defineChange("null-in-values-string", { weight: 0, needs: ["limits", "app-of-apps"] }, ({ argo, overrides }) => {
+    argo.valuesIn = "values";
+    overrides.limits = { cpu: null };
+  }),
+  defineChange("null-in-values-object", { weight: 0, needs: ["limits", "app-of-apps"] }, ({ argo, overrides }) => {
+    argo.valuesIn = "valuesObject";
+    overrides.limits = { cpu: null };
+  }),
+  defineChange("drop-claim", { weight: 0, needs: ["claim"] }, (draft) => void takeObject(draft, "PersistentVolumeClaim")),
+  defineChange("fail-beside-prune", { weight: 0, needs: ["claim"] }, (draft) => {
+    takeObject(draft, "PersistentVolumeClaim");
+    merge(findContainer(draft), { imagePullPolicy: "always" });
+  }),
+  defineChange("definition-in-later-wave", { weight: 0, needs: ["add-kind-with-definition"] }, ({ definitions }) => {
+    for (const definition of definitions) annotate(definition, { "sync-wave": "5" });
+  }),
+];
