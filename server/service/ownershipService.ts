@@ -16,6 +16,7 @@ import { findAffectedUnits } from "./changes/affectedUnits.ts";
 import { maxUnitsAtOnce } from "./concurrency.ts";
 import { confirmInnerOverlays } from "./confirmInnerOverlays.ts";
 import { areAllInputsEmpty, withEmptyInputGap } from "./emptyInputs.ts";
+import { fetchLiveController } from "./liveController.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
 import { listEntryFiles, openUnitTree, type ServiceOptions } from "./openUnitTree.ts";
 import { createUnitPlacer, type PlanInCluster } from "./placeUnits.ts";
@@ -63,6 +64,8 @@ export function createOwnershipService(
   const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined));
   const commitContext: Omit<CommitContext, "findStoredSpecs"> = {
     getSettings: planner.getRuleConfig,
+    fetchLiveController: async ({ unit: { deployer, declaredAt } }) =>
+      deployer && fetchLiveController(planner.openSession(undefined), deployer, declaredAt.file),
     async isMissing(file, { apiVersion, kind, namespace = "", name }) {
       // The commit may add it through a unit that is not part of this run.
       if ((await files.index.getRepository(file)).findObjects(kind, name).length > 0) return false;

@@ -18,6 +18,7 @@ import { addUninstalledObjects } from "../plan/commit/uninstalledObjects.ts";
 import { createUnitOrder, type UnitOrder } from "../plan/commit/unitOrder.ts";
 import { type RuleSettings, withDecision } from "../plan/decision.ts";
 import type { StoredControllers } from "./storedControllers.ts";
+import { type LiveSpecPlanner, planUnappliedReleases } from "./unappliedReleases.ts";
 
 /** A unit that was planned by itself, against the cluster as it is. */
 export interface CommitUnit {
@@ -26,25 +27,33 @@ export interface CommitUnit {
   planAgain(earlierResults: EarlierResults | undefined, changesFolder: boolean, stored: StoredSpecs | undefined): Promise<Plan>;
 }
 
-export interface CommitContext extends Pick<StoredControllers, "findStoredSpecs"> {
+export interface CommitContext extends Pick<StoredControllers, "findStoredSpecs">, Pick<LiveSpecPlanner, "fetchLiveController"> {
   getSettings(file: string): RuleSettings;
   /** Whether it is certain that neither the file's repository nor its cluster has the object. */
   isMissing(file: string, key: ObjectKey): Promise<boolean>;
 }
 
 export async function planCommit(units: readonly CommitUnit[], context: CommitContext): Promise<readonly Plan[]> {
-  const plans = await judgeAgainstEarlierUnits(units, context);
-  const missingDependencies = await findMissingDependencies(plans, createUnitOrder(plans), context);
-  function resolveBlocksAndMoves(unresolvedPlans: readonly Plan[]): readonly Plan[] {
-    const decisions = findBlockedUnits(unresolvedPlans, createUnitOrder(unresolvedPlans), missingDependencies);
+  const writtenPlans = await judgeAgainstEarlierUnits(units, context);
+  const missingDependencies = await findMissingDependencies(writtenPlans, createUnitOrder(writtenPlans), context);
+  function resolveBlocksAndMoves(unresolvedPlans: readonly Plan[], liveSpecUnitIds: ReadonlySet<string>): readonly Plan[] {
+    const decisions = findBlockedUnits(unresolvedPlans, createUnitOrder(unresolvedPlans), missingDependencies, liveSpecUnitIds);
     const decidedPlans = unresolvedPlans.map((plan) =>
       decisions.has(plan) ? withDecision(plan, decisions.get(plan), context.getSettings(plan.unit.declaredAt.file)) : plan,
     );
     return resolveMovedObjects(decidedPlans, createUnitOrder(decidedPlans));
   }
-  const resolvedPlans = resolveBlocksAndMoves(plans);
+  const resolvedWrittenPlans = resolveBlocksAndMoves(writtenPlans, new Set());
+  const livePlans = await planUnappliedReleases(resolvedWrittenPlans, {
+    fetchLiveController: context.fetchLiveController,
+    planWithSpec: async (index, own) => units[index]?.planAgain(undefined, false, { own, project: undefined }),
+  });
+  const [plans, liveSpecUnitIds] = [writtenPlans.map((plan) => livePlans.get(plan.unit.id) ?? plan), new Set(livePlans.keys())];
+  const resolvedPlans = livePlans.size === 0 ? resolvedWrittenPlans : resolveBlocksAndMoves(plans, liveSpecUnitIds);
   const softenedPlans = softenTransientFailures(plans, resolvedPlans);
-  return quietRenamedUnits(addUninstalledObjects(softenedPlans === undefined ? resolvedPlans : resolveBlocksAndMoves(softenedPlans)));
+  return quietRenamedUnits(
+    addUninstalledObjects(softenedPlans === undefined ? resolvedPlans : resolveBlocksAndMoves(softenedPlans, liveSpecUnitIds)),
+  );
 }
 
 async function judgeAgainstEarlierUnits(

@@ -8,11 +8,15 @@ import { isCertainFailure } from "../decision.ts";
 import { willUnitFail } from "../summary.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
-/** `missingDependencies` holds a dependency that is neither in the commit nor in the cluster, for each unit that has one. */
+/**
+ * `missingDependencies` holds a dependency that is neither in the commit nor in the cluster, for each unit that has one. The units of
+ * `liveSpecUnitIds` were planned with their spec in the cluster, so they do not wait for their parent.
+ */
 export function findBlockedUnits(
   plans: readonly Plan[],
   order: UnitOrder,
   missingDependencies: ReadonlyMap<string, ObjectKey>,
+  liveSpecUnitIds: ReadonlySet<string>,
 ): ReadonlyMap<Plan, UnitDecision> {
   const decisions = new Map<Plan, UnitDecision>();
   /** A unit that only waits for its parent keeps its old object, which stays ready. */
@@ -33,7 +37,7 @@ export function findBlockedUnits(
       if (!isReady) unreadyPlans.add(plan);
       return { action: "blocked", cause: "waiting", reason };
     };
-    const trigger = order.findTrigger(plan);
+    const trigger = liveSpecUnitIds.has(plan.unit.id) ? undefined : order.findTrigger(plan);
     if (trigger && (trigger.object.isDeferred || isCertainFailure(trigger.object) || decisions.has(trigger.parent)))
       return block(`${describeUnit(trigger.parent)} does not apply ${describeUnit(plan)} now`, trigger.object.live?.state !== "absent");
     const missing = missingDependencies.get(plan.unit.id);
