@@ -46,6 +46,8 @@ interface RenderRecord {
   readonly referencedObjects: Map<string, Value | undefined>;
   readonly revisions: LocalRevisions;
   isSourceUncertain: boolean;
+  /** The declaring object as built. It has the namespace that an overlay sets, which a unit that fails to render needs too. */
+  builtDeployer?: ApplyUnit["deployer"];
   isPinned: boolean;
 }
 
@@ -163,6 +165,7 @@ export function createUnitRenderer(
         ...(stored && declaration.deployer && { deployer: { ...declaration.deployer, stored } }),
       });
       throwIfUnavailable(builtUnit);
+      record.builtDeployer = builtUnit.deployer;
       const { rendering, ...deployedResult } = await discovery.render(
         declaration,
         object,
@@ -234,7 +237,7 @@ export function createUnitRenderer(
       rendering: unconfirmedRendering,
     } = await renderUnitSource(requestedUnit, { ...context, ...(recorder && { sources: recorder.sources }) }, record).catch(
       (error: unknown): RenderOutcome => ({
-        unit: requestedUnit,
+        unit: record.builtDeployer ? { ...requestedUnit, deployer: record.builtDeployer } : requestedUnit,
         rendering: {
           objects: [],
           files: new Map(),

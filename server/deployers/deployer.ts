@@ -7,7 +7,8 @@ import type { ComparisonPolicy } from "../../shared/ownership/comparison/model.t
 import type { ApplyMethod, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
-import type { ChartIdentity, UpgradeFlags } from "../render/helm/release.ts";
+import type { ChartIdentity } from "../render/chartIdentity.ts";
+import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { ComparedUnit, StepPredictions } from "./comparedUnit.ts";
 import type { UnitDiscovery } from "./discovery.ts";
 import type { FieldHandover, FieldOfObject, SettlingEdits } from "./fieldHandover.ts";

@@ -9,6 +9,7 @@ import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "..
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren } from "../../shared/typed/atPath.ts";
 import type { StaleSource } from "../sources/model.ts";
+import type { ChartIdentity } from "./chartIdentity.ts";
 
 export interface Rendering {
   readonly objects: readonly RenderedObject[];
@@ -168,6 +169,8 @@ export interface CertainFailure {
   readonly isGuard?: true;
   /** The file or folder whose absence is the cause. `confirmFailures` checks that not only this checkout lacks it. */
   readonly missingPath?: string;
+  /** The chart that fails, for a deployer that renders it only if it starts an upgrade. */
+  readonly chart?: ChartIdentity;
 }
 
 export const gapCauseByRefusalCode: Readonly<Record<RenderProblem["code"], GapCause>> = {

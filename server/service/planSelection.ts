@@ -7,6 +7,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { UnitDecision } from "../deployers/deployer.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import { readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
@@ -17,7 +18,7 @@ import { listPrerequisites, type Prerequisite } from "../plan/commit/prerequisit
 import { planRenderProblems } from "../plan/planRenderProblems.ts";
 import { createSourceTexts } from "../plan/sourceTexts.ts";
 import { listFindings } from "../plan/summary.ts";
-import { hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
+import { type CertainFailure, hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { buildFails } from "../rules/buildFails.ts";
 import { fetchLiveController } from "./liveController.ts";
@@ -172,7 +173,7 @@ async function planUnrenderableUnit(
     renderedUnit,
     isReported ? { ...config, levels: { [buildFails.code]: "off" } } : config,
     isNamedUnit(selection),
-    refusal?.failure !== undefined && (await staysSuspended(planner, renderedUnit.unit)),
+    refusal?.failure && (await decideOnFailedBuild(planner, renderedUnit.unit, refusal.failure)),
   );
   const textsByPath = new Map([
     ...renderedUnit.rendering.files,
@@ -184,11 +185,15 @@ async function planUnrenderableUnit(
   return { plan: { ...plan, findings, gaps, leftOut, texts: createSourceTexts(textsByPath, plan.objects) }, childUnits };
 }
 
-async function staysSuspended(planner: Planner, { deployer: controller, declaredAt }: ApplyUnit): Promise<boolean> {
+async function decideOnFailedBuild(
+  planner: Planner,
+  { deployer: controller, declaredAt }: ApplyUnit,
+  { chart }: CertainFailure,
+): Promise<UnitDecision | undefined> {
   const decide = findDeployer({ controller })?.decide;
-  if (controller === undefined || decide === undefined) return false;
+  if (controller === undefined || decide === undefined) return undefined;
   const liveController = await fetchLiveController(planner.openSession(undefined), controller, declaredAt.file);
-  return decide({ controller, liveController })?.cause === "suspended";
+  return decide({ controller, liveController, chart });
 }
 
 /** Whether the user named the unit, its folder or a file in that folder. */

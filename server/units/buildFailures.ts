@@ -1,7 +1,9 @@
 /** Reports the render problems on which the real tool fails too. */
+
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
+import type { UnitDecision } from "../deployers/deployer.ts";
 import type { RenderProblem } from "../render/model.ts";
 import { buildFails } from "../rules/buildFails.ts";
 import { releaseBlocked } from "../rules/helmRelease.ts";
@@ -16,13 +18,10 @@ export function locateRenderProblem({ declaredAt }: ApplyUnit, { file, range }: 
   return /\.\w+$|Kustomization$/.test(file) ? { file, range } : declaredAt;
 }
 
-/**
- * `isNamed` says whether the user asked for this unit, which matters for an overlay that nothing is known to deploy. `isSuspended` is for
- * a suspension that only the cluster shows.
- */
-export function listBuildFailures(renderedUnit: RenderedUnit, isNamed = true, isSuspended = false): readonly UnitFindingDraft[] {
+/** `isNamed` says whether the user asked for this unit, which matters for an overlay that nothing is known to deploy. */
+export function listBuildFailures(renderedUnit: RenderedUnit, isNamed = true, decision?: UnitDecision): readonly UnitFindingDraft[] {
   const { unit, name, rendering } = renderedUnit;
-  const condition = findFailureCondition(unit, isNamed, isSuspended);
+  const condition = findFailureCondition(unit, isNamed, decision);
   return listRenderProblems(renderedUnit).flatMap((problem): UnitFindingDraft | readonly never[] => {
     if (problem.failure === undefined) return [];
     const { detail = problem.message } = problem.failure;
@@ -44,9 +43,10 @@ export function listBuildFailures(renderedUnit: RenderedUnit, isNamed = true, is
 function findFailureCondition(
   { source, declaration, deployer, isBootstrap }: ApplyUnit,
   isNamed: boolean,
-  isSuspended: boolean,
+  decision: UnitDecision | undefined,
 ): string | undefined {
-  if (isSuspended || valueAt(deployer?.value, "spec", "suspend") === true) return "once it is resumed";
+  if (decision?.cause === "suspended" || valueAt(deployer?.value, "spec", "suspend") === true) return "once it is resumed";
+  if (decision?.cause === "unchanged" && decision.isChartEditable) return "once the chart version or the values change";
   return isNamed || declaration !== undefined || isBootstrap || source.kind === "chart" ? undefined : "if it is deployed";
 }
 

@@ -2,6 +2,7 @@
 
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { UnitFinding } from "../model/plan.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
 import { listBuildFailures } from "./buildFailures.ts";
@@ -13,7 +14,8 @@ import type { UnitFindingDraft } from "./unitFindingDraft.ts";
 /** A check of a rendered unit. It is synchronous and runs on each keystroke, so it reads only what `sources` already holds. */
 type UnitCheck = (build: UnitBuild, sources: SnapshotDependencies) => readonly UnitFindingDraft[];
 
-const checkBuild: UnitCheck = (build) => listBuildFailures(build);
+const checkBuild: UnitCheck = (build, { live }) =>
+  listBuildFailures(build, true, readDeployerConfig(live, build.file, build.deployer).decision);
 const unitChecks: readonly UnitCheck[] = [checkBuild, runPreflight, listHookFindings];
 
 export function listUnitFindings(sources: SnapshotDependencies, build: UnitBuild): readonly UnitFinding[] {

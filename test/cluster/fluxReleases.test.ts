@@ -68,6 +68,22 @@ describe("changed templates", () => {
   });
 });
 
+test("a template that does not render fails nothing while no upgrade starts", async () => {
+  const { code, findings } = await check("no-upgrade-happens", { "charts/shop/templates/broken.yaml": "a: {{ .Values.no.such }}\n" });
+  expect(findings).toContainEqual(expect.stringMatching(/^warning build-fails: .*will fail once the chart version or the values change/));
+  expect(code).toBe(0);
+});
+
+test("a release whose own object is not applied still follows its chart", async () => {
+  const { changes, decisions } = await check("release-reinstall", {
+    "live.yaml": [/(path: \.\/apps\/prod\n)/, "$1    suspend: true\n"],
+    [releaseFile]: [storageOption, "  maxHistory: 3\n"],
+    "charts/shop/Chart.yaml": ["name: shop", "name: store"],
+  });
+  expect(decisions).toEqual({ apps: "nothing", shop: "reinstall" });
+  expect(changes).toContain("shop: replace PersistentVolumeClaim data");
+});
+
 test("a failed upgrade may uninstall the release", async () => {
   const { findings } = await check("release-reinstall", {
     [releaseFile]: [

@@ -3,11 +3,13 @@
 import { createHash } from "node:crypto";
 import path from "node:path";
 import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { joinWithin, pathExists } from "../../files/repository.ts";
-import type { ChartIdentity, Release } from "../../render/helm/release.ts";
+import type { ChartIdentity } from "../../render/chartIdentity.ts";
+import type { Release } from "../../render/helm/release.ts";
 import { type LocatedValue, locateGeneratedText } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
-import { throwRenderErrorAt } from "../../render/refusals.ts";
+import { throwRenderError, throwRenderErrorAt, toRenderProblem } from "../../render/refusals.ts";
 import { readVersionField } from "../../render/versionFields.ts";
 import { pinOciChartAdvice } from "../../sources/address.ts";
 import { normalizeVersion } from "../../sources/versionRanges.ts";
@@ -53,31 +55,48 @@ export const helmReleaseDiscovery: UnitDiscovery = {
     const chart = await resolveChart(spec, deployer?.namespace, workspace);
     const values = await readReleaseValues(spec, deployer?.namespace, workspace);
     const crdUpgradePolicy = stringAt(spec.value, "upgrade", "crds") || "Create";
-    const { release, rendering } = await workspace.renderChart({
-      ...chart,
-      values: [...chart.values, ...values],
-      flags: [],
-      refusesDuplicateKeys: true,
-      name: composeReleaseName(name, stringAt(spec.value, "releaseName"), targetNamespace),
-      namespace: targetNamespace ?? deployer?.namespace,
-      ...(crdUpgradePolicy !== "Skip" && { upgradesCrds: crdUpgradePolicy === "Create" ? "create" : "replace" }),
-      // The deprecated skipCRDs counts only where crds is not set.
-      skipsCrds: (stringAt(spec.value, "install", "crds") || (valueAt(spec.value, "install", "skipCRDs") === true && "Skip")) === "Skip",
-      skipsHooksOn: (["install", "upgrade"] as const).filter((operation) => valueAt(spec.value, operation, "disableHooks") === true),
-      skipSchemaValidation: valueAt(spec.value, "upgrade", "disableSchemaValidation") === true,
-    });
-    const identity = rendering.chart && {
-      ...rendering.chart,
+    const identifyChart = (metadata: Pick<ChartIdentity, "name" | "version">): ChartIdentity => ({
+      ...metadata,
       versionSuffix: classifyVersionSuffix(spec.value, chart),
       valuesDigest: computeValuesDigest(values),
       isLocal: chart.remote === undefined,
-    };
+    });
+    async function addChartToFailure(error: unknown): Promise<never> {
+      const problem = toRenderProblem(error);
+      const metadata = problem.failure && chart.remote === undefined ? await readChartNameAndVersion(chart.chart, workspace) : undefined;
+      return throwRenderError(metadata ? { ...problem, failure: { ...problem.failure, chart: identifyChart(metadata) } } : problem);
+    }
+    const { release, rendering } = await workspace
+      .renderChart({
+        ...chart,
+        values: [...chart.values, ...values],
+        flags: [],
+        refusesDuplicateKeys: true,
+        name: composeReleaseName(name, stringAt(spec.value, "releaseName"), targetNamespace),
+        namespace: targetNamespace ?? deployer?.namespace,
+        ...(crdUpgradePolicy !== "Skip" && { upgradesCrds: crdUpgradePolicy === "Create" ? "create" : "replace" }),
+        // The deprecated skipCRDs counts only where crds is not set.
+        skipsCrds: (stringAt(spec.value, "install", "crds") || (valueAt(spec.value, "install", "skipCRDs") === true && "Skip")) === "Skip",
+        skipsHooksOn: (["install", "upgrade"] as const).filter((operation) => valueAt(spec.value, operation, "disableHooks") === true),
+        skipSchemaValidation: valueAt(spec.value, "upgrade", "disableSchemaValidation") === true,
+      })
+      .catch(addChartToFailure);
+    const identity = rendering.chart && identifyChart(rendering.chart);
     return {
       release: { ...release, ...(identity && { identity }) },
-      rendering: await applyPostRenderers(rendering, object, release, workspace),
+      rendering: await applyPostRenderers(rendering, object, release, workspace).catch(addChartToFailure),
     };
   },
 };
+
+async function readChartNameAndVersion(
+  folder: string,
+  workspace: UnitWorkspace,
+): Promise<Pick<ChartIdentity, "name" | "version"> | undefined> {
+  const text = await workspace.readText(path.join(folder, "Chart.yaml"), workspace.repository.top).catch(() => undefined);
+  const [name, version] = ["name", "version"].map((key) => stringAt(readDocumentsAsKubectl(text ?? "").documents[0], key));
+  return name === undefined || version === undefined ? undefined : { name, version };
+}
 
 function classifyVersionSuffix(spec: Value, { hasUnknownVersion }: ResolvedChart): ChartIdentity["versionSuffix"] {
   if (!hasUnknownVersion) return undefined;

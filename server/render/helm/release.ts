@@ -1,9 +1,11 @@
 /** A release is a chart with its name, namespace and values: the arguments of `helm upgrade --install`, as plain data. */
+
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { HelmCapabilities } from "../../cluster/ports.ts";
 import type { DeployerObject } from "../../files/gitOps.ts";
 import type { ResolvedProjectConfig } from "../../files/projectConfig.ts";
 import type { RemoteSource } from "../../sources/model.ts";
+import type { ChartIdentity } from "../chartIdentity.ts";
 import type { LocatedValue } from "../locatedValues.ts";
 
 export interface Release {
@@ -56,17 +58,6 @@ export interface Release {
   readonly rules?: ResolvedProjectConfig;
   /** The Flux or Argo CD object that declares the release. */
   readonly deployer?: DeployerObject;
-}
-
-/** What tells one release of a chart from the next. */
-export interface ChartIdentity {
-  readonly name: string;
-  readonly version: string;
-  /** What the deployer appends to the version: the source's revision, something that stays while the spec does, or something unknown. */
-  readonly versionSuffix: "revision" | "stable" | "unknown" | undefined;
-  readonly valuesDigest: string | undefined;
-  /** Whether the chart is in this repository. */
-  readonly isLocal: boolean;
 }
 
 /** Whether a first install creates the missing CRDs of `crds/`. */
