@@ -15,7 +15,7 @@ import type { FindingGroup, FindingOccurrence } from "./reports/findingGroups.ts
 /** With fewer objects or units, a new application is as likely as the wrong cluster. */
 const [minObjects, minUnits] = [5, 3];
 const [minObjectsWithoutError, maxExistingShare] = [20, 0.1];
-const [maxListedFindings, maxListedNotes] = [8, 8];
+const [maxListedFindings, maxListedNotes] = [8, 6];
 
 const isMissingPrerequisite = ({ code, severity }: FindingOccurrence["finding"]): boolean =>
   severity === "error" && (code === unknownKind.code || code === namespaceMissing.code);
@@ -46,7 +46,7 @@ function countUnits(plans: readonly Plan[]): number {
 
 /** Whether reports are cut short. Those of a single unit never are, so that naming one shows everything. */
 export function needsShortReport(plans: readonly Plan[]): boolean {
-  return describeWrongCluster(plans) !== undefined && countUnits(plans) >= minUnits;
+  return describeWrongCluster(plans) !== undefined && countUnits(plans) > 1;
 }
 
 /** Lists one line for all missing kinds, one for all missing namespaces, and one for each of the most severe other findings. */

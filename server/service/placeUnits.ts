@@ -157,6 +157,8 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     const { unit, objects } = outline;
     const lineageIds = new Set(listUnitAndAncestors(unit).map(({ id }) => id));
     const rivals = findRivals(unit, objects, await listTrackers(unit)).filter(({ id }) => !lineageIds.has(id));
+    // A unit that matched the cluster before the change runs here, which saves planning its rivals.
+    if (rivals.length > 1 && (await (await getEvidence(unit)).readBeforeChange()).isUpToDate) return undefined;
     for (const rival of rivals) {
       const [own, other] = await Promise.all([getEvidence(unit), getEvidence(rival)]);
       if (compareWithRival(own, other) === "apart" || isNamed(unit, [rival])) continue;

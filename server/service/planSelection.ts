@@ -25,7 +25,7 @@ import { fetchLiveController } from "./liveController.ts";
 import { withRefusedDocuments } from "./namedFiles.ts";
 import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";
 import type { UnitSelection, Workspace } from "./selectUnits.ts";
-import { createConfigErrorPlan, createCrashPlan, createUnusedFilePlan, withUnusedInputs } from "./unplannedInputs.ts";
+import { createConfigErrorPlan, createCrashPlan, createUnusedFilePlan, isUnusedComponent, withUnusedInputs } from "./unplannedInputs.ts";
 
 export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher {
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;
@@ -81,6 +81,9 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
   };
   const needsFieldTracing = options.locations === true || (!isWhole && writtenInputs.length < inputs.length);
   const renderedUnit = await render(needsFieldTracing ? "fields" : "objects");
+  // A component's patches fail without the objects of a kustomization that uses it.
+  if (renderedUnit.rendering.refusal?.code === "failed" && isUnusedComponent(selection))
+    return { plan: createUnusedFilePlan(selection, planner.getRuleConfig(unit.declaredAt.file)), childUnits: [] };
   if (renderedUnit.rendering.refusal !== undefined) return planUnrenderableUnit(planner, selection, renderedUnit, options);
 
   const unchangedInputs = renderedUnit.isPinned ? [] : writtenInputs;

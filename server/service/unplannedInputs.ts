@@ -27,7 +27,7 @@ export function createConfigErrorPlan(files: WorkspaceFiles, { unit }: UnitSelec
 
 /** Creates the plan of a file that no kustomization uses, which has only a note. */
 export function createUnusedFilePlan({ unit, inputs }: UnitSelection, config: Pick<Snapshot, "levels" | "ignores">): Plan {
-  const [{ file }, text] = [unit.declaredAt, inputs[0]?.text ?? ""];
+  const [{ file }, text] = [unit.declaredAt, inputs.find((input) => input.path === unit.declaredAt.file)?.text ?? ""];
   const line = /^apiVersion:.*/m.exec(text);
   const range = { start: line?.index ?? 0, end: (line?.index ?? 0) + (line?.[0].length ?? 0) };
   const statement = {
@@ -37,6 +37,13 @@ export function createUnusedFilePlan({ unit, inputs }: UnitSelection, config: Pi
   } as const;
   const finding = createUnitFinding({ rule: unusedFile, ...statement, file, range }, config, text);
   return assemblePlan(unit, [{ findings: finding === undefined ? [] : [finding], texts: new Map([[file, text]]) }]);
+}
+
+/** Whether the unit is a component that was only found in a folder. Nothing includes it, or it would not be a unit. */
+export function isUnusedComponent({ unit, inputs }: UnitSelection): boolean {
+  const isComponent = ({ path: file, text, isNamed }: InputFileText): boolean =>
+    !isNamed && file === unit.declaredAt.file && /^kind: Component\b/m.test(text);
+  return unit.deployer === undefined && inputs.some(isComponent);
 }
 
 export function createCrashPlan({ unit }: UnitSelection, error: unknown): Plan {
@@ -56,10 +63,10 @@ export function withUnusedInputs(plan: Plan, { unit, rendering }: RenderedUnit, 
   if (inputs.length === 0 || rendering.objects.length + plan.objects.length + plan.gaps.length > 0) return { ...plan, leftOut };
   const reason = `${unit.name} renders no objects`;
   // A component that only patches has nothing to apply until a kustomization uses it.
-  const isUnusedComponent = inputs.some(({ text, isNamed }) => !isNamed && /^kind: Component\b/m.test(text));
+  const isComponent = inputs.some(({ text, isNamed }) => !isNamed && /^kind: Component\b/m.test(text));
   // kubectl rejects an empty apply, so that is a gap. For a GitOps controller an empty folder is a common placeholder, so it only gets a
   // note.
-  return unit.deployer === undefined && !isUnusedComponent
+  return unit.deployer === undefined && !isComponent
     ? { ...plan, leftOut, gaps: [{ ...unit.declaredAt, cause: "invalid-input", reason, nextStep: "List its manifests under resources" }] }
     : { ...plan, leftOut, notes: [...(plan.notes ?? []), reason] };
 }

@@ -89,3 +89,10 @@ test("a change selects the unrendered source or unused file that it touches, and
   expect(units).toEqual(["environments/a: unsupported"]);
   expect(report.findings.map(({ code }) => code)).toEqual(["unused-file"]);
 });
+
+test("a component that nothing uses is a note", async () => {
+  const component = "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\npatches: [{path: patch.yaml}]\n";
+  const root = folder({ ...app, "extra/kustomization.yaml": component, "extra/patch.yaml": patch });
+  const { code, report } = await checkEnvironments(root, "-R -f . --strict", {});
+  expect([code, report.findings.map(({ file, code }) => `${file} ${code}`)]).toEqual([0, ["extra/kustomization.yaml unused-file"]]);
+});
