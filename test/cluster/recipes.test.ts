@@ -153,10 +153,12 @@ test("the workflow keeps one comment while a pull request changes", async () => 
 test("the Action checks a chart that its arguments name, and posts nothing for an empty plan", async () => {
   const github = await startGithub();
   commitOnBase({});
-  const args = "--helm=deploy/chart\n--release=shop\n--namespace=recipes\n--out-of-scope=Secret,unlisted-kinds\n";
+  const args = "--helm=deploy/chart\n--release=shop\n--namespace=recipes\n--strict\n--out-of-scope=Secret,unlisted-kinds\n";
   const result = await runWorkflow(github, { args, "changed-since": "" });
   expect(result).toMatchObject({ code: 0, summary: expect.stringContaining("No changes: 2 unchanged") });
   expect(github.comments).toEqual([]);
+  const unaccepted = await runWorkflow(github, { args: args.replace(/--out-of-scope.*\n/, ""), "changed-since": "" });
+  expect(unaccepted).toMatchObject({ code: 1, summary: expect.stringContaining("may be pending") });
 });
 
 test("the Action compares with the base, without the cluster", async () => {
