@@ -6,15 +6,21 @@ import { stringify } from "yaml";
 
 type Files = Record<string, string>;
 
-const applicationsPerNamespace = 7;
+const [namespacesPerRoot, applicationsPerNamespace] = [12, 7];
 const kustomize = "kustomize.config.k8s.io";
 const sourceRef = { kind: "GitRepository", name: "flux-system", namespace: "flux-system" };
 
-/** The files of a repository with about `kustomizationCount` kustomization.yaml files, all below `kubernetes`. */
+/**
+ * The files of a repository with about `kustomizationCount` kustomization.yaml files, all below `kubernetes`. Each hundred has a root of
+ * its own, since kustomize's time for one build grows with the square of its objects.
+ */
 export function createFluxRepository(kustomizationCount: number): Files {
-  const namespaces = Array.from({ length: Math.round((kustomizationCount - 5) / (applicationsPerNamespace + 1)) }, (_, at) => `team${at}`);
-  const files = Object.assign({ "cluster/root.yaml": print(createRoot()) }, ...[components, operators, ...namespaces.map(createNamespace)]);
-  return within("kubernetes", files);
+  const groups = Array.from({ length: Math.ceil(kustomizationCount / 100) }, (_, index) => `apps${index}`);
+  const namespaces = groups.flatMap((group, groupIndex) =>
+    Array.from({ length: namespacesPerRoot }, (_, index) => createNamespace(group, groupIndex * namespacesPerRoot + index)),
+  );
+  const roots = { "cluster/roots.yaml": print(...groups.map(createRoot)) };
+  return within("kubernetes", Object.assign(roots, components, operators, ...namespaces));
 }
 
 function print(...objects: readonly object[]): string {
@@ -39,7 +45,7 @@ function createFolder(files: Files, fields: object = {}): Files {
   return { ...files, "kustomization.yaml": print(kustomization) };
 }
 
-function createRoot(): object {
+function createRoot(folder: string): object {
   const patchAll = (group: string, version: string, kind: string, spec: object): object => ({
     target: { group, kind },
     patch: stringify(createObject(`${group}/${version}`, kind, "_", spec)),
@@ -47,7 +53,7 @@ function createRoot(): object {
   const releaseDefaults = { install: { crds: "CreateReplace" }, upgrade: { crds: "CreateReplace", remediation: { retries: 2 } } };
   const childDefaults = { patches: [patchAll("helm.toolkit.fluxcd.io", "v2", "HelmRelease", releaseDefaults)] };
   const patches = [patchAll("kustomize.toolkit.fluxcd.io", "v1", "Kustomization", childDefaults)];
-  return { ...createKustomization("", { path: "./kubernetes/apps", patches }), metadata: { name: "apps", namespace: "flux-system" } };
+  return { ...createKustomization("", { path: `./kubernetes/${folder}`, patches }), metadata: { name: folder, namespace: "flux-system" } };
 }
 
 function variable(name: string, fallback?: string): string {
@@ -101,9 +107,9 @@ export function printLargeCrd(kind: string, group: string): string {
   return print(createObject("apiextensions.k8s.io/v1", "CustomResourceDefinition", `${plural}.${group}`, spec));
 }
 
-const operators: Files = within("apps/operators", {
+const operators: Files = within("apps0/operators", {
   ...createFolder(
-    { "sync.yaml": print(createKustomization("crds", { path: "./kubernetes/apps/operators/crds" })) },
+    { "sync.yaml": print(createKustomization("crds", { path: "./kubernetes/apps0/operators/crds" })) },
     { namespace: "flux-system" },
   ),
   ...within(
@@ -114,7 +120,8 @@ const operators: Files = within("apps/operators", {
   ),
 });
 
-function createNamespace(namespace: string, namespaceIndex: number): Files {
+function createNamespace(group: string, namespaceIndex: number): Files {
+  const namespace = `team${namespaceIndex}`;
   const names = Array.from({ length: applicationsPerNamespace }, (_, at) => `app${namespaceIndex * applicationsPerNamespace + at}`);
   const fields = {
     namespace,
@@ -122,14 +129,17 @@ function createNamespace(namespace: string, namespaceIndex: number): Files {
     resources: ["namespace.yaml", ...names.map((name) => `${name}/sync.yaml`)],
   };
   const namespaceObject = { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } };
-  const applications = names.map((name, index) => within(name, createApplication(namespace, name, index)));
-  return within(`apps/${namespace}`, Object.assign(createFolder({ "namespace.yaml": print(namespaceObject) }, fields), ...applications));
+  const applications = names.map((name, index) => within(name, createApplication(group, namespace, name, index)));
+  return within(
+    `${group}/${namespace}`,
+    Object.assign(createFolder({ "namespace.yaml": print(namespaceObject) }, fields), ...applications),
+  );
 }
 
 /** `index` is the application's place in its namespace, and decides what it has. */
-function createApplication(namespace: string, name: string, index: number): Files {
+function createApplication(group: string, namespace: string, name: string, index: number): Files {
   const sync = createKustomization(name, {
-    path: `./kubernetes/apps/${namespace}/${name}/app`,
+    path: `./kubernetes/${group}/${namespace}/${name}/app`,
     targetNamespace: namespace,
     dependsOn: [{ name: "crds", namespace: "flux-system" }],
     ...(index % 3 === 0 && { components: ["../../../../components/backup"] }),
