@@ -1,6 +1,7 @@
 /** Plans the units of one commit together, for deployers whose controllers apply them in a known order. */
 
 import type { ObjectKey } from "../cluster/ports.ts";
+import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { StoredSpecs } from "../files/gitOps.ts";
 import type { EarlierResults, Plan } from "../model/plan.ts";
 import { findBlockedUnits } from "../plan/commit/blockedUnits.ts";
@@ -17,6 +18,7 @@ import { softenTransientFailures } from "../plan/commit/transientFailures.ts";
 import { addUninstalledObjects } from "../plan/commit/uninstalledObjects.ts";
 import { createUnitOrder, type UnitOrder } from "../plan/commit/unitOrder.ts";
 import { type RuleSettings, withDecision } from "../plan/decision.ts";
+import { maxUnitsAtOnce } from "./concurrency.ts";
 import type { StoredControllers } from "./storedControllers.ts";
 import { type LiveSpecPlanner, planUnappliedReleases } from "./unappliedReleases.ts";
 
@@ -62,16 +64,17 @@ async function judgeAgainstEarlierUnits(
 ): Promise<readonly Plan[]> {
   const order = createUnitOrder(units.map(({ plan }) => plan));
   const provided = units.flatMap(({ plan, prerequisites }) => prerequisites.map((prerequisite) => ({ ...prerequisite, provider: plan })));
-  const plans: Plan[] = [];
-  for (const { plan, planAgain } of units) {
+  async function judge({ plan, planAgain }: CommitUnit): Promise<Plan> {
     const needs = listNeeds(plan, provided, order);
     const earlierResults = collectEarlierResults(plan, needs);
     const changesFolder = isPointedAtOtherFolder(plan, order);
     const stored = findStoredSpecs(plan);
     const needsNewPlan = earlierResults !== undefined || changesFolder || stored !== undefined;
     const currentPlan = needsNewPlan ? await planAgain(earlierResults, changesFolder, stored) : plan;
-    plans.push(reportLatePrerequisites(currentPlan, needs, getSettings));
+    return reportLatePrerequisites(currentPlan, needs, getSettings);
   }
+  const plans: Plan[] = [];
+  for await (const plan of mapConcurrently(units, maxUnitsAtOnce, judge)) plans.push(plan);
   return plans;
 }
 
