@@ -193,6 +193,6 @@ function selectMatchingDocuments(text: string, pattern: RegExp): readonly string
   return documentTexts.filter((documentText) => pattern.test(documentText));
 }
 
-function isCrd(object: Value): boolean {
+export function isCrd(object: Value): boolean {
   return stringAt(object, "kind") === crdKind && stringAt(object, "apiVersion") === "apiextensions.k8s.io/v1";
 }

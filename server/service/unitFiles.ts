@@ -2,14 +2,13 @@
  * Provides the `Files` view for a single unit's session. The service has already scanned the disk for all units, so this view never rescans
  * it.
  */
-import { printJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds, parseCrds } from "../files/customKinds.ts";
+import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds, isCrd, parseCrds } from "../files/customKinds.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import type { InputFileText } from "../model/plan.ts";
 
@@ -75,9 +74,8 @@ export function createUnitFilesFactory(
 
 /** The CRDs that a unit renders, and those in a chart's crds folder. */
 const listUnitCrds = memoize(({ rendering }: RenderedUnit): readonly CrdWithFile[] => {
-  const renderedCrds = rendering.objects.filter(({ value }) => stringAt(value, "kind") === "CustomResourceDefinition");
-  const crdTexts = [...renderedCrds.map(({ value }) => printJson(value)), ...(rendering.crds ?? [])];
-  return crdTexts.flatMap((text) => parseCrds(text, undefined).definitions);
+  const renderedCrds = rendering.objects.flatMap(({ value }) => (isCrd(value) ? { crd: value, file: undefined } : []));
+  return [...renderedCrds, ...(rendering.crds ?? []).flatMap((text) => parseCrds(text, undefined).definitions)];
 });
 
 function parseDocsMentioningNamespace(text: string): readonly Value[] {
