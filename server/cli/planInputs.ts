@@ -42,11 +42,11 @@ export async function planInputs(
 ): Promise<PlanRun | undefined> {
   const { base } = options;
   if (base !== undefined) {
-    // The base reads stdin too. Without a schema, lists merge differently only where another manager is involved.
+    // The base reads stdin too.
     let stdin: Promise<Uint8Array> | undefined;
     return planWithSavedLiveFiles(
       { inputs: [], problems: [] },
-      { ...options, allowsProjectConfigContext: true, readRelease: false, outOfScope: [...(options.outOfScope ?? []), "no-schema"] },
+      { ...options, allowsProjectConfigContext: true, readRelease: false },
       { ...environment, stdin: () => (stdin ??= environment.stdin()), cluster: async () => createUnknownCluster(base) },
       { ...request, readReleases: { onRead: () => undefined, onProblem: () => undefined } },
     );

@@ -2,7 +2,7 @@
  * The cluster that one unit is planned against in a run with `--base`. It has what the base applied. An object that the unit sends and the
  * base lacks is absent; anything else is unknown, since a real cluster has more than the repository shows.
  */
-import { isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
@@ -106,7 +106,10 @@ function simulate(cluster: Cluster, view: ClusterView, sentNames: ReadonlySet<st
   };
 }
 
-/** The API server converts an object to the requested version. Without its conversion, only the name of the version can change. */
+/** Converts an object as the API server does for a CRD without a conversion webhook: only the name of the version changes. */
 function atVersion(object: Value, apiVersion: string): Value {
-  return isMap(object) && object.get("apiVersion") !== apiVersion ? new Map(object).set("apiVersion", apiVersion) : object;
+  const metadata = valueAt(object, "metadata");
+  if (!isMap(object) || !isMap(metadata) || object.get("apiVersion") === apiVersion) return object;
+  const entries = listAt(metadata, "managedFields").map((entry) => (isMap(entry) ? new Map(entry).set("apiVersion", apiVersion) : entry));
+  return new Map(object).set("apiVersion", apiVersion).set("metadata", new Map(metadata).set("managedFields", entries));
 }

@@ -96,6 +96,7 @@ describe("Flux", () => {
       { "shop/settings.yaml": undefined, "mail/settings.yaml": settings("a") },
       ["mail: replace ConfigMap settings", "shop: delete ConfigMap settings", "warning removes-object"],
     ],
+    ["a custom resource without a schema, at a new version", { "cluster/mail.yaml": flux("mail").replace("/v1", "/v2").replace("1h", "2h") }, ["root: update Kustomization mail"]],
     ["a broken build", { "shop/kustomization.yaml": "resources: [missing.yaml]\n" }, ["error build-fails"]],
   ])("%s", async (_, change, lines) => expect(await planAfter(tree, change, "-R -f cluster")).toEqual(lines));
 
