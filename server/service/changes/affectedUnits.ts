@@ -4,8 +4,6 @@
  */
 import path from "node:path";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
-import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
 import { createDeclaredUnit } from "../../catalog/units.ts";
 import { getOrCompute } from "../../common/maps.ts";
@@ -15,7 +13,7 @@ import { formatKindNamespaceName } from "../../files/indexedFile.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
 import { projectConfigName } from "../../files/projectConfig.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits } from "../unitTree.ts";
-import { createFileClosure, createTextLoader, isPathChanged, listUnitPaths, type Sides } from "./changedInputs.ts";
+import { createFileClosure, createTextLoader, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";
 import {
   haveOtherComments,
   haveOtherOutput,
@@ -78,27 +76,9 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     reach.includes(former) ||
     hasReachedOuterParent(unit);
 
-  async function hasChangedInput(unit: ApplyUnit, former: ApplyUnit): Promise<boolean> {
-    const formerPaths = listUnitPaths(former, revision.folder).map((target) => toWorkingTreePath(revision, target));
-    for (const target of new Set([...listUnitPaths(unit, revision.root), ...formerPaths]))
-      if (path.isAbsolute(target) && (unit.source.kind !== "files" || holdsObjects(target)) && (await isPathChanged(changed, target)))
-        return true;
-    const { references = [], isManifest = true, file = "" } = unit.declaration ?? {};
-    // Values from a Secret are never read, and a helmfile's other settings are not part of a release's entry.
-    const hasChangedSecret = references.some((reference) => reference.startsWith("Secret ") && reach.hasChangedSecret(reference.slice(7)));
-    return hasChangedSecret || (!isManifest && changed.files.has(file) && haveOtherSettings(file));
-  }
-
-  /** A recursive search also finds workflows and other YAML that no apply sends. */
-  function holdsObjects(file: string): boolean {
-    const texts = [head.inputTexts.get(file), base.inputTexts.get(toMountPath(revision, file))];
-    return texts.some((text) => text !== undefined && (couldBeManifest(text) || isLockedByGitCrypt(text)));
-  }
-
-  function haveOtherSettings(helmfile: string): boolean {
-    const withoutReleases = (text = ""): string => text.replace(/^releases:.*(?:\n[ \t#-].*|\n(?=\n))*/gm, "");
-    return withoutReleases(base.inputTexts.get(toMountPath(revision, helmfile))) !== withoutReleases(head.inputTexts.get(helmfile));
-  }
+  /** Helm values from a Secret are never read, so only its name tells. */
+  const hasChangedSecret = ({ declaration }: ApplyUnit): boolean =>
+    declaration?.references?.some((reference) => reach.hasChangedSecret(reference)) === true;
 
   function pairChildren(after: BuiltUnit, before: BuiltUnit | undefined): readonly UnitPair[] {
     const formerChildren = new Map(before?.children.flatMap((child) => [child.id, getIdentity(child)].map((key) => [key, child] as const)));
@@ -133,11 +113,12 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     async function differs(formerUnit: ApplyUnit, formerChildren: readonly ApplyUnit[]): Promise<boolean> {
       const keptIds = new Set(children.map((child) => child.former?.id));
       if (formerChildren.some(({ id }) => !keptIds.has(id))) return true;
-      if (was === undefined || is === undefined) return was !== is || hasChangedInput(unit, formerUnit);
+      if (was === undefined || is === undefined) return was !== is || hasChangedInput(sides, changed, unit, formerUnit);
       if (!isAsBuilt && isRedeclared(was.unit, is.unit)) return true;
       if (haveOtherOutput(was, is, revision) || haveOtherComments(was, is, revision)) return true;
       if (is.rendering.objects.some(({ value }) => usesVariable(value, changedVariables))) return true;
-      return isPartlyKnown(is.rendering) && (references.length > 0 || (!is.isPinned && hasChangedInput(is.unit, was.unit)));
+      if (!isPartlyKnown(is.rendering)) return false;
+      return references.length > 0 || hasChangedSecret(is.unit) || (!is.isPinned && hasChangedInput(sides, changed, is.unit, was.unit));
     }
     // Plain manifests without a counterpart need not be new: the change may have removed the kustomization that listed them.
     const isAffected = isKnownToDiffer || (await differs(former ?? unit, before?.children ?? []));

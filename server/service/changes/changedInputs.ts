@@ -1,6 +1,8 @@
 /** Follows changed files through the repository's indexes, in base and head, to the folders that they are part of. Nothing is rendered. */
 import path from "node:path";
-import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, listScalars, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
@@ -148,9 +150,38 @@ function listFixedPathPrefixes(value: Value): readonly string[] {
 }
 
 /** Whether a path from which a unit is built has changed. In a folder with a kustomization, only what that includes counts. */
-export async function isPathChanged(changed: FileClosure, target: string): Promise<boolean> {
+async function isPathChanged(changed: FileClosure, target: string): Promise<boolean> {
   if (listFolderAndAncestors(target).some((ancestor) => changed.files.has(ancestor))) return true;
   if (!changed.covers(target)) return false;
-  const isIncluded = kustomizationNames.some((name) => changed.files.has(path.join(target, name)));
+  const isIncluded = [...kustomizationNames, "Chart.yaml"].some((name) => changed.files.has(path.join(target, name)));
   return isIncluded || changed.hasFolder() || !(await hasKustomization(target));
+}
+
+/** Whether a file that a unit reads has changed, as far as that shows without rendering it. `former` is the unit in the base. */
+export async function hasChangedInput(sides: Sides, changed: FileClosure, unit: ApplyUnit, former: ApplyUnit): Promise<boolean> {
+  const { revision } = sides;
+  const { source, declaration } = unit;
+  const formerPaths = listUnitPaths(former, revision.folder).map((target) => toWorkingTreePath(revision, target));
+  const isReadByPlugin = declaration?.sources.some(({ readMode }) => readMode === "opaque") === true;
+  for (const target of new Set([...listUnitPaths(unit, revision.root), ...formerPaths])) {
+    if (!path.isAbsolute(target) || (source.kind === "files" && !holdsObjects(sides, target))) continue;
+    if (isReadByPlugin ? changed.covers(target) : await isPathChanged(changed, target)) return true;
+  }
+  if (declaration?.isManifest !== false) return false;
+  // A release of a helmfile also depends on the settings around it, and on the files that those and its own entry name.
+  const [settingsBefore, settings = ""] = getInputTexts(sides, declaration.file).map((text) => text?.replace(releasesPattern, ""));
+  const names = [...settings.split(/[^\w./-]+/), ...listScalars(declaration.value).map(String)];
+  return (settingsBefore ?? "") !== settings || names.some((name) => changed.files.has(path.resolve(declaration.file, "..", name)));
+}
+
+const releasesPattern = /^releases:.*(?:\n[ \t#-].*|\n(?=\n))*/gm;
+
+/** Returns an input's texts in base and head. */
+function getInputTexts({ head, base, revision }: Sides, file: string): readonly (string | undefined)[] {
+  return [base.inputTexts.get(toMountPath(revision, file)), head.inputTexts.get(file)];
+}
+
+/** A recursive search also finds workflows and other YAML that no apply sends. */
+function holdsObjects(sides: Sides, file: string): boolean {
+  return getInputTexts(sides, file).some((text) => text !== undefined && (couldBeManifest(text) || isLockedByGitCrypt(text)));
 }

@@ -21,13 +21,14 @@ export interface Reach {
   includes(unit: ApplyUnit): boolean;
   /** Extends the reach to whatever refers to these changed objects. Resolves to true if that is news. */
   addChangedObjects(objects: readonly Value[]): Promise<boolean>;
-  /** Whether a Secret of this name has changed. */
-  hasChangedSecret(name: string): boolean;
+  /** Whether a reference such as "Secret db" names a Secret that has changed. */
+  hasChangedSecret(reference: string): boolean;
 }
 
 /** The kinds from which deployers take variables, values and sources, by name. */
 const referencedKindPattern = /^(?:ConfigMap|Secret|HelmChart|Bucket|ExternalArtifact)$|Repository$/;
 const referencedKindTextPattern = /ConfigMap|Secret|HelmChart|Bucket|Artifact|Repository/;
+const wordSeparator = /[^\w.-]+/;
 const maxFileBytes = 32 * 1024 * 1024;
 
 export function isReferenceable(object: Value): boolean {
@@ -56,7 +57,7 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
   /** A reference is found by its text alone, because patches, templates and variables can add one anywhere. */
   const mentionsChange = (text: string): boolean =>
     text
-      .split(/[^\w.-]+/)
+      .split(wordSeparator)
       .some((word, index, words) => fileNames.has(word) || (objectNames.has(word) && /^(?:name|value)$/.test(words[index - 1] ?? "")));
 
   async function addMentioningFiles(): Promise<void> {
@@ -73,7 +74,7 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
     for (const object of hasDeployers ? objects.filter(isReferenceable) : []) {
       const name = stringAt(object, "metadata", "name") ?? "";
       objectNames.add(name);
-      if (stringAt(object, "kind") === "Secret") secretNames.add(name);
+      if (stringAt(object, "kind") === "Secret") secretNames.add(`Secret ${name}`);
     }
     return objectNames.size + secretNames.size > countBefore;
   }
@@ -93,22 +94,15 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
   await reached.add(changed.files);
   for (const file of revision.changedFiles) {
     const includingFolders = listIncludingFolders(sides, file);
-    const isDeclared = [file, ...includingFolders].flatMap(listFolderAndAncestors).some((target) => listDeclaringFiles(target).length > 0);
+    if ([file, ...includingFolders].flatMap(listFolderAndAncestors).some((target) => listDeclaringFiles(target).length > 0)) continue;
     // The indexes lack rare kinds of references, such as a kustomization's `openapi` or an Application's `fileParameters`.
-    if (includingFolders.length === 0 && !isDeclared)
-      fileNames.add(
-        path
-          .basename(file)
-          .split(/[^\w.-]+/)
-          .at(-1) ?? "",
-      );
-    // A build can point a deployer at a folder in ways that the index misses. If the folder is an input, it is a unit anyway.
-    const isInput = head.inputTexts.has(file) || base.inputTexts.has(toMountPath(revision, file));
-    reachesEverything ||=
-      hasDeployers &&
-      !isDeclared &&
-      !isInput &&
-      (includingFolders.length > 0 || (/\.(?:ya?ml|json)$/.test(file) && couldBeManifest(await readText(file))));
+    if (includingFolders.length === 0) fileNames.add(getLastWord(file));
+    const isApplicable = includingFolders.length > 0 || (/\.(?:ya?ml|json)$/.test(file) && couldBeManifest(await readText(file)));
+    if (!hasDeployers || !isApplicable) continue;
+    // A patch can point a deployer at a folder that no object names as written.
+    for (const folder of includingFolders.length > 0 ? includingFolders : [path.dirname(file)]) fileNames.add(getLastWord(folder));
+    // If the file is no input, it would not even be checked by itself, so nothing is ruled out.
+    reachesEverything ||= !head.inputTexts.has(file) && !base.inputTexts.has(toMountPath(revision, file));
   }
   if (objectNames.size + fileNames.size > 0) await addMentioningFiles();
   // What templates and generators declare is known only from their output, so that is always compared.
@@ -126,7 +120,7 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
       return (
         reachesEverything ||
         reached.hasFolder() ||
-        changed.files.has(declaringFile) ||
+        (declaration?.isManifest === false ? reached : changed).files.has(declaringFile) ||
         paths.some(reached.covers) ||
         settingFolders.some((folder) => [declaringFile, ...paths].some((unitPath) => isWithin(unitPath, folder))) ||
         (declaration !== undefined && objectNames.size + fileNames.size > 0 && mentionsChange(printDeclaration(declaration)))
@@ -137,11 +131,15 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
       await addMentioningFiles();
       return true;
     },
-    hasChangedSecret: (name) => secretNames.has(name),
+    hasChangedSecret: (reference) => secretNames.has(reference),
   };
 }
 
 export const printDeclaration: (declaration: { readonly value: Value }) => string = memoize(({ value }) => printJson(value));
+
+function getLastWord(file: string): string {
+  return path.basename(file).split(wordSeparator).at(-1) ?? "";
+}
 
 function readText(file: string): Promise<string> {
   return readRegularFile(file, maxFileBytes).then(decodeText, () => "");

@@ -96,9 +96,19 @@ describe("Flux", () => {
       { "shop/settings.yaml": undefined, "mail/settings.yaml": settings("a") },
       ["mail: replace ConfigMap settings", "shop: delete ConfigMap settings", "warning removes-object"],
     ],
-    ["a custom resource without a schema, at a new version", { "cluster/mail.yaml": flux("mail").replace("/v1", "/v2").replace("1h", "2h") }, ["root: update Kustomization mail"]],
+    [
+      "a custom resource without a schema, at a new version",
+      { "cluster/mail.yaml": flux("mail").replace("/v1", "/v2").replace("1h", "2h") },
+      ["root: update Kustomization mail"],
+    ],
     ["a broken build", { "shop/kustomization.yaml": "resources: [missing.yaml]\n" }, ["error build-fails"]],
   ])("%s", async (_, change, lines) => expect(await planAfter(tree, change, "-R -f cluster")).toEqual(lines));
+
+  test("an encrypted Secret that is removed is deleted", async () => {
+    const secret = manifest("Secret", "login", "stringData: {word: 'ENC[AES256_GCM,data:YQ==,type:str]'}\nsops: {mac: x, version: 3.9.0}");
+    const lines = await planAfter({ ...tree, "shop/login.yaml": secret }, { "shop/login.yaml": undefined }, "-R -f cluster");
+    expect(lines).toContain("shop: delete Secret login");
+  });
 
   test("environments that name the same objects are not mixed", async () => {
     const environments = {

@@ -161,15 +161,30 @@ describe("a Flux repository", () => {
   ])("%s", async (_, change, names) => expect(await listAffected(tree, change)).toEqual(names));
 });
 
+test("a release is affected by a local dependency of its chart", async () => {
+  const tree = {
+    ...chart("charts/web"),
+    ...chart("charts/common"),
+    ...chart("charts/apart"),
+    "charts/web/Chart.yaml":
+      "apiVersion: v2\nname: web\nversion: 1.0.0\ndependencies: [{name: common, version: 1.0.0, repository: 'file://../common'}, {name: db, version: 1.0.0, repository: 'oci://example.org'}]\n",
+    "argo/web.yaml": `{apiVersion: argoproj.io/v1alpha1, kind: Application, ${application("web", "path: charts/web")}}`,
+    "argo/apart.yaml": `{apiVersion: argoproj.io/v1alpha1, kind: Application, ${application("apart", "path: charts/apart")}}`,
+  };
+  expect(await listAffected(tree, { "charts/common/templates/a.yaml": account("new") }, "argo")).toEqual(["web"]);
+});
+
 describe("a release that cannot be rendered", () => {
   const tree: Tree = {
     "deploy/helmfile.yaml":
-      "releases:\n- {name: ingress, chart: oci://example.org/ingress, version: 1.0.0, values: [ingress.yaml.gotmpl]}\n",
+      "environments: {default: {values: [env.yaml]}}\nreleases:\n- {name: ingress, chart: oci://example.org/ingress, version: 1.0.0, values: [ingress.yaml.gotmpl]}\n",
     "deploy/ingress.yaml.gotmpl": "a: {{ .Values.a }}\n",
+    "deploy/env.yaml": "a: 1\n",
     "deploy/web/a.yaml": account("a"),
   };
   test.each<[string, Tree, string[]]>([
     ["is not affected by its neighbour", { "deploy/web/a.yaml": account("b"), "notes.txt": "" }, ["deploy/web/a.yaml"]],
+    ["is affected by its environment", { "deploy/env.yaml": "a: 2\n" }, ["ingress"]],
     ["is affected by its values", { "deploy/ingress.yaml.gotmpl": "b: {{ .Values.a }}\n" }, ["ingress"]],
   ])("%s", async (_, change, names) => expect(await listAffected(tree, change, "deploy")).toEqual(names));
 });
