@@ -12,7 +12,7 @@ import { isWithin } from "../../files/findFiles.ts";
 import { formatKindNamespaceName } from "../../files/indexedFile.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
 import { projectConfigName } from "../../files/projectConfig.ts";
-import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits } from "../unitTree.ts";
+import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../unitTree.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";
 import {
   haveOtherComments,
@@ -63,7 +63,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   const pairsById = new Map<string, UnitPair>();
   const findFormerKubectlUnit = createKubectlUnitMatcher(sides);
   const findFormerUnit = (unit: ApplyUnit): ApplyUnit | undefined =>
-    pairsById.get(unit.id)?.former ?? base.selections.get(unit.id)?.unit ?? findFormerKubectlUnit(unit);
+    pairsById.get(unit.id)?.former ?? base.selections.get(unit.id)?.unit ?? findFormerKubectlUnit(unit) ?? findFormerOfLiveUnit(base, unit);
 
   /** A parent outside the run is not visited, although its patches change the unit. */
   const hasReachedOuterParent = ({ parent }: ApplyUnit): boolean =>
@@ -188,9 +188,15 @@ function createKubectlUnitMatcher({ head, base, revision }: Sides): (unit: Apply
   return (unit) => listPaths(unit).flatMap((file) => unitsByPath.get(file) ?? [])[0];
 }
 
+/** An Application that the change removes from its parent is still found in the cluster, under another ID. */
+function findFormerOfLiveUnit({ selections }: UnitTree, { declaration, tool, name }: ApplyUnit): ApplyUnit | undefined {
+  if (declaration?.isLive !== true) return undefined;
+  return [...selections.values()].find(({ unit }) => unit.tool === tool && unit.name === name)?.unit;
+}
+
 function isRedeclared({ declaration: before }: ApplyUnit, { declaration: after }: ApplyUnit): boolean {
-  // Both were read from the cluster, whose status may have moved on in between.
-  if (before?.isLive && after?.isLive) return false;
+  // A deployer object that was read from the cluster is no part of the change.
+  if (after?.isLive) return false;
   return (before && printDeclaration(before)) !== (after && printDeclaration(after));
 }
 
