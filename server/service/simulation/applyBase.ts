@@ -14,7 +14,13 @@ import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
 import type { ObjectKey, StoredRelease } from "../../cluster/ports.ts";
-import { createAppliedStatus, listTrackingMetadata, storesRelease, type TrackingMetadata } from "../../deployers/appliedState.ts";
+import {
+  createAppliedStatus,
+  isSyncHook,
+  listTrackingMetadata,
+  storesRelease,
+  type TrackingMetadata,
+} from "../../deployers/appliedState.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { hashWithProcessKey } from "../../files/processDigest.ts";
 import { readObjectKey } from "../../live/liveStore.ts";
@@ -35,13 +41,17 @@ export async function applyUnit(
     { snapshots: true, objectFindings: false },
   );
   const { unit = selection.unit, release, rendering } = rendered ?? {};
-  const objects = plan.objects.flatMap(({ object: key, snapshot, hook }): readonly AppliedObject[] => {
-    // Hooks, and objects whose name is not known yet, are never looked up.
-    if (snapshot?.live.state !== "absent" || hook !== undefined) return [];
+  const readableObjects = plan.objects.flatMap(({ object: key, snapshot, hook }): readonly AppliedObject[] => {
+    // An object whose name is not known yet is never looked up.
+    if (snapshot?.live.state !== "absent" || hook !== undefined || isSyncHook(unit, snapshot.object.value)) return [];
     const { source } = snapshot.live;
     const storedKey = { ...key, namespace: snapshot.kind.namespaced && source.from === "cluster" ? source.namespace : undefined };
     return [{ key: storedKey, value: storeObject(snapshot, storedKey, listTrackingMetadata(unit, release, storedKey)) }];
   });
+  const encryptedObjects = (rendering?.objects ?? []).flatMap(({ value }) =>
+    isMap(valueAt(value, "sops")) ? storeMetadata(unit, value) : [],
+  );
+  const objects = [...readableObjects, ...encryptedObjects];
   const chartCrds = (rendering?.crds ?? []).flatMap((text) => readDocumentsAsKubectl(text).documents).map(storeAsWritten);
   const isComplete = unit.source.kind !== "unavailable" && rendering?.refusal === undefined && !plan.leftOut.some(({ broken }) => broken);
   const { deployer } = unit;
@@ -90,6 +100,12 @@ function bindClaim(claim: Value): Value {
 /** Stores an object that no planned unit applies, and that is only read: a deployer object, or a CRD of a chart's `crds/`. */
 function storeAsWritten(object: Value): { readonly key: ObjectKey; readonly value: Value } {
   return { key: readObjectKey(object), value: maskSecret(object, hashWithProcessKey) };
+}
+
+/** Of an encrypted object only the metadata is known, which is enough to predict its deletion. */
+function storeMetadata(unit: ApplyUnit, object: Value): AppliedObject {
+  const stub = new Map(["apiVersion", "kind", "metadata"].map((field) => [field, valueAt(object, field) ?? null]));
+  return storeAsWritten(withTracking(stub, listTrackingMetadata(unit, undefined, readObjectKey(stub))));
 }
 
 function describeGenerated({ generatedBy, namespace }: NonNullable<ApplyUnit["deployer"]>): Readonly<Record<string, Value | undefined>> {

@@ -14,7 +14,7 @@ import type { UnitSelection } from "../selectUnits.ts";
 
 export interface AppliedObject {
   readonly key: ObjectKey;
-  /** The stored object, with Secret values masked. Undefined if the base's version is invalid or encrypted. */
+  /** The stored object, with Secret values masked. Undefined if the base's version is invalid. */
   readonly value: Value | undefined;
 }
 
@@ -90,7 +90,7 @@ function simulate(cluster: Cluster, view: ClusterView, sentNames: ReadonlySet<st
       const object = view.findObject({ ...key, namespace }) ?? view.findObject({ ...key, namespace: undefined });
       if (object?.value !== undefined)
         return { state: "live", object: atVersion(object.value, key.apiVersion), source, readAt: Date.now(), isMasked: true };
-      if (object !== undefined) return { state: "off", message: "its version in the base is invalid or encrypted", nextStep };
+      if (object !== undefined) return { state: "off", message: "its version in the base is invalid", nextStep };
       if (own?.mayHaveMore(key.kind)) return { state: "off", message: `${own.unit.name} could not be rendered in the base`, nextStep };
       return sentNames.has(`${key.kind} ${key.name}`) ? { state: "absent", source } : { state: "off", message: "no cluster was asked" };
     },

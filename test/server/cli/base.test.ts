@@ -106,8 +106,12 @@ describe("Flux", () => {
 
   test("an encrypted Secret that is removed is deleted", async () => {
     const secret = manifest("Secret", "login", "stringData: {word: 'ENC[AES256_GCM,data:YQ==,type:str]'}\nsops: {mac: x, version: 3.9.0}");
-    const lines = await planAfter({ ...tree, "shop/login.yaml": secret }, { "shop/login.yaml": undefined }, "-R -f cluster");
-    expect(lines).toContain("shop: delete Secret login");
+    const lines = await planAfter(
+      { ...tree, "shop/login.yaml": secret, "shop/kept.yaml": secret.replace("login", "kept") },
+      { "shop/login.yaml": undefined },
+      "-R -f cluster",
+    );
+    expect(lines.filter((line) => line.includes("delete"))).toEqual(["shop: delete Secret login"]);
   });
 
   test("environments that name the same objects are not mixed", async () => {
