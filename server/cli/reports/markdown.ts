@@ -10,6 +10,7 @@ import type { Plan, PlanFinding } from "../../model/plan.ts";
 import { describeOtherClusters } from "../../plan/otherCluster.ts";
 import { countActions, describeDeferredChanges, formatActionCounts, listFindings, summarize } from "../../plan/summary.ts";
 import { groupUnitsByVerdict } from "../../plan/verdicts.ts";
+import { removesObject } from "../../rules/removesObject.ts";
 import type { CheckOptions } from "../arguments.ts";
 import type { PlanRun } from "../model.ts";
 import { describeFailures } from "../textReport.ts";
@@ -131,6 +132,8 @@ function chooseTopic({ plan, finding }: FindingOccurrence): Topic {
   if (finding.severity === "error") return "errors";
   if (losesData(finding) || finding.dataLoss) return "dataLoss";
   if (plan.objects.some(({ action, findings }) => action === "delete" && findings.some((other) => other === finding))) return "deletions";
+  // An object that is renamed or changes its namespace is reported at its successor.
+  if (finding.code === removesObject.code && finding.verdict === "changes") return "deletions";
   return finding.severity === "warning" ? "warnings" : "notes";
 }
 

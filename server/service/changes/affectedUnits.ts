@@ -95,7 +95,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   async function compare({ unit, former, isAsBuilt }: UnitPair): Promise<Comparison> {
     const buildFormer = (): Promise<BuiltUnit> | undefined => former && buildUnit(base, getOrAddSelection(base, former));
     const isKnownToDiffer =
-      isReconfigured(unit) || (former === undefined ? unit.source.kind !== "files" : isAsBuilt && isRedeclared(former, unit));
+      isReconfigured(unit) || (former === undefined ? !standsForFiles(unit) : isAsBuilt && isRedeclared(former, unit));
     const [after, builtFormer] = await Promise.all([
       buildUnit(head, getOrAddSelection(head, unit)),
       isKnownToDiffer ? undefined : buildFormer(),
@@ -120,7 +120,6 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       if (!isPartlyKnown(is.rendering)) return false;
       return references.length > 0 || hasChangedSecret(is.unit) || (!is.isPinned && hasChangedInput(sides, changed, is.unit, was.unit));
     }
-    // Plain manifests without a counterpart need not be new: the change may have removed the kustomization that listed them.
     const isAffected = isKnownToDiffer || (await differs(former ?? unit, before?.children ?? []));
     return { isAffected, children, changedObjects, changedVariables };
   }
@@ -192,6 +191,11 @@ function createKubectlUnitMatcher({ head, base, revision }: Sides): (unit: Apply
 function findFormerOfLiveUnit({ selections }: UnitTree, { declaration, tool, name }: ApplyUnit): ApplyUnit | undefined {
   if (declaration?.isLive !== true) return undefined;
   return [...selections.values()].find(({ unit }) => unit.tool === tool && unit.name === name)?.unit;
+}
+
+/** Such a unit need not be new if the base lacks it: the change may only have removed what used its files. */
+function standsForFiles({ source, declaration }: ApplyUnit): boolean {
+  return source.kind === "files" || (source.kind === "unavailable" && declaration === undefined);
 }
 
 function isRedeclared({ declaration: before }: ApplyUnit, { declaration: after }: ApplyUnit): boolean {

@@ -109,9 +109,8 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
   const generatorFiles = head.files.index.listUnrenderedObjects().flatMap(({ value, file }) => (findObjectGenerator(value) ? file : []));
   await reached.add([...head.files.index.listFilesNeedingRendering(), ...generatorFiles]);
 
-  const settingFolders = revision.changedFiles.flatMap((file) =>
-    /\.sourceignore$|helmfile.*\.lock$/.test(file) ? path.dirname(file) : [],
-  );
+  const isSettingsFile = (name: string): boolean => name === ".sourceignore" || (name.startsWith("helmfile") && name.endsWith(".lock"));
+  const settingFolders = revision.changedFiles.flatMap((file) => (isSettingsFile(path.basename(file)) ? path.dirname(file) : []));
   return {
     includes(unit) {
       const { declaration, declaredAt } = unit;
