@@ -56,4 +56,13 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "drift-detection,port-edited-by-hand,nothing",
     "port-edited-by-hand,manifests-become-release",
   ],
+  "argo-cd": [
+    "move-folder-without-claim,sync-hook",
+    "server-side,adopt-from-kubectl",
+    "server-side,migrates-creator,add-existing-object",
+    "remove-confirmed-claim",
+    "edit-ignored-field",
+    "self-heal,keep-password",
+    "claim,pin-earlier-tag",
+  ],
 };
