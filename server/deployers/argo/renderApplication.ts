@@ -55,7 +55,10 @@ export async function renderApplication(application: LocatedValue, workspace: Un
   const rendering = addRenderOmissions(sourceRenderings.map((result) => result.rendering).reduce(joinRenderings), gaps);
   const release = sourceRenderings.find((result) => result.release !== undefined)?.release;
   const objects = applyDestinationNamespace(rendering.objects, fieldAt(application, "spec", "destination", "namespace"));
-  return { rendering: { ...rendering, objects }, ...(release && { release }) };
+  // Without a remote to compare the URLs with, a folder is only assumed to be the source.
+  const hasKnownSource =
+    workspace.repository.remoteUrls.length > 0 && sources.every(({ value }) => stringAt(value, "repoURL")?.includes("${") === false);
+  return { rendering: { ...rendering, objects, hasKnownSource }, ...(release && { release }) };
 }
 
 async function renderSource(originalRequest: SourceRenderRequest): Promise<RenderingWithRelease> {
