@@ -10,6 +10,7 @@ import type { ProgramResult } from "../files/runProgram.ts";
 import { writeFiles } from "../files/temporaryFolder.ts";
 import type { SourceAddress } from "./address.ts";
 import { unpackTgzArchive } from "./archive.ts";
+import type { ShareChartIndex } from "./chartIndexes.ts";
 import { FetchError, parseFetchToolError, vendorSourceAdvice } from "./fetchError.ts";
 import {
   createTooLargeError,
@@ -24,7 +25,14 @@ import {
 /** The URLs of the repositories that the user added with `helm repo add`, by name. */
 export type HelmRepositoryUrlsByName = ReadonlyMap<string, string>;
 
+interface HelmRepositories {
+  readonly urlsByName: HelmRepositoryUrlsByName;
+  readonly shareIndex: ShareChartIndex;
+}
+
 type HelmRunContext = Omit<FetchContext, "destination">;
+
+const helmCacheName = "helm-cache";
 
 /** Lists the user's Helm repositories from Helm's local configuration, without network access. */
 export async function listHelmRepositories(context: HelmRunContext): Promise<HelmRepositoryUrlsByName> {
@@ -32,14 +40,10 @@ export async function listHelmRepositories(context: HelmRunContext): Promise<Hel
   return new Map((isList(value) ? value : []).map((entry) => [stringAt(entry, "name") ?? "", stringAt(entry, "url") ?? ""]));
 }
 
-export async function fetchChart(
-  address: SourceAddress,
-  repositories: HelmRepositoryUrlsByName,
-  context: FetchContext,
-): Promise<FetchResult> {
+export async function fetchChart(address: SourceAddress, repositories: HelmRepositories, context: FetchContext): Promise<FetchResult> {
   const downloadFolder = path.join(context.scratch, "downloads");
   await mkdir(downloadFolder);
-  const { kind, url, version } = address;
+  const { kind, version } = address;
   const pullArgs = [
     "pull",
     "--destination=downloads",
@@ -50,8 +54,14 @@ export async function fetchChart(
     : pullFromRepository(address, pullArgs, repositories, context));
   const [archiveName] = await readdir(downloadFolder);
   if (result.exitCode === 0 && archiveName !== undefined) return unpackChart(path.join(downloadFolder, archiveName), context);
+  throw toPullError(result.stderr, address, context);
+}
+
+function toPullError(stderr: string, { kind, url }: SourceAddress, { scratch }: HelmRunContext): FetchError {
   const loginCommand = kind === "oci" ? `helm registry login ${url.host}` : `helm repo add NAME ${url.href} --username USER`;
-  throw parseFetchToolError(result.stderr.replaceAll(context.scratch, ""), `Log in with "${loginCommand}"`);
+  // Helm's advice to update the repository does not help, since the index was just downloaded.
+  const message = stderr.replaceAll(scratch, "").replace(". (try 'helm repo update')", "");
+  return parseFetchToolError(message, `Log in with "${loginCommand}"`);
 }
 
 async function pullFromRegistry(
@@ -69,23 +79,32 @@ async function pullFromRegistry(
   return runHelm([...pullArgs, "--plain-http", "--", reference], context);
 }
 
-/** `helm pull --repo` ignores stored logins, so a repository that the user has added is pulled by its name. */
+/**
+ * Pulls by the repository's name, because `helm pull --repo` ignores stored logins and downloads the index each time. A repository that the
+ * user has not added gets a name in a configuration of its own.
+ */
 async function pullFromRepository(
-  { url, chart, version }: SourceAddress,
+  address: SourceAddress,
   pullArgs: readonly string[],
-  repositories: HelmRepositoryUrlsByName,
+  { urlsByName, shareIndex }: HelmRepositories,
   context: HelmRunContext,
 ): Promise<ProgramResult> {
-  if (version.startsWith("sha256:")) throw new FetchError("only OCI charts have digests", "Use a version");
-  const repositoryUrl = normalizeRepositoryUrl(url.href);
-  const [repositoryName] = [...repositories].find(([, candidate]) => normalizeRepositoryUrl(candidate) === repositoryUrl) ?? [];
-  if (repositoryName === undefined)
-    return runHelm([...pullArgs, "--repository-config=none.yaml", `--repo=${repositoryUrl}`, "--", chart], context);
-  const updateResult = await runHelm(["repo", "update", "--", repositoryName], context);
-  // When `helm repo update` fails, it prints the cause on stdout, and older versions still exit with 0.
-  if (updateResult.exitCode !== 0 || updateResult.output.includes("Unable to get an update"))
-    return { ...updateResult, stderr: `${updateResult.output.toString().slice(0, 4000)}\n${updateResult.stderr}` };
-  return runHelm([...pullArgs, "--", `${repositoryName}/${chart}`], context);
+  if (address.version.startsWith("sha256:")) throw new FetchError("only OCI charts have digests", "Use a version");
+  const url = normalizeRepositoryUrl(address.url.href);
+  const [addedName] = [...urlsByName].find(([, candidate]) => normalizeRepositoryUrl(candidate) === url) ?? [];
+  const name = addedName ?? "repository";
+  const configArgs = addedName === undefined ? ["--repository-config=repositories.yaml"] : [];
+  const indexFile = path.join(helmCacheName, `${path.basename(name)}-index.yaml`);
+  await writeFiles(new Map([["repositories.yaml", JSON.stringify({ repositories: [{ name, url }] })]]), context.scratch);
+  const index = await shareIndex(url, async () => {
+    const { exitCode, output, stderr } = await runHelm(["repo", "update", ...configArgs, "--", name], context);
+    // When `helm repo update` fails, it prints the cause on stdout, and older versions still exit with 0.
+    if (exitCode !== 0 || output.includes("Unable to get an update"))
+      throw toPullError(`${output.toString().slice(0, 4000)}\n${stderr}`, address, context);
+    return readWithinLimit(path.join(context.scratch, indexFile), context.limits.chart.maxBytes);
+  });
+  await writeFiles(new Map([[indexFile, index]]), context.scratch);
+  return runHelm([...pullArgs, ...configArgs, "--", `${name}/${address.chart}`], context);
 }
 
 /** Strips a trailing slash and any credentials from a repository URL. */
@@ -98,7 +117,7 @@ export function normalizeRepositoryUrl(address: string): string {
 async function runHelm(args: readonly string[], context: HelmRunContext): Promise<ProgramResult> {
   const helm = await findTool("helm", context);
   if ("problem" in helm) throw new FetchError(helm.problem, "Install Helm");
-  const helmCacheFolder = path.join(context.scratch, "helm-cache");
+  const helmCacheFolder = path.join(context.scratch, helmCacheName);
   // Disable Helm plugins, since a repository index could name a downloader plugin's URL scheme. Use a private cache so that the user's Helm
   // cache is not changed.
   const envOverrides = {
@@ -111,10 +130,14 @@ async function runHelm(args: readonly string[], context: HelmRunContext): Promis
   return runFetchProgram(helm.path, args, context, { env: { ...helm.env, ...envOverrides } });
 }
 
-async function unpackChart(file: string, { destination, limits }: FetchContext): Promise<FetchResult> {
-  const archiveBytes = await readRegularFile(file, limits.chart.maxBytes).catch((error: unknown) => {
-    throw getErrorCode(error) === "EFBIG" ? createTooLargeError(limits.chart.maxBytes) : error;
+function readWithinLimit(file: string, maxBytes: number): Promise<Buffer> {
+  return readRegularFile(file, maxBytes).catch((error: unknown) => {
+    throw getErrorCode(error) === "EFBIG" ? createTooLargeError(maxBytes) : error;
   });
+}
+
+async function unpackChart(file: string, { destination, limits }: FetchContext): Promise<FetchResult> {
+  const archiveBytes = await readWithinLimit(file, limits.chart.maxBytes);
   const archive = await unpackTgzArchive(archiveBytes, limits.chart);
   if ("problem" in archive) throw new FetchError(`its archive ${archive.problem}`, vendorSourceAdvice);
   // Like Helm, ignore the name of the archive's top folder.

@@ -9,6 +9,7 @@ import { getErrorCode } from "../files/regularFile.ts";
 import { withTemporaryFolder } from "../files/temporaryFolder.ts";
 import { describeAddress, isImmutableAddress, namesRelease, parseSourceAddress, type SourceAddress } from "./address.ts";
 import { type CachedSource, createSourceCache, evictionGraceMs } from "./cache.ts";
+import { createChartIndexSharing } from "./chartIndexes.ts";
 import { fetchChart, type HelmRepositoryUrlsByName, listHelmRepositories, normalizeRepositoryUrl } from "./fetchChart.ts";
 import { FetchError, HostNotAllowedError, VersionGoneError } from "./fetchError.ts";
 import { defaultFetchLimits, type FetchLimits } from "./fetcher.ts";
@@ -59,6 +60,7 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
   const cache = createSourceCache(cacheFolder, context.limits.maxCacheBytes);
   const fetchSemaphore = createSemaphore(maxParallelFetches);
   const lookupsByAddress = createLruCache<string, { readonly lookup: Promise<SourceLookupState>; readonly expiresAt: number }>(4096);
+  const shareIndex = createChartIndexSharing();
   const createdAt = Date.now();
   let helmRepositoriesPromise: Promise<HelmRepositoryUrlsByName> | undefined;
 
@@ -84,7 +86,7 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
       cache.store(address, async (folders) => {
         if (authorizedAddress.kind === "git") return fetchGit(authorizedAddress, { ...context, ...folders, onRedirect });
         if (authorizedAddress.kind === "file") return fetchFile(authorizedAddress, { ...context, ...folders, onRedirect });
-        return fetchChart(authorizedAddress, await getHelmRepositories(), { ...context, ...folders });
+        return fetchChart(authorizedAddress, { urlsByName: await getHelmRepositories(), shareIndex }, { ...context, ...folders });
       }),
     );
   }

@@ -48,12 +48,22 @@ describe.each(["helm3", "helm4"])("%s", (name) => {
     expect(repository.requests).toEqual(["/index.yaml", "/web-1.2.0.tgz"]);
     expect(await resolve(chart(repository.url, "9.0.0"))).toMatchObject(missing(/9\.0\.0.* not found/, /version/));
     repository.close();
-    expect(await resolve(chart(repository.url))).toMatchObject(missing(/connection refused/, /network/));
+    expect(await createLoopbackResolver(env).resolve(chart(repository.url))).toMatchObject(missing(/connection refused/, /network/));
     expect(await createLoopbackResolver(env, { allowedHosts: [] }).resolve(range)).toEqual({
       ...lookup,
       stale: expect.objectContaining({ reason: expect.stringContaining("may be out of date") }),
     });
     expect(readdirSync(env.HOME ?? "")).toEqual(["cache"]);
+  });
+
+  test("the charts of one repository share one download of its index", async () => {
+    const repository = await startChartRepository();
+    const names = ["a", "b", "c", "d", "e"];
+    for (const chartName of names) repository.publish(chartName, "1.0.0", files);
+    const { resolve } = createLoopbackResolver(createSourceEnvironment(helm));
+    const lookups = await Promise.all(names.map((chartName) => resolve(chart(repository.url, "1.0.0", chartName))));
+    expect(lookups).toMatchObject(names.map(() => ({ state: "cached", resolved: "1.0.0" })));
+    expect(repository.requests.toSorted()).toEqual([...names.map((chartName) => `/${chartName}-1.0.0.tgz`), "/index.yaml"]);
   });
 
   test("pulls from a registry by version, range and digest, and through a mirror", async () => {
@@ -88,7 +98,7 @@ describe.each(["helm3", "helm4"])("%s", (name) => {
     expect(await resolve(chart(`${repository.url}/`))).toMatchObject({ resolved: "1.0.0" });
     expect(await resolve(chart("@private", "1.1.0"))).toMatchObject({ resolved: "1.1.0" });
     repository.close();
-    expect(await resolve(chart("private", "2.0.0"))).toMatchObject(missing(/connection refused/));
+    expect(await createLoopbackResolver(env).resolve(chart("private", "2.0.0"))).toMatchObject(missing(/connection refused/));
   });
 
   test("a malicious repository cannot escape the cache, fill it, read a local file or start a plugin", async () => {
