@@ -173,7 +173,8 @@ async function syncManually(
   for (const application of due) {
     done.add(application.metadata.uid);
     const sync = { syncOptions: getAt(application, "spec.syncPolicy.syncOptions"), syncStrategy: { hook: {} } };
-    await patch(batch, application, { operation: { initiatedBy: { username: "admin" }, sync } });
+    // Argo CD's API server clears the last operation too. Its results would otherwise count as tasks of the new one that are done.
+    await patch(batch, application, { operation: { initiatedBy: { username: "admin" }, sync }, status: { operationState: null } });
   }
   return due.length > 0 ? waitForRest(batch) : objects;
 }
