@@ -6,6 +6,7 @@ import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
 import { measureChangeExtent } from "../../shared/ownership/changedFields.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../shared/ownership/driftCorrection.ts";
 import { describeRemovals, findPossibleHelm3ReplicaResets, isPartialManifest } from "../../shared/ownership/droppedFields.ts";
+import { unknownRemovalCaveat } from "../../shared/ownership/excludedFields.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import {
   type FinalApplyOutcome,
@@ -182,7 +183,8 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
       reason,
       nextStep: `Check again once "kubectl explain ${object.kind} --api-version ${object.apiVersion}" works`,
     };
-  if (reason === unknownLastReleaseCaveat) return { cause: "unknown-input", reason, nextStep: readReleaseAdvice };
+  if (reason === unknownLastReleaseCaveat || reason === unknownRemovalCaveat)
+    return { cause: "unknown-input", reason, nextStep: readReleaseAdvice };
   if (!applier.decided) return { cause: "unknown-applier", reason, nextStep: "Name the field manager that applies it" };
   if (policy?.unmodelled?.[0] !== undefined)
     return { cause: "unsupported", reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };

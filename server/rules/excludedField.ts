@@ -19,13 +19,19 @@ export const excludedField: Rule = {
   severity: "error",
   check(snapshot, _prediction, report) {
     const { object, kind, applier } = snapshot;
-    for (const { path, stays, keepers } of findExclusiveFieldPairs(snapshot)) {
+    for (const { path, stays, keepers, mayBeRemoved } of findExclusiveFieldPairs(snapshot)) {
       if (!applier.decided || hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
       const reason = keepers.length === 0 ? "nobody has set it, so no apply removes it" : `${formatOwnerNames(snapshot, keepers)} set it`;
+      const [sentField, liveField] = [path, stays].map((field) => formatShortFieldPath(field));
+      if (mayBeRemoved) {
+        const detail = `unless the last release had ${liveField}: ${reason}, and ${sentField} can't be combined with it`;
+        report({ path, verdict: "failsIf", severity: "warning", detail, advice: "Check with --read-release", managers: keepers });
+        continue;
+      }
       report({
         path,
         verdict: "fails",
-        detail: `${formatShortFieldPath(path)} can't be combined with ${formatShortFieldPath(stays)}, which stays in the cluster (${reason})`,
+        detail: `${sentField} can't be combined with ${liveField}, which stays in the cluster (${reason})`,
         advice: "Change both fields in the cluster first, in one kubectl edit",
         managers: keepers,
       });

@@ -39,7 +39,7 @@ function withoutLateAdoption(snapshot: Snapshot): Snapshot {
 
 /** The fields for which the API server's validation rejects the merged object. */
 export function listInvalidPaths(snapshot: Snapshot): readonly FieldPath[] {
-  return [...findExclusiveFieldPairs(snapshot), ...findInvalidFields(snapshot)]
+  return [...findExclusiveFieldPairs(snapshot).filter(({ mayBeRemoved }) => !mayBeRemoved), ...findInvalidFields(snapshot)]
     .map(({ path }) => path)
     .filter((path) => !hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type));
 }

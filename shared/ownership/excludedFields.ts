@@ -26,20 +26,25 @@ interface ExclusiveFieldPair {
   readonly stays: FieldPath;
   /** The managers that own the remaining field or its descendants; empty if it is unowned. */
   readonly keepers: readonly ManagedFieldsEntry[];
+  /** Helm 3 removes a field that its last release had, whoever owns it now. Without that release, another manager's field may not stay. */
+  readonly mayBeRemoved: boolean;
 }
 
+export const unknownRemovalCaveat = "Helm 3 removes only the fields of the last release, which was not read";
+
 function computeExclusiveFieldPairs(snapshot: Snapshot): readonly ExclusiveFieldPair[] {
-  const { object, kind, live } = snapshot;
+  const { object, kind, live, applier, released } = snapshot;
   if (live.state !== "live") return [];
   const { live: liveObject } = live;
+  const isLastReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined;
   return listChangedFields(snapshot).flatMap(({ path, type, after }) => {
     const rule = exclusionRulesByStruct.get(getUnversionedGoStructName(type));
     const sentValue = rule === undefined ? undefined : valueAtPath(object.value, path, kind.type);
     if (rule === undefined || !isMap(sentValue) || !isMap(after)) return [];
-    return findPairsViolatingExclusion(path, sentValue, after, rule).map((pair) => ({
-      ...pair,
-      keepers: listRemainingOwners(liveObject, pair.stays, kind.type),
-    }));
+    return findPairsViolatingExclusion(path, sentValue, after, rule).map((pair) => {
+      const keepers = listRemainingOwners(liveObject, pair.stays, kind.type);
+      return { ...pair, keepers, mayBeRemoved: isLastReleaseUnknown && keepers.some(({ manager }) => manager !== applier.manager) };
+    });
   });
 }
 

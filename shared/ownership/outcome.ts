@@ -8,6 +8,7 @@ import { findMetadataTypeError } from "../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../manifest/placeholders.ts";
 import { getDecisiveSnapshot, listInvalidPaths } from "./decisiveWrite.ts";
 import { isEntryAdoptedByApplier } from "./deployers.ts";
+import { findExclusiveFieldPairs, unknownRemovalCaveat } from "./excludedFields.ts";
 import { findImmutableFieldChanges } from "./immutable.ts";
 import { findInvalidFields, formatValidationError } from "./invalidFields.ts";
 import { memoize } from "./memoize.ts";
@@ -123,6 +124,7 @@ function markUndecidedIfDeployerMayDiffer(snapshot: Snapshot, prediction: Predic
     if (prediction.verdict === "unchanged" || computeOutcome({ ...snapshot, released: identityOnlyObject }).verdict === "refused")
       reasons.push(unknownLastReleaseCaveat);
   }
+  if (findExclusiveFieldPairs(snapshot).some(({ mayBeRemoved }) => mayBeRemoved)) reasons.push(unknownRemovalCaveat);
   return reasons.length === 0
     ? prediction
     : { verdict: "undecided", serverMessage: undefined, uncertain: [...prediction.uncertain, ...reasons] };

@@ -23,6 +23,13 @@ const mark = '\n              ^^^^^^^^^ error excluded-field "ops" set it';
 
 test("valueFrom against a value owned by another manager", () => against(container(`${from}${mark}`), container("value: a # @ops=Update")));
 
+test("Helm 3 may remove a value that was edited by hand, if its last release had it", () =>
+  against(
+    container(`${from}\n              ^^^^^^^^^ warning excluded-field unless the last release had env[A].value`),
+    container("value: a # @ops=Update"),
+    "with=helm3",
+  ));
+
 test("a volume that was defaulted to emptyDir", () => {
   const volume = (source: string): string => `spec:
   template:
