@@ -77,8 +77,10 @@ export async function openGitFolder(
   });
   const sourceFolder = { folder: joinWithin(top, gitFolder.path), top, remote };
   await checkSubmodules(sourceFolder, gitFolder, errorLocation, workspace);
+  // A tag or commit of this repository does not move. A fetched branch may be out of date, and so may the tags that a range selects among.
+  const isFixedRevision = isPinned && rangeOf === undefined && remotes.length > 0 && !url.includes("${");
   if (!(await pathExists(sourceFolder.folder)))
-    throwRenderErrorAt(
+    (isFixedRevision ? throwFailureAt : throwRenderErrorAt)(
       errorLocation,
       `${gitFolder.path} is not in ${isPinned ? `the revision ${ref}` : "the fetched repository"}`,
       "Correct the path or the revision",

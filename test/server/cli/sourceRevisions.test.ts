@@ -69,6 +69,18 @@ describe("a pinned revision", () => {
   });
 
   test.each([
+    ["v1.0.0", ["build-fails"]],
+    ["1.0.*", []],
+  ])("that lacks the path is a certain failure only if it is fixed: %s", async (targetRevision, codes) => {
+    const { root, write } = cloneWithTag();
+    const moved = application("moved", "new", undefined, { targetRevision });
+    write("apps.yaml", toYaml(moved));
+    write("new/data.yaml", toYaml(claim("live")));
+    const { report } = await checkEnvironments(root, "-f apps.yaml", { objects: [applied(moved)] });
+    expect(report.findings.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual(codes);
+  });
+
+  test.each([
     [{ tag: "stable" }, "fail"],
     [{ semver: ">=1.0.0" }, "fail"],
     [{ branch: "1.2.3" }, "unchanged"],
