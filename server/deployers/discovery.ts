@@ -29,8 +29,13 @@ export interface ObjectGenerator {
   /** The next step for a user who needs to know what is generated, where that cannot be predicted. */
   readonly previewAdvice: string;
   isGenerator(object: Value): boolean;
-  /** Returns those of the generator's live owned objects that it no longer generates. */
-  findNoLongerGenerated(generator: Value, ownedObjects: readonly Value[], repository: Repository): Promise<NoLongerGeneratedObjects>;
+  /** Returns those of the generator's live owned objects that it no longer generates. `live`: the generator in the cluster. */
+  findNoLongerGenerated(
+    generator: Value,
+    ownedObjects: readonly Value[],
+    repository: Repository,
+    live: Value | undefined,
+  ): Promise<NoLongerGeneratedObjects>;
   getPrunePolicy(generator: Value): PrunePolicy;
 }
 

@@ -65,7 +65,8 @@ export function createGeneratorDeletionQueries(context: QueryContext): Generator
       const policy = generator.getPrunePolicy(value);
       const liveSource = planned.live?.state === "live" || planned.live?.state === "ownersUnknown" ? planned.live.source : undefined;
       const namespace = planned.object.namespace ?? (liveSource && getClusterLookupNamespace(liveSource)) ?? target.namespace;
-      const { objects: ownedObjects, problem } = await listOwnedObjects(target, resource, value, { ...planned.object, namespace });
+      const generatorKey = { ...planned.object, namespace };
+      const { objects: ownedObjects, problem } = await listOwnedObjects(target, resource, value, generatorKey);
       const findListingGap = (): NotCheckedReason | undefined => {
         // A generator without a live object either owns nothing or is itself reported as not checked.
         if (problem === undefined || liveSource === undefined || policy.notPrunedReason !== undefined) return undefined;
@@ -82,10 +83,12 @@ export function createGeneratorDeletionQueries(context: QueryContext): Generator
       };
       const listingGap = findListingGap();
       if (ownedObjects.length === 0 && listingGap === undefined) return undefined;
+      if (liveSource !== undefined) await live.fetch(target, generatorKey);
       const noLongerGeneratedObjects = await generator.findNoLongerGenerated(
         value,
         ownedObjects,
         await context.files.index.getRepository(file),
+        liveSource && getUpToDateLiveObject(live.answer(target, generatorKey)),
       );
       const fetchLiveObjects = (keys: readonly ObjectKey[]): Promise<unknown> => Promise.all(keys.map((key) => live.fetch(target, key)));
       const certainDeletionKeys = noLongerGeneratedObjects.certainlyDropped.map(readObjectKey);

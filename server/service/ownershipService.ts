@@ -175,7 +175,8 @@ export function createOwnershipService(
           storedControllers.record(plan);
           if (getUnitOrdering(plan.unit) === undefined || isForOtherCluster(plan)) yield finishPlan(plan);
           else commitUnits.push({ plan, prerequisites, planAgain: bindPlanAgain(selection, planOptions) });
-          yield* generated;
+          // A generated unit of another name may take over what these delete.
+          for (const deletions of generated) commitUnits.push({ plan: deletions, prerequisites: [], planAgain: async () => deletions });
         }
         currentLevel = nextLevel;
       }

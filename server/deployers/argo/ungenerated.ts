@@ -1,10 +1,11 @@
 /** The Applications that an ApplicationSet owns and no longer generates. Counterpart in Go: `deleteInCluster` of its controller. */
 import path from "node:path";
-import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { Repository } from "../../files/declarations.ts";
 import type { NoLongerGeneratedObjects, ObjectGenerator } from "../discovery.ts";
-import { isKind } from "../locatedFields.ts";
+import { hasNonZeroValue, isKind } from "../locatedFields.ts";
 import { expandApplicationSet } from "./applicationSet.ts";
 import { findNoDeleteSyncPolicy } from "./cascade.ts";
 import { listSources } from "./source.ts";
@@ -30,6 +31,7 @@ async function findNoLongerGeneratedApps(
   applicationSet: Value,
   ownedApplications: readonly Value[],
   repository: Repository,
+  liveSet: Value | undefined,
 ): Promise<NoLongerGeneratedObjects> {
   const { applications, gap, hasEmptyGenerator, rejection, refusedNames } = await expandApplicationSet(applicationSet, repository);
   // After a failed generation, the controller changes no Application.
@@ -46,8 +48,9 @@ async function findNoLongerGeneratedApps(
       possible: unmatchedApplications.filter((application) => !generatedSources.has(serializeSourcePaths(application))),
     };
   }
-  // If no generated name matches a live Application, this ApplicationSet may be meant for another cluster.
-  if (generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
+  const isUnchanged = liveSet !== undefined && equalValues(readSpec(applicationSet), readSpec(liveSet));
+  // If no generated name matches a live Application, an ApplicationSet that differs from the live one may be meant for another cluster.
+  if (!isUnchanged && generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
     return { certainlyDropped: [], possible: unmatchedApplications };
   const unlistedFolderFlags = await Promise.all(
     unmatchedApplications.map((application) => hasUnindexedSourceFolder(application, repository)),
@@ -69,6 +72,16 @@ async function hasUnindexedSourceFolder(application: Value, repository: Reposito
     if (!(await repository.listFiles()).some((file) => file.startsWith(prefix))) return true;
   }
   return false;
+}
+
+/** Leaves out zero values, since the controller writes an empty template into each generator of the live object. */
+function readSpec(applicationSet: Value): Value {
+  function withoutZeroValues(value: Value): Value {
+    if (isList(value)) return value.map(withoutZeroValues);
+    if (!isMap(value)) return value;
+    return new Map([...value].filter(([, child]) => hasNonZeroValue(child)).map(([key, child]) => [key, withoutZeroValues(child)]));
+  }
+  return withoutZeroValues(valueAt(applicationSet, "spec") ?? null);
 }
 
 function serializeSourcePaths(application: Value): string {

@@ -28,12 +28,20 @@ const account = "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: one, nam
 
 interface Case {
   readonly name?: string;
+  /** The name in the live set's template, if it is another. */
+  readonly liveName?: string;
   readonly spec?: object;
   readonly finalizers?: readonly string[];
   readonly files?: Readonly<Record<string, string>>;
 }
 
-async function check({ name = "{{path.basename}}", spec = {}, finalizers = ["resources-finalizer.argocd.argoproj.io"], files }: Case) {
+async function check({
+  name = "{{path.basename}}",
+  liveName = name,
+  spec = {},
+  finalizers = ["resources-finalizer.argocd.argoproj.io"],
+  files,
+}: Case) {
   const applications = [
     createApplication("one", "set", []),
     createApplication("two", "set", finalizers),
@@ -41,7 +49,7 @@ async function check({ name = "{{path.basename}}", spec = {}, finalizers = ["res
   ];
   const { root, git } = repositoryWith({
     "argo/set.yaml": JSON.stringify(createSet(name, spec)),
-    "live.txt": [createSet(name, spec, { managedFields }), claim, ...applications]
+    "live.txt": [createSet(liveName, spec, { managedFields }), claim, ...applications]
       .map((one) => JSON.stringify(one))
       .reduce((all, one) => `${all}\n---\n${one}`, "# saved"),
     ...(files ?? { "apps/one/a.yaml": account }),
@@ -71,6 +79,7 @@ test("the Application of a deleted folder goes, with its resources", async () =>
 
 test.each<[string, Case, string[]]>([
   ["all folders exist", { files: { "apps/one/a.yaml": account, "apps/two/a.yaml": account } }, []],
+  ["the only folder left has a new name", { files: { "apps/three/a.yaml": account } }, ["two-data", "one", "two"]],
   ["the policy forbids it", { spec: { syncPolicy: { applicationsSync: "create-update" } } }, []],
   ["resources are preserved", { spec: { syncPolicy: { preserveResourcesOnDeletion: true } }, finalizers: [] }, ["two"]],
   ["a list is emptied", { spec: { generators: [{ list: { elements: [] } }] }, finalizers: [] }, ["one", "two"]],
@@ -81,7 +90,7 @@ const perCluster = [{ matrix: { generators: [{ clusters: {} }, { git: { repoURL,
 
 test.each<[string, Case]>([
   ["the names depend on the cluster", { name: "{{name}}-{{path.basename}}", spec: { generators: perCluster } }],
-  ["no name is live", { name: "staging-{{path.basename}}" }],
+  ["no name is live", { name: "staging-{{path.basename}}", liveName: "{{path.basename}}" }],
   ["the folder has no YAML", { files: { "apps/one/a.yaml": account, "apps/two/main.jsonnet": "{}" } }],
   ["the last folder is gone", { files: {} }],
 ])("is a gap where %s", async (_, given) => {
