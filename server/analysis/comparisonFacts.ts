@@ -5,6 +5,7 @@ import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { findMetadataTypeError } from "../../shared/manifest/kubectlValues.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { compareAsDeployer } from "../../shared/ownership/comparison/compareAsDeployer.ts";
+import { findComparisonError } from "../../shared/ownership/comparison/comparisonError.ts";
 import { listRemainingDifferences } from "../../shared/ownership/comparison/settling.ts";
 import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
 import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
@@ -23,10 +24,11 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
   const hasHookAnnotation = describeHelmOrArgoHook(object.value) !== undefined;
   if (comparison === undefined && !hasHookAnnotation) return undefined;
   const isUnsendable = findMetadataTypeError(object.value) !== undefined;
+  const error = findComparisonError(snapshot);
   const [group, definedKind] = [stringAt(object.value, "spec", "group"), stringAt(object.value, "spec", "names", "kind")];
   return {
-    state: isUnsendable ? "differs" : chooseState(snapshot, action),
-    ...(comparison?.state === "fails" && { error: comparison.reason }),
+    state: isUnsendable ? "differs" : error !== undefined ? "fails" : chooseState(snapshot, action),
+    ...(error && { error }),
     differsAfterApply: action !== "fail" && (listRemainingDifferences(snapshot).length > 0 || comparesRandomValue(snapshot)),
     hasHookAnnotation,
     hasIgnoredEdit: listIgnoredEdits(snapshot).length > 0,
@@ -49,11 +51,11 @@ export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, 
 
 /** Combines the comparison with the predicted apply, which also accounts for unknown template inputs and for validation. */
 function chooseState(snapshot: Snapshot, action: PlanAction): ComparisonFacts["state"] {
-  const { live, policy, renderFacts } = snapshot;
+  const { applier, live, policy, renderFacts } = snapshot;
   const state = compareAsDeployer(snapshot)?.state ?? "unknown";
   if (live.state === "absent" || (live.state === "noSuchKind" && live.source.from === "cluster")) return "differs";
-  if (state === "fails") return state;
-  if (action === "fail") return policy?.comparison?.method === "dry-run" && live.state === "live" ? "fails" : state;
+  const repeatsDryRun = policy?.comparison?.method === "dry-run" && applier.decided && applier.with === "server-side";
+  if (action === "fail") return repeatsDryRun && live.state === "live" && state !== "same" ? "fails" : state;
   if (action === "notChecked") return "unknown";
   if (state === "same" || listRemainingDifferences(snapshot).length > 0) return state;
   if (action === "unchanged")

@@ -1,5 +1,6 @@
 /** The inputs and outputs of `Deployer.decideAfterComparison`, for a tool that compares all objects before it applies any. */
 import type { Value } from "../../shared/fieldpath/value.ts";
+import type { ComparisonError } from "../../shared/ownership/comparison/comparisonError.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { HookRun, PreflightFinding } from "./preflight.ts";
 
@@ -7,8 +8,7 @@ import type { HookRun, PreflightFinding } from "./preflight.ts";
 export interface ComparisonFacts {
   /** The result of the deployer's own comparison with the live object. */
   readonly state: "same" | "differs" | "fails" | "unknown";
-  /** Why the comparison fails. */
-  readonly error?: string;
+  readonly error?: ComparisonError;
   /** Whether the deployer still sees a difference after it has applied the object. */
   readonly differsAfterApply: boolean;
   readonly hasHookAnnotation: boolean;

@@ -13,7 +13,7 @@ export interface CrdLookup {
   /** Returns the kind from a workspace CRD; undefined if there is none or the scan is pending. */
   findCustomKind(apiVersion: string, kind: string): CustomKind | undefined;
   /** Returns the kind from a CRD that the same commit applies first. `isNew`: the cluster does not have that CRD yet. */
-  findKindAppliedEarlier(apiVersion: string, kind: string): (CustomKind & { readonly isNew: boolean }) | undefined;
+  findKindAppliedEarlier(apiVersion: string, kind: string): (CustomKind & Omit<EarlierResults["crds"][number], "crd">) | undefined;
   /** Whether the workspace has a CRD for a kind; undefined until scanned. */
   hasCrdForKind(apiVersion: string, kind: string): boolean | undefined;
   /** Whether the workspace declares this Namespace; undefined until scanned. */
@@ -40,7 +40,9 @@ export function createCrdLookup(
   onGitOpsChange: () => void,
   earlierResults?: EarlierResults,
 ): CrdLookup {
-  const earlierKinds = (earlierResults?.crds ?? []).flatMap(({ crd, isNew }) => readCrdKinds(crd).map((kind) => ({ ...kind, isNew })));
+  const earlierKinds = (earlierResults?.crds ?? []).flatMap(({ crd, ...origin }) =>
+    readCrdKinds(crd).map((kind) => ({ ...kind, ...origin })),
+  );
   /** Lookup results by apiVersion and kind, including misses. */
   const resultsByKindId = graph.createInputTable<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);
   const lookupsByKindId = new Map<string, Promise<void>>();

@@ -36,7 +36,7 @@ export interface KindSchemaResolverOptions {
   /** Looks up a kind in the workspace's CRDs. */
   readonly findWorkspaceCrdKind: (apiVersion: string, kind: string) => CustomKind | undefined;
   /** Looks up a kind as the cluster will have it once an earlier step of the same commit is applied. */
-  readonly findKindAppliedEarlier?: (apiVersion: string, kind: string) => CustomKind | undefined;
+  readonly findKindAppliedEarlier?: (apiVersion: string, kind: string) => (CustomKind & { readonly isOwn: boolean }) | undefined;
   /** Called when a cluster's schema for a kind arrives or changes. */
   readonly onSchemaChange: () => void;
   readonly log: Log;
@@ -80,12 +80,13 @@ export function createKindSchemaResolver(
       findBundledKind(apiVersion, kind) ??
       findWorkspaceCrdKind(apiVersion, kind);
     const subresources = description?.subresources ?? [];
-    const served = clusterKinds.get(getKindKey(target, apiVersion, kind))?.served;
+    const { served, type: clusterType } = clusterKinds.get(getKindKey(target, apiVersion, kind)) ?? {};
     const mayBeOutdated = !isBatch && source === "server" && findBundledKind(apiVersion, kind) === undefined;
     const workspaceKind = mayBeOutdated ? findWorkspaceCrdKind(apiVersion, kind) : undefined;
     return {
       type,
       ...(workspaceKind && !workspaceKind.isExample && workspaceKind.type !== deducedType && { workspaceType: workspaceKind.type }),
+      ...(clusterType && findKindAppliedEarlier?.(apiVersion, kind)?.isOwn && { typeBeforeApply: clusterType }),
       schemaSource: source,
       typeAt: (version) => {
         const schema = resolveSchema(target, version, kind);

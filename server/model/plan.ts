@@ -288,8 +288,8 @@ export interface FileRewrite {
 
 /** What the same commit applies before a unit. */
 export interface EarlierResults {
-  /** The CRDs that are created or changed. They take the place of the cluster's schemas. */
-  readonly crds: readonly { readonly crd: Value; readonly isNew: boolean }[];
+  /** The CRDs that are created or changed. They take the place of the cluster's schemas. `isOwn`: the unit applies it itself. */
+  readonly crds: readonly { readonly crd: Value; readonly isNew: boolean; readonly isOwn: boolean }[];
   readonly namespaces: readonly string[];
 }
 

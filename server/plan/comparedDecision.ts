@@ -106,7 +106,8 @@ function leaveAlone(object: PlannedObject): PlannedObject {
   if (object.action === "fail") return { ...revisedObject, isDeferred: true, isFailureWaived: true };
   if (object.comparison?.hasIgnoredEdit) return { ...revisedObject, isDeferred: true };
   const { restartsPods: _, ...rest } = revisedObject;
-  return { ...rest, action: "unchanged", verdict: "unchanged", extent: { conflicts: 0, errors: 0, fields: 0 } };
+  const states = rest.states?.before && { states: { ...rest.states, after: rest.states.before } };
+  return { ...rest, ...states, action: "unchanged", verdict: "unchanged", extent: { conflicts: 0, errors: 0, fields: 0 } };
 }
 
 function stop(object: PlannedObject): PlannedObject {

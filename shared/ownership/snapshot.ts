@@ -110,6 +110,8 @@ export interface KindInfo {
   readonly schemaSource: "bundled" | "server" | "workspace" | "deduced";
   /** The schema of a workspace CRD beside that of the cluster. Only open files have it: a batch run knows which of the two is in force. */
   readonly workspaceType?: SchemaType;
+  /** The cluster's schema, if `type` is that of a CRD which the same apply changes. */
+  readonly typeBeforeApply?: SchemaType;
   /** Schema at another apiVersion of the same kind, undefined where none is known. */
   readonly typeAt: (apiVersion: string) => SchemaType | undefined;
   /** Fields that the main endpoint resets before ownership is recorded: status, for most kinds that have it as a subresource. */

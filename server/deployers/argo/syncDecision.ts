@@ -70,9 +70,9 @@ function findComparisonError(steps: readonly ComparedStep[]): SyncOutcome | unde
   const step = steps.find(({ role, facts }) => role === "member" && facts?.state === "fails");
   if (step === undefined) return undefined;
   const reason = `Argo CD cannot compare ${formatObjectKey(step.object)}`;
-  const finding = { rule: applyFails, severity: "error", verdict: "fails", detail: `${reason}: ${step.facts?.error}`, step } as const;
-  const findings =
-    step.action === "fail" ? [] : [{ ...finding, advice: "Correct the manifest, and confirm it with a server-side dry run" }];
+  const error = step.action === "fail" ? undefined : step.facts?.error;
+  const finding = { rule: applyFails, severity: "error", verdict: "fails", step } as const;
+  const findings = error === undefined ? [] : [{ ...finding, detail: `${reason}: ${error.reason}`, advice: error.advice }];
   return { ...block("comparison-error", reason), findings };
 }
 

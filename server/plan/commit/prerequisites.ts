@@ -80,7 +80,7 @@ function createNeedTest({ crd, name }: Prerequisite): Need["isNeededBy"] {
 /** What the unit must be planned with again; undefined if that would change nothing. */
 export function collectEarlierResults(plan: Plan, needs: readonly Need[]): EarlierResults | undefined {
   const earlier = needs.filter(({ timing }) => timing !== "after");
-  const crds = earlier.flatMap(({ crd, isNew }) => (crd === undefined ? [] : { crd, isNew }));
+  const crds = earlier.flatMap(({ crd, isNew, provider }) => (crd === undefined ? [] : { crd, isNew, isOwn: provider === plan }));
   const namespaces = earlier.flatMap(({ crd, name }) => (crd === undefined ? name : []));
   const hasFailure = plan.objects.some(({ action }) => action === "fail");
   return crds.length > 0 || (namespaces.length > 0 && hasFailure) ? { crds, namespaces } : undefined;

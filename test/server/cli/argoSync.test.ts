@@ -2,7 +2,8 @@
 import { expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import type { Cluster } from "../../../server/cluster/ports.ts";
-import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson, valueAt } from "../../../shared/fieldpath/value.ts";
+import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { cli } from "../../support/cli.ts";
 import { liveCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -75,6 +76,7 @@ interface Commit {
   readonly otherLiveObjects?: readonly Manifest[];
 }
 
+const toValue = (object: Json) => fromPlainJson(JSON.parse(JSON.stringify(object)));
 const print = (...manifests: readonly Manifest[]): string =>
   manifests.map((manifest) => `${JSON.stringify(manifest, undefined, 1)}\n`).join("---\n");
 
@@ -100,9 +102,12 @@ function setUp({ before, after = before, spec, newSpec, project, version, files,
   const { cluster } = liveCluster(
     ({ kind, name }) => {
       const object = liveObjects.find((candidate) => candidate.kind === kind && candidate.metadata.name === name);
-      return object && fromPlainJson(JSON.parse(JSON.stringify(object)));
+      return object && toValue(object);
     },
-    () => undefined,
+    (_, kind) => {
+      const customKind = before.flatMap((manifest) => readCrdKinds(toValue(manifest))).find((candidate) => candidate.kind === kind);
+      return customKind && { ...customKind, resource: `${kind.toLowerCase()}s`, verbs: ["get", "patch"] };
+    },
     Date.parse("2026-11-30T12:00:00Z"),
   );
   const tree = {
@@ -287,6 +292,60 @@ test.each<[string, Commit, readonly string[]]>([
   ],
 ])("%s", async (_, commit, expected) => {
   expect(await check(commit)).toEqual(expected);
+});
+
+test.each([
+  ["ServerSideApply=true", ["blocked comparison-error", "update widgets.example.com later", "update w later", "error apply-fails", waits]],
+  ["ServerSideApply=false", [syncs, "update widgets.example.com", "update w"]],
+])("a field is added to a CRD and to its object at once, with %s", async (option, expected) => {
+  const createObjects = (spec: Json): readonly Manifest[] => {
+    const properties = Object.fromEntries(Object.keys(spec).map((key) => [key, { type: "string" }]));
+    const schema = { openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties } } } };
+    const versions = [{ name: "v1", served: true, storage: true, schema }];
+    const definition = { group: "example.com", scope: "Namespaced", names: { kind: "Widget", plural: "widgets" }, versions };
+    return [
+      createManifest("apiextensions.k8s.io/v1", "CustomResourceDefinition", "widgets.example.com", { spec: definition }),
+      createManifest("example.com/v1", "Widget", "w", { spec }),
+    ];
+  };
+  const [before, after] = [createObjects({ shape: "round" }), createObjects({ shape: "round", colour: "red" })];
+  expect(
+    (await check({ before, after, spec: withOptions(option), project: { clusterResourceWhitelist: [{ group: "*", kind: "*" }] } })).filter(
+      (line) => !/^information (?!deferred)/.test(line),
+    ),
+  ).toEqual(expected);
+});
+
+test.each([
+  ["ServerSideDiff=true", "blocked comparison-error"],
+  ["ServerSideDiff=false", syncs],
+])("a client-side apply replaces value with valueFrom, with %s", async (option, verdict) => {
+  const createDeployment = (variable: Json): Manifest => {
+    const labels = { app: "web" };
+    const containers = [{ name: "web", image: "web:1", env: [{ name: "REGION", ...variable }] }];
+    const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
+    return createManifest("apps/v1", "Deployment", "web", { spec });
+  };
+  const application = createApplication();
+  const metadata = { ...application.metadata, annotations: { "argocd.argoproj.io/compare-options": option } };
+  const lines = await check({
+    before: [createDeployment({ value: "north" })],
+    after: [createDeployment({ valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } })],
+    files: { "argo/app.yaml": print({ ...application, metadata }) },
+  });
+  expect(lines[0]).toBe(verdict);
+  expect(lines.includes("error apply-fails")).toBe(verdict !== syncs);
+});
+
+test("an object that no sync touches keeps its live state", async () => {
+  const commit = { before: [a], otherLiveObjects: [{ ...toLive(a, "shop"), data: { level: "debug" } }], spec: ignoresA };
+  const { tree, cluster } = setUp(commit);
+  const { session, open } = startSession(tree, { cluster });
+  open("app/all.yaml", tree["app/all.yaml"] ?? "");
+  await session.waitForLiveReads("app/all.yaml");
+  const [plan] = await session.getPlans("app/all.yaml", { states: true });
+  session.dispose();
+  expect(valueAt(plan?.objects[0]?.states?.after?.object, "data", "level")).toBe("debug");
 });
 
 test("an Application is rendered as it will be stored", async () => {
