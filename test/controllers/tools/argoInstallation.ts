@@ -44,6 +44,8 @@ function listInstalledObjects(): readonly Manifest[] {
   const waitingKinds = [
     ...["apps_Deployment", "apps_StatefulSet", "batch_Job", "autoscaling_HorizontalPodAutoscaler"],
     ...["networking.k8s.io_Ingress", "PersistentVolumeClaim"],
+    // A sync can miss that a CRD has become established, and notices only at the periodic refresh, which is switched off here.
+    "apiextensions.k8s.io_CustomResourceDefinition",
   ];
   const data = {
     "resource.customizations.ignoreResourceUpdates.all": printYaml({ jsonPointers: ["/status"] }),
