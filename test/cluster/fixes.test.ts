@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { declarePartialOrComplete } from "../../server/fixes/applyAs.ts";
 import { fixes } from "../../server/fixes/fixes.ts";
+import { settlingCases } from "../controllers/settling/cases.ts";
 import { isFix } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
 import { type FixResult, findingsFor, fixesFor } from "./ask.ts";
@@ -24,7 +25,8 @@ const programs = folderWith().root;
 symlinkSync(cluster.kubectlPath, `${programs}/kubectl`);
 
 test("every fix has a scenario", () => {
-  const tried = new Set(fixScenarios.map(({ fix }) => fix.split(" ", 1)[0])).add(declarePartialOrComplete.id);
+  const triedWithArgoCd = settlingCases.flatMap((settlingCase) => settlingCase.fixes);
+  const tried = new Set([...fixScenarios.map(({ fix }) => fix.split(" ", 1)[0]), ...triedWithArgoCd, declarePartialOrComplete.id]);
   expect(fixes.map(({ id }) => id).filter((id) => !tried.has(id))).toEqual([]);
 });
 

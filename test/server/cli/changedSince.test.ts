@@ -174,6 +174,16 @@ test("a release is affected by a local dependency of its chart", async () => {
   expect(await listAffected(tree, { "charts/common/templates/a.yaml": account("new") }, "argo")).toEqual(["web"]);
 });
 
+test("a values file is not affected when the change only removes the Application that took it", async () => {
+  const source = "path: charts/web, helm: {valueFiles: [/envs/values-prod.yaml]}";
+  const tree = {
+    ...chart("charts/web"),
+    "envs/values-prod.yaml": "dns: Default\n",
+    "argo/web.yaml": `{apiVersion: argoproj.io/v1alpha1, kind: Application, ${application("web", source)}}`,
+  };
+  expect(await listAffected(tree, { "argo/web.yaml": undefined }, "envs")).toEqual([]);
+});
+
 describe("a release that cannot be rendered", () => {
   const tree: Tree = {
     "deploy/helmfile.yaml":

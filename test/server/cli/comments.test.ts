@@ -189,3 +189,19 @@ test.each(["check -o gitlab", "check -o sarif", "diff -o gitlab"])("%s shows the
   expect(stderr).toMatch(/^a\.yaml:2:\d+: error: .*replicas must be a number.*^Apply will fail: 1 error\n$/ms);
   expect(JSON.stringify(JSON.parse(stdout))).toContain("replicas must be a number");
 });
+
+test("the old name of a renamed object is listed as a deletion", async () => {
+  const kustomization = {
+    apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+    kind: "Kustomization",
+    metadata: { name: "shop", namespace: "flux-system" },
+    spec: { interval: "1h", path: "./shop", prune: true, sourceRef: { kind: "GitRepository", name: "flux-system" } },
+  };
+  const { root, write, commit } = repositoryWith();
+  write("cluster/shop.yaml", print([kustomization]));
+  write("shop/settings.yaml", print([configMap("old")]));
+  commit();
+  write("shop/settings.yaml", print([configMap("new", "1.0.0", { mode: "old" })]));
+  const { stdout } = await cli("check -R -f . --base main -o markdown", { cwd: root });
+  expect(stdout).toMatch(/#### Deletions\n\n- [^\n]*shop\/old/);
+});
