@@ -87,6 +87,8 @@ export const fluxManager = "kustomize-controller";
 
 /** The field manager of Argo CD, for both client-side and server-side apply. */
 export const argoManager = "argocd-controller";
+/** The name under which Argo CD replaces an object, and writes a role or binding just before it applies it. */
+export const argoDefaultManager = "argocd-application-controller";
 
 /** The field manager of `kubectl apply` without `--server-side`. */
 export const kubectlClientSideManager = "kubectl-client-side-apply";
@@ -171,7 +173,7 @@ const knownManagerProfiles: readonly ManagerProfile[] = [
   { name: "helm-controller", kind: "release", displayName: "Flux", alwaysForcesConflicts: true },
   { name: argoManager, kind: "deployer", displayName: "Argo CD", alwaysForcesConflicts: true },
   // Argo CD's default manager name, used for replaces and, in old versions, for every apply.
-  { name: "argocd-application-controller", kind: "deployer", displayName: "Argo CD", applyMethod: "client-side" },
+  { name: argoDefaultManager, kind: "deployer", displayName: "Argo CD", applyMethod: "client-side" },
   { name: "configsync", kind: "deployer", displayName: "Config Sync", alwaysForcesConflicts: true },
   { name: "flux", kind: "release", displayName: "the flux command" },
   { name: "kapp-server-side-fieldmanager", kind: "release", displayName: "kapp" },

@@ -24,7 +24,7 @@ import { applyClientSide, findAnnotationSizeError, getClientSideToolName } from 
 import { findNotationDifferences } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
 import { getLiveWithAdoptedEntries } from "./deployers.ts";
-import { getManagerDisplayName } from "./managers.ts";
+import { argoDefaultManager, argoManager, getManagerDisplayName } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { isEntryOfApplier, isSelfConflict } from "./owners.ts";
 import { findFatalValidationErrors, findMistypedPlaceholders, getValidationErrorPath, isUnderPatchDirective } from "./schemaProblems.ts";
@@ -345,7 +345,9 @@ export const listOverwrittenFields: (snapshot: Snapshot) => readonly FieldConfli
   if (applier.with !== "server-side") return findOverwrittenByPatch(snapshot);
   if (applier.force !== true) return [];
   const { conflicts } = predict({ ...snapshot, applier: { ...applier, force: false } });
-  return conflicts.filter(({ managers }) => !isSelfConflict(snapshot, managers));
+  const isOwn = (entry: ManagedFieldsEntry): boolean =>
+    isSelfConflict(snapshot, [entry]) || (applier.manager === argoManager && entry.manager === argoDefaultManager);
+  return conflicts.filter(({ managers }) => !managers.every(isOwn));
 });
 
 /** Finds the fields that a patch overwrites. A replaced list is reported as a whole if other managers lose items. */

@@ -38,7 +38,10 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
   const controller = toControllerObject(owner);
   return {
     policy: cascadingDeletionPolicy,
-    managedObjectKeys: hasInClusterDestination(owner) && valueAt(owner, "status") !== undefined ? listStatusResources(owner) : undefined,
+    managedObjectKeys:
+      hasInClusterDestination(owner) && valueAt(owner, "status") !== undefined
+        ? listStatusResources(owner, { includesHooks: true })
+        : undefined,
     deletesObject(liveObject) {
       const deleteOption = readObjectSyncOptions(liveObject).find((syncOption) => syncOption.startsWith("Delete="));
       const isKept = deleteOption === "Delete=false" || readHelmResourcePolicy(liveObject).notPrunedReason !== undefined;
@@ -62,10 +65,13 @@ export function hasInClusterDestination(application: Value): boolean {
   return stringAt(destination, "name") === "in-cluster" || stringAt(destination, "server") === "https://kubernetes.default.svc";
 }
 
-export function listStatusResources(application: Value): readonly ObjectKey[] {
+export function listStatusResources(
+  application: Value,
+  { includesHooks = false }: { readonly includesHooks?: boolean } = {},
+): readonly ObjectKey[] {
   return listAt(application, "status", "resources").flatMap((entry) => {
     const [group, version, kind, namespace, name] = ["group", "version", "kind", "namespace", "name"].map((key) => stringAt(entry, key));
-    if (valueAt(entry, "hook") === true || !version || !kind || !name) return [];
+    if ((valueAt(entry, "hook") === true && !includesHooks) || !version || !kind || !name) return [];
     return { apiVersion: group ? `${group}/${version}` : version, kind, namespace: namespace || undefined, name };
   });
 }

@@ -337,6 +337,18 @@ test.each([
   expect(lines.includes("error apply-fails")).toBe(verdict !== syncs);
 });
 
+test("a role that Argo CD wrote under its second field manager name is its own", async () => {
+  const createRole = (verb: string): Manifest =>
+    createManifest("rbac.authorization.k8s.io/v1", "Role", "reader", { rules: [{ apiGroups: [""], resources: ["pods"], verbs: [verb] }] });
+  const live = toLive(createRole("get"), "shop");
+  const managedFields = Object.entries({ "argocd-controller": "Apply", "argocd-application-controller": "Update" }).map(
+    ([manager, operation]) => ({ manager, operation, apiVersion: live.apiVersion, fieldsType: "FieldsV1", fieldsV1: { "f:rules": {} } }),
+  );
+  const metadata = { ...live.metadata, managedFields };
+  const commit = { before: [createRole("get")], after: [createRole("list")], otherLiveObjects: [{ ...live, metadata }] };
+  expect(await check({ ...commit, spec: withOptions("ServerSideApply=true") })).toEqual([syncs, "update reader"]);
+});
+
 test("an object that no sync touches keeps its live state", async () => {
   const commit = { before: [a], otherLiveObjects: [{ ...toLive(a, "shop"), data: { level: "debug" } }], spec: ignoresA };
   const { tree, cluster } = setUp(commit);

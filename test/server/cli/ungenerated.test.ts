@@ -16,12 +16,12 @@ const createSet = (name: string, spec: object, metadata: object = {}) => ({
     ...spec,
   },
 });
-const createApplication = (name: string, owner: string, finalizers: readonly string[]) => ({
+const createApplication = (name: string, owner: string, finalizers: readonly string[], hook = false) => ({
   apiVersion: "argoproj.io/v1alpha1",
   kind: "Application",
   metadata: { name, namespace: "argocd", finalizers, ownerReferences: [{ kind: "ApplicationSet", name: owner }] },
   spec: { source: { repoURL, path: `apps/${name}` }, destination: { name: "in-cluster" } },
-  status: { resources: [{ version: "v1", kind: "PersistentVolumeClaim", namespace: "shop", name: `${name}-data` }] },
+  status: { resources: [{ version: "v1", kind: "PersistentVolumeClaim", namespace: "shop", name: `${name}-data`, hook }] },
 });
 const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "two-data", namespace: "shop" } };
 const account = "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: one, namespace: shop}\n";
@@ -31,6 +31,7 @@ interface Case {
   /** The name in the live set's template, if it is another. */
   readonly liveName?: string;
   readonly spec?: object;
+  readonly isClaimHook?: boolean;
   readonly finalizers?: readonly string[];
   readonly files?: Readonly<Record<string, string>>;
 }
@@ -38,13 +39,14 @@ interface Case {
 async function check({
   name = "{{path.basename}}",
   liveName = name,
+  isClaimHook,
   spec = {},
   finalizers = ["resources-finalizer.argocd.argoproj.io"],
   files,
 }: Case) {
   const applications = [
     createApplication("one", "set", []),
-    createApplication("two", "set", finalizers),
+    createApplication("two", "set", finalizers, isClaimHook),
     createApplication("x", "set2", []),
   ];
   const { root, git } = repositoryWith({
@@ -80,6 +82,7 @@ test("the Application of a deleted folder goes, with its resources", async () =>
 test.each<[string, Case, string[]]>([
   ["all folders exist", { files: { "apps/one/a.yaml": account, "apps/two/a.yaml": account } }, []],
   ["the only folder left has a new name", { files: { "apps/three/a.yaml": account } }, ["two-data", "one", "two"]],
+  ["its claim is a hook", { isClaimHook: true }, ["two-data", "two"]],
   ["the policy forbids it", { spec: { syncPolicy: { applicationsSync: "create-update" } } }, []],
   ["resources are preserved", { spec: { syncPolicy: { preserveResourcesOnDeletion: true } }, finalizers: [] }, ["two"]],
   ["a list is emptied", { spec: { generators: [{ list: { elements: [] } }] }, finalizers: [] }, ["one", "two"]],
