@@ -24,6 +24,7 @@ import { applyClientSide, findAnnotationSizeError, getClientSideToolName } from 
 import { findNotationDifferences } from "./compareValues.ts";
 import { withDefaults } from "./defaults.ts";
 import { getLiveWithAdoptedEntries } from "./deployers.ts";
+import { overwritesOnlyEmptyTemplates } from "./generatorTemplates.ts";
 import { argoDefaultManager, argoManager, getManagerDisplayName } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { isEntryOfApplier, isSelfConflict } from "./owners.ts";
@@ -339,7 +340,11 @@ function createUndecidedPrediction(reason: string): Prediction {
  * The fields that an apply silently takes from other managers. A forced apply takes those that would otherwise conflict, excluding the
  * applier's own entries. A client-side apply takes every field it changes. Empty if the apply is rejected.
  */
-export const listOverwrittenFields: (snapshot: Snapshot) => readonly FieldConflict[] = memoize((snapshot) => {
+export const listOverwrittenFields: (snapshot: Snapshot) => readonly FieldConflict[] = memoize((snapshot) =>
+  findOverwrittenFields(snapshot).filter((field) => !overwritesOnlyEmptyTemplates(snapshot, field)),
+);
+
+function findOverwrittenFields(snapshot: Snapshot): readonly FieldConflict[] {
   const { applier } = snapshot;
   if (!applier.decided || predict(snapshot).verdict === "refused") return [];
   if (applier.with !== "server-side") return findOverwrittenByPatch(snapshot);
@@ -348,7 +353,7 @@ export const listOverwrittenFields: (snapshot: Snapshot) => readonly FieldConfli
   const isOwn = (entry: ManagedFieldsEntry): boolean =>
     isSelfConflict(snapshot, [entry]) || (applier.manager === argoManager && entry.manager === argoDefaultManager);
   return conflicts.filter(({ managers }) => !managers.every(isOwn));
-});
+}
 
 /** Finds the fields that a patch overwrites. A replaced list is reported as a whole if other managers lose items. */
 function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {

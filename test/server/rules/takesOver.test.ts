@@ -182,3 +182,32 @@ data:
   mode: slow       # @a
 `));
 });
+
+describe("the generators of an ApplicationSet, to which its controller has added empty templates", () => {
+  const header = "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet";
+  const sent = (folder: string): string => `[{git: {directories: [{path: ${folder}}]}}]`;
+  const lastApplied = JSON.stringify({
+    apiVersion: "argoproj.io/v1alpha1",
+    kind: "ApplicationSet",
+    metadata: { name: "web", namespace: "shop" },
+    spec: { generators: [{ git: { directories: [{ path: "apps" }] } }] },
+  });
+  const against = (folder: string, liveFolder: string, mark = ""): void =>
+    checkDiagnostics(`
+//- manifest with=client-side
+${header}
+spec:
+  generators: ${sent(folder)}${mark}
+//- live
+metadata:
+  name: web
+  annotations:
+    kubectl.kubernetes.io/last-applied-configuration: '${lastApplied}'
+spec:
+  generators: [{git: {directories: [{path: ${liveFolder}}], template: {metadata: {}, spec: {destination: {}, project: ""}}}}] # @argocd-applicationset-controller=Update
+`);
+
+  test("are not overwritten if the file is the same", () => against("apps", "apps"));
+  test("are not overwritten by an edit of the file", () => against("services", "apps"));
+  test("are overwritten if they were edited in the cluster", () => against("apps", "services", "\n  ^^^^^^^^^^ warning replaces-list 💡"));
+});

@@ -1,0 +1,24 @@
+/** Argo CD's controller writes an empty `template` into each generator of an ApplicationSet, and so comes to own a list that it never set. */
+import { equalValues } from "../fieldpath/compare.ts";
+import { printPath } from "../fieldpath/printPath.ts";
+import { fromPlainJson, isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
+import type { FieldValueChange } from "./changeText.ts";
+import { readLastSentManifest } from "./clientSideApply.ts";
+import type { Snapshot } from "./snapshot.ts";
+
+const emptyTemplate = fromPlainJson({ metadata: {}, spec: { destination: {}, project: "" } });
+
+/** Whether the live generators are those of this or the last apply, apart from such templates. Overwriting them then loses nothing. */
+export function overwritesOnlyEmptyTemplates(snapshot: Snapshot, { path, live = null, sent }: FieldValueChange): boolean {
+  if (snapshot.object.kind !== "ApplicationSet" || printPath(path) !== ".spec.generators") return false;
+  const liveGenerators = withoutEmptyTemplates(live);
+  const appliedGenerators = [sent, valueAt(readLastSentManifest(snapshot), "spec", "generators")];
+  return appliedGenerators.some((generators) => generators !== undefined && equalValues(withoutEmptyTemplates(generators), liveGenerators));
+}
+
+function withoutEmptyTemplates(value: Value): Value {
+  if (isList(value)) return value.map(withoutEmptyTemplates);
+  if (!isMap(value)) return value;
+  const entries = [...value].filter(([key, child]) => key !== "template" || !equalValues(child, emptyTemplate));
+  return new Map(entries.map(([key, child]) => [key, withoutEmptyTemplates(child)]));
+}
