@@ -32,7 +32,9 @@ async function setUp() {
 
 test("the command line fetches only with --fetch for that host, and then works offline", async () => {
   const { repository, sandbox, check } = await setUp();
-  for (const flags of [[], ["--fetch=localhost"]]) expect(await check(...flags)).toContain(`--fetch=${new URL(repository.url).host}`);
+  const { host } = new URL(repository.url);
+  expect(await check()).toContain(`--fetch=${host}`);
+  expect(await check("--fetch=localhost")).toContain(`--fetch=localhost,${host}`);
   expect(repository.requests).toEqual([]);
   expect(await check("--fetch=127.0.0.1")).toMatch(/values\.yaml:2:.*apply-conflict/);
   repository.close();
