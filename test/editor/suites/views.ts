@@ -11,6 +11,9 @@ import { eventually, suite } from "./suite.ts";
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
 const { executeCommand } = vscode.commands;
 const node = ".customview-tree .monaco-list-row";
+/** Waits for the row's verdict. Before the live object is read the row cannot expand, and the same click would open its source. */
+const expandFailingObject = (name: string): Promise<unknown> =>
+  click(`${node}:has-text("${name}"):has-text("will fail") .monaco-tl-twistie.collapsible`, "");
 const titleButton = (name: string): string => `.title .action-label[aria-label^="${name}"]`;
 const errorsIn = (file: string): number =>
   vscode.languages.getDiagnostics(workspaceFile(file)).filter(({ severity }) => severity === vscode.DiagnosticSeverity.Error).length;
@@ -80,7 +83,7 @@ export const run: () => Promise<void> = suite({
   "the view leads to a field's source line by keyboard, and to the live object if the file lacks it": async () => {
     await open("shop/storefront.yaml");
     await executeCommand("fieldOwnership.units.focus");
-    await click(`${node}:has-text("Deployment storefront") .monaco-tl-twistie`, "");
+    await expandFailingObject("Deployment storefront");
     await click(node, "the autoscaler");
     await shows(node, "replicas");
     await press("ArrowDown", "Enter");
@@ -166,7 +169,7 @@ export const run: () => Promise<void> = suite({
     await eventually("the template's finding", () => assert.equal(errorsIn("chart/templates/config.yaml"), 1));
     putCaret(document, "level:");
     await showsDecoration(/\$\(zap\)\[x\]\(command:a\)\\" sets this/);
-    await click(`${node}:has-text("ConfigMap blog") .monaco-tl-twistie`, "");
+    await expandFailingObject("ConfigMap blog");
     await shows(`${node} .label-name`, "(zap)");
     await click(statusItem, "1 apply conflict");
     await shows(row, "(zap)");
