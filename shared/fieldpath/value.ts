@@ -63,3 +63,8 @@ export function listScalars(value: Value | undefined): readonly (string | number
   if (isMap(value) || isList(value)) return [...value.values()].flatMap(listScalars);
   return value === undefined || value === null ? [] : [value];
 }
+
+/** The value if it is a map, and otherwise an empty one. */
+export function asMap(value: Value): ValueMap {
+  return isMap(value) ? value : new Map();
+}

@@ -19,7 +19,7 @@ import { applyStrategicPatch } from "../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../clientside/strategicDiff.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { fieldSetFromPaths, iteratePaths, leaves, union } from "../fieldpath/set.ts";
-import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
+import { asMap, isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { extractItems, removeItems } from "../typed/remove.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
@@ -221,8 +221,4 @@ export function getClientSideToolName(applier: Applier, nameSettings: Pick<Manag
 /** The option, or the replacement tool, that switches this client to server-side apply. */
 export function getServerSideOptionName({ applier, policy }: Pick<Snapshot, "applier" | "policy">): string {
   return policy?.advice?.serverSideOption ?? (applier.decided && applier.with === "helm3" ? "Helm 4" : "--server-side");
-}
-
-function asMap(value: Value): ValueMap {
-  return isMap(value) ? value : new Map();
 }

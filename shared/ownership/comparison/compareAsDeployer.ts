@@ -16,7 +16,7 @@ import { applyStrategicPatch } from "../../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../../clientside/strategicDiff.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { emptySet, type FieldSet, intersection, isEmpty, union } from "../../fieldpath/set.ts";
-import { isList, isMap, type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
+import { asMap, isList, isMap, type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { compare } from "../../typed/compare.ts";
 import { printValidationProblems } from "../../typed/problem.ts";
@@ -187,8 +187,4 @@ function mapClaimTemplates(object: Value, transform: (template: Value, index: nu
   const [spec, templates] = [valueAt(object, "spec"), valueAt(object, "spec", "volumeClaimTemplates")];
   if (!isMap(object) || !isMap(spec) || !isList(templates)) return object;
   return new Map(object).set("spec", new Map(spec).set("volumeClaimTemplates", templates.map(transform)));
-}
-
-function asMap(value: Value): ValueMap {
-  return isMap(value) ? value : new Map();
 }
