@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import type { ClusterClient } from "../cluster/connect.ts";
 import { getAt, isJson, type Json, listAt, type Manifest, parseManifests } from "./manifest.ts";
 import type { ClusterState } from "./model.ts";
-import { pollWhilePending, waitForAll } from "./processes.ts";
+import { mapConcurrently, pollWhilePending, waitForAll } from "./processes.ts";
 
 /** The built-in resources that scenarios use, by API version. All custom resources are read too. */
 const builtInResources: Readonly<Record<string, readonly string[]>> = {
@@ -31,21 +31,35 @@ function isShared(object: Manifest): boolean {
   return kind === "StorageClass" || isOfArgo;
 }
 
-/** Creates the CRDs that lie beside these programs and any others, and waits until they are served. */
+/** Creates the CRDs that lie beside these programs and any others, and waits until a client can find their kinds and schemas. */
 export async function installDefinitions(
   cluster: ClusterClient,
   programs: readonly string[],
   others: readonly Manifest[] = [],
 ): Promise<void> {
   const manifests = [...others, ...programs.flatMap((program) => parseManifests(readFileSync(`${program}.crds.yaml`, "utf8")))];
-  for (const manifest of manifests) if (manifest.kind === "CustomResourceDefinition") await cluster.create(manifest);
-  await waitForAll(async () =>
-    (await listObjects(cluster, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"))
-      .filter(
-        (definition) => !listAt(definition, "status.conditions").some(({ type, status }) => type === "Established" && status === "True"),
-      )
-      .map(({ metadata }) => metadata.name),
-  );
+  const definitions = manifests.filter(({ kind }) => kind === "CustomResourceDefinition");
+  for (const definition of definitions) await cluster.create(definition);
+  await waitForAll(() => listUnpublished(cluster, definitions));
+}
+
+const discoveryType = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
+
+/** Discovery and the OpenAPI index are each updated in the background, some time after a CRD is Established. */
+async function listUnpublished(cluster: ClusterClient, definitions: readonly Manifest[]): Promise<readonly string[]> {
+  const groups = listAt(await cluster.must({ path: "/apis", accept: discoveryType }), "items");
+  const { paths } = (await cluster.must({ path: "/openapi/v3" })) as { paths: Json };
+  const unpublished = await mapConcurrently(definitions, async ({ metadata, spec }) => {
+    const [group, kind] = [getAt(spec, "group"), getAt(spec, "names.kind")];
+    const path = `apis/${group}/${listAt(spec, "versions").find(({ storage }) => storage)?.name}`;
+    const isDiscovered = listAt(
+      groups.find((item) => getAt(item, "metadata.name") === group),
+      "versions",
+    ).some((version) => listAt(version, "resources").some((resource) => getAt(resource, "responseKind.kind") === kind));
+    const hasSchema = path in paths && (await cluster.request({ path: `/openapi/v3/${path}` })).text.includes(`"kind":"${kind}"`);
+    return isDiscovered && hasSchema ? [] : metadata.name;
+  });
+  return unpublished.flat();
 }
 
 export function toApiPath(apiVersion: string): string {
@@ -89,10 +103,9 @@ export async function readObjects(cluster: ClusterClient): Promise<(id: string) 
 
 /** Reads the version, discovery and custom schemas, and returns a function that selects what one scenario needs of them. */
 export async function readDocuments(cluster: ClusterClient): Promise<(id: string) => ClusterState["documents"]> {
-  const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
   const documents = new Map<string, Json>([["/version", (await cluster.must({ path: "/version" })) as Json]]);
   const discovery = await Promise.all(
-    ["/api", "/apis"].map(async (path) => [path, (await cluster.must({ path, accept })) as Json] as const),
+    ["/api", "/apis"].map(async (path) => [path, (await cluster.must({ path, accept: discoveryType })) as Json] as const),
   );
   for (const group of discovery.flatMap(([, list]) => listAt(list, "items")).filter(isCustomGroup)) {
     const path = `/openapi/v3/apis/${getAt(group, "metadata.name")}/${getAt(group, "versions.0.version")}`;
