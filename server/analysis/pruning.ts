@@ -61,8 +61,8 @@ export interface Removals {
    * The removals that each get a finding: objects missing from the unit but still in the cluster, and cascaded deletions that lose data.
    */
   readonly objects: readonly RemovedObject[];
-  /** The remaining objects deleted by cascade, which lose no data and get no finding. */
-  readonly cascadedWithoutDataLoss: readonly RemovedObject[];
+  /** The removals that get no finding: the remaining objects deleted by cascade, and generated objects that only get another hash. */
+  readonly expected: readonly RemovedObject[];
   /** See `CascadedRemovals.keys`. */
   readonly cascadeKeysToRead: readonly ObjectKey[];
   /** Why the list of removals may be incomplete. */
@@ -150,10 +150,11 @@ export function createPruneAnalyzer(
         ? controller !== undefined && isTrackedBy(controller, object, config.settings)
         : belongsToRelease(release, object);
     const unreadKeysByCause = new Map<GapCause, ObjectKey[]>();
-    const objects = missing.flatMap(({ key, successor }): readonly RemovedObject[] => {
+    const objects = missing.flatMap(({ key, successor, isRehashed }): readonly RemovedObject[] => {
+      if (isRehashed && summary?.hasEncryptedInput) return [];
       const answer = live.answer(target, key);
       const object = getUpToDateLiveObject(answer);
-      if (object === undefined && answer.state !== "absent" && answer.state !== "noSuchKind")
+      if (object === undefined && !isRehashed && answer.state !== "absent" && answer.state !== "noSuchKind")
         getOrCompute(unreadKeysByCause, getGapCauseOfRead(answer), () => []).push(key);
       if (object === undefined || summary === undefined || !("source" in answer)) return [];
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !(inventory.ignoresTracking || isTracked(object))) return [];
@@ -163,6 +164,7 @@ export function createPruneAnalyzer(
         {
           ...deployer.getPrunePolicy(config, object),
           ...location,
+          ...(isRehashed && { isRehashed }),
           key,
           live: object,
           source: answer.source,
@@ -254,8 +256,11 @@ export function mergeCascadedRemovals(
   gaps: readonly (NotCheckedReason | undefined)[],
 ): Removals {
   return {
-    objects: [...directRemovals, ...cascade.objects.filter(deletionLosesData)],
-    cascadedWithoutDataLoss: cascade.objects.filter((removal) => !deletionLosesData(removal)),
+    objects: [...directRemovals.filter(({ isRehashed }) => !isRehashed), ...cascade.objects.filter(deletionLosesData)],
+    expected: [
+      ...cascade.objects.filter((removal) => !deletionLosesData(removal)),
+      ...directRemovals.filter(({ isRehashed }) => isRehashed),
+    ],
     cascadeKeysToRead: cascade.keysToRead,
     gaps: [...gaps, cascade.gap].filter((gap) => gap !== undefined),
   };
@@ -275,7 +280,6 @@ function describeIncompleteDiff(reason: string | undefined): NotCheckedReason | 
 }
 
 function areSameRemovals(before: Removals, after: Removals): boolean {
-  const listLiveObjects = ({ objects, cascadedWithoutDataLoss }: Removals): Value =>
-    [...objects, ...cascadedWithoutDataLoss].map(({ live }) => live);
+  const listLiveObjects = ({ objects, expected }: Removals): Value => [...objects, ...expected].map(({ live }) => live);
   return isSameJson(before, after) && equalValues(listLiveObjects(before), listLiveObjects(after));
 }

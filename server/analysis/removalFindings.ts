@@ -42,6 +42,8 @@ export interface RenderedUnitSummary {
   readonly partlyRenderedKinds: readonly string[];
   /** See `Rendering.hasKnownSource`. */
   readonly isSourceAssumed: boolean;
+  /** Whether SOPS has encrypted an input. The deployer hashes the decrypted text, so a generated object's name is not known here. */
+  readonly hasEncryptedInput: boolean;
   /** Where a finding about the whole unit is shown. */
   readonly defaultLocation: RemovalLocation;
   readonly includedCharts: readonly IncludedChart[];
@@ -80,6 +82,7 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
     objects,
     partlyRenderedKinds: rendering.leftOut?.flatMap(({ kinds = [] }) => kinds) ?? [],
     isSourceAssumed: rendering.hasKnownSource !== true,
+    hasEncryptedInput: release === undefined && [...files.values()].some((text) => text.includes("ENC[AES256_GCM,")),
     defaultLocation: (release && locateChartLine(release, files)) ?? (isDeclaration ? unit.declaredAt : { file }),
     includedCharts: listIncludedCharts(renderedUnit),
     findDisablingHelmValue: release && ((key) => getFinder(release)(key)),

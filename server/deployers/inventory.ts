@@ -10,6 +10,8 @@ export interface NoLongerRenderedObject {
   readonly key: ObjectKey;
   /** The newly rendered object that appears to replace the missing one. */
   readonly successor: RenderedObjectKey | undefined;
+  /** Set for a generated ConfigMap or Secret that is still rendered, with another hash. Its deletion is expected, and gets no finding. */
+  readonly isRehashed?: true;
 }
 
 export interface InventoryDiff {
@@ -45,14 +47,14 @@ export function diffInventory(
       successor: addedKeysOfKind.find(({ name }) => name === key.name) ?? (addedKeysOfKind.length === 1 ? addedKeysOfKind[0] : undefined),
     };
   });
+  const exactIndex = indexObjectKeys(renderedKeys);
+  const rehashedObjects = appliedKeys
+    .filter((key) => renderedIndex.has(key) && !exactIndex.has(key))
+    .map((key) => ({ key, successor: undefined, isRehashed: true as const }));
+  const missing = [...missingObjects, ...rehashedObjects].slice(0, maxMissingObjects);
   if (missingKeys.length > maxMissingObjects)
-    return {
-      missing: missingObjects,
-      incompleteReason: `${missingKeys.length - maxMissingObjects} more objects are missing than are listed`,
-    };
-  return missingKeys.length < unmatchedKeys.length
-    ? { missing: missingObjects, incompleteReason: "some names are only known at apply time" }
-    : { missing: missingObjects };
+    return { missing, incompleteReason: `${missingKeys.length - maxMissingObjects} more objects are missing than are listed` };
+  return missingKeys.length < unmatchedKeys.length ? { missing, incompleteReason: "some names are only known at apply time" } : { missing };
 }
 
 /** Indexes object keys. A missing namespace matches any, because kustomize also sets one on cluster-scoped custom kinds. */
@@ -80,10 +82,7 @@ export function getGroupKind({ apiVersion, kind }: ObjectKey): string {
   return `${apiVersion.slice(0, apiVersion.indexOf("/") + 1)}${kind}`;
 }
 
-/**
- * Returns an object's identity without kustomize's content hash suffix. The hash changes with each edit, so deleting the old object is
- * expected and not reported.
- */
+/** Returns an object's identity without kustomize's content hash suffix, which changes with each edit. */
 function getIdentityWithoutHash(key: ObjectKey): string {
   const isGenerated = key.kind === "ConfigMap" || key.kind === "Secret";
   return `${getGroupKind(key)} ${isGenerated ? key.name.replace(/-[24-9bcdfghkmt]{10}$/, "-") : key.name}`;

@@ -41,15 +41,15 @@ export function planRemovedObjects(
   texts: ReadonlyMap<string, string>,
   options: PlanOptions,
 ): readonly PlannedObject[] {
-  const cascadedRemovals = new Set(removals.cascadedWithoutDataLoss);
+  const expectedRemovals = new Set(removals.expected);
   const hasFindings = options.objectFindings !== false;
   const filesByPath = new Map(
     [...new Set(hasFindings ? removals.objects.map(({ file }) => file) : [])].map((file) => [file, fileAt(file, texts.get(file) ?? "")]),
   );
-  return [...removals.objects.toSorted(compareByDataLoss), ...removals.cascadedWithoutDataLoss].map((removal): PlannedObject => {
+  return [...removals.objects.toSorted(compareByDataLoss), ...removals.expected].map((removal): PlannedObject => {
     const { key, live, notPrunedReason, file, successor, causeValue } = removal;
     const finding =
-      hasFindings && successor === undefined && !cascadedRemovals.has(removal)
+      hasFindings && successor === undefined && !expectedRemovals.has(removal)
         ? createRemovalFinding(filesByPath.get(file) ?? appliedFile, removal)
         : undefined;
     const findings = finding === undefined ? [] : [{ ...finding, file, related: [], causeValue }];

@@ -21,7 +21,7 @@ import type { Rule } from "./rule.ts";
  *
  * What was applied is read from the `Kustomization` or `Application` in the cluster, or from Helm's last release. Without that release, it is
  * the live objects with its annotations. If none of these is available, the plan says that deletions were not checked. A generated ConfigMap
- * or Secret that only gets another hash is not reported.
+ * or Secret that only gets another hash is listed in the plan, without a finding.
  *
  * What to do: usually that is intended. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`.
  * That protects it from an upgrade only: an uninstall reads the annotation from the release, so suspend a `HelmRelease` before you remove it.

@@ -68,7 +68,6 @@ test.each<[string, Tree, readonly string[]]>([
     renamed,
   ],
   ["it has another namespace now", withSecret(byFlux(), object("Secret", "old").replace("shop", "store")), renamed],
-  ["only its hash suffix changed", withSecret(byFlux({ name: "keys-7g5c9mh2kt" }), object("Secret", "keys-b4t8f6d2hm")), []],
   ["a variable may be its name", withSecret(byFlux(), object("Secret", `\${NAME}`)), []],
   ["it may come from a remote resource", { ...byFlux(), [home]: "resources: [web.yaml, https://example.org/all.yaml]\n" }, []],
   [
@@ -100,6 +99,19 @@ test.each<[string, Tree, readonly string[]]>([
   for (const [name, text] of texts) it.open(name, text);
   expect((await Promise.all(texts.map(([name, text]) => told(it, name, text)))).flat()).toEqual(expected);
   const isDeleted = expected.some((one) => one.endsWith("warning"));
+  expect((await it.session.getStatus(web))?.text.includes("1 to delete")).toBe(isDeleted);
+  it.session.dispose();
+});
+
+test.each([
+  ["is counted as deleted, without a finding", "", true],
+  ["is not counted if its input is encrypted, since the hash is then unknown", "# ENC[AES256_GCM,data:AA==,type:comment]\n", false],
+])("an object that only gets another hash %s", async (_, comment, isDeleted) => {
+  const tree = withSecret(byFlux({ name: "keys-7g5c9mh2kt" }), comment + object("Secret", "keys-b4t8f6d2hm"));
+  const it = startSession(tree);
+  const text = tree[web] ?? "";
+  it.open(web, text);
+  expect(await told(it, web, text)).toEqual([]);
   expect((await it.session.getStatus(web))?.text.includes("1 to delete")).toBe(isDeleted);
   it.session.dispose();
 });
