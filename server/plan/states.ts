@@ -5,6 +5,7 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
+import { getUpdateManager } from "../../shared/ownership/clientSideApply.ts";
 import { withDefaults } from "../../shared/ownership/defaults.ts";
 import { predictDriftCorrection } from "../../shared/ownership/driftCorrection.ts";
 import { predict } from "../../shared/ownership/predict.ts";
@@ -48,10 +49,11 @@ function predictStateAfter(snapshot: Snapshot, stateBefore: ObjectState | undefi
 }
 
 /** The server adds defaults before it records a patch or an update, so their writer owns them. An apply owns only what it sends. */
-function predictOwnersAfterPatch({ applier, live, kind }: Snapshot, object: Value): ObjectState["managedFields"] | undefined {
+function predictOwnersAfterPatch(snapshot: Snapshot, object: Value): ObjectState["managedFields"] | undefined {
+  const { applier, live, kind } = snapshot;
   if (!applier.decided || applier.with === "server-side" || live.state !== "live") return undefined;
   const { type, resetFields } = kind;
-  return predictUpdate({ live: live.live, object, type, manager: applier.manager, subresource: "", resetFields });
+  return predictUpdate({ live: live.live, object, type, manager: getUpdateManager(snapshot), subresource: "", resetFields });
 }
 
 /**

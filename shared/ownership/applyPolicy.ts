@@ -36,10 +36,12 @@ export interface ApplyPolicy {
   readonly correctsDrift?: boolean;
   /** All labels that the deployer adds to the manifest. If absent, they are inferred from the field manager's name. */
   readonly trackingLabels?: ReadonlyMap<string, string> | undefined;
-  /** The tracking annotations that the deployer sets on an object that does not have them yet. */
+  /** The tracking annotations that the deployer sets on an object that it does not track yet. */
   readonly initialTrackingAnnotations?: ReadonlyMap<string, string> | undefined;
   /** The name of the deployer option that makes it replace the object instead of applying it. */
   readonly replaceOption?: string;
+  /** The field manager of such a replace, if it is not the applier's. */
+  readonly replaceManager?: string;
   /**
    * Describes the older deployer versions that would apply this object client-side, as Helm 3 does. Set only if the running version is
    * unknown.

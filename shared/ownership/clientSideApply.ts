@@ -36,7 +36,7 @@ import type { Applier, LiveObject, ManagerNameSettings, Snapshot } from "./snaps
 
 /** Predicts the result of a client-side apply. It never conflicts, and no request is sent if the client cannot build the patch. */
 export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutcome {
-  const { object, kind, applier } = snapshot;
+  const { object, kind } = snapshot;
   const liveObject = asMap(withoutManagedFields(live.object));
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
   const patchResult = buildWrittenObject(snapshot, live, liveObject);
@@ -61,16 +61,21 @@ export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutc
     union(union(serverSetMetadata, namespaceFieldSet), kind.resetFields),
   );
   const storedObject = withServerSetFields(writtenObject, liveObject);
-  const manager = applier.decided ? applier.manager : "";
   const managedFields = predictUpdate({
     live,
     object: writtenObject,
     type: kind.type,
-    manager,
+    manager: getUpdateManager(snapshot),
     subresource: "",
     resetFields: kind.resetFields,
   });
   return { verdict: "accepted", created: false, unchanged: equalValues(storedObject, liveObject), object: storedObject, managedFields };
+}
+
+/** The field manager that the server records for the applier's patch or replace. */
+export function getUpdateManager({ applier, policy }: Pick<Snapshot, "applier" | "policy">): string {
+  if (!applier.decided) return "";
+  return applier.with === "replace" ? (policy?.replaceManager ?? applier.manager) : applier.manager;
 }
 
 /** The patched live object, or the manifest itself for a replace. */

@@ -3,7 +3,7 @@
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { FindingStatement } from "../../../shared/ownership/finding.ts";
-import { argoManager, kubectlClientSideManager } from "../../../shared/ownership/managers.ts";
+import { argoDefaultManager, argoManager, kubectlClientSideManager } from "../../../shared/ownership/managers.ts";
 import type { ApplyMethod } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, identifyObject, isSameTrackingOwner } from "../deployer.ts";
@@ -28,7 +28,7 @@ export const argoApplicationDeployer: Deployer = {
   kind: "Application",
   projectKind: "AppProject",
   manager: argoManager,
-  matchesApplier: ({ manager }) => manager === argoManager || manager === "argocd-application-controller",
+  matchesApplier: ({ manager }) => manager === argoManager || manager === argoDefaultManager,
   runsHook: () => true,
   createsHooks: true,
   decideAfterComparison: decideSync,
@@ -109,6 +109,7 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
     trackingLabels: findTrackingLabels(request),
     initialTrackingAnnotations: findFirstSyncAnnotations(request),
     replaceOption: "Replace=true",
+    replaceManager: argoDefaultManager,
     advice: {
       ignoreField: "To keep the live value, add it to ignoreDifferences of the Application, with RespectIgnoreDifferences=true",
       keepGeneratedValue: "use ignoreDifferences with RespectIgnoreDifferences=true. Under Argo CD, lookup finds nothing",

@@ -37,12 +37,20 @@ export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, s
   return trackingLabel && new Map([trackingLabel]);
 }
 
-/** The tracking annotation for an existing object that Argo CD syncs for the first time. */
+/** The tracking annotation for an existing object that this Application syncs for the first time. */
 export function findFirstSyncAnnotations(request: ApplyRequest): ReadonlyMap<string, string> | undefined {
   const { controller, settings, live } = request;
-  if (controller === undefined || live === undefined || hasArgoFieldManager(request) || readTrackingMethod(settings) === "label")
-    return undefined;
-  if (readTrackingId(live.object) !== undefined || live.managedFields.length === 0) return undefined;
+  if (controller === undefined || live === undefined || readTrackingMethod(settings) === "label") return undefined;
+  const trackingId = readTrackingId(live.object);
+  if (trackingId !== undefined) {
+    const [instance = "", ...objectId] = trackingId.split(":");
+    const tracker = parseInstanceName(instance);
+    // Whether the new name has a namespace prefix is known only if the old one shows the same namespace, or none.
+    if (tracker.name === controller.name || (tracker.namespace ?? controller.namespace) !== controller.namespace) return undefined;
+    const newInstance = instance.slice(0, -tracker.name.length) + controller.name;
+    return new Map([[trackingAnnotation, [newInstance, ...objectId].join(":")]]);
+  }
+  if (hasArgoFieldManager(request) || live.managedFields.length === 0) return undefined;
   const { group, kind, namespace, name } = identifyObject(request);
   const recordedNamespace = namespace || (stringAt(controller.value, "spec", "destination", "namespace") ?? "");
   return new Map([[trackingAnnotation, `${controller.name}:${group}/${kind}:${recordedNamespace}/${name}`]]);

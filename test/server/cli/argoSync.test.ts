@@ -386,7 +386,8 @@ test("renaming an Application without a finalizer is quiet", async () => {
     otherLiveObjects: [toLive(createApplication(), "root"), { ...toLive(createApplication(rootSpec, "root")), status: { resources } }],
   };
   expect(await check(commit, "root")).toEqual([syncs, "create store", "delete shop"]);
-  expect(await check(commit, "store")).toEqual([syncs]);
+  // The object gets the new tracking annotation.
+  expect(await check(commit, "store")).toEqual([syncs, "update a"]);
 });
 
 test("text and Markdown state the verdict, and diff finds nothing in an untouched Application", async () => {
