@@ -6,10 +6,10 @@ import { findMetadataTypeError } from "../../shared/manifest/kubectlValues.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { compareAsDeployer } from "../../shared/ownership/comparison/compareAsDeployer.ts";
 import { findComparisonError } from "../../shared/ownership/comparison/comparisonError.ts";
-import { listRemainingDifferences } from "../../shared/ownership/comparison/settling.ts";
+import { listRemainingDifferences, mayBeRewritten } from "../../shared/ownership/comparison/settling.ts";
 import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
 import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
-import { predict } from "../../shared/ownership/predict.ts";
+import { listOverwrittenFields, predict } from "../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listRandomFields } from "../../shared/ownership/unknownInputs.ts";
 import type { ComparisonFacts } from "../deployers/comparedUnit.ts";
@@ -30,6 +30,7 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
     state: isUnsendable ? "differs" : error !== undefined ? "fails" : chooseState(snapshot, action),
     ...(error && { error }),
     differsAfterApply: action !== "fail" && (listRemainingDifferences(snapshot).length > 0 || comparesRandomValue(snapshot)),
+    mayBeRewritten: action !== "fail" && listOverwrittenFields(snapshot).some((conflict) => mayBeRewritten(snapshot, conflict)),
     hasHookAnnotation,
     hasIgnoredEdit: listIgnoredEdits(snapshot).length > 0,
     ...(isUnsendable && { isUnsendable }),

@@ -11,6 +11,8 @@ export interface ComparisonFacts {
   readonly error?: ComparisonError;
   /** Whether the deployer still sees a difference after it has applied the object. */
   readonly differsAfterApply: boolean;
+  /** Whether the apply overwrites a field of a program that may write it again. */
+  readonly mayBeRewritten: boolean;
   readonly hasHookAnnotation: boolean;
   /** Whether the manifest changes a field that the comparison ignores, and nothing else. */
   readonly hasIgnoredEdit: boolean;

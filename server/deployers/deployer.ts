@@ -110,7 +110,7 @@ export interface UnitDecision {
     | "prune-disabled"
     | "self-heal-disabled";
   /** How the unit ends, if its deployer compares before it applies. A sync that starts and stops half-way is `blocked` too. */
-  readonly verdict?: "no-sync" | "syncs" | "blocked" | "stays-out-of-sync";
+  readonly verdict?: "no-sync" | "syncs" | "blocked" | "stays-out-of-sync" | "may-stay-out-of-sync";
   /** Set if the deployer waits for a person to start the apply. The plan is that of this apply. */
   readonly isManual?: true;
   /** A clause such as "Kustomization apps is suspended". */

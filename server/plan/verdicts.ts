@@ -13,7 +13,13 @@ export function describeSummary({ outcome, counts, extent }: Summary): string {
   return joinWithCommas(`${formatCount(extent.fields, "field")} would change`, formatActionCounts({ ...withoutUnchanged, update: 0 }));
 }
 
-const labelByVerdict = { blocked: "Sync is blocked", "stays-out-of-sync": "Stays OutOfSync", syncs: "Syncs", "no-sync": "No sync starts" };
+const labelByVerdict = {
+  blocked: "Sync is blocked",
+  "stays-out-of-sync": "Stays OutOfSync",
+  "may-stay-out-of-sync": "May stay OutOfSync",
+  syncs: "Syncs",
+  "no-sync": "No sync starts",
+};
 
 /** Groups the names of the units that have a verdict by its label, the most urgent first. */
 export function groupUnitsByVerdict(plans: readonly Plan[]): readonly { readonly label: string; readonly names: readonly string[] }[] {
@@ -38,6 +44,7 @@ export function describeUnexpectedVerdict(plans: readonly Plan[]): string {
   const { outcome } = summarize(plans.filter(({ decision }) => decision?.verdict !== undefined));
   if (hasVerdict("blocked")) return outcome === "fail" ? "" : "sync is blocked";
   if (hasVerdict("stays-out-of-sync")) return "stays OutOfSync";
+  if (hasVerdict("may-stay-out-of-sync")) return "may stay OutOfSync";
   return hasVerdict("no-sync") && !hasVerdict("syncs") && outcome !== "unchanged" ? "no sync starts" : "";
 }
 

@@ -48,12 +48,12 @@ function isImplied({ kind, metadata }: Manifest, effect: Effect): boolean {
 }
 
 export function compareOutcome(outcome: Outcome, prediction: Prediction): Comparison {
-  const gaps = listGaps(prediction);
   const [predictsFailure, hasFailed] = [
     [exitCodes.findings, exitCodes.usage].some((code) => code === prediction.exitCode),
     outcome.errors.length > 0,
   ];
   const applications = compareApplications(outcome, prediction.plans);
+  const gaps = [...listGaps(prediction), ...applications.doubts];
   const differences: Difference[] = [
     ...applications.verdicts.map((text) => ({ kind: "verdict" as const, text })),
     ...applications.noise.map((text) => ({ kind: "noise" as const, text })),

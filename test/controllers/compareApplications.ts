@@ -1,4 +1,5 @@
 /** Compares the verdict that we give each Argo CD Application, and each ApplicationSet, with what the controllers did. */
+import type { UnitDecision } from "../../server/deployers/deployer.ts";
 import type { Plan } from "../../server/model/plan.ts";
 import { listFindings, willUnitFail } from "../../server/plan/summary.ts";
 import { getAt, listAt, type Manifest } from "./manifest.ts";
@@ -12,6 +13,8 @@ export interface ApplicationComparison {
   readonly verdicts: readonly string[];
   /** Those without a verdict whose plan admits a gap. Without a gap, a missing verdict is a wrong one. */
   readonly unjudged: readonly string[];
+  /** One sentence per verdict that only says "may". Like a gap, it counts as not checked. */
+  readonly doubts: readonly string[];
   /** One sentence per untouched, Synced Application in whose plan something changes. */
   readonly noise: readonly string[];
   /** The real verdict of each Application that we judged. */
@@ -33,8 +36,8 @@ function hasGap({ gaps, objects }: Plan): boolean {
   return gaps.length > 0 || objects.some(({ action }) => action === "notChecked");
 }
 
-function readPlannedVerdict(plan: Plan): Verdict | undefined {
-  return (plan.decision as { verdict?: Verdict } | undefined)?.verdict ?? (fails(plan) ? "blocked" : undefined);
+function readPlannedVerdict(plan: Plan): UnitDecision["verdict"] {
+  return plan.decision?.verdict ?? (fails(plan) ? "blocked" : undefined);
 }
 
 /** Whether neither the commit nor anybody else has touched an Application that was Synced, and Argo CD left it alone. */
@@ -49,7 +52,7 @@ function isUntouched({ commit, isDisturbed }: Outcome, before: Manifest | undefi
 }
 
 export function compareApplications(outcome: Outcome, plans: readonly Plan[]): ApplicationComparison {
-  const [verdicts, unjudged, noise, judged]: [string[], string[], string[], Verdict[]] = [[], [], [], []];
+  const [verdicts, unjudged, doubts, noise, judged]: [string[], string[], string[], string[], Verdict[]] = [[], [], [], [], []];
   let untouched = 0;
   const sets = outcome.after.filter(({ kind }) => kind === "ApplicationSet");
   for (const set of sets) {
@@ -75,6 +78,11 @@ export function compareApplications(outcome: Outcome, plans: readonly Plan[]): A
       unjudged.push(name);
       continue;
     }
+    if (predicted === "may-stay-out-of-sync" && (real === "syncs" || real === "stays-out-of-sync")) {
+      unjudged.push(name);
+      doubts.push(`Application ${name} may stay OutOfSync: ${plan?.decision?.reason}`);
+      continue;
+    }
     judged.push(real);
     if (real !== predicted) verdicts.push(`Application ${name}: ${real}, predicted ${predicted ?? "nothing"}${explain(after, plan)}`);
     if (!isUntouched(outcome, before, after)) continue;
@@ -85,7 +93,7 @@ export function compareApplications(outcome: Outcome, plans: readonly Plan[]): A
         `Application ${name} is untouched, predicted ${changes.map(({ action, object }) => `${action} ${object.kind}`).join(", ")}`,
       );
   }
-  return { verdicts, unjudged, noise, judged, untouched };
+  return { verdicts, unjudged, doubts, noise, judged, untouched };
 }
 
 function explain(application: Manifest, plan: Plan | undefined): string {

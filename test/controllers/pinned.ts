@@ -64,5 +64,12 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "edit-ignored-field",
     "self-heal,keep-password",
     "claim,pin-earlier-tag",
+    "self-heal,resized-by-operator,bump-image",
+    "resized-by-operator,bump-image",
+    "kustomize,no-prune,edit-generated-config",
+    "rename-application",
+    "server-side-diff-off,force-claim",
+    "server-side,use-defined-field",
+    "project-allows-role",
   ],
 };

@@ -8,8 +8,7 @@ import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts"
 import { applyFails } from "../../rules/applyFails.ts";
 import type { ComparedStep, ComparedUnit, StepFinding } from "../comparedUnit.ts";
 import type { ComparedUnitResult, DeployerConfig, UnitDecision } from "../deployer.ts";
-import { getGroupKind, indexObjectKeys } from "../inventory.ts";
-import { listStatusResources } from "./cascade.ts";
+import { getGroupKind } from "../inventory.ts";
 import { compareOptionsKey } from "./comparison.ts";
 import { findHookPhase, predictArgoHook, readList } from "./hooks.ts";
 import { findApplicationRefusal, findObjectRefusal } from "./project.ts";
@@ -125,7 +124,7 @@ function runWaves(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
   if (!isSyncCertain(steps) && !hasChangedNamespaceMetadata(config)) return { decision: undefined, runs: () => true };
   if (obstacles.length === 0) {
     const isKnown = hasAllObjects && steps.every((step) => !step.isUncertain && step.action !== "notChecked");
-    return { decision: isKnown ? describeFinishedSync(config, steps) : undefined, runs: () => true };
+    return { decision: isKnown ? describeFinishedSync(steps) : undefined, runs: () => true };
   }
   const waves = assignWaves(steps, appOptions.includes("PruneLast=true"));
   const compareSteps = (a: ComparedStep, b: ComparedStep): number => compareWaves(waves.get(a) ?? firstWave, waves.get(b) ?? firstWave);
@@ -146,15 +145,16 @@ function runWaves(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
 
 const firstWave = { phase: 0, number: 0 };
 
-function describeFinishedSync(config: DeployerConfig, steps: readonly ComparedStep[]): UnitDecision {
+function describeFinishedSync(steps: readonly ComparedStep[]): UnitDecision {
   const sync = { action: "sync", cause: "changed" } as const;
   const listNames = (list: readonly ComparedStep[]): string => formatList(list.map(({ object }) => formatObjectKey(object)));
   const unsettledSteps = steps.filter(({ role, facts }) => role === "member" && facts?.differsAfterApply);
   if (unsettledSteps.length > 0) return { ...sync, verdict: "stays-out-of-sync", reason: `${listNames(unsettledSteps)} will still differ` };
   const keptSteps = listExtraSteps(steps).filter(({ action }) => action !== "delete");
   if (keptSteps.length > 0) return { ...sync, verdict: "stays-out-of-sync", reason: describeExtraSteps(keptSteps) };
-  if (keepsOldGeneratedObject(config, steps))
-    return { ...sync, verdict: "stays-out-of-sync", reason: "the ConfigMap or Secret with the old hash is not pruned" };
+  const contestedSteps = steps.filter(({ role, facts }) => role === "member" && facts?.mayBeRewritten);
+  if (contestedSteps.length > 0)
+    return { ...sync, verdict: "may-stay-out-of-sync", reason: `another program may write to ${listNames(contestedSteps)} again` };
   const outOfSyncSteps = steps.filter((step) => step.role !== "hook" && !isSynced(step));
   return { ...sync, verdict: "syncs", reason: `${listNames(outOfSyncSteps) || "its namespace"} will be OutOfSync` };
 }
@@ -174,15 +174,6 @@ function describeExtraSteps(steps: readonly ComparedStep[]): string {
 
 function ignoresExtraneous(step: ComparedStep): boolean {
   return readList(readAnnotations(step), compareOptionsKey).includes("IgnoreExtraneous");
-}
-
-/** A plan has no step for an object that only gets another hash from kustomize. Its successor is taken to have the same annotations. */
-function keepsOldGeneratedObject(config: DeployerConfig, steps: readonly ComparedStep[]): boolean {
-  if (hasAutomatedOption(config, "prune")) return false;
-  const getStem = ({ kind, name }: ComparedStep["object"]): string => `${kind} ${name.replace(/-\w{10}$/, "-")}`;
-  const plannedKeys = indexObjectKeys(steps.map(({ object }) => object));
-  const oldStems = new Set(listStatusResources(config.liveController ?? null).flatMap((key) => (plannedKeys.has(key) ? [] : getStem(key))));
-  return steps.some((step) => step.action === "create" && oldStems.has(getStem(step.object)) && !ignoresExtraneous(step));
 }
 
 function hasChangedNamespaceMetadata({ controller, liveController }: DeployerConfig): boolean {

@@ -1,6 +1,7 @@
 /** Each step follows a piece of advice about a sync, or plays an order of events that the random commits rarely reach. */
-import { merge } from "../../manifest.ts";
-import { type Draft, defineChange, defineSetup, findContainer, type Step, takeObject } from "../draft.ts";
+import { getAt, merge } from "../../manifest.ts";
+import { type Draft, defineChange, defineSetup, findContainer, findObject, type Step, takeObject } from "../draft.ts";
+import { createClusterRole, definedFieldsPath } from "../objects.ts";
 import { annotate, editSpec, setSyncOption } from "./edits.ts";
 
 const randomHookTemplate = `apiVersion: v1
@@ -16,7 +17,19 @@ export const adviceSetups: readonly Step[] = [
   defineSetup("password-hook", 0, ({ chart }) => merge(chart.templates, { "admin.yaml": randomHookTemplate }), ["chart"]),
   defineSetup("admin-password-set", 0, ({ defaults }) => merge(defaults, { adminPassword: "fixed" }), ["password-hook"]),
   defineSetup("claim-unpruned-in-application", 0, (draft) => setSyncOption(draft, "Prune=false"), ["claim"]),
+  defineSetup(
+    "field-defined-first",
+    0,
+    ({ definitions }) => merge(getAt(definitions[0], definedFieldsPath), { colour: { type: "string" } }),
+    ["widget"],
+  ),
+  defineSetup("project-without-roles", 0, (draft) => allowClusterKinds(draft, ["Namespace"]), ["project"]),
 ];
+
+function allowClusterKinds({ argo }: Draft, kinds: readonly string[]): void {
+  const project = argo.declarations.find(({ kind }) => kind === "AppProject");
+  merge(project, { spec: { clusterResourceWhitelist: kinds.map((kind) => ({ group: "*", kind })) } });
+}
 
 function ignorePassword(draft: Draft): void {
   editSpec(draft, { ignoreDifferences: [{ kind: "Secret", name: "database", jsonPointers: ["/data/password"] }] });
@@ -41,6 +54,16 @@ export const adviceChanges: readonly Step[] = [
   defineChange("null-in-values-object", { weight: 0, needs: ["limits", "app-of-apps"] }, ({ argo, overrides }) => {
     argo.valuesIn = "valuesObject";
     overrides.limits = { cpu: null };
+  }),
+  defineChange("server-side-diff-off", { weight: 0, needs: ["server-side-diff"] }, ({ argo }) =>
+    merge(argo.metadata, { annotations: { "argocd.argoproj.io/compare-options": "ServerSideDiff=false" } }),
+  ),
+  defineChange("use-defined-field", { weight: 0, needs: ["field-defined-first"] }, (draft) =>
+    merge(findObject(draft, "Widget"), { spec: { colour: "red" } }),
+  ),
+  defineChange("project-allows-role", { weight: 0, needs: ["project-without-roles"] }, (draft) => {
+    allowClusterKinds(draft, ["Namespace", "ClusterRole"]);
+    draft.objects.push(createClusterRole(draft.id));
   }),
   defineChange("drop-claim", { weight: 0, needs: ["claim"] }, (draft) => void takeObject(draft, "PersistentVolumeClaim")),
   defineChange("fail-beside-prune", { weight: 0, needs: ["claim"] }, (draft) => {
