@@ -1,7 +1,7 @@
 /** Gathers the evidence that text which looks like a placeholder is sent as it is written. */
 
 import type { ManifestObject } from "../../shared/manifest/model.ts";
-import { collectTexts, containsPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { collectTexts, containsPlaceholder, mayHavePlaceholder } from "../../shared/manifest/placeholders.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { readLastAppliedObject } from "../../shared/ownership/owners.ts";
 import type { LiveLookupResult, LiveObject } from "../../shared/ownership/snapshot.ts";
@@ -9,9 +9,9 @@ import { unknownValuePlaceholder } from "../render/helm/values.ts";
 
 /** `isFinal`: the object is rendered as its deployer sends it, so no later step can substitute anything. */
 export function withLiteralTexts(object: ManifestObject, answer: LiveLookupResult, isFinal: boolean): ManifestObject {
-  if (!containsPlaceholder(object)) return object;
+  if (!mayHavePlaceholder(object)) return object;
   if (isFinal && !object.source.text.includes(unknownValuePlaceholder)) return { ...object, literalTexts: "all" };
-  return "live" in answer ? { ...object, literalTexts: collectAppliedTexts(answer.live) } : object;
+  return "live" in answer && containsPlaceholder(object) ? { ...object, literalTexts: collectAppliedTexts(answer.live) } : object;
 }
 
 const collectAppliedTexts = memoize((live: LiveObject) => collectTexts([live.object, readLastAppliedObject(live) ?? null]));

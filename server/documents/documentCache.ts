@@ -9,6 +9,7 @@ import { readHookEvents } from "../../shared/manifest/helmMetadata.ts";
 import type { ManifestDocument, ManifestObject } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { readPrintedDocument } from "../../shared/manifest/printedDocument.ts";
 import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.ts";
@@ -89,9 +90,10 @@ export function createDocumentCache(
   function parse(yamlDocument: YamlDocument): ManifestDocument {
     const cachedParse = parseCache.get(yamlDocument);
     if (cachedParse !== undefined) return cachedParse;
-    const newParse = mayHoldObject(yamlDocument.text)
-      ? maskDocumentSecrets(parseDocument(yamlDocument.text))
-      : summarizeNonManifest(yamlDocument.text);
+    const { text, printedValue } = yamlDocument;
+    const newParse = mayHoldObject(text)
+      ? maskDocumentSecrets(printedValue === undefined ? parseDocument(text) : readPrintedDocument(text, printedValue))
+      : summarizeNonManifest(text);
     parseCache.set(yamlDocument, newParse);
     return newParse;
   }
@@ -231,7 +233,7 @@ function summarizeNonManifest(text: string): ManifestDocument {
 
 export function maskDocumentSecrets(document: ManifestDocument): ManifestDocument {
   const objects = document.objects.map((object) => {
-    const value = maskSecret(object.value, hashWithProcessKey, mentionsSecretKind(object.source.root));
+    const value = maskSecret(object.value, hashWithProcessKey, !object.source.printedRange && mentionsSecretKind(object.source.root));
     return value === object.value ? object : { ...object, value, hasMaskedValues: true };
   });
   return { ...document, objects };

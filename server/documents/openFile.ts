@@ -3,6 +3,7 @@
  * identity even if it moved, so its cached results stay valid. Nothing here is parsed.
  */
 
+import type { Value } from "../../shared/fieldpath/value.ts";
 import { copyDocumentText, findDocumentStarts } from "../../shared/manifest/documents.ts";
 import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { parseDirectiveComments } from "../../shared/manifest/parseDocument.ts";
@@ -31,6 +32,8 @@ export interface YamlDocument {
   lastValidParse?: LastValidParse | null | undefined;
   /** The ranges that error recovery dropped, if this document replaces a text with syntax errors. */
   readonly gaps?: readonly Range[];
+  /** The rendered object that the text was printed from. */
+  printedValue?: Value | undefined;
   /** A summary of the content, which outlives the cached parse. */
   summary?: DocumentSummary | undefined;
 }

@@ -49,6 +49,8 @@ export function createBuildFiles(graph: IncrementalGraph, openFiles: OpenFiles, 
     const file = existingFile ?? openFiles.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applyContextByUri.get(uri));
     if (file.text !== text) file.updateText(text, file.version + 1);
     else if (existingFile !== undefined) return file;
+    if (file.parts.length === rendering.objects.length)
+      for (const [index, yamlDocument] of file.parts.entries()) yamlDocument.printedValue = rendering.objects[index]?.value;
     onBuildUpdated(file);
     return file;
   }

@@ -86,6 +86,22 @@ function printJsonValue(value: Value, escapeHtml: boolean): string {
   return `${text}]`;
 }
 
+/** Returns the value as it is read back from `printJson`. The parts that are already sorted are not copied. */
+export function sortKeysRecursively(value: Value): Value {
+  if (typeof value !== "object" || value === null) return value;
+  if (!isMap(value)) {
+    const items = value.map(sortKeysRecursively);
+    return items.some((item, index) => item !== value[index]) ? items : value;
+  }
+  const sortedMap = sortByKey(value);
+  let copy: Map<string, Value> | undefined;
+  for (const [key, item] of sortedMap) {
+    const sortedItem = sortKeysRecursively(item);
+    if (sortedItem !== item) copy = (copy ?? new Map(sortedMap)).set(key, sortedItem);
+  }
+  return copy ?? sortedMap;
+}
+
 /** Returns the map with its entries sorted by key. A map that is already sorted, as in API server responses, is not copied. */
 function sortByKey(map: ValueMap): ValueMap {
   let previousKey: string | undefined;

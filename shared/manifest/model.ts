@@ -59,7 +59,12 @@ export interface ManifestObject {
   readonly value: Value;
   readonly range: Range;
   /** The source text and its YAML tree. Secret values are not masked here. */
-  readonly source: { readonly text: string; readonly root: MapNode };
+  readonly source: {
+    readonly text: string;
+    readonly root: MapNode;
+    /** Set if the object was printed as JSON, without aliases, duplicate keys or unquoted strings. Reading `root` then costs a parse. */
+    readonly printedRange?: Range;
+  };
   /** The settings from this document's `# field-manager: NAME` and `# apply-with: METHOD` comments. */
   readonly directives: ApplyDirectiveComments;
   /** Whether the object contains masked values, as a Secret does. */

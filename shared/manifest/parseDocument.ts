@@ -18,7 +18,7 @@ import { findFieldLocations } from "./locate.ts";
 import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, ManifestProblem, Range } from "./model.ts";
 
 /** Longer YAML documents are not parsed, because that would block the editor. */
-const maxDocumentLength = 3 * 1024 * 1024;
+export const maxDocumentLength: number = 3 * 1024 * 1024;
 
 /** Parses one of the documents that `splitDocuments` returns. */
 export function parseDocument(text: string): ManifestDocument {
@@ -132,22 +132,26 @@ function listMissingIdentityFields(value: Value): readonly NonNullable<ManifestD
 }
 
 function toManifestObject(text: string, root: MapNode, value: Value, directives: ApplyDirectiveComments): ManifestObject[] {
+  const identity = readObjectIdentity(value);
+  return identity === undefined
+    ? []
+    : [{ ...identity, value, range: { start: root.start, end: root.end }, source: { text, root }, directives }];
+}
+
+/** Undefined for an object without a name. */
+export function readObjectIdentity(
+  value: Value,
+): Pick<ManifestObject, "apiVersion" | "kind" | "name" | "generateName" | "namespace"> | undefined {
   const name = stringAt(value, "metadata", "name") || undefined;
   const generateName = stringAt(value, "metadata", "generateName") || undefined;
-  if (name === undefined && generateName === undefined) return [];
-  return [
-    {
-      apiVersion: stringAt(value, "apiVersion") ?? "",
-      kind: stringAt(value, "kind") ?? "",
-      name,
-      generateName,
-      namespace: stringAt(value, "metadata", "namespace") || undefined,
-      value,
-      range: { start: root.start, end: root.end },
-      source: { text, root },
-      directives,
-    },
-  ];
+  if (name === undefined && generateName === undefined) return undefined;
+  return {
+    apiVersion: stringAt(value, "apiVersion") ?? "",
+    kind: stringAt(value, "kind") ?? "",
+    name,
+    generateName,
+    namespace: stringAt(value, "metadata", "namespace") || undefined,
+  };
 }
 
 function toSyntaxProblem(text: string, error: YamlError): ManifestProblem {

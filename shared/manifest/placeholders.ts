@@ -15,7 +15,7 @@ import type { ManifestObject } from "./model.ts";
 
 /** Whether a placeholder occurs at or below a path, or in one of its keys. */
 export function hasPlaceholderAtOrBelow(object: ManifestObject, path: FieldPath, type: SchemaType): boolean {
-  if (!mayHavePlaceholder(object.source)) return false;
+  if (!mayHavePlaceholder(object)) return false;
   if (pathHasPlaceholderKey(object, path)) return true;
   if (path.length === 0) return containsPlaceholder(object);
   return findFieldOccurrences(object.source.root, path, type).some(({ entry }) => nodeContainsPlaceholder(object, entry.value, entry.name));
@@ -31,7 +31,7 @@ export function mayResolveToLiveValue(object: ManifestObject, path: FieldPath, t
 
 /** Whether the object contains any placeholder. */
 export function containsPlaceholder(object: ManifestObject): boolean {
-  return mayHavePlaceholder(object.source) && nodeContainsPlaceholder(object, object.source.root, undefined);
+  return mayHavePlaceholder(object) && nodeContainsPlaceholder(object, object.source.root, undefined);
 }
 
 /**
@@ -163,10 +163,12 @@ function matchesLiteralParts(text: string, [prefix = "", ...middleParts]: readon
  * A cheap, cached check that rules out most objects, which have no placeholders. Any YAML alias counts as a possible placeholder, because
  * its anchor may lie outside the object.
  */
-function mayHavePlaceholder(source: ManifestObject["source"]): boolean {
+export function mayHavePlaceholder({ source, literalTexts }: ManifestObject): boolean {
+  if (literalTexts === "all") return false;
   let mayContainPlaceholder = mayHavePlaceholderCache.get(source);
   if (mayContainPlaceholder === undefined) {
-    mayContainPlaceholder = /\$\{|<[A-Za-z]|__[A-Za-z]|\{\{|\*\w/.test(source.text.slice(source.root.start, source.root.end));
+    const { start, end } = source.printedRange ?? source.root;
+    mayContainPlaceholder = /\$\{|<[A-Za-z]|__[A-Za-z]|\{\{|\*\w/.test(source.text.slice(start, end));
     mayHavePlaceholderCache.set(source, mayContainPlaceholder);
   }
   return mayContainPlaceholder;

@@ -23,7 +23,7 @@ export function readWrittenScalar(object: ManifestObject, path: FieldPath, type:
 
 /** Lists the unquoted values that YAML 1.1 reads as a boolean or an octal number, in fields whose schema accepts any scalar. */
 export function listAmbiguousYamlScalars(object: ManifestObject, type: SchemaType): readonly AmbiguousYamlScalar[] {
-  if (hasSecretValues(object) || !yaml11ScalarPrecheckPattern.test(object.source.text)) return [];
+  if (hasSecretValues(object) || object.source.printedRange || !yaml11ScalarPrecheckPattern.test(object.source.text)) return [];
   return findAmbiguousYamlScalars(object.value, object.source.root, type, []);
 }
 
