@@ -17,12 +17,11 @@ import { deployers } from "../deployers/registry.ts";
 import type { ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { listIgnoredEdits } from "../rules/ignoredEdit.ts";
 
-/** Undefined for an object that is neither a hook nor compared by its deployer. */
+/** Undefined for an object that is neither a hook nor compared by its deployer before the apply. */
 export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): ComparisonFacts | undefined {
   const { object, kind } = snapshot;
-  const comparison = compareAsDeployer(snapshot);
   const hasHookAnnotation = describeHelmOrArgoHook(object.value) !== undefined;
-  if (comparison === undefined && !hasHookAnnotation) return undefined;
+  if (!snapshot.policy?.comparison?.decidesApply && !hasHookAnnotation) return undefined;
   const isUnsendable = findMetadataTypeError(object.value) !== undefined;
   const error = findComparisonError(snapshot);
   const [group, definedKind] = [stringAt(object.value, "spec", "group"), stringAt(object.value, "spec", "names", "kind")];

@@ -37,6 +37,7 @@ export function getArgoComparison(request: ApplyRequest): ComparisonPolicy | und
         : typedFields.some(({ typeName }) => typeName === "")
           ? "a type in knownTypeFields of argocd-cm is not modelled"
           : undefined,
+    decidesApply: true,
     skipsEqualObjects: readAppSyncOptions(request).includes("ApplyOutOfSyncOnly=true"),
     hasAllIgnoreRules: request.settings !== undefined,
     discardedFields: listDiscardedFields(request, reportedState === "differs"),

@@ -27,6 +27,8 @@ export interface ComparisonPolicy {
   readonly hasAllIgnoreRules?: boolean;
   /** The fields of the manifest that the deployer itself later removes from the stored object. */
   readonly discardedFields?: readonly FieldSelector[];
+  /** Set if the result decides whether an apply starts. Otherwise it only finds drift afterwards. */
+  readonly decidesApply?: true;
   /** Set if an apply leaves out the objects that compare as equal. */
   readonly skipsEqualObjects?: boolean;
   /** What the deployer last reported for the object, if it compared with the same options. */
