@@ -122,6 +122,8 @@ export interface UnitDecision {
   readonly isRacy?: boolean;
   /** Set if the chart's templates are in this repository, where they can change while its version does not. */
   readonly isChartEditable?: boolean;
+  /** Set if the release takes such a chart as it was packaged for the last one, because its version is the same. */
+  readonly reusesChart?: true;
   /** The objects whose drift the deployer corrects even though it starts nothing. */
   readonly restoredObjects?: readonly ObjectKey[];
 }

@@ -30,12 +30,12 @@ export function withDecision(plan: Plan, decision: UnitDecision | undefined, set
   const objects = plan.objects.map((object) => {
     const mayStillDelete = decision.isRacy && (object.action === "delete" || object.action === "replace");
     if (mayStillDelete) return markUncertain(object, "Suspending the unit in the same commit may come too late");
-    return isDriftCorrected(decision, object) ? object : deferChange(object);
+    if (isDriftCorrected(decision, object)) return object;
+    return decision.cause === "suspended" ? waiveFailure(deferChange(object), settings) : deferChange(object);
   });
   const deferredObjects = objects.filter(({ isDeferred, hook }) => isDeferred && hook === undefined);
   const isRoutine = decision.cause === "unchanged";
-  // A difference that no other field manager explains comes from the chart, so its author expects a release.
-  const losesEdit = isRoutine && decision.isChartEditable === true && deferredObjects.some(({ otherWrites }) => otherWrites === undefined);
+  const losesEdit = listUnreleasedEdits({ decision, objects }).length > 0;
   const finding = createUnitFinding(
     {
       rule: deferredApply,
@@ -51,6 +51,21 @@ export function withDecision(plan: Plan, decision: UnitDecision | undefined, set
   const otherFindings = plan.findings.filter(({ code }) => code !== deferredApply.code);
   const verdict = findDeployer({ controller: plan.unit.deployer })?.decideAfterComparison && ({ verdict: "blocked" } as const);
   return { ...plan, decision: { ...decision, ...verdict }, objects, findings: isWorthSaying ? [finding, ...otherFindings] : otherFindings };
+}
+
+/** The objects that wait for an upgrade, and whose difference no other field manager explains. It comes from an edit of the chart. */
+export function listUnreleasedEdits({ decision, objects }: Pick<Plan, "decision" | "objects">): readonly PlannedObject[] {
+  if (decision?.cause !== "unchanged" || !decision.isChartEditable) return [];
+  return objects.filter(({ isDeferred, hook, otherWrites }) => isDeferred && hook === undefined && otherWrites === undefined);
+}
+
+/** Nothing fails while a unit is suspended, so an error is a warning unless the user has set the rule's level. */
+function waiveFailure(object: PlannedObject, { levels }: RuleSettings): PlannedObject {
+  if (object.action !== "fail") return object;
+  const findings = object.findings.map((finding) =>
+    finding.severity === "error" && !(finding.code in levels) ? { ...finding, severity: "warning" as const } : finding,
+  );
+  return { ...object, findings, ...(findings.every(({ severity }) => severity !== "error") && { isFailureWaived: true }) };
 }
 
 function isDriftCorrected({ restoredObjects }: UnitDecision, { action, object, hasCorrectedDrift }: PlannedObject): boolean {

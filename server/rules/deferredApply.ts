@@ -7,7 +7,8 @@ import type { UnitRule } from "./rule.ts";
  * Argo CD applies nothing of an Application after an error in its comparison or dry run, and no later wave after a failure. It also waits for
  * the confirmation of `Prune=confirm`, and an automated sync refuses to delete all objects unless `allowEmpty` is set.
  *
- * A warning if templates in Git changed and the version in `Chart.yaml` did not, or if the unit stays blocked until somebody acts.
+ * A warning if templates in Git changed and the version in `Chart.yaml` did not: even an upgrade for other values then uses the old
+ * templates. Also a warning if the unit stays blocked until somebody acts.
  *
  * What to do: resume the unit, correct the one that it waits for, raise the chart's version, or follow the advice in the message.
  */

@@ -9,7 +9,9 @@ export async function fetchLiveController(session: PlanningSession, controller: 
   try {
     const { apiVersion, kind, namespace, name } = getControllerKey(controller) ?? {};
     if (apiVersion === undefined || kind === undefined || namespace === undefined) return undefined;
-    const objects = await session.listLiveObjects(file, { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace });
+    // The deployer decides by its status, which only whole objects have.
+    const resource = { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace, isWhole: true } as const;
+    const objects = await session.listLiveObjects(file, resource);
     return objects.find(
       (object) => stringAt(object, "metadata", "name") === name && stringAt(object, "metadata", "namespace") === namespace,
     );

@@ -19,6 +19,7 @@ import { addUninstalledObjects } from "../plan/commit/uninstalledObjects.ts";
 import { createUnitOrder, type UnitOrder } from "../plan/commit/unitOrder.ts";
 import { type RuleSettings, withDecision } from "../plan/decision.ts";
 import { maxUnitsAtOnce } from "./concurrency.ts";
+import { reportUnpackagedEdits } from "./packagedCharts.ts";
 import type { StoredControllers } from "./storedControllers.ts";
 import { type LiveSpecPlanner, planUnappliedReleases } from "./unappliedReleases.ts";
 
@@ -36,7 +37,11 @@ export interface CommitContext extends Pick<StoredControllers, "findStoredSpecs"
 }
 
 export async function planCommit(units: readonly CommitUnit[], context: CommitContext): Promise<readonly Plan[]> {
-  const writtenPlans = await judgeAgainstEarlierUnits(units, context);
+  const liveSpecPlanner: LiveSpecPlanner = {
+    fetchLiveController: context.fetchLiveController,
+    planWithSpec: async (index, own) => units[index]?.planAgain(undefined, false, { own, project: undefined }),
+  };
+  const writtenPlans = await reportUnpackagedEdits(await judgeAgainstEarlierUnits(units, context), liveSpecPlanner, context.getSettings);
   const missingDependencies = await findMissingDependencies(writtenPlans, createUnitOrder(writtenPlans), context);
   function resolveBlocksAndMoves(unresolvedPlans: readonly Plan[], liveSpecUnitIds: ReadonlySet<string>): readonly Plan[] {
     const decisions = findBlockedUnits(unresolvedPlans, createUnitOrder(unresolvedPlans), missingDependencies, liveSpecUnitIds);
@@ -46,10 +51,7 @@ export async function planCommit(units: readonly CommitUnit[], context: CommitCo
     return resolveMovedObjects(decidedPlans, createUnitOrder(decidedPlans));
   }
   const resolvedWrittenPlans = resolveBlocksAndMoves(writtenPlans, new Set());
-  const livePlans = await planUnappliedReleases(resolvedWrittenPlans, {
-    fetchLiveController: context.fetchLiveController,
-    planWithSpec: async (index, own) => units[index]?.planAgain(undefined, false, { own, project: undefined }),
-  });
+  const livePlans = await planUnappliedReleases(resolvedWrittenPlans, liveSpecPlanner);
   const [plans, liveSpecUnitIds] = [writtenPlans.map((plan) => livePlans.get(plan.unit.id) ?? plan), new Set(livePlans.keys())];
   const resolvedPlans = livePlans.size === 0 ? resolvedWrittenPlans : resolveBlocksAndMoves(plans, liveSpecUnitIds);
   const softenedPlans = softenTransientFailures(plans, resolvedPlans);

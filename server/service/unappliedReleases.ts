@@ -18,7 +18,9 @@ export interface LiveSpecPlanner {
 export async function planUnappliedReleases(plans: readonly Plan[], planner: LiveSpecPlanner): Promise<ReadonlyMap<string, Plan>> {
   const plansByUnitId = new Map<string, Plan>();
   const isCandidate = ({ unit: { source }, decision }: Plan): boolean =>
-    decision?.cause === "waiting" && source.kind === "chart" && source.release.identity?.isLocal === true;
+    (decision?.cause === "waiting" || decision?.cause === "suspended") &&
+    source.kind === "chart" &&
+    source.release.identity?.isLocal === true;
   if (!plans.some(isCandidate)) return plansByUnitId;
   const order = createUnitOrder(plans);
   for (const [index, plan] of plans.entries()) {

@@ -53,12 +53,23 @@ describe("changed templates", () => {
 
   test.each<[string, Edits]>([
     ["a new version", { "charts/shop/Chart.yaml": ["1.0.0", "1.0.1"] }],
-    ["other values", { [releaseFile]: ["1.0.1", "1.0.2"] }],
-    ["commonMetadata", { [releaseFile]: [/$/, "  commonMetadata: {labels: {team: a}}\n"] }],
     ["reconcileStrategy: Revision", { [releaseFile]: ["      sourceRef:", "      reconcileStrategy: Revision\n      sourceRef:"] }],
   ])("are released with %s", async (_, edits) => {
-    const { changes, decisions } = await check("no-upgrade-happens", edits);
+    const { changes, decisions, findings } = await check("no-upgrade-happens", edits);
     expect([changes.at(-1), decisions]).toEqual(["shop: delete Service web", { shop: "upgrade" }]);
+    expect(findings).not.toContainEqual(expect.stringMatching(/deferred-apply/));
+  });
+
+  test.each<[string, Edits]>([
+    ["other values", { [releaseFile]: ["1.0.1", "1.0.2"] }],
+    ["commonMetadata", { [releaseFile]: [/$/, "  commonMetadata: {labels: {team: a}}\n"] }],
+  ])("are left out of an upgrade for %s", async (_, edits) => {
+    const { changes, decisions, findings } = await check("no-upgrade-happens", edits);
+    expect(decisions).toEqual({ shop: "upgrade" });
+    expect(changes).not.toContain("shop: update Deployment web");
+    expect(findings).toContainEqual(
+      expect.stringMatching(/^warning deferred-apply: .*Deployment.* and Service.* are not released.*Raise the version/),
+    );
   });
 
   test("start no upgrade if the same values move to a ConfigMap", async () => {

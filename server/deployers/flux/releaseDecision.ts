@@ -17,7 +17,24 @@ export function decideRelease(request: DecisionRequest): UnitDecision | undefine
   const uninstall = controller && liveController && findUninstall(controller.value, liveController, chart?.name);
   const suspension = decideIfSuspended(request);
   if (uninstall) return { ...(suspension ?? { action: "reinstall", cause: "target-changed", reason: uninstall.reason }), uninstall };
-  return suspension ?? (controller && liveController ? decideUpgrade(controller.value, liveController, chart) : undefined);
+  if (suspension || !controller || !liveController) return suspension;
+  const decision = decideUpgrade(controller.value, liveController, chart);
+  return decision?.action === "upgrade" && reusesChart(controller.value, liveController, chart)
+    ? { ...decision, reusesChart: true }
+    : decision;
+}
+
+/** source-controller packages a chart again only if its name, its version or its HelmChart changes. */
+function reusesChart(manifest: Value, live: Value, chart: DecisionRequest["chart"]): boolean {
+  const lastRelease = findLatestSnapshot(live);
+  const chartSpec = valueAt(manifest, "spec", "chart");
+  return (
+    chart?.isLocal === true &&
+    chart.versionSuffix === undefined &&
+    chart.name === stringAt(lastRelease, "chartName") &&
+    chart.version === stringAt(lastRelease, "chartVersion") &&
+    (chartSpec === undefined || isSatisfiedByLive(chartSpec, valueAt(live, "spec", "chart")))
+  );
 }
 
 /** Finds the change for which Flux uninstalls the last release. Without `renderedChartName`, a chart in Git is taken to keep its name. */

@@ -38,8 +38,13 @@ export function findBlockedUnits(
       return { action: "blocked", cause: "waiting", reason };
     };
     const trigger = liveSpecUnitIds.has(plan.unit.id) ? undefined : order.findTrigger(plan);
-    if (trigger && (trigger.object.isDeferred || isCertainFailure(trigger.object) || decisions.has(trigger.parent)))
-      return block(`${describeUnit(trigger.parent)} does not apply ${describeUnit(plan)} now`, trigger.object.live?.state !== "absent");
+    if (trigger && (trigger.object.isDeferred || isCertainFailure(trigger.object) || decisions.has(trigger.parent))) {
+      const reason = `${describeUnit(trigger.parent)} does not apply ${describeUnit(plan)} now`;
+      const exists = trigger.object.live?.state !== "absent";
+      // A release rests with its suspended parent. A Kustomization would still apply the new revision of its folder.
+      const rests = exists && plan.unit.source.kind === "chart" && trigger.parent.decision?.cause === "suspended";
+      return rests ? { action: "nothing", cause: "suspended", reason } : block(reason, exists);
+    }
     const missing = missingDependencies.get(plan.unit.id);
     const unsatisfiable = { cause: "missing-dependency", nextStep: "Correct dependsOn" } as const;
     if (missing !== undefined) return { ...block(`it depends on ${formatObjectKey(missing)}, which does not exist`), ...unsatisfiable };
