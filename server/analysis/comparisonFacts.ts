@@ -31,7 +31,7 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
     differsAfterApply: action !== "fail" && (listRemainingDifferences(snapshot).length > 0 || comparesRandomValue(snapshot)),
     mayBeRewritten: action !== "fail" && listOverwrittenFields(snapshot).some((conflict) => mayBeRewritten(snapshot, conflict)),
     hasHookAnnotation,
-    hasIgnoredEdit: listIgnoredEdits(snapshot).length > 0,
+    hasIgnoredEdit: listIgnoredEdits(snapshot).length > 0 || (action === "update" && isStillHook(snapshot)),
     ...(isUnsendable && { isUnsendable }),
     isNamespaced: kind.schemaSource === "deduced" ? undefined : kind.namespaced,
     annotations: valueAt(object.value, "metadata", "annotations"),
@@ -57,10 +57,16 @@ function chooseState(snapshot: Snapshot, action: PlanAction): ComparisonFacts["s
   const repeatsDryRun = policy?.comparison?.method === "dry-run" && applier.decided && applier.with === "server-side";
   if (action === "fail") return repeatsDryRun && live.state === "live" && state !== "same" ? "fails" : state;
   if (action === "notChecked") return "unknown";
+  if (isStillHook(snapshot)) return "same";
   if (state === "same" || listRemainingDifferences(snapshot).length > 0) return state;
   if (action === "unchanged")
     return renderFacts?.unknownInputs !== undefined || policy?.comparison?.reportedState === "same" ? "same" : state;
   return comparesRandomValue(snapshot) ? "differs" : state;
+}
+
+/** The deployer leaves hooks out of its comparison, and asks the live object. So removing the annotation is no difference. */
+function isStillHook({ live }: Snapshot): boolean {
+  return live.state === "live" && describeHelmOrArgoHook(live.live.object) !== undefined;
 }
 
 /** A value that the chart generates at random differs again as soon as the deployer renders the chart anew. */

@@ -57,6 +57,8 @@ export interface StepPredictions {
   readonly skippedSteps: ReadonlySet<ComparedStep>;
   /** The steps that are not reached, because something fails or waits first. */
   readonly stoppedSteps: ReadonlySet<ComparedStep>;
+  /** The stopped deletions that may happen all the same, each with the reason. */
+  readonly racedSteps?: ReadonlyMap<ComparedStep, string>;
   /** What happens to each hook, if it runs. */
   readonly hookActions: ReadonlyMap<ComparedStep, HookRun["action"]>;
   /** A finding without a step is reported where the unit is declared. */

@@ -13,7 +13,7 @@ import type { Plan, PlannedObject } from "../model/plan.ts";
 import { deferredApply } from "../rules/deferredApply.ts";
 import { ignoredEdit } from "../rules/ignoredEdit.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
-import { deferChange } from "./decision.ts";
+import { deferChange, markUncertain } from "./decision.ts";
 import { willUnitFail } from "./summary.ts";
 
 /** Whether one deployer applies the file, and decides by its comparison. */
@@ -48,11 +48,13 @@ export function withComparedDecision(plan: Plan, live: LiveObjectStore, file: Op
     isFromChart: plan.unit.parent?.source.kind === "chart",
   });
   if (result === undefined) return plan;
-  const { decision, skippedSteps, stoppedSteps, hookActions } = result;
+  const { decision, skippedSteps, stoppedSteps, racedSteps, hookActions } = result;
   /** The removed objects that stay for now. What they deployed is listed after them, and stays too. */
   const sparedIds = new Set<string>();
   const objects = plan.objects.map((object): PlannedObject => {
     const step = stepsByObject.get(object);
+    const race = step && racedSteps?.get(step);
+    if (race !== undefined) return markUncertain(object, race);
     const isSpared = step === undefined ? sparedIds.has(getOwnerId(object)) : stoppedSteps.has(step) || skippedSteps.has(step);
     if (isSpared && object.removal !== undefined) sparedIds.add(getObjectId(object.object));
     const plannedObject = step?.role === "hook" ? toHook(object, hookActions.get(step)) : object;

@@ -52,7 +52,7 @@ function chooseMethod(request: ApplyRequest): ComparisonPolicy["method"] {
   return hasSyncOption(request, "ServerSideApply=true") ? "structured-merge" : "three-way";
 }
 
-function usesServerSideDiff({ controller, liveController, parameters }: DeployerConfig): boolean {
+export function usesServerSideDiff({ controller, liveController, parameters }: DeployerConfig): boolean {
   // An annotation that was added in the cluster stays there.
   const wasApplied = stringAt(liveController, "metadata", "annotations", lastAppliedAnnotation)?.includes(compareOptionsKey) === true;
   const isGenerated = listAt(liveController, "metadata", "ownerReferences").length > 0;

@@ -9,7 +9,7 @@ import { applyFails } from "../../rules/applyFails.ts";
 import type { ComparedStep, ComparedUnit, StepFinding } from "../comparedUnit.ts";
 import type { ComparedUnitResult, DeployerConfig, UnitDecision } from "../deployer.ts";
 import { getGroupKind } from "../inventory.ts";
-import { compareOptionsKey } from "./comparison.ts";
+import { compareOptionsKey, usesServerSideDiff } from "./comparison.ts";
 import { findHookPhase, predictArgoHook, readList } from "./hooks.ts";
 import { findApplicationRefusal, findObjectRefusal } from "./project.ts";
 import { findPruneOption, hasAutomatedOption, hasAutomatedSync } from "./pruneOptions.ts";
@@ -35,7 +35,10 @@ export function decideSync(config: DeployerConfig, unit: ComparedUnit): Compared
   const stoppedSteps = new Set(tasks.filter((step) => !runs(step) && isDue(step) && step.role !== "hook"));
   const runningSteps = new Set(tasks.filter((step) => runs(step) && isDue(step)));
   const hookRuns = tasks.flatMap((step) => (step.role === "hook" ? { step, ...predictArgoHook(step) } : []));
+  const mayPrune = decision?.cause === "comparison-error" && !unit.failsToBuild && usesServerSideDiff(config);
+  const racedSteps = tasks.filter(({ role, action }) => mayPrune && role === "removal" && action === "delete");
   return {
+    racedSteps: new Map(racedSteps.map((step) => [step, cachedComparisonNote])),
     decision: decision && { ...decision, ...(!hasAutomatedSync(config) && { isManual: true }) },
     stoppedSteps,
     skippedSteps: new Set(unit.steps.filter((step) => !runningSteps.has(step) && !stoppedSteps.has(step))),
@@ -43,6 +46,9 @@ export function decideSync(config: DeployerConfig, unit: ComparedUnit): Compared
     findings: [...findings, ...hookRuns.flatMap(({ step, finding }) => (finding && runningSteps.has(step) ? { ...finding, step } : []))],
   };
 }
+
+/** A failed comparison leaves "no difference" in the cache. The next one reuses that, sees only the extra objects, and starts a sync. */
+const cachedComparisonNote = "Argo CD may sync despite the error, since server-side diff caches a failed comparison";
 
 function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
   const { steps } = unit;

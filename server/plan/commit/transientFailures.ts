@@ -3,6 +3,7 @@ import { rewordFinding } from "../../../shared/ownership/finding.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { startsNothing } from "../../deployers/deployer.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
+import { deferredApply } from "../../rules/deferredApply.ts";
 import { deferChangesAfterFailure, isCertainFailure } from "../decision.ts";
 import { getObjectId, getObjectIdInPlan } from "./movedObjects.ts";
 import { createUnitOrder, describeUnit } from "./unitOrder.ts";
@@ -30,9 +31,16 @@ export function softenTransientFailures(plans: readonly Plan[], resolvedPlans: r
       return origin === undefined ? object : softenFailure(object, describeUnit(origin));
     });
     const isSame = objects.every((object, position) => object === plan.objects[position]);
-    return isSame ? plan : deferChangesAfterFailure({ ...plan, objects: objects.map(undoDeferral) });
+    if (isSame) return plan;
+    const isUnblocked = plan.decision?.cause === "apply-error" && !objects.some(isCertainFailure);
+    return deferChangesAfterFailure({ ...(isUnblocked ? withoutDecision(plan) : plan), objects: objects.map(undoDeferral) });
   });
   return softenedPlans.some((plan, index) => plan !== plans[index]) ? softenedPlans : undefined;
+}
+
+/** Whether the sync gets past the object is not known, so the unit has no verdict. */
+function withoutDecision({ decision: _, ...plan }: Plan): Plan {
+  return { ...plan, findings: plan.findings.filter(({ code }) => code !== deferredApply.code) };
 }
 
 function softenFailure(object: PlannedObject, originName: string): PlannedObject {
