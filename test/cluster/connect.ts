@@ -53,7 +53,8 @@ export interface ClusterClient extends ClusterAddress {
 }
 
 export function connect(address: ClusterAddress): ClusterClient {
-  const agent = new Agent({ keepAlive: true, ca: readFileSync(address.authority) });
+  // The server closes a connection that is idle for 90 s, and a request that is sent at that moment fails. So the client closes it first.
+  const agent = new Agent({ keepAlive: true, timeout: 30_000, ca: readFileSync(address.authority) });
   const resources = new Map<string, { readonly name: string; readonly namespaced: boolean }>();
 
   const request = (asked: ClusterRequest): Promise<ClusterReply> => send(agent, address.url, asked);

@@ -55,6 +55,10 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "drift-detection,claim-grown-by-hand,nothing",
     "drift-detection,port-edited-by-hand,nothing",
     "port-edited-by-hand,manifests-become-release",
+    "forget-chart-version,bump-image",
+    "forget-chart-version,repeat-key",
+    "apps-suspended,port-edited-by-hand,bump-image",
+    "claim,remove-unit",
   ],
   "argo-cd": [
     "move-folder-without-claim,sync-hook",
@@ -71,5 +75,7 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "server-side-diff-off,force-claim",
     "server-side,use-defined-field",
     "project-allows-role",
+    "chart,hook-becomes-object",
+    "server-side-diff,port-edited-by-hand,remove-claim",
   ],
 };

@@ -94,9 +94,8 @@ async function playBatch(
     });
   const deployed = await timed("deployed", running.deploy(batch, "before"));
   const scenarios = keepPlayable(batch, (id) => deployed.get(id)?.errors);
-  // A controller that keeps writing has done so before today, so self-healing has already undone its write once. A pinned revision is
-  // left out, since the suite lets each revision heal only once, and that must follow the plan.
-  await running.listUnsettled?.(scenarios.filter(({ rewrites, recipe }) => rewrites.length > 0 && !recipe.steps.includes("pinned-tag")));
+  // A controller that keeps writing has done so before today, so self-healing has already undone its write once.
+  await running.listUnsettled?.(scenarios.filter(({ rewrites }) => rewrites.length > 0));
   await mapConcurrently(scenarios, async ({ disturbances }) => {
     for (const disturb of disturbances) await disturb(cluster);
   });

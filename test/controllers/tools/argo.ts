@@ -81,8 +81,13 @@ async function deploy(batch: Batch, scenarios: readonly Scenario[], commit: "bef
   const input = scenarios.map((scenario) => printFolder(scenario[commit], bootstrapFolder)).join("");
   const { stderr } = await batch.cluster.kubectl(["apply", "-f", "-"], input);
   // An Application that sees the commit before its parent has updated it would sync with its old spec, so parents go first.
-  const staged = scenarios.filter(({ before, after }) => printFolder(before, childrenFolder) !== printFolder(after, childrenFolder));
   const existing = commit === "before" ? [] : await listArgoObjects(batch);
+  const staged = scenarios.filter(
+    ({ id, before, after }) =>
+      printFolder(before, childrenFolder) !== printFolder(after, childrenFolder) ||
+      existing.some((object) => object.metadata.name === `${id}-root` && isOutOfSync(object)),
+  );
+  await mapConcurrently(existing, (object) => endSelfHealBackoff(batch, object));
   const findStage = (object: Manifest): number =>
     object.metadata.name.endsWith("-root")
       ? 0
@@ -152,6 +157,12 @@ async function patch({ cluster }: Batch, { kind, metadata }: Manifest, body: Jso
   const request = { path: `${toPath(kind)}/${metadata.name}`, body, manager: "argocd-server", contentType: "application/merge-patch+json" };
   // Its parent may have pruned it since it was listed.
   await cluster.must({ method: "PATCH", ...request }).catch(ignoreNotFound);
+}
+
+/** The backoff after a self-heal lasts ten hours here. In a real cluster it would have ended by the time of the next commit. */
+async function endSelfHealBackoff(batch: Batch, application: Manifest): Promise<void> {
+  if (getAt(application, "status.operationState.operation.sync.autoHealAttemptsCount") === undefined) return;
+  await patch(batch, application, { status: { operationState: { operation: { sync: { autoHealAttemptsCount: null } } } } });
 }
 
 async function refresh(batch: Batch, objects: readonly Manifest[]): Promise<void> {

@@ -49,7 +49,7 @@ export function printArgoRepository(draft: Draft, previous?: Commit): Commit {
   return {
     files,
     namespace,
-    checkArguments: ["-R", "-f", "."],
+    checkArguments: ["-R", "-f", ".", "--out-of-scope", "other-target"],
     repository: { url: toRepositoryUrl(id), tags, submodules, ...(previous && { parent: previous.files }) },
     otherRepositories,
   };

@@ -20,7 +20,7 @@ export function printFluxRepository(draft: Draft): Commit {
       { apiVersion: "source.toolkit.fluxcd.io/v1", kind: "GitRepository", metadata, spec },
       createKustomization(id, "flux-system", { path: "./clusters/prod" }),
     ),
-    ...(release && printChart("charts/shop", draft)),
+    ...(release && !units[draft.home].isAbsent && printChart("charts/shop", draft)),
   };
   const standing = {
     infra: [createNamespace(draft.namespace), ...(release ? [] : draft.definitions)],
