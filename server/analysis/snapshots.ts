@@ -315,9 +315,9 @@ function ignoreOwnersUnlessServerSide(answer: LiveLookupResult, applier: Applier
 function hasDeployerVariables(
   { crds }: SnapshotDependencies,
   { path }: OpenFile,
-  { source: { text, root }, value }: ManifestObject,
+  { source: { text }, range, value }: ManifestObject,
 ): boolean {
-  if (path === undefined || !text.slice(root.start, root.end).includes("${")) return false;
+  if (path === undefined || !text.slice(range.start, range.end).includes("${")) return false;
   return !disablesSubstitution(value) && crds.mayHaveSubstitutedVariables(path);
 }
 

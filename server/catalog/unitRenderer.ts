@@ -74,6 +74,16 @@ export function createUnitRenderer(
     declared: new Map<LocatedValue, Promise<readonly ApplyDeclaration[]>>(),
   }));
 
+  /** Adds the folder to each name that several of the units have. */
+  const nameUnitsApart = memoize((units: readonly ApplyUnit[]) => {
+    const unitsByName = groupBy(units, ({ name }) => name);
+    const { repositoryRoots } = files.getWorkspaceScope();
+    return units.map((unit) => ({
+      id: unit.id,
+      name: unitsByName.get(unit.name)?.length === 1 ? unit.name : formatUnitNameWithFolder(unit, repositoryRoots),
+    }));
+  });
+
   const findRepositoryRoot = (target: string): string =>
     files.getWorkspaceScope().repositoryRoots.find((root) => isWithin(target, root)) ?? target;
   const buildRenderOptions = (unit: ApplyUnit, context: RenderContext) => ({
@@ -267,16 +277,8 @@ export function createUnitRenderer(
       ...(release && { release }),
       rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
       listOtherUnitNamesUsing(file) {
-        const unitsUsingFile = finder.findAllUnitsUsing(file);
-        const unitsByName = groupBy(unitsUsingFile, ({ name }) => name);
-        const otherUnits = unitsUsingFile.filter(({ id }) => !listUnitAndAncestors(unit).some((ancestor) => ancestor.id === id));
-        const getQualifiedName = (otherUnit: ApplyUnit): string =>
-          formatUnitNameWithFolder(otherUnit, files.getWorkspaceScope().repositoryRoots);
-        return [
-          ...new Set(
-            otherUnits.map((otherUnit) => (unitsByName.get(otherUnit.name)?.length === 1 ? otherUnit.name : getQualifiedName(otherUnit))),
-          ),
-        ];
+        const ownIds = new Set(listUnitAndAncestors(unit).map(({ id }) => id));
+        return [...new Set(nameUnitsApart(finder.findAllUnitsUsing(file)).flatMap(({ id, name }) => (ownIds.has(id) ? [] : name)))];
       },
       isUsedByUndeployedOverlay: (file) =>
         unit.declaration !== undefined && files.listAppliedFolders(file).some(({ declaration }) => declaration === undefined),

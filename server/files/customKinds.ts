@@ -10,6 +10,7 @@ import { isList, isMap, maxNestingDepth, stringAt, type Value, type ValueMap, va
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { type CustomKind, readCrdKindNames, readCrdKinds } from "../../shared/schema/fromCrd.ts";
+import { createLruCache } from "../common/lruCache.ts";
 import { getDisplayName } from "./findFiles.ts";
 import { createParsedFileCache } from "./parsedFiles.ts";
 import { readRegularFile, type UnreadableFileHandler } from "./regularFile.ts";
@@ -128,35 +129,48 @@ const maxTotalBytes = 512 * 1024 * 1024;
 const maxFiles = 10_000;
 const crdKind = "CustomResourceDefinition";
 const crdPattern = new RegExp(crdKind);
+const maxCachedKinds = 64;
 
 export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler): WorkspaceCrdIndex {
   const scannedFiles = createParsedFileCache({ parse: scanFile, maxBytes, maxTotalBytes, onUnread });
   let roots: readonly string[] = [];
 
-  return {
-    refresh(nextRoots, allowedRoots, changedFiles) {
-      roots = nextRoots;
-      return scannedFiles.refreshByGlobs({ globs: ["**/*.{yaml,yml,json}"], roots, within: allowedRoots, max: maxFiles }, changedFiles);
-    },
-    async findCustomKind(apiVersion, kind) {
-      const candidateFiles = [...scannedFiles.all()].flatMap(([file, { parsedContent }]) =>
-        parsedContent?.mentionedKinds.has(kind) === true ? [{ file, name: getDisplayName(file, roots) }] : [],
-      );
-      // Skip the lowest-ranked CRDs if better ones define the kind.
-      for (const rank of [1, exampleCrdRank]) {
-        const definitions: CrdWithFile[] = [];
-        for (const { file, name } of candidateFiles.filter((candidate) => rankCrdFile(candidate.name) === rank).slice(0, maxMergedCrds)) {
-          // If the file was deleted meanwhile, the next scan will notice.
-          const text = await readRegularFile(file, maxBytes).then(decodeText, () => "");
-          const documentTexts = selectMatchingDocuments(text, crdPattern).filter((documentText) =>
-            findMentionedKinds(documentText).has(kind),
-          );
-          definitions.push(...documentTexts.flatMap((documentText) => parseCrds(documentText, name).definitions));
-        }
-        const customKind = findKindInCrds(definitions, apiVersion, kind);
-        if (customKind !== undefined) return customKind;
+  /** Each unit of a run asks again, and an answer costs a pass over all files and the parse of a CRD. */
+  const kindsById = createLruCache<string, Promise<CustomKind | undefined>>(maxCachedKinds);
+
+  async function readCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined> {
+    const candidateFiles = [...scannedFiles.all()].flatMap(([file, { parsedContent }]) =>
+      parsedContent?.mentionedKinds.has(kind) === true ? [{ file, name: getDisplayName(file, roots) }] : [],
+    );
+    // Skip the lowest-ranked CRDs if better ones define the kind.
+    for (const rank of [1, exampleCrdRank]) {
+      const definitions: CrdWithFile[] = [];
+      for (const { file, name } of candidateFiles.filter((candidate) => rankCrdFile(candidate.name) === rank).slice(0, maxMergedCrds)) {
+        // If the file was deleted meanwhile, the next scan will notice.
+        const text = await readRegularFile(file, maxBytes).then(decodeText, () => "");
+        const documentTexts = selectMatchingDocuments(text, crdPattern).filter((documentText) =>
+          findMentionedKinds(documentText).has(kind),
+        );
+        definitions.push(...documentTexts.flatMap((documentText) => parseCrds(documentText, name).definitions));
       }
-      return undefined;
+      const customKind = findKindInCrds(definitions, apiVersion, kind);
+      if (customKind !== undefined) return customKind;
+    }
+    return undefined;
+  }
+
+  return {
+    async refresh(nextRoots, allowedRoots, changedFiles) {
+      roots = nextRoots;
+      const scope = { globs: ["**/*.{yaml,yml,json}"], roots, within: allowedRoots, max: maxFiles };
+      const hasChanged = await scannedFiles.refreshByGlobs(scope, changedFiles);
+      if (hasChanged || changedFiles === undefined) kindsById.clear();
+      return hasChanged;
+    },
+    findCustomKind(apiVersion, kind) {
+      const customKind = kindsById.get(`${apiVersion} ${kind}`) ?? readCustomKind(apiVersion, kind);
+      kindsById.set(`${apiVersion} ${kind}`, customKind);
+      return customKind;
     },
     hasNamespace: (name, listNewNames) =>
       [...scannedFiles.all()].some(

@@ -2,8 +2,10 @@
 
 import path from "node:path";
 import { stringAt } from "../../shared/fieldpath/value.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../common/graph.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { type AppliedFolder, findAppliedFolders, findChartDeclarations } from "./appliedFolders.ts";
 import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds } from "./customKinds.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader } from "./declarations.ts";
@@ -148,7 +150,10 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     return realRoots && [...options.roots, ...(await Promise.all(realRoots))];
   };
   const getRules = (file: string): ResolvedProjectConfig | undefined => projectConfigs.getRules(path.resolve(file), getRepositoryRoots());
-  const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] => findAppliedFolders(file, kustomizations, index);
+  /** A component may serve hundreds of units, and each of them asks about its files. */
+  const getAppliedFoldersCache = memoize((_revision: object) => new Map<string, readonly AppliedFolder[]>());
+  const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] =>
+    getOrCompute(getAppliedFoldersCache(revision), file, () => findAppliedFolders(file, kustomizations, index));
   const listDeclarations = (file: string): readonly ApplyDeclaration[] =>
     findAppliedFoldersOf(file).flatMap(({ declaration }) => declaration ?? []);
   const listNewNamespaceNames = (file: string): readonly string[] => [
@@ -187,6 +192,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
         () => kustomizations.refresh(collectFolders(), getRepositoryRoots(), allowedRoots, hasDeployers),
         () => !isDiskFixed,
       );
+      revision = {};
       // Also load the configuration for the files of the deployer objects that apply these files, transitively.
       for (const file of index.listFilesNeedingRendering()) files.add(file);
       for (const file of hasDeployers ? files : [])
