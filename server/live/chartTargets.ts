@@ -48,7 +48,7 @@ export interface LastReleaseReader {
 }
 
 export interface ReleasePrefetcher {
-  /** Starts the cluster-wide search for a release's live objects, whose responses the cluster client caches. */
+  /** Starts the reads of the common schemas and the cluster-wide search for a release's live objects, whose responses the cluster client caches. */
   prefetchRelease(unit: ApplyUnit, release: string, signal: AbortSignal): Promise<void>;
 }
 
@@ -116,7 +116,12 @@ export function createChartTargets({
       const cluster = await loadCluster();
       const description = cluster?.describe(target);
       if (description === undefined || "problem" in description) return;
-      await cluster?.findReleaseObjects(target, { name, namespace: description.namespace }, { purpose: "prefetch" }, signal);
+      await Promise.all([
+        // Nearly every chart has these kinds, and their OpenAPI documents are the largest.
+        cluster?.kind(target, "v1", "Service", signal),
+        cluster?.kind(target, "apps/v1", "Deployment", signal),
+        cluster?.findReleaseObjects(target, { name, namespace: description.namespace }, { purpose: "prefetch" }, signal),
+      ]);
     },
     async readLastRelease(unit, { name, namespace }, announce) {
       const { target, loadCluster } = resolveTarget(unit);
