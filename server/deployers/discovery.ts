@@ -29,12 +29,16 @@ export interface ObjectGenerator {
   /** The next step for a user who needs to know what is generated, where that cannot be predicted. */
   readonly previewAdvice: string;
   isGenerator(object: Value): boolean;
-  /** Returns those of the generator's live owned objects that it no longer generates. `live`: the generator in the cluster. */
+  /**
+   * Returns those of the generator's live owned objects that it no longer generates. `live`: the generator in the cluster.
+   * `isDeployedHere`: a unit of this cluster applies the generator, so it is not meant for another one.
+   */
   findNoLongerGenerated(
     generator: Value,
     ownedObjects: readonly Value[],
     repository: Repository,
     live: Value | undefined,
+    isDeployedHere: boolean,
   ): Promise<NoLongerGeneratedObjects>;
   getPrunePolicy(generator: Value): PrunePolicy;
 }

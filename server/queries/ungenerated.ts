@@ -89,6 +89,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Generator
         ownedObjects,
         await context.files.index.getRepository(file),
         liveSource && getUpToDateLiveObject(live.answer(target, generatorKey)),
+        planned.deployerStep === "applied",
       );
       const fetchLiveObjects = (keys: readonly ObjectKey[]): Promise<unknown> => Promise.all(keys.map((key) => live.fetch(target, key)));
       const certainDeletionKeys = noLongerGeneratedObjects.certainlyDropped.map(readObjectKey);

@@ -71,8 +71,10 @@ async function generateApplications(spec: Value | undefined, repository: Reposit
   for (const generator of listAt(spec, "generators")) {
     const templateOverride = (isMap(generator) ? [...generator.values()] : []).map((settings) => valueAt(settings, "template")).find(isMap);
     const template = applyJsonMergePatch(valueAt(spec, "template"), withoutEmptyStrings(templateOverride ?? new Map()));
-    for (const templateData of await generateParameters(generator, expansion)) {
-      if (!expansion.usesGoTemplate) refuseGoSyntax(template);
+    const parameterSets = await generateParameters(generator, expansion);
+    if (!expansion.usesGoTemplate && parameterSets.length > 0)
+      refuseGoSyntax(template, parameterSets.length > 1 || listAt(spec, "generators").length > 1);
+    for (const templateData of parameterSets) {
       const application = renderApplication(template, stringAt(spec, "templatePatch") ?? "", templateData, expansion);
       if (expansion.budget.remaining < 0) return { applications, gap: "generates too many Applications" };
       if (application !== undefined) applications.push(application);
@@ -90,7 +92,7 @@ async function generateApplications(spec: Value | undefined, repository: Reposit
 }
 
 /** Without goTemplate, `{{ .name }}` stays as text. That is an error only in the fields that cannot hold such text. */
-function refuseGoSyntax(template: Value): void {
+function refuseGoSyntax(template: Value, generatesSeveral: boolean): void {
   const keyPaths = [
     ["metadata", "name"],
     ["spec", "source", "path"],
@@ -101,7 +103,14 @@ function refuseGoSyntax(template: Value): void {
     const [, name] = /\{\{ ?\.(?!Values|Release|Chart)([\w.]{1,60}) ?\}\}/.exec(text) ?? [];
     if (name === undefined) continue;
     const nextStep = `Write {{ ${name === "path.path" ? "path" : name} }}, or set goTemplate: true`;
-    throw new GenerationError({ reason: `lacks goTemplate: true, so {{ .${name} }} stays as text`, nextStep, cause: text });
+    // Applications of one name are skipped, and the controller goes on to delete. With only one, it stops at the invalid name.
+    const dropsApplications = generatesSeveral && text === stringAt(template, "metadata", "name") && !/\{\{ ?\w/.test(text);
+    throw new GenerationError({
+      reason: `lacks goTemplate: true, so {{ .${name} }} stays as text`,
+      nextStep,
+      cause: text,
+      dropsApplications,
+    });
   }
 }
 

@@ -9,6 +9,8 @@ export interface SetRejection {
   /** The map, list or string of the set that causes the error, and optionally a key of that map. */
   readonly cause: Value | undefined;
   readonly key?: string;
+  /** Set if the controller still deletes the set's Applications, since it generates none of their names. */
+  readonly dropsApplications?: boolean;
 }
 
 /** Ends the expansion of a set. Thrown only for an error that is certain, whatever unknown generators give. */

@@ -32,8 +32,10 @@ async function findNoLongerGeneratedApps(
   ownedApplications: readonly Value[],
   repository: Repository,
   liveSet: Value | undefined,
+  isDeployedHere: boolean,
 ): Promise<NoLongerGeneratedObjects> {
   const { applications, gap, hasEmptyGenerator, rejection, refusedNames } = await expandApplicationSet(applicationSet, repository);
+  if (rejection?.dropsApplications) return { certainlyDropped: ownedApplications, possible: [] };
   // After a failed generation, the controller changes no Application.
   if (rejection !== undefined && refusedNames === undefined) return { certainlyDropped: [], possible: [] };
   const generatedNames = new Set([...applications.map(getName), ...(refusedNames ?? [])]);
@@ -50,7 +52,7 @@ async function findNoLongerGeneratedApps(
   }
   const isUnchanged = liveSet !== undefined && equalValues(readSpec(applicationSet), readSpec(liveSet));
   // If no generated name matches a live Application, an ApplicationSet that differs from the live one may be meant for another cluster.
-  if (!isUnchanged && generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
+  if (!isUnchanged && !isDeployedHere && generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
     return { certainlyDropped: [], possible: unmatchedApplications };
   const unlistedFolderFlags = await Promise.all(
     unmatchedApplications.map((application) => hasUnindexedSourceFolder(application, repository)),
