@@ -6,10 +6,11 @@ import { findMetadataTypeError } from "../../shared/manifest/kubectlValues.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { compareAsDeployer } from "../../shared/ownership/comparison/compareAsDeployer.ts";
 import { findComparisonError } from "../../shared/ownership/comparison/comparisonError.ts";
-import { listRemainingDifferences, mayBeRewritten } from "../../shared/ownership/comparison/settling.ts";
+import { isDiscardedField, listRemainingDifferences, mayBeRewritten } from "../../shared/ownership/comparison/settling.ts";
 import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
 import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
 import { listOverwrittenFields, predict } from "../../shared/ownership/predict.ts";
+import { findValidationErrors } from "../../shared/ownership/schemaProblems.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listRandomFields } from "../../shared/ownership/unknownInputs.ts";
 import type { ComparisonFacts } from "../deployers/comparedUnit.ts";
@@ -24,12 +25,14 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
   if (!snapshot.policy?.comparison?.decidesApply && !hasHookAnnotation) return undefined;
   const isUnsendable = findMetadataTypeError(object.value) !== undefined;
   const error = findComparisonError(snapshot);
+  const differences = action === "fail" ? [] : listRemainingDifferences(snapshot);
   const [group, definedKind] = [stringAt(object.value, "spec", "group"), stringAt(object.value, "spec", "names", "kind")];
   return {
     state: isUnsendable ? "differs" : error !== undefined ? "fails" : chooseState(snapshot, action),
     ...(error && { error }),
-    differsAfterApply: action !== "fail" && (listRemainingDifferences(snapshot).length > 0 || comparesRandomValue(snapshot)),
-    mayBeRewritten: action !== "fail" && listOverwrittenFields(snapshot).some((conflict) => mayBeRewritten(snapshot, conflict)),
+    differsAfterApply: action !== "fail" && (differences.length > 0 || comparesRandomValue(snapshot)),
+    differsAfterOwnSync: action === "update" && differences.length > 0 && differences.every(({ path }) => isDiscardedField(snapshot, path)),
+    settlingRisk: action === "fail" ? undefined : findSettlingRisk(snapshot),
     hasHookAnnotation,
     hasIgnoredEdit: listIgnoredEdits(snapshot).length > 0 || (action === "update" && isStillHook(snapshot)),
     ...(isUnsendable && { isUnsendable }),
@@ -37,6 +40,17 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
     annotations: valueAt(object.value, "metadata", "annotations"),
     ...(object.kind === "CustomResourceDefinition" && { definedKind: `${group}/${definedKind}` }),
   };
+}
+
+function findSettlingRisk(snapshot: Snapshot): string | undefined {
+  if (listOverwrittenFields(snapshot).some((conflict) => mayBeRewritten(snapshot, conflict)))
+    return "another program may write to it again";
+  // For some seconds after a CRD changes, the server's open watches still drop the fields that the old schema lacks.
+  const { kind, live } = snapshot;
+  if (kind.typeBeforeApply === undefined || live.state !== "live") return undefined;
+  const countUnknownFields = (state: Snapshot): number => findValidationErrors(state).filter((error) => error.kind === "undeclared").length;
+  const usesNewField = countUnknownFields({ ...snapshot, kind: { ...kind, type: kind.typeBeforeApply } }) > countUnknownFields(snapshot);
+  return usesNewField ? "the deployer's cache may miss a field that its CRD gains in the same sync" : undefined;
 }
 
 /** Returns the `specs` of an object that declares such a unit, or is its project. A masked value must not reach a renderer. */

@@ -11,8 +11,10 @@ export interface ComparisonFacts {
   readonly error?: ComparisonError;
   /** Whether the deployer still sees a difference after it has applied the object. */
   readonly differsAfterApply: boolean;
-  /** Whether the apply overwrites a field of a program that may write it again. */
-  readonly mayBeRewritten: boolean;
+  /** Whether that difference appears only once the unit that the object declares is applied. */
+  readonly differsAfterOwnSync: boolean;
+  /** Why it may see one all the same, as a clause about the object. */
+  readonly settlingRisk?: string | undefined;
   readonly hasHookAnnotation: boolean;
   /** Whether the manifest changes a field that the comparison ignores, and nothing else. */
   readonly hasIgnoredEdit: boolean;

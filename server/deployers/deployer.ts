@@ -111,6 +111,8 @@ export interface UnitDecision {
     | "self-heal-disabled";
   /** How the unit ends, if its deployer compares before it applies. A sync that starts and stops half-way is `blocked` too. */
   readonly verdict?: "no-sync" | "syncs" | "blocked" | "stays-out-of-sync" | "may-stay-out-of-sync";
+  /** The verdict that holds instead if none of these child units is applied by the same commit. */
+  readonly ifChildrenRest?: Pick<UnitDecision, "verdict" | "reason"> & { readonly children: readonly ObjectKey[] };
   /** Set if the deployer waits for a person to start the apply. The plan is that of this apply. */
   readonly isManual?: true;
   /** A clause such as "Kustomization apps is suspended". */

@@ -1,7 +1,13 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isMap } from "../../shared/fieldpath/value.ts";
 import { compareAsDeployer } from "../../shared/ownership/comparison/compareAsDeployer.ts";
-import { emptiesParent, isEmptyValue, listUnsettledFields, type UnsettledField } from "../../shared/ownership/comparison/settling.ts";
+import {
+  emptiesParent,
+  isDiscardedField,
+  isEmptyValue,
+  listUnsettledFields,
+  type UnsettledField,
+} from "../../shared/ownership/comparison/settling.ts";
 import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
 import { adviseFieldRemoval, type FindingStatement } from "../../shared/ownership/finding.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
@@ -64,8 +70,7 @@ function explainDifference(snapshot: Snapshot, field: UnsettledField): Omit<Find
       return { detail: `the server fills in the empty ${name}`, ...adviseFieldRemoval() };
     case "dropped": {
       const value = written !== undefined && isEmptyValue(written) ? `: ${formatShortValue(written)}` : "";
-      const isDiscarded = (snapshot.policy?.comparison?.discardedFields ?? []).some((keys) => keys.at(-1) === formatLastKey(path));
-      const detail = isDiscarded
+      const detail = isDiscardedField(snapshot, path)
         ? `${snapshot.policy?.tool} removes ${name}${value} when it syncs this ${snapshot.object.kind}`
         : `the server does not store ${name}${value}`;
       if (emptiesParent(snapshot, path)) return { detail, advice: `Write ${formatLastKey(path.slice(0, -1))}: {}` };

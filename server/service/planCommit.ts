@@ -14,6 +14,7 @@ import {
   reportLatePrerequisites,
 } from "../plan/commit/prerequisites.ts";
 import { quietRenamedUnits } from "../plan/commit/renamedUnits.ts";
+import { settleParentsOfRestingUnits } from "../plan/commit/restingChildren.ts";
 import { softenTransientFailures } from "../plan/commit/transientFailures.ts";
 import { addUninstalledObjects } from "../plan/commit/uninstalledObjects.ts";
 import { createUnitOrder, type UnitOrder } from "../plan/commit/unitOrder.ts";
@@ -55,9 +56,8 @@ export async function planCommit(units: readonly CommitUnit[], context: CommitCo
   const [plans, liveSpecUnitIds] = [writtenPlans.map((plan) => livePlans.get(plan.unit.id) ?? plan), new Set(livePlans.keys())];
   const resolvedPlans = livePlans.size === 0 ? resolvedWrittenPlans : resolveBlocksAndMoves(plans, liveSpecUnitIds);
   const softenedPlans = softenTransientFailures(plans, resolvedPlans);
-  return quietRenamedUnits(
-    addUninstalledObjects(softenedPlans === undefined ? resolvedPlans : resolveBlocksAndMoves(softenedPlans, liveSpecUnitIds)),
-  );
+  const finalPlans = softenedPlans === undefined ? resolvedPlans : resolveBlocksAndMoves(softenedPlans, liveSpecUnitIds);
+  return settleParentsOfRestingUnits(quietRenamedUnits(addUninstalledObjects(finalPlans)));
 }
 
 async function judgeAgainstEarlierUnits(

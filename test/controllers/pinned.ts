@@ -76,6 +76,9 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "server-side,use-defined-field",
     "project-allows-role",
     "chart,hook-becomes-object",
+    "app-of-apps,no-prune,edit-readme",
+    "claim,extras,set-loses-go-template",
+    "claim,app-of-apps,application-set,rename-application",
     "server-side-diff,port-edited-by-hand,remove-claim",
   ],
 };

@@ -153,16 +153,34 @@ const firstWave = { phase: 0, number: 0 };
 
 function describeFinishedSync(steps: readonly ComparedStep[]): UnitDecision {
   const sync = { action: "sync", cause: "changed" } as const;
-  const listNames = (list: readonly ComparedStep[]): string => formatList(list.map(({ object }) => formatObjectKey(object)));
   const unsettledSteps = steps.filter(({ role, facts }) => role === "member" && facts?.differsAfterApply);
-  if (unsettledSteps.length > 0) return { ...sync, verdict: "stays-out-of-sync", reason: `${listNames(unsettledSteps)} will still differ` };
+  const settled = describeSettledSync(steps);
+  if (unsettledSteps.length === 0) return { ...sync, ...settled };
+  const dependsOnChildren = unsettledSteps.every(({ facts }) => facts?.differsAfterOwnSync);
+  return {
+    ...sync,
+    verdict: "stays-out-of-sync",
+    reason: `${listNames(unsettledSteps)} will still differ`,
+    ...(dependsOnChildren && { ifChildrenRest: { ...settled, children: unsettledSteps.map(({ object }) => object) } }),
+  };
+}
+
+function listNames(steps: readonly ComparedStep[]): string {
+  return formatList(steps.map(({ object }) => formatObjectKey(object)));
+}
+
+/** How a sync ends after which each applied object equals its manifest. */
+function describeSettledSync(steps: readonly ComparedStep[]): Pick<UnitDecision, "verdict" | "reason"> {
   const keptSteps = listExtraSteps(steps).filter(({ action }) => action !== "delete");
-  if (keptSteps.length > 0) return { ...sync, verdict: "stays-out-of-sync", reason: describeExtraSteps(keptSteps) };
-  const contestedSteps = steps.filter(({ role, facts }) => role === "member" && facts?.mayBeRewritten);
-  if (contestedSteps.length > 0)
-    return { ...sync, verdict: "may-stay-out-of-sync", reason: `another program may write to ${listNames(contestedSteps)} again` };
+  if (keptSteps.length > 0) return { verdict: "stays-out-of-sync", reason: describeExtraSteps(keptSteps) };
+  const riskyStep = steps.find(({ role, facts }) => role === "member" && facts?.settlingRisk !== undefined);
+  if (riskyStep !== undefined)
+    return {
+      verdict: "may-stay-out-of-sync",
+      reason: `${formatObjectKey(riskyStep.object)} may differ again: ${riskyStep.facts?.settlingRisk}`,
+    };
   const outOfSyncSteps = steps.filter((step) => step.role !== "hook" && !isSynced(step));
-  return { ...sync, verdict: "syncs", reason: `${listNames(outOfSyncSteps) || "its namespace"} will be OutOfSync` };
+  return { verdict: "syncs", reason: `${listNames(outOfSyncSteps) || "its namespace"} will be OutOfSync` };
 }
 
 function isSyncCertain(steps: readonly ComparedStep[]): boolean {
@@ -175,7 +193,7 @@ function listExtraSteps(steps: readonly ComparedStep[]): readonly ComparedStep[]
 }
 
 function describeExtraSteps(steps: readonly ComparedStep[]): string {
-  return `it does not prune ${formatList(steps.map(({ object }) => formatObjectKey(object)))}`;
+  return `it does not prune ${listNames(steps)}`;
 }
 
 function ignoresExtraneous(step: ComparedStep): boolean {

@@ -79,6 +79,12 @@ export function emptiesParent(snapshot: Snapshot, path: FieldPath): boolean {
   return isMap(parent) && [...parent.keys()].every((key) => findUnsettledField(snapshot, [...parentPath, field(key)])?.cause === "dropped");
 }
 
+/** Whether the deployer itself removes the field, when it applies the unit that the object declares. */
+export function isDiscardedField({ policy }: Snapshot, path: FieldPath): boolean {
+  const last = path.at(-1);
+  return last?.kind === "field" && (policy?.comparison?.discardedFields ?? []).some((keys) => keys.at(-1) === last.name);
+}
+
 /** Whether the field would keep the deployer from settling, should its owners, which are programs of unknown habits, write it again. */
 export function mayBeRewritten(snapshot: Snapshot, { path, managers }: FieldConflict): boolean {
   if (snapshot.policy?.comparison === undefined || findUnsettledField(snapshot, path) !== undefined) return false;
