@@ -1,9 +1,36 @@
 /** Bases, overlays and patches in the editor, beside a cluster to which the real kubectl applied them. */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { agreeToConnect, applyFix, findings, hover, open, openHover, squiggles } from "./editor.ts";
+import { agreeToConnect, applyFix, findings, hover, open, openHover, squiggles, writeFile } from "./editor.ts";
 import { picture, statusBar } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
+
+const application = `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: ledger, namespace: argocd}
+spec:
+  project: default
+  source: {repoURL: "https://git.example.com/acme/fleet.git", path: ledger}
+  destination: {server: "https://kubernetes.default.svc", namespace: shop}
+  syncPolicy: {automated: {}, syncOptions: [ServerSideApply=true]}
+`;
+
+const statefulSet = `apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: db
+spec:
+  selector: {matchLabels: {app: db}}
+  template:
+    metadata: {labels: {app: db}}
+    spec:
+      containers: [{name: db, image: "db:17"}]
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: 1Gi}}
+`;
 
 export const run: () => Promise<void> = suite({
   "a finding is located at its source in the base": async () => {
@@ -49,5 +76,18 @@ export const run: () => Promise<void> = suite({
     await picture("kustomize-prune");
     await vscode.commands.executeCommand("workbench.action.files.revert");
     await eventually("no finding", () => assert.deepEqual(squiggles(document), []));
+  },
+
+  "an Application that would stay OutOfSync has a warning at the field, and a fix that ends it": async () => {
+    await writeFile("argocd/ledger.yaml", application);
+    await writeFile("ledger/db.yaml", statefulSet);
+    const document = await open("ledger/db.yaml");
+    await eventually("the warning", () => assert.deepEqual(squiggles(document), ["11: volumeClaimTemplates"]));
+    await eventually("the verdict", async () => assert.match(await statusBar(), /stays OutOfSync/));
+    await openHover(document, "volumeClaimTemplates:", "Application ledger will stay OutOfSync");
+    await picture("argo-out-of-sync");
+    await applyFix(document, "volumeClaimTemplates:", "Add the defaults of volumeClaimTemplates to the file");
+    await eventually("no finding", () => assert.deepEqual(squiggles(document), []));
+    await eventually("the status", async () => assert.match(await statusBar(), /^ledger: 1 to create · admin$/));
   },
 });
