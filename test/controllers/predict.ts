@@ -66,7 +66,7 @@ export function predict(commit: Commit, context: PlanningContext): Promise<Predi
       const invocation = parseCommandLine(["check", ...commit.checkArguments, ...clusterFlags], [checkCommand]);
       if (invocation.kind !== "run") throw new Error(`check refuses ${commit.checkArguments.join(" ")}: ${JSON.stringify(invocation)}`);
       const options = invocation.options as CheckOptions;
-      const run = await planInputs(options, environment, { states: true });
+      const run = await planInputs(options, environment, { states: true, isForReport: true });
       return { plans: run?.plans ?? [], exitCode: run ? chooseExitCode(run, options) : exitCodes.usage, stderr: texts.join("") };
     },
   );
