@@ -107,7 +107,10 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
 }
 
 function listGaps({ plans, exitCode }: Prediction): readonly string[] {
-  const reasons = plans.flatMap(({ gaps, objects }) => [...gaps, ...objects.flatMap(({ notChecked }) => notChecked ?? [])]);
+  const reasons = plans.flatMap(({ gaps, objects }) => [
+    ...gaps,
+    ...objects.flatMap(({ action, notChecked }) => (action !== "outOfScope" && notChecked) || []),
+  ]);
   return [...new Set(reasons.map(({ reason }) => reason)), ...(exitCode === exitCodes.unreachable ? ["the cluster did not answer"] : [])];
 }
 

@@ -78,7 +78,7 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "chart,hook-becomes-object",
     "app-of-apps,no-prune,edit-readme",
     "claim,extras,set-loses-go-template",
-    "claim,app-of-apps,application-set,rename-application",
+    "claim,app-of-apps,application-set,set-drops-application",
     "server-side-diff,port-edited-by-hand,remove-claim",
   ],
 };

@@ -50,10 +50,17 @@ export function resolveMovedObjects(plans: readonly Plan[], order: UnitOrder): r
     }
   }
   return plans.map((plan) => ({
-    ...plan,
+    ...(plan.objects.some((object) => object.removal === undefined && replacements.get(object)?.isUncertain) ? doubtSettling(plan) : plan),
     objects: plan.objects.flatMap((object) => (replacements.has(object) ? (replacements.get(object) ?? []) : object)),
     gaps: [...plan.gaps, ...plan.objects.flatMap((object) => findTerminationGap(plan, replacements.get(object)) ?? [])],
   }));
+}
+
+/** The old unit may delete the object just after this one has applied it, and then it is missing. */
+function doubtSettling(plan: Plan): Plan {
+  if (plan.decision?.verdict !== "syncs") return plan;
+  const reason = "another unit may delete an object that this one takes over";
+  return { ...plan, decision: { ...plan.decision, verdict: "may-stay-out-of-sync", reason } };
 }
 
 /** A Namespace or CRD takes a while to go. A deployer that applies it meanwhile waits for it to become ready, and times out. */

@@ -88,7 +88,11 @@ export function isDiscardedField({ policy }: Snapshot, path: FieldPath): boolean
 /** Whether the field would keep the deployer from settling, should its owners, which are programs of unknown habits, write it again. */
 export function mayBeRewritten(snapshot: Snapshot, { path, managers }: FieldConflict): boolean {
   if (snapshot.policy?.comparison === undefined || findUnsettledField(snapshot, path) !== undefined) return false;
-  const arePrograms = managers.every((owner) => ["program", "platform"].includes(findKnownManager(owner)?.kind ?? "program"));
+  // The ApplicationSet controller owns a set's generators only because it once wrote them back with empty defaults.
+  const arePrograms = managers.every(
+    (owner) =>
+      owner.manager !== "argocd-applicationset-controller" && ["program", "platform"].includes(findKnownManager(owner)?.kind ?? "program"),
+  );
   return arePrograms && getDifferences(compareAsDeployer(snapshot)).some((difference) => isAtOrBelow(difference.path, path));
 }
 
