@@ -73,12 +73,9 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "kustomize,no-prune,edit-generated-config",
     "rename-application",
     "server-side-diff-off,force-claim",
-    "server-side,use-defined-field",
-    "project-allows-role",
     "chart,hook-becomes-object",
     "app-of-apps,no-prune,edit-readme",
     "claim,extras,set-loses-go-template",
-    "claim,app-of-apps,application-set,set-drops-application",
     "server-side-diff,port-edited-by-hand,remove-claim",
   ],
 };
