@@ -2,7 +2,6 @@
 
 import path from "node:path";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../common/graph.ts";
 import { getOrCompute } from "../common/maps.ts";
@@ -151,9 +150,11 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   };
   const getRules = (file: string): ResolvedProjectConfig | undefined => projectConfigs.getRules(path.resolve(file), getRepositoryRoots());
   /** A component may serve hundreds of units, and each of them asks about its files. */
-  const getAppliedFoldersCache = memoize((_revision: object) => new Map<string, readonly AppliedFolder[]>());
-  const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] =>
-    getOrCompute(getAppliedFoldersCache(revision), file, () => findAppliedFolders(file, kustomizations, index));
+  let appliedFolders = { revision, byFile: new Map<string, readonly AppliedFolder[]>() };
+  const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] => {
+    if (appliedFolders.revision !== revision) appliedFolders = { revision, byFile: new Map() };
+    return getOrCompute(appliedFolders.byFile, file, () => findAppliedFolders(file, kustomizations, index));
+  };
   const listDeclarations = (file: string): readonly ApplyDeclaration[] =>
     findAppliedFoldersOf(file).flatMap(({ declaration }) => declaration ?? []);
   const listNewNamespaceNames = (file: string): readonly string[] => [

@@ -296,7 +296,7 @@ test.each<[string, Commit, readonly string[]]>([
 
 test.each([
   ["ServerSideApply=true", ["blocked comparison-error", "update widgets.example.com later", "update w later", "error apply-fails", waits]],
-  ["ServerSideApply=false", [syncs, "update widgets.example.com", "update w"]],
+  ["ServerSideApply=false", ["may-stay-out-of-sync changed", "update widgets.example.com", "update w"]],
 ])("a field is added to a CRD and to its object at once, with %s", async (option, expected) => {
   const createObjects = (spec: Json): readonly Manifest[] => {
     const properties = Object.fromEntries(Object.keys(spec).map((key) => [key, { type: "string" }]));
