@@ -24,7 +24,7 @@ import { findFirstDifference, isGoZeroValue, pairSentAndLiveItems, type ValueDif
 import { type DefaultsContext, withDefaults } from "./defaults.ts";
 import { findDroppedFields, isPartialManifest, predictObjectAfterApply } from "./droppedFields.ts";
 import { withIgnoredFieldsFromLive } from "./ignoredFields.ts";
-import { findErasedLiveValues } from "./lostValues.ts";
+import { type ErasedLiveValue, findErasedLiveValues } from "./lostValues.ts";
 import { memoize } from "./memoize.ts";
 import { findAtomicAncestor } from "./owners.ts";
 import { predict } from "./predict.ts";
@@ -68,20 +68,29 @@ function survivesRemoval({ object, kind }: Snapshot, path: FieldPath, live: Valu
   return getGoSerializationRules(parentType.type).zeroValuesByField.get(lastElement.name) === live;
 }
 
-/** Immutable values that the manifest empties, or leaves out of an atomic field. */
+/** Immutable values that the manifest empties, or leaves out of an atomic field or a replace. */
 function findClearedImmutableFields(snapshot: Snapshot, comparison: WrittenAndLiveObject): readonly ImmutableFieldChange[] {
   const { object, kind, applier, duplicates } = snapshot;
-  // Pods are skipped because admission fills many of their fields in again. `findDroppedFields` already reports what a replace removes.
-  if (object.kind === "Pod" || !applier.decided || applier.with === "replace" || duplicates !== undefined) return [];
+  // Pods are skipped because admission fills many of their fields in again.
+  if (object.kind === "Pod" || !applier.decided || duplicates !== undefined) return [];
+  if (snapshot.policy?.recreation?.recreatesOnEveryApply) return [];
   const objectAfter = predict(snapshot).verdict === "refused" ? undefined : predictObjectAfterApply(snapshot);
   if (objectAfter === undefined || !mayChangeImmutableFields(comparison, objectAfter)) return [];
-  return findErasedLiveValues(snapshot, convertMaskedStringData(objectAfter), comparison.live).flatMap((lostValue) => {
+  const erasedValues = findErasedLiveValues(snapshot, convertMaskedStringData(objectAfter), comparison.live);
+  return [...findErasedJobSelector(comparison, objectAfter), ...erasedValues].flatMap((lostValue) => {
     const constraint = findBuiltInImmutability(comparison, lostValue.path) ?? findCrdImmutability(comparison, lostValue.path);
     if (constraint === undefined || hasPlaceholderAtOrBelow(object, lostValue.path.slice(0, -1), kind.type)) return [];
     // If the manifest is partial, another part of it may send the omitted value, so only fields that it does send count.
     const isSent = valueAtPath(object.value, findAtomicAncestor(kind.type, lostValue.path) ?? lostValue.path, kind.type) !== undefined;
     return isSent || !isPartialManifest(snapshot) ? [{ ...constraint, ...lostValue }] : [];
   });
+}
+
+/** The server generates a Job's selector only when it creates the Job, so a replace cannot leave it out. */
+function findErasedJobSelector({ object, live }: WrittenAndLiveObject, objectAfter: Value): readonly ErasedLiveValue[] {
+  const [selector, selectorAfter] = [live, objectAfter].map((job) => valueAt(job, "spec", "selector"));
+  const isErased = object.apiVersion === "batch/v1" && object.kind === "Job" && selector !== undefined && selectorAfter === undefined;
+  return isErased ? [{ path: fieldPath("spec", "selector"), live: selector, sent: undefined }] : [];
 }
 
 /**

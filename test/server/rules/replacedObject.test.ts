@@ -46,3 +46,44 @@ kind: ConfigMap
 data:
   a: <300 kB of text>
 `));
+
+test("replace cannot leave out the volume of a bound claim", () =>
+  checkDiagnostics(`
+//- manifest manager=argocd-controller with=replace
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: data, namespace: shop }
+spec:
+^^^^ error immutable-field volumeName can't change
+  accessModes: [ReadWriteOnce]
+  resources: { requests: { storage: 1Gi } }
+//- live
+metadata: { name: data, namespace: shop }
+spec:
+  accessModes: [ReadWriteOnce]  # @argocd-application-controller=Update
+  resources:
+    requests:
+      storage: 1Gi              # @argocd-application-controller=Update
+  volumeName: volume-1          # @kube-controller-manager=Update
+`));
+
+test("replace cannot leave out the selector that the server generated for a Job", () =>
+  checkDiagnostics(`
+//- manifest manager=argocd-controller with=replace
+apiVersion: batch/v1
+kind: Job
+metadata: { name: migrate, namespace: shop }
+spec:
+^^^^ error immutable-field selector can't change
+  template: { spec: { restartPolicy: Never, containers: [{ name: m, image: "m:1" }] } }
+//- live
+metadata: { name: migrate, namespace: shop }
+spec:
+  selector: { matchLabels: { batch.kubernetes.io/controller-uid: "1" } }
+  template:
+    spec:
+      restartPolicy: Never  # @argocd-application-controller=Update
+      containers:
+        - name: m           # @argocd-application-controller=Update
+          image: "m:1"      # @argocd-application-controller=Update
+`));
