@@ -118,7 +118,11 @@ function withResolvedNamespace(snapshot: Snapshot): Value {
   const { object, kind, live } = snapshot;
   const manifest = withIgnoredFieldsFromLive(snapshot);
   const metadata = valueAt(manifest, "metadata");
-  if (!kind.namespaced || object.namespace !== undefined || !isMap(manifest) || !isMap(metadata)) return manifest;
+  if (!isMap(manifest) || !isMap(metadata)) return manifest;
+  // Clients and the server both clear the namespace of a cluster-scoped object.
+  if (!kind.namespaced && kind.schemaSource !== "deduced" && object.namespace !== undefined)
+    return new Map(manifest).set("metadata", new Map([...metadata].filter(([key]) => key !== "namespace")));
+  if (!kind.namespaced || object.namespace !== undefined) return manifest;
   const namespace =
     live.state === "live"
       ? stringAt(live.live.object, "metadata", "namespace")
