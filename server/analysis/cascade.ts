@@ -33,7 +33,7 @@ export function findCascadedRemovals(
   const adoptedKeys = indexObjectKeys(directCount === 0 ? [] : renderedKeys);
   const keysToRead: ObjectKey[] = [];
   const incompleteOwners = new Set<string>();
-  for (const { key: ownerKey, live: owner, file, range } of deletions) {
+  for (const { key: ownerKey, live: owner, file, range, race } of deletions) {
     const cascade = findCascadingDeletion(owner);
     if (cascade === undefined) continue;
     const ownerName = formatObjectKey(ownerKey);
@@ -57,6 +57,7 @@ export function findCascadedRemovals(
         notPrunedReason: undefined,
         cause: `it goes with ${ownerName}`,
         cascades: hasCascadingDeletion(object),
+        ...(race && { race }),
         ...{ key, live: object, source: answer.source, successor: undefined, file, ...(range && { range }) },
       });
     }

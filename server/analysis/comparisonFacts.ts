@@ -9,6 +9,7 @@ import { findComparisonError } from "../../shared/ownership/comparison/compariso
 import { isDiscardedField, listRemainingDifferences, mayBeRewritten } from "../../shared/ownership/comparison/settling.ts";
 import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
 import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
+import { lacksRequiredNamespace } from "../../shared/ownership/outcome.ts";
 import { listOverwrittenFields, predict } from "../../shared/ownership/predict.ts";
 import { findValidationErrors } from "../../shared/ownership/schemaProblems.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -18,24 +19,28 @@ import { deployers } from "../deployers/registry.ts";
 import type { ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { listIgnoredEdits } from "../rules/ignoredEdit.ts";
 
-/** Undefined for an object that is neither a hook nor compared by its deployer before the apply. */
+/** Undefined for an object that has a name, and is neither a hook nor compared by its deployer before the apply. */
 export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): ComparisonFacts | undefined {
   const { object, kind } = snapshot;
   const hasHookAnnotation = describeHelmOrArgoHook(object.value) !== undefined;
-  if (!snapshot.policy?.comparison?.decidesApply && !hasHookAnnotation) return undefined;
-  const isUnsendable = findMetadataTypeError(object.value) !== undefined;
+  // No live object ever matches a manifest without a name.
+  const isUnnamed = object.name === undefined;
+  if (!snapshot.policy?.comparison?.decidesApply && !hasHookAnnotation && !isUnnamed) return undefined;
+  const isUnsendable = findMetadataTypeError(object.value) !== undefined || lacksRequiredNamespace(snapshot);
+  const hasRejectedValues = (snapshot.renderFacts?.rejections ?? []).length > 0;
   const error = findComparisonError(snapshot);
   const differences = action === "fail" ? [] : listRemainingDifferences(snapshot);
   const [group, definedKind] = [stringAt(object.value, "spec", "group"), stringAt(object.value, "spec", "names", "kind")];
   return {
-    state: isUnsendable ? "differs" : error !== undefined ? "fails" : chooseState(snapshot, action),
+    state: isUnsendable || isUnnamed || hasRejectedValues ? "differs" : error !== undefined ? "fails" : chooseState(snapshot, action),
     ...(error && { error }),
-    differsAfterApply: action !== "fail" && (differences.length > 0 || comparesRandomValue(snapshot)),
+    differsAfterApply: action !== "fail" && (isUnnamed || differences.length > 0 || comparesRandomValue(snapshot)),
     differsAfterOwnSync: action === "update" && differences.length > 0 && differences.every(({ path }) => isDiscardedField(snapshot, path)),
     settlingRisk: action === "fail" ? undefined : findSettlingRisk(snapshot),
     hasHookAnnotation,
     hasIgnoredEdit: listIgnoredEdits(snapshot).length > 0 || (action === "update" && isStillHook(snapshot)),
     ...(isUnsendable && { isUnsendable }),
+    ...(hasRejectedValues && { hasRejectedValues }),
     isNamespaced: kind.schemaSource === "deduced" ? undefined : kind.namespaced,
     annotations: valueAt(object.value, "metadata", "annotations"),
     ...(object.kind === "CustomResourceDefinition" && { definedKind: `${group}/${definedKind}` }),

@@ -10,6 +10,7 @@ import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { NoLongerRenderedObject, RenderedObjectKey } from "../deployers/inventory.ts";
+import { findDeployer } from "../deployers/registry.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
@@ -42,7 +43,7 @@ export interface RenderedUnitSummary {
   readonly partlyRenderedKinds: readonly string[];
   /** See `Rendering.hasKnownSource`. */
   readonly isSourceAssumed: boolean;
-  /** Whether SOPS has encrypted an input. The deployer hashes the decrypted text, so a generated object's name is not known here. */
+  /** Whether SOPS has encrypted an input of Flux, which hashes the decrypted text, so a generated object's name is not known here. */
   readonly hasEncryptedInput: boolean;
   /** Where a finding about the whole unit is shown. */
   readonly defaultLocation: RemovalLocation;
@@ -69,9 +70,9 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
   const { path, rendering, release, unit } = renderedUnit;
   const { files } = rendering;
   // A hook is not part of its release, so Helm deletes an object that turns into one.
-  const members = rendering.objects.filter(
-    ({ value }) => release === undefined || !plansHooks(release) || readHookEvents(value) === undefined,
-  );
+  const isHelmHook = (value: Value): boolean => release !== undefined && plansHooks(release) && readHookEvents(value) !== undefined;
+  const deployer = findDeployer({ controller: renderedUnit.deployer });
+  const members = rendering.objects.filter(({ value }) => !isHelmHook(value) && deployer?.dropsManifest?.(value) !== true);
   const objects = members.map(({ value, sources }) => ({ ...readObjectKey(value), file: sources.get("")?.file }));
   const file = files.has(path) ? path : release === undefined ? objects[0]?.file : undefined;
   // The file of a deployer object may hold other documents above it.
@@ -82,7 +83,10 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
     objects,
     partlyRenderedKinds: rendering.leftOut?.flatMap(({ kinds = [] }) => kinds) ?? [],
     isSourceAssumed: rendering.hasKnownSource !== true,
-    hasEncryptedInput: release === undefined && [...files.values()].some((text) => text.includes("ENC[AES256_GCM,")),
+    hasEncryptedInput:
+      release === undefined &&
+      renderedUnit.deployer?.tool === "flux" &&
+      [...files.values()].some((text) => text.includes("ENC[AES256_GCM,")),
     defaultLocation: (release && locateChartLine(release, files)) ?? (isDeclaration ? unit.declaredAt : { file }),
     includedCharts: listIncludedCharts(renderedUnit),
     findDisablingHelmValue: release && ((key) => getFinder(release)(key)),

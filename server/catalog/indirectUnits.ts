@@ -2,10 +2,12 @@
  * Finds the apply units that the file index cannot see: a chart generates their deployer objects, an overlay sets their folders, or they
  * exist only in the cluster.
  */
+
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { groupBy } from "../common/groupBy.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
@@ -157,6 +159,9 @@ export function createIndirectUnitDiscovery(files: WorkspaceFiles, finder: UnitF
     const declaredNames = new Set(
       declarations.filter(({ renderBlocker }) => renderBlocker === undefined).map(({ value }) => formatKindAndName(value)),
     );
+    const expandedGenerators = [...groupBy(declarations, ({ deployer }) => deployer?.generatedBy)].flatMap(([generator, generated]) =>
+      generator === undefined || generated.some(({ name }) => /\{\{|\$\{/.test(name)) ? [] : [generator],
+    );
     const units: ApplyUnit[] = [];
     for (const root of repositoryRoots) {
       const repository = await index.getRepository(path.join(root, ".git"));
@@ -167,7 +172,9 @@ export function createIndirectUnitDiscovery(files: WorkspaceFiles, finder: UnitF
       for (const kind of unitDiscoveries.flatMap((discovery) => discovery.live ?? [])) {
         for (const object of await listLiveObjects(file, kind)) {
           const owner = generators.find(({ value }) => isOwnedBy(object, value));
-          const isNew = !declaredNames.has(`${kind.kind} ${stringAt(object, "metadata", "name")}`);
+          // An object that its generator certainly no longer makes is planned as a deletion.
+          const isDropped = owner === undefined && expandedGenerators.some((generator) => isOwnedBy(object, generator));
+          const isNew = !isDropped && !declaredNames.has(`${kind.kind} ${stringAt(object, "metadata", "name")}`);
           const declaration =
             isNew && (owner !== undefined || kind.deploysFromRepository(object, repository))
               ? await createLiveObjectDeclaration(object, owner, root)

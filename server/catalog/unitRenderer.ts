@@ -161,11 +161,14 @@ export function createUnitRenderer(
 
     async function renderFromDeployerObject(writtenObject: LocatedValue | undefined): Promise<RenderOutcome> {
       const stored = unit.deployer?.stored;
-      const object = withSpec(writtenObject, stored?.own);
+      // The stored spec of a generated object is not that of the generator, which declares it.
+      const isGenerated = writtenDeclaration.deployer?.generatedBy !== undefined;
+      const object = isGenerated ? writtenObject : withSpec(writtenObject, stored?.own);
       const declarations =
         object &&
         (await getOrCompute(runCache.declared, object, () => files.index.readDeclarations({ value: object.value, key, range }, file)));
-      const declaration = declarations?.find(({ variant }) => variant === writtenDeclaration.variant);
+      const declared = declarations?.find(({ variant }) => variant === writtenDeclaration.variant);
+      const declaration = declared && isGenerated ? withGeneratedSpec(declared, stored?.own) : declared;
       const discovery = declaration && unitDiscoveries.find((candidate) => candidate.canRender(declaration));
       // An overlay deletes the object, so it applies nothing.
       if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), mayBeIncomplete: true } };
@@ -319,6 +322,12 @@ function recordLookups(workspace: UnitWorkspace, { referencedObjects }: RenderRe
       return object;
     },
   };
+}
+
+function withGeneratedSpec(declaration: ApplyDeclaration, spec: Value | undefined): ApplyDeclaration {
+  if (spec === undefined || declaration.deployer === undefined || !isMap(declaration.value)) return declaration;
+  const value = new Map(declaration.value).set("spec", spec);
+  return { ...declaration, value, deployer: { ...declaration.deployer, value } };
 }
 
 function withSpec(object: LocatedValue | undefined, spec: Value | undefined): LocatedValue | undefined {

@@ -20,6 +20,8 @@ export interface ComparisonFacts {
   readonly hasIgnoredEdit: boolean;
   /** Set if a client cannot build a request for the object, so that even a client-side dry run fails. */
   readonly isUnsendable?: true;
+  /** Set on the first object of a chart that is rendered here although its schema rejects the values. */
+  readonly hasRejectedValues?: true;
   /** Undefined if the kind's scope is not known. */
   readonly isNamespaced: boolean | undefined;
   readonly annotations: Value | undefined;
@@ -52,6 +54,10 @@ export interface ComparedUnit {
   readonly failsToBuild: boolean;
   /** Whether a chart makes the controller object, and may make others that the repository index does not show. */
   readonly isFromChart: boolean;
+  /** See `Rendering.assumesHelmEnabled`. */
+  readonly assumesHelmEnabled?: boolean;
+  /** The time of the prediction, in epoch milliseconds. */
+  readonly now: number;
 }
 
 export interface StepPredictions {

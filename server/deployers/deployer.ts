@@ -6,9 +6,10 @@ import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../shared/ow
 import type { ComparisonPolicy } from "../../shared/ownership/comparison/model.ts";
 import type { ApplyMethod, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject, GitOpsObject, StoredSpecs } from "../files/gitOps.ts";
 import type { ChartIdentity } from "../render/chartIdentity.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
+import type { NotCheckedReason } from "./applyUnit.ts";
 import type { ComparedUnit, StepPredictions } from "./comparedUnit.ts";
 import type { UnitDiscovery } from "./discovery.ts";
 import type { FieldHandover, FieldOfObject, SettlingEdits } from "./fieldHandover.ts";
@@ -39,6 +40,10 @@ export interface Deployer {
   runsHook?(hook: { readonly isForHelm: boolean }): boolean;
   /** Set if the tool sends each hook as a new object, by the same method as its other objects. */
   readonly createsHooks?: true;
+  /** Whether the tool leaves a manifest out of its unit, so that it prunes an object that it applied from it before. */
+  dropsManifest?(manifest: Value): boolean;
+  /** Finds where the live controller object will not follow the commit. Reads nothing unless the object has an option that causes it. */
+  compareWithLastSync?(controller: GitOpsObject, history: UnitHistory): Promise<LastSyncFacts>;
   /** The apply stage: what the tool does with a hook of a release. */
   predictHook?(request: HookRequest): HookRun;
   /** The apply stage: when the unit is applied, relative to the others of a commit. */
@@ -81,6 +86,21 @@ export interface Deployer {
   readonly migrationAdvice: MigrationAdvice;
 }
 
+/** What a unit's controller object and repository were before the commit. Paths are relative to the repository, with forward slashes. */
+export interface UnitHistory {
+  readonly inputFiles: readonly string[];
+  fetchLiveController(): Promise<Value | undefined>;
+  /** The paths that differ between a commit and the working tree; undefined if the clone lacks the commit. */
+  listChangedFiles(commit: string): Promise<readonly string[] | undefined>;
+  /** Whether the clone has no branch or tag of this name. False if git cannot be asked. */
+  lacksRef(name: string): Promise<boolean>;
+}
+
+export interface LastSyncFacts extends Partial<Pick<StoredSpecs, "own" | "unwatchedEdits">> {
+  /** Why the working tree may not be what is deployed. */
+  readonly gap?: NotCheckedReason;
+}
+
 export interface DecisionRequest {
   /** The Kustomization, HelmRelease or Application, as the workspace has it. */
   readonly controller: ControllerObject | undefined;
@@ -107,6 +127,8 @@ export interface UnitDecision {
     | "shared-object"
     | "would-empty"
     | "needs-confirmation"
+    | "sync-window"
+    | "unwatched-path"
     | "prune-disabled"
     | "self-heal-disabled";
   /** How the unit ends, if its deployer compares before it applies. A sync that starts and stops half-way is `blocked` too. */

@@ -46,6 +46,8 @@ export interface ObjectGenerator {
 export interface NoLongerGeneratedObjects {
   readonly certainlyDropped: readonly Value[];
   readonly possible: readonly Value[];
+  /** Set if the possible deletions are likely enough to be planned: a sentence that says what could prevent them. */
+  readonly doubt?: string;
 }
 
 export interface RenderingWithRelease {

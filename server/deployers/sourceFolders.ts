@@ -88,7 +88,7 @@ export async function openGitFolder(
   return sourceFolder;
 }
 
-function isDefaultBranch(ref = ""): boolean {
+export function isDefaultBranch(ref = ""): boolean {
   return ["", "HEAD", "main", "master"].includes(ref);
 }
 

@@ -27,6 +27,15 @@ export interface StoredSpecs {
   readonly own: Value | undefined;
   /** The `spec` of its project. */
   readonly project: Value | undefined;
+  /** The objects that the unit no longer has and does not delete, and that another unit of the commit takes over. */
+  readonly adoptedObjects?: readonly {
+    readonly apiVersion: string;
+    readonly kind: string;
+    readonly namespace: string | undefined;
+    readonly name: string;
+  }[];
+  /** Set if the commit changes none of the paths that the object watches. Lists the unit's inputs that it changes all the same. */
+  readonly unwatchedEdits?: readonly string[];
 }
 
 export interface GitOpsObject extends DeployerObject {

@@ -80,6 +80,19 @@ export async function openRevision(
   };
 }
 
+/** Lists the paths that differ between a commit and the working tree, relative to it. Undefined if the clone lacks the commit. */
+export async function listChangedNames(
+  repositoryRoot: string,
+  commit: string,
+  request: RevisionRequest,
+): Promise<readonly string[] | undefined> {
+  if (!/^[\da-f]{40,64}$/.test(commit)) return undefined;
+  const root = findWorkingTree(repositoryRoot);
+  const options = { ...request, ...gitLimits, roots: [root, ...request.roots] };
+  const differences = await findDifferences(root, commit, options, { bytes: 0, submodules: maxSubmodules });
+  return differences && [...differences.changedNames];
+}
+
 async function readLine(git: LocalGit, args: readonly string[]): Promise<string | undefined> {
   return (await git(args))?.toString().trim();
 }

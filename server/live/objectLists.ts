@@ -5,12 +5,17 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ClusterTarget, ListableCustomResource, ObjectList } from "../cluster/ports.ts";
 import { createLruCache } from "../common/lruCache.ts";
+import { getOrCompute } from "../common/maps.ts";
+import { getTargetId } from "../documents/targets.ts";
 import type { ClusterAccess } from "./clusters.ts";
 
 export interface LiveObjectListCache {
   /** Lists the objects in `namespace`, or else in all namespaces, waiting for the response. */
   listObjects(target: ClusterTarget, resource: ListableCustomResource, namespace: string | undefined): Promise<ObjectList>;
-  /** Returns the objects that the user may list: those of all namespaces, or else of the usual one. None after a failure. */
+  /**
+   * Returns the objects that the user may list: those of all namespaces, or else of the usual one. None after a failure. It is for a single
+   * run, so each list is requested once.
+   */
   listAccessibleObjects(target: ClusterTarget, resource: ListableCustomResource): Promise<readonly Value[]>;
   /** Returns the cached result of `search`, and refreshes it in the background if it is too old. */
   getCachedAndRefresh(target: ClusterTarget, resource: ListableCustomResource): Promise<readonly Value[]>;
@@ -20,6 +25,7 @@ const [maxAgeMs, timeoutMs, maxCachedLists] = [5 * 60_000, 30_000, 8];
 
 export function createLiveObjectListCache(clusters: ClusterAccess, now: () => number, onChange: () => void): LiveObjectListCache {
   const listCache = createLruCache<string, { readonly objects: readonly Value[]; readonly readAt: number }>(maxCachedLists);
+  const listsOfRun = new Map<string, Promise<readonly Value[]>>();
 
   async function read(target: ClusterTarget, resource: ListableCustomResource, namespace: string | undefined): Promise<ObjectList> {
     const cluster = await clusters.loadAllowed();
@@ -37,7 +43,8 @@ export function createLiveObjectListCache(clusters: ClusterAccess, now: () => nu
 
   return {
     listObjects: read,
-    listAccessibleObjects: search,
+    listAccessibleObjects: (target, resource) =>
+      getOrCompute(listsOfRun, `${getTargetId(target)} ${JSON.stringify(resource)}`, () => search(target, resource)),
     async getCachedAndRefresh(target, resource) {
       const resolvedTarget = await clusters.resolveTarget(target);
       if ("problem" in resolvedTarget || !resolvedTarget.connected) return [];

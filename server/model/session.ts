@@ -244,10 +244,15 @@ export interface UnitPlanner {
   planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<Plan>;
   /**
    * Plans the deletion of objects that a generator, such as an ApplicationSet, no longer generates; undefined if there are none. `planned`
-   * is the generator's own plan entry. The cluster is listed once per session.
+   * is the generator's own plan entry. If that is a deletion, all its objects go, apart from `listedNames`. The cluster is listed once per session.
    */
   planUngenerated(
-    request: { readonly unit: ApplyUnit; readonly generator: DeployerObjectInFile; readonly planned: PlannedObject },
+    request: {
+      readonly unit: ApplyUnit;
+      readonly generator: DeployerObjectInFile;
+      readonly planned: PlannedObject;
+      readonly listedNames?: ReadonlySet<string>;
+    },
     options: PlanOptions,
   ): Promise<Plan | undefined>;
   /**

@@ -2,7 +2,8 @@
 import type { Finding, FindingVerdict } from "../../shared/ownership/finding.ts";
 import { rewordFinding } from "../../shared/ownership/finding.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
-import type { ComparedStep, StepFinding } from "../deployers/comparedUnit.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { ComparedStep, ComparedUnit, StepFinding } from "../deployers/comparedUnit.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
 import { findDeployer } from "../deployers/registry.ts";
@@ -13,7 +14,7 @@ import type { Plan, PlannedObject } from "../model/plan.ts";
 import { deferredApply } from "../rules/deferredApply.ts";
 import { ignoredEdit } from "../rules/ignoredEdit.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
-import { deferChange, markUncertain } from "./decision.ts";
+import { deferChange, downgradeError, markUncertain } from "./decision.ts";
 import { willUnitFail } from "./summary.ts";
 
 /** Whether one deployer applies the file, and decides by its comparison. */
@@ -27,13 +28,20 @@ export function withDecisionOnFailedBuild(plan: Plan): Plan {
   // A syntax error that stops the build is reported as such, without a finding.
   const hasSyntaxError = plan.leftOut.some(({ broken, file }) => broken && plan.gaps.some((gap) => gap.file === file));
   if (!(willUnitFail(plan) || hasSyntaxError) || plan.decision !== undefined) return plan;
-  const unit = { steps: [], hasAllObjects: false, hasGaps: true, failsToBuild: true, isFromChart: false };
+  const unit = { steps: [], hasAllObjects: false, hasGaps: true, failsToBuild: true, isFromChart: false, now: 0 };
   const decision = findDeployer({ controller })?.decideAfterComparison?.({ controller }, unit).decision;
   return decision === undefined ? plan : { ...plan, decision, objects: plan.objects.map(deferUnlessFailing) };
 }
 
-/** `hasAllObjects`: whether the plan has every object that the unit sends. */
-export function withComparedDecision(plan: Plan, live: LiveObjectStore, file: OpenFile | undefined, hasAllObjects: boolean): Plan {
+/** What the plan does not show of its unit. `hasAllObjects`: whether it has every object that the unit sends. */
+export type UnitFacts = Pick<ComparedUnit, "hasAllObjects" | "assumesHelmEnabled">;
+
+export function withComparedDecision(
+  plan: Plan,
+  { live, clock }: Pick<SnapshotDependencies, "live" | "clock">,
+  file: OpenFile | undefined,
+  unitFacts: UnitFacts,
+): Plan {
   if (file === undefined) return withDecisionOnFailedBuild(plan);
   if (!isDecidedByComparison(file)) return plan;
   const config = readDeployerConfig(live, file, file.deployers[0]);
@@ -42,21 +50,26 @@ export function withComparedDecision(plan: Plan, live: LiveObjectStore, file: Op
   );
   const result = findDeployer(config)?.decideAfterComparison?.(config, {
     steps: [...stepsByObject.values()],
-    hasAllObjects: hasAllObjects && !plan.leftOut.some(({ broken }) => broken),
+    ...unitFacts,
+    hasAllObjects: unitFacts.hasAllObjects && !plan.leftOut.some(({ broken }) => broken),
     hasGaps: plan.gaps.length > 0,
-    failsToBuild: willUnitFail(plan),
+    failsToBuild: willUnitFail(plan) || plan.objects.some(({ comparison }) => comparison?.hasRejectedValues),
+    now: clock(),
     isFromChart: plan.unit.parent?.source.kind === "chart",
   });
   if (result === undefined) return plan;
   const { decision, skippedSteps, stoppedSteps, racedSteps, hookActions } = result;
-  /** The removed objects that stay for now. What they deployed is listed after them, and stays too. */
-  const sparedIds = new Set<string>();
+  const removalsById = new Map(plan.objects.flatMap((object) => (object.removal ? [[getObjectId(object.object), object] as const] : [])));
+  /** What a removed object deployed shares the fate of that object's step. */
+  function findDecidingStep(object: PlannedObject): ComparedStep | undefined {
+    const owner = object.removal?.owner && removalsById.get(getObjectId(object.removal.owner));
+    return owner === undefined ? stepsByObject.get(object) : findDecidingStep(owner);
+  }
   const objects = plan.objects.map((object): PlannedObject => {
-    const step = stepsByObject.get(object);
-    const race = step && racedSteps?.get(step);
+    const [step, decidingStep] = [stepsByObject.get(object), findDecidingStep(object)];
+    const race = decidingStep && racedSteps?.get(decidingStep);
     if (race !== undefined) return markUncertain(object, race);
-    const isSpared = step === undefined ? sparedIds.has(getOwnerId(object)) : stoppedSteps.has(step) || skippedSteps.has(step);
-    if (isSpared && object.removal !== undefined) sparedIds.add(getObjectId(object.object));
+    const isSpared = decidingStep !== undefined && (stoppedSteps.has(decidingStep) || skippedSteps.has(decidingStep));
     const plannedObject = step?.role === "hook" ? toHook(object, hookActions.get(step)) : object;
     if (step !== undefined && skippedSteps.has(step) && object.removal === undefined) return leaveAlone(plannedObject);
     if (isSpared) return stop(plannedObject);
@@ -85,10 +98,6 @@ function toStep(planned: PlannedObject, live: LiveObjectStore, { target }: OpenF
     facts: comparison,
     getLiveObject: () => (object.name === "" ? undefined : getUpToDateLiveObject(live.answer(target, object))),
   };
-}
-
-function getOwnerId({ removal }: PlannedObject): string {
-  return removal?.owner === undefined ? "" : getObjectId(removal.owner);
 }
 
 /** A hook is predicted as a new object, so its states are no diff of the existing one. */
@@ -142,10 +151,6 @@ export function reviseFinding<F extends Finding>(object: PlannedObject, finding:
   if (deployerStep !== "skipped") return deployerStep === "applied" && finding.code === ignoredEdit.code ? undefined : finding;
   if (!verdictsOfChanges.includes(finding.verdict)) return downgradeError(finding);
   return comparison?.hasIgnoredEdit ? rewordFinding(finding, { isDeferred: true }) : undefined;
-}
-
-function downgradeError<F extends Finding>(finding: F): F {
-  return finding.severity === "error" ? { ...rewordFinding(finding, { isDeferred: true }), severity: "warning" } : finding;
 }
 
 /** Says why changes wait. It is a warning if no error says so, and somebody must act. */

@@ -1,6 +1,6 @@
 /** Marks the changes of a plan that this apply does not make: the deployer starts nothing, or a failure stops it first. */
 
-import { rewordFinding } from "../../shared/ownership/finding.ts";
+import { type Finding, rewordFinding } from "../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
@@ -139,4 +139,15 @@ export function markUncertain(object: PlannedObject, note: string): PlannedObjec
       : finding,
   );
   return { ...object, isUncertain: true, findings };
+}
+
+/** Withdraws the prediction for an object, because it rests on something that is not known. */
+export function markNotChecked(object: PlannedObject, reason: string, nextStep: string): PlannedObject {
+  const notChecked = { cause: "unknown-input", reason, nextStep } as const;
+  return { ...object, action: "notChecked", verdict: "undecided", serverMessage: undefined, notJudged: [reason], notChecked };
+}
+
+/** Makes an error a warning about a later apply. */
+export function downgradeError<F extends Finding>(finding: F): F {
+  return finding.severity === "error" ? { ...rewordFinding(finding, { isDeferred: true }), severity: "warning" } : finding;
 }

@@ -9,7 +9,7 @@ import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { DryRunReport, Gap, Plan, PlanOptions } from "../model/plan.ts";
 import type { EditorQueries, UnitPlanner } from "../model/session.ts";
-import { withComparedDecision } from "../plan/comparedDecision.ts";
+import { type UnitFacts, withComparedDecision } from "../plan/comparedDecision.ts";
 import { withDecisionForFile } from "../plan/decision.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { setAside } from "../plan/otherCluster.ts";
@@ -69,17 +69,19 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
       const plan = assemblePlan(unit, fragments);
       const wholeUnit = builtFile && (await builds.appliedBy(builtFile, undefined));
       const sentCount = plan.objects.filter(({ removal }) => removal === undefined).length;
-      return placeAndDecide(context, plan, builtFile, typeof wholeUnit === "object" && sentCount >= wholeUnit.rendering.objects.length);
+      const rendering = typeof wholeUnit === "object" ? wholeUnit.rendering : undefined;
+      const hasAllObjects = rendering !== undefined && sentCount >= rendering.objects.length;
+      return placeAndDecide(context, plan, builtFile, { hasAllObjects, assumesHelmEnabled: rendering?.assumesHelmEnabled === true });
     },
   };
 }
 
 /** Adds the results of the target and decide stages. `appliedFile` is the build or manifest whose deployer applies the plan's unit. */
-function placeAndDecide({ sources }: QueryContext, plan: Plan, appliedFile: OpenFile | undefined, hasAllObjects: boolean): Plan {
+function placeAndDecide({ sources }: QueryContext, plan: Plan, appliedFile: OpenFile | undefined, unitFacts: UnitFacts): Plan {
   const placement = appliedFile && sources.placements.getPlacement(appliedFile);
   if (placement?.runsHere === false) return setAside(plan, placement, true);
   const decidedPlan = withDecisionForFile(placement ? { ...plan, placement } : plan, sources.live, appliedFile);
-  return withComparedDecision(decidedPlan, sources.live, appliedFile, hasAllObjects);
+  return withComparedDecision(decidedPlan, sources, appliedFile, unitFacts);
 }
 
 /** One of an open file's units, with its plan. */
@@ -138,12 +140,10 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
     const assembledPlan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
     const isExcerpt = build !== undefined && builds.isPartial(build.file) && build.omittedObjectCount !== 0;
     const hasAllObjects = build !== undefined && !isExcerpt && build.rendering.leftOut === undefined && !build.rendering.mayBeIncomplete;
-    const decidedPlan = placeAndDecide(
-      context,
-      assembledPlan,
-      build?.file ?? (fileUnit === plainManifest ? file : undefined),
+    const decidedPlan = placeAndDecide(context, assembledPlan, build?.file ?? (fileUnit === plainManifest ? file : undefined), {
       hasAllObjects,
-    );
+      assumesHelmEnabled: build?.rendering.assumesHelmEnabled === true,
+    });
     const accepted = [...file.outOfScope, ...(build?.file.outOfScope ?? [])];
     const plan = accepted.length === 0 ? decidedPlan : applyScope(decidedPlan, () => accepted);
     return { ...fileUnit, plan: build === undefined ? plan : { ...plan, isPartial: builds.isPartial(build.file) } };

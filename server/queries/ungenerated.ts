@@ -10,6 +10,7 @@ import type { ClusterTarget, ListableCustomResource, ObjectKey, ObjectList } fro
 import { getOrCompute } from "../common/maps.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
+import type { NoLongerGeneratedObjects } from "../deployers/discovery.ts";
 import { hasCascadingDeletion, unitDiscoveries } from "../deployers/registry.ts";
 import { getTargetId } from "../documents/targets.ts";
 import { formatKindNamespaceName } from "../files/indexedFile.ts";
@@ -56,13 +57,14 @@ export function createGeneratorDeletionQueries(context: QueryContext): Generator
   }
 
   return {
-    async planUngenerated({ unit, generator: { value, file, range, text }, planned }, options) {
+    async planUngenerated({ unit, generator: { value, file, range, text }, planned, listedNames }, options) {
       const { generator, live: resource } = unitDiscoveries.find((discovery) => discovery.generator?.isGenerator(value)) ?? {};
       if (generator === undefined || resource === undefined) return undefined;
       const planContext = createPlanContext(context);
       const generatorFile = planContext.fileAt(file, text);
       const { target } = generatorFile;
       const policy = generator.getPrunePolicy(value);
+      const isDeleted = planned.action === "delete";
       const liveSource = planned.live?.state === "live" || planned.live?.state === "ownersUnknown" ? planned.live.source : undefined;
       const namespace = planned.object.namespace ?? (liveSource && getClusterLookupNamespace(liveSource)) ?? target.namespace;
       const generatorKey = { ...planned.object, namespace };
@@ -84,31 +86,35 @@ export function createGeneratorDeletionQueries(context: QueryContext): Generator
       const listingGap = findListingGap();
       if (ownedObjects.length === 0 && listingGap === undefined) return undefined;
       if (liveSource !== undefined) await live.fetch(target, generatorKey);
-      const noLongerGeneratedObjects = await generator.findNoLongerGenerated(
-        value,
-        ownedObjects,
-        await context.files.index.getRepository(file),
-        liveSource && getUpToDateLiveObject(live.answer(target, generatorKey)),
-        planned.deployerStep === "applied",
-      );
+      const noLongerGeneratedObjects: NoLongerGeneratedObjects = isDeleted
+        ? { certainlyDropped: ownedObjects.filter((object) => !listedNames?.has(readObjectKey(object).name)), possible: [] }
+        : await generator.findNoLongerGenerated(
+            value,
+            ownedObjects,
+            await context.files.index.getRepository(file),
+            liveSource && getUpToDateLiveObject(live.answer(target, generatorKey)),
+            planned.deployerStep === "applied",
+          );
       const fetchLiveObjects = (keys: readonly ObjectKey[]): Promise<unknown> => Promise.all(keys.map((key) => live.fetch(target, key)));
-      const certainDeletionKeys = noLongerGeneratedObjects.certainlyDropped.map(readObjectKey);
-      await fetchLiveObjects(certainDeletionKeys);
+      const { certainlyDropped, possible } = noLongerGeneratedObjects;
+      const candidateKeys = [...certainlyDropped, ...possible].map(readObjectKey);
+      await fetchLiveObjects(candidateKeys);
 
-      const possibleDeletionKeys = noLongerGeneratedObjects.possible.map(readObjectKey);
-      const removals = certainDeletionKeys.flatMap((key): readonly RemovedObject[] => {
+      const possibleDeletionKeys: ObjectKey[] = [];
+      const removals = candidateKeys.flatMap((key, index): readonly RemovedObject[] => {
         const liveAnswer = live.answer(target, key);
         const object = getUpToDateLiveObject(liveAnswer);
+        const isCertain = index < certainlyDropped.length;
         // A generator that was not checked may belong to another cluster.
-        if (object === undefined || !("source" in liveAnswer) || planned.action === "notChecked") {
-          if (liveAnswer.state !== "absent") possibleDeletionKeys.push(key);
-          return [];
-        }
-        const cause = `${policy.unit} no longer generates it`;
+        const isKnown = object !== undefined && "source" in liveAnswer && planned.action !== "notChecked";
+        if (!(isKnown && isCertain) && liveAnswer.state !== "absent") possibleDeletionKeys.push(key);
+        if (!isKnown || !(isCertain || noLongerGeneratedObjects.doubt)) return [];
+        const cause = isDeleted ? `it goes with ${policy.unit}` : `${policy.unit} no longer generates it`;
         return [
           {
-            ...policy,
+            ...(isDeleted ? { ...policy, preventPruneAdvice: `To keep it, keep ${policy.unit}` } : policy),
             cause,
+            ...(!isCertain && { race: noLongerGeneratedObjects.doubt ?? "" }),
             key,
             live: object,
             source: liveAnswer.source,

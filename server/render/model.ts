@@ -26,6 +26,8 @@ export interface Rendering {
   readonly mayBeIncomplete?: true;
   /** Set if the source that the deployer reads is known, and not just assumed to be this repository. */
   readonly hasKnownSource?: boolean;
+  /** Set if kustomize inflated a chart, although the repository does not configure the deployer with `--enable-helm`. */
+  readonly assumesHelmEnabled?: true;
   /** Why rendering failed and `objects` is empty. */
   readonly refusal?: RenderProblem;
   /** Reasons and locations for omitted objects. The omissions don't affect the other objects. */

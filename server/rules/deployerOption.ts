@@ -9,7 +9,8 @@ import type { Rule } from "./rule.ts";
  *
  * With Argo CD, `Force=true,Replace=true` deletes the object and creates it again at each sync; for a Job, where that is the purpose, this is
  * information. `Force=true` cannot be combined with server-side apply. `Replace=true` on the live object counts even after you remove it from
- * the file. `FailOnSharedResource=true` fails the sync if another Application tracks the object.
+ * the file. `FailOnSharedResource=true` fails the sync if another Application tracks the object. An object whose hook annotation names no known
+ * phase is never applied, and is pruned if it exists.
  *
  * What to do: remove the option, from the live object too, unless you mean it.
  */

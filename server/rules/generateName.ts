@@ -4,7 +4,7 @@ import type { Rule } from "./rule.ts";
 
 /**
  * The manifest leaves the object's name to the server, so it is meant for `kubectl create`. `kubectl apply` needs a name. Hooks
- * of Helm and Argo CD are not reported, since those are created.
+ * of Helm and Argo CD are not reported, since those are created. An error in an Argo CD Application, whose whole sync then fails.
  *
  * What to do: use `kubectl create`, or give the object a name.
  */

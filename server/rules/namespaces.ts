@@ -27,9 +27,11 @@ export const namespaceMismatch: Rule = {
 };
 
 /**
- * A Flux Kustomization has no default namespace, so it fails on a namespaced object that names none: "namespace not specified".
+ * Flux and Argo CD have no default namespace, so they fail on a namespaced object that gets none: "namespace not specified", or "Namespace
+ * for … is missing".
  *
- * What to do: set `metadata.namespace`, `namespace` in the kustomization, or `targetNamespace` in the Kustomization.
+ * What to do: set `metadata.namespace`, `namespace` in the kustomization, `targetNamespace` in the Flux Kustomization, or
+ * `destination.namespace` in the Application.
  */
 export const namespaceRequired: Rule = {
   code: "namespace-required",
@@ -40,7 +42,7 @@ export const namespaceRequired: Rule = {
       path: fieldPath("metadata", "namespace"),
       verdict: "fails",
       detail: `the object has no namespace, and ${snapshot.policy?.tool} has no default`,
-      advice: "Add metadata.namespace, or set targetNamespace in the Kustomization",
+      advice: `Add metadata.namespace, or set ${snapshot.policy?.advice?.setNamespace ?? "targetNamespace in the Kustomization"}`,
     });
   },
 };

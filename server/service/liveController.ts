@@ -4,18 +4,17 @@ import { getControllerKey } from "../deployers/deployedBy.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { PlanningSession } from "../model/session.ts";
 
-/** Undefined if the cluster of `file` does not have the object, or it cannot be listed. Disposes of the session. */
-export async function fetchLiveController(session: PlanningSession, controller: DeployerObject, file: string): Promise<Value | undefined> {
-  try {
-    const { apiVersion, kind, namespace, name } = getControllerKey(controller) ?? {};
-    if (apiVersion === undefined || kind === undefined || namespace === undefined) return undefined;
-    // The deployer decides by its status, which only whole objects have.
-    const resource = { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace, isWhole: true } as const;
-    const objects = await session.listLiveObjects(file, resource);
-    return objects.find(
-      (object) => stringAt(object, "metadata", "name") === name && stringAt(object, "metadata", "namespace") === namespace,
-    );
-  } finally {
-    session.dispose();
-  }
+/** Undefined if the cluster of `file` does not have the object, or it cannot be listed. The session keeps the list for other calls. */
+export async function findLiveController(session: PlanningSession, controller: DeployerObject, file: string): Promise<Value | undefined> {
+  const { apiVersion, kind, namespace, name } = getControllerKey(controller) ?? {};
+  if (apiVersion === undefined || kind === undefined || namespace === undefined) return undefined;
+  // The deployer decides by its status, which only whole objects have.
+  const resource = { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace, isWhole: true } as const;
+  const objects = await session.listLiveObjects(file, resource);
+  return objects.find((object) => stringAt(object, "metadata", "name") === name && stringAt(object, "metadata", "namespace") === namespace);
+}
+
+/** The same with a session for this one call, which it disposes of. */
+export function fetchLiveController(session: PlanningSession, controller: DeployerObject, file: string): Promise<Value | undefined> {
+  return findLiveController(session, controller, file).finally(() => session.dispose());
 }

@@ -16,7 +16,7 @@ import { findAffectedUnits } from "./changes/affectedUnits.ts";
 import { maxUnitsAtOnce } from "./concurrency.ts";
 import { confirmInnerOverlays } from "./confirmInnerOverlays.ts";
 import { areAllInputsEmpty, withEmptyInputGap } from "./emptyInputs.ts";
-import { fetchLiveController } from "./liveController.ts";
+import { findLiveController } from "./liveController.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
 import { listEntryFiles, openUnitTree, type ServiceOptions } from "./openUnitTree.ts";
 import { createUnitPlacer, type PlanInCluster } from "./placeUnits.ts";
@@ -30,6 +30,7 @@ import { type FindClusterView, simulateBase } from "./simulation/simulateBase.ts
 import { withSimulatedCluster } from "./simulation/simulatedCluster.ts";
 import { createStoredControllers } from "./storedControllers.ts";
 import { type FormerTexts, readCommittedVersions, readFormerTexts } from "./unitEvidence.ts";
+import { createUnitHistories } from "./unitHistories.ts";
 import type { UnitTree } from "./unitTree.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
 
@@ -62,10 +63,10 @@ export function createOwnershipService(
     findClusterView === undefined ? planner : withSimulatedCluster(planner, selection, findClusterView(selection.unit));
 
   const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined));
-  const commitContext: Omit<CommitContext, "findStoredSpecs"> = {
+  const commitContext: Omit<CommitContext, "findStoredSpecs" | "getHistory"> = {
     getSettings: planner.getRuleConfig,
     fetchLiveController: async ({ unit: { deployer, declaredAt } }) =>
-      deployer && fetchLiveController(planner.openSession(undefined), deployer, declaredAt.file),
+      deployer && findLiveController(getSession(), deployer, declaredAt.file),
     async isMissing(file, { apiVersion, kind, namespace = "", name }) {
       // The commit may add it through a unit that is not part of this run.
       if ((await files.index.getRepository(file)).findObjects(kind, name).length > 0) return false;
@@ -180,7 +181,11 @@ export function createOwnershipService(
         }
         currentLevel = nextLevel;
       }
-      for (const plan of await planCommit(commitUnits, { ...commitContext, ...storedControllers }))
+      for (const plan of await planCommit(commitUnits, {
+        ...commitContext,
+        ...storedControllers,
+        getHistory: createUnitHistories(files, getSession),
+      }))
         if (!signal?.aborted) yield finishPlan(plan);
     },
     applyScope(plan, accepted = []) {

@@ -6,7 +6,7 @@ import { valueAt } from "../../shared/fieldpath/value.ts";
 import { rewordFinding } from "../../shared/ownership/finding.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
-import { listUnreleasedEdits, type RuleSettings } from "../plan/decision.ts";
+import { downgradeError, listUnreleasedEdits, markNotChecked, type RuleSettings } from "../plan/decision.ts";
 import { deferredApply } from "../rules/deferredApply.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import type { LiveSpecPlanner } from "./unappliedReleases.ts";
@@ -42,19 +42,15 @@ function withUnpackagedEdits(plan: Plan, edits: readonly PlannedObject[], settin
   return {
     ...plan,
     objects: plan.objects.map((object) =>
-      editedNames.has(formatObjectKey(object.object)) ? markNotChecked(object, reason, nextStep) : object,
+      editedNames.has(formatObjectKey(object.object)) ? postponeEdit(object, reason, nextStep) : object,
     ),
     findings: finding === undefined ? plan.findings : [...plan.findings, finding],
   };
 }
 
 /** What the plan says of the object holds once the chart is packaged again. A deletion stays, since the values alone may cause it. */
-function markNotChecked(object: PlannedObject, reason: string, nextStep: string): PlannedObject {
+function postponeEdit(object: PlannedObject, reason: string, nextStep: string): PlannedObject {
   if (object.action === "delete" || object.action === "replace") return object;
-  const findings = object.findings.map((finding) => ({
-    ...rewordFinding(finding, { isDeferred: true }),
-    ...(finding.severity === "error" && { severity: "warning" as const }),
-  }));
-  const notChecked = { cause: "unknown-input", reason, nextStep } as const;
-  return { ...object, findings, action: "notChecked", verdict: "undecided", serverMessage: undefined, notJudged: [reason], notChecked };
+  const findings = object.findings.map((finding) => downgradeError(rewordFinding(finding, { isDeferred: true })));
+  return markNotChecked({ ...object, findings }, reason, nextStep);
 }

@@ -2,10 +2,12 @@
 
 import type { ObjectKey } from "../cluster/ports.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
+import type { UnitHistory } from "../deployers/deployer.ts";
+import { findDeployer } from "../deployers/registry.ts";
 import type { StoredSpecs } from "../files/gitOps.ts";
 import type { EarlierResults, Plan } from "../model/plan.ts";
 import { findBlockedUnits } from "../plan/commit/blockedUnits.ts";
-import { resolveMovedObjects } from "../plan/commit/movedObjects.ts";
+import { listAdoptedObjects, resolveMovedObjects } from "../plan/commit/movedObjects.ts";
 import {
   collectEarlierResults,
   isPointedAtOtherFolder,
@@ -33,6 +35,7 @@ export interface CommitUnit {
 
 export interface CommitContext extends Pick<StoredControllers, "findStoredSpecs">, Pick<LiveSpecPlanner, "fetchLiveController"> {
   getSettings(file: string): RuleSettings;
+  getHistory(plan: Plan): Promise<UnitHistory>;
   /** Whether it is certain that neither the file's repository nor its cluster has the object. */
   isMissing(file: string, key: ObjectKey): Promise<boolean>;
 }
@@ -62,18 +65,26 @@ export async function planCommit(units: readonly CommitUnit[], context: CommitCo
 
 async function judgeAgainstEarlierUnits(
   units: readonly CommitUnit[],
-  { getSettings, findStoredSpecs }: CommitContext,
+  { getSettings, findStoredSpecs, getHistory }: CommitContext,
 ): Promise<readonly Plan[]> {
-  const order = createUnitOrder(units.map(({ plan }) => plan));
+  const firstPlans = units.map(({ plan }) => plan);
+  const order = createUnitOrder(firstPlans);
   const provided = units.flatMap(({ plan, prerequisites }) => prerequisites.map((prerequisite) => ({ ...prerequisite, provider: plan })));
   async function judge({ plan, planAgain }: CommitUnit): Promise<Plan> {
     const needs = listNeeds(plan, provided, order);
     const earlierResults = collectEarlierResults(plan, needs);
     const changesFolder = isPointedAtOtherFolder(plan, order);
-    const stored = findStoredSpecs(plan);
+    const { deployer: controller, declaredAt } = plan.unit;
+    const compare = findDeployer({ controller })?.compareWithLastSync;
+    const { gap, ...kept } = controller && compare ? await compare(controller, await getHistory(plan)) : {};
+    const adoptedObjects = listAdoptedObjects(plan, firstPlans, order);
+    const facts = { ...findStoredSpecs(plan), ...kept, ...(adoptedObjects.length > 0 && { adoptedObjects }) };
+    const stored = Object.keys(facts).length === 0 ? undefined : { own: undefined, project: undefined, ...facts };
     const needsNewPlan = earlierResults !== undefined || changesFolder || stored !== undefined;
     const currentPlan = needsNewPlan ? await planAgain(earlierResults, changesFolder, stored) : plan;
-    return reportLatePrerequisites(currentPlan, needs, getSettings);
+    const { decision: _, ...undecidedPlan } = currentPlan;
+    const checkedPlan = gap === undefined ? currentPlan : { ...undecidedPlan, gaps: [...currentPlan.gaps, { ...gap, ...declaredAt }] };
+    return reportLatePrerequisites(checkedPlan, needs, getSettings);
   }
   const plans: Plan[] = [];
   for await (const plan of mapConcurrently(units, maxUnitsAtOnce, judge)) plans.push(plan);

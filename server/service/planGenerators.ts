@@ -1,9 +1,11 @@
 /**
- * Creates a separate plan for each generator (such as an ApplicationSet) among a unit's objects, if applying the generator deletes
+ * Creates a separate plan for each generator (such as an ApplicationSet) among a unit's objects, if applying or deleting it deletes
  * something.
  */
-import { stringAt } from "../../shared/fieldpath/value.ts";
-import { listDeployerObjects } from "../catalog/deployerObjects.ts";
+import { fromPlainJson, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { formatObjectKey } from "../../shared/ownership/words.ts";
+import { type DeployerObjectInFile, listDeployerObjects } from "../catalog/deployerObjects.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { findObjectGenerator } from "../deployers/registry.ts";
 import type { Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
@@ -22,28 +24,41 @@ export async function planGeneratorDeletions(
   plan: Plan,
   options: PlanOptions,
 ): Promise<readonly Plan[]> {
-  const plannedGenerators = plan.objects.filter(isAppliedGenerator);
-  if (plannedGenerators.length === 0) return [];
+  const generators = plan.objects.filter(({ object }) => findObjectGenerator(toStub(object)) !== undefined);
+  const plannedGenerators = generators.filter(({ removal }) => removal === undefined);
+  const deletedGenerators = generators.filter(({ action, removal, isDeferred }) => action === "delete" && removal?.cascades && !isDeferred);
+  if (plannedGenerators.length + deletedGenerators.length === 0) return [];
   const renderedParent = parent.source.kind === "files" ? undefined : await render(parent, { trace: "objects" });
   const plans: Plan[] = [];
-  for (const generator of listDeployerObjects(renderedParent?.rendering, inputs)) {
+  async function addDeletions(generator: DeployerObjectInFile, planned: PlannedObject, listedNames?: ReadonlySet<string>): Promise<void> {
     const { value, file, key, range } = generator;
+    const tool = findObjectGenerator(value)?.tool ?? parent.tool;
+    const source = { kind: "files", files: [file] } as const;
+    const unit: ApplyUnit = { id: `${tool}:${key}@${parent.id}`, name: planned.object.name, tool, source, declaredAt: { file, range } };
+    const deletionPlan = await getSession().planUngenerated({ unit, generator, planned, ...(listedNames && { listedNames }) }, options);
+    if (deletionPlan !== undefined) plans.push(deletionPlan);
+  }
+  for (const generator of listDeployerObjects(renderedParent?.rendering, inputs)) {
+    const { value } = generator;
     const [kind, name = ""] = [stringAt(value, "kind"), stringAt(value, "metadata", "name")];
     const namespace = stringAt(value, "metadata", "namespace");
     const plannedGenerator = plannedGenerators.find(
       ({ object }) => object.kind === kind && object.name === name && (namespace === undefined || object.namespace === namespace),
     );
-    const tool = findObjectGenerator(value)?.tool;
-    if (plannedGenerator === undefined || tool === undefined) continue;
-    const source = { kind: "files", files: [file] } as const;
-    const unit: ApplyUnit = { id: `${tool}:${key}@${parent.id}`, name, tool, source, declaredAt: { file, range } };
-    const deletionPlan = await getSession().planUngenerated({ unit, generator, planned: plannedGenerator }, options);
-    if (deletionPlan !== undefined) plans.push(deletionPlan);
+    if (plannedGenerator !== undefined) await addDeletions(generator, plannedGenerator);
+  }
+  // The status of a deleted generator may lag behind what it owns, so the cluster is asked for the rest.
+  const listedNames = new Set(
+    plan.objects.flatMap(({ object, removal }) => (generators.some((one) => one.object === removal?.owner) ? object.name : [])),
+  );
+  for (const planned of deletedGenerators) {
+    const { object, file, range } = planned;
+    const text = renderedParent?.rendering.files.get(file) ?? "";
+    await addDeletions({ value: toStub(object), file, range, text, key: formatObjectKey(object) }, planned, listedNames);
   }
   return plans;
 }
 
-function isAppliedGenerator({ object: { apiVersion, kind }, action }: PlannedObject): boolean {
-  const typeMeta = new Map(Object.entries({ apiVersion, kind }));
-  return action !== "delete" && findObjectGenerator(typeMeta) !== undefined;
+function toStub({ apiVersion, kind, name }: ObjectKey): Value {
+  return fromPlainJson({ apiVersion, kind, metadata: { name } });
 }

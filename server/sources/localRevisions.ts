@@ -1,6 +1,6 @@
 /** Reads the tags and commits that deployers pin from the local clone, so that they need no fetch. The working tree and index are not touched. */
 import { getOrCompute } from "../common/maps.ts";
-import { findLocalGit } from "../files/git.ts";
+import { findLocalGit, type GitOptions } from "../files/git.ts";
 import { openRevision } from "../files/revision.ts";
 import { selectTagsInRange } from "./gitTags.ts";
 import type { RemoteSource, RemoteSourceResolver, SourceLookupResult } from "./model.ts";
@@ -20,7 +20,7 @@ export interface LocalRevisionOptions {
   getScanCount(): number;
 }
 
-interface Refs {
+export interface Refs {
   readonly branches: ReadonlySet<string>;
   readonly tags: ReadonlySet<string>;
 }
@@ -29,23 +29,28 @@ interface Refs {
 const keepMs = 5_000;
 const gitLimits = { maxMs: 10_000, maxBytes: 16 * 1024 * 1024 };
 
+/** Lists the local and remote-tracking branches, and the tags. Both are empty if git cannot read the clone. */
+export async function listRefs(root: string, options: Pick<GitOptions, "roots" | "env">): Promise<Refs> {
+  const git = findLocalGit(root, { ...options, ...gitLimits });
+  const names = (await git?.(["for-each-ref", "--format=%(refname)"]))?.toString().split("\n") ?? [];
+  const select = (pattern: RegExp): ReadonlySet<string> => new Set(names.flatMap((name) => pattern.exec(name)?.[1] ?? []));
+  return { branches: select(/^refs\/(?:heads|remotes\/[^/]+)\/(.+)/), tags: select(/^refs\/tags\/(.+)/) };
+}
+
 /** Returns the function that starts a render. `remote` resolves all that the clones lack. */
 export function createLocalRevisions(options: LocalRevisionOptions): (remote: RemoteSourceResolver | undefined) => LocalRevisions {
   const { env, getWorkspaceScope } = options;
   const holdRefs = createSharedValues<Refs>(() => undefined);
   const holdRevision = createSharedValues<Awaited<ReturnType<typeof openRevision>>>((revision) => "close" in revision && revision.close());
 
-  async function listRefs(root: string): Promise<Refs> {
+  async function listTrustedRefs(root: string): Promise<Refs> {
     const { repositoryRoots: roots, trusted } = getWorkspaceScope();
-    const git = trusted ? findLocalGit(root, { roots, env, ...gitLimits }) : undefined;
-    const names = (await git?.(["for-each-ref", "--format=%(refname)"]))?.toString().split("\n") ?? [];
-    const select = (pattern: RegExp): ReadonlySet<string> => new Set(names.flatMap((name) => pattern.exec(name)?.[1] ?? []));
-    return { branches: select(/^refs\/(?:heads|remotes\/[^/]+)\/(.+)/), tags: select(/^refs\/tags\/(.+)/) };
+    return trusted ? listRefs(root, { roots, env }) : { branches: new Set(), tags: new Set() };
   }
 
   return (remote) => {
     const releases: (() => void)[] = [];
-    const getRefs = (root: string): Promise<Refs> => holdRefs(`${options.getScanCount()}\n${root}`, () => listRefs(root), releases);
+    const getRefs = (root: string): Promise<Refs> => holdRefs(`${options.getScanCount()}\n${root}`, () => listTrustedRefs(root), releases);
 
     async function openLocally(source: Extract<RemoteSource, { kind: "git" }>, root: string): Promise<SourceLookupResult | undefined> {
       const { repositoryRoots: roots, trusted } = getWorkspaceScope();

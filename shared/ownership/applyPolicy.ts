@@ -131,6 +131,8 @@ export interface DeployerAdviceTexts {
   /** How to keep a value that the chart generates at random. Completes "set it in your values, or …". */
   readonly keepGeneratedValue?: string;
   readonly createNamespace?: string;
+  /** The field that gives objects a default namespace. Completes "Add metadata.namespace, or set …". */
+  readonly setNamespace?: string;
   /** How to skip Helm's ownership check. */
   readonly takeOwnership?: string;
   /** The option that switches to server-side apply. */

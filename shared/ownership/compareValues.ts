@@ -118,8 +118,8 @@ function isBase64FieldAt({ kind }: DefaultsContext, path: FieldPath): boolean {
   });
 }
 
-/** Parses a Go duration such as "1h30m"; returns undefined if it is invalid. */
-function parseDuration(text: string): bigint | undefined {
+/** Parses a Go duration such as "1h30m" into nanoseconds; returns undefined if it is invalid. */
+export function parseDuration(text: string): bigint | undefined {
   let offset = /^[+-]/.test(text) ? 1 : 0;
   if (offset === text.length || text.length > maxDurationTextLength) return undefined;
   let totalNanos = 0n;

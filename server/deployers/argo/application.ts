@@ -2,6 +2,7 @@
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy } from "../../../shared/ownership/applyPolicy.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
 import type { FindingStatement } from "../../../shared/ownership/finding.ts";
 import { argoDefaultManager, argoManager, kubectlClientSideManager } from "../../../shared/ownership/managers.ts";
 import type { ApplyMethod } from "../../../shared/ownership/snapshot.ts";
@@ -11,7 +12,9 @@ import { findArgoCascadingDeletion, listStatusResources } from "./cascade.ts";
 import { getArgoComparison } from "./comparison.ts";
 import { applicationDiscovery } from "./discovery.ts";
 import { handOverFromApplication } from "./fieldHandover.ts";
+import { checkHookType, isIdleHook } from "./hooks.ts";
 import { readIgnoreDifferences } from "./ignoreDifferences.ts";
+import { compareWithLastSync } from "./lastSync.ts";
 import { getProjectName } from "./project.ts";
 import { getArgoPrunePolicy, hasAutomatedSync } from "./pruneOptions.ts";
 import { listResourceFilterWarnings } from "./settings.ts";
@@ -31,6 +34,8 @@ export const argoApplicationDeployer: Deployer = {
   matchesApplier: ({ manager }) => manager === argoManager || manager === argoDefaultManager,
   runsHook: () => true,
   createsHooks: true,
+  dropsManifest: isIdleHook,
+  compareWithLastSync,
   decideAfterComparison: decideSync,
   getOrdering: (controller) => ({
     dependencies: [],
@@ -97,11 +102,13 @@ function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | 
 function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy {
   const { controller } = request;
   const { ignore, unmodelled } = readIgnoreDifferences(request);
+  const isMember = controller !== undefined && describeHelmOrArgoHook(request.manifest) === undefined;
   const recreateAdvice = `To have Argo CD delete and recreate it at each sync, annotate it with ${syncOptionsKey}: Force=true,Replace=true`;
   return {
     tool: "Argo CD",
     pauseReason: controller !== undefined && !hasAutomatedSync(request) ? "manual sync" : undefined,
     dropsUnknownFields: true,
+    requiresNamespace: isMember && !stringAt(controller?.value, "spec", "destination", "namespace"),
     ignore,
     managerAdoption: findFieldAdoptionPolicy(request),
     recreation: findForcedRecreation(request, method) ?? findRoleBindingRecreation(request, method),
@@ -114,6 +121,7 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
       ignoreField: "To keep the live value, add it to ignoreDifferences of the Application, with RespectIgnoreDifferences=true",
       keepGeneratedValue: "use ignoreDifferences with RespectIgnoreDifferences=true. Under Argo CD, lookup finds nothing",
       recreate: isCrdOrNamespace(request) ? undefined : recreateAdvice,
+      setNamespace: "destination.namespace in the Application",
       createNamespace: "Add the sync option CreateNamespace=true to the Application",
       serverSideOption: "ServerSideApply=true",
     },
@@ -121,6 +129,7 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
       ...checkForceWithServerSide(request, method),
       ...checkReplaceOptionOnLiveObject(request, method),
       ...checkFailOnSharedResource(request),
+      ...checkHookType(request.manifest),
     ],
     unmodelled: [...unmodelled, ...findUnknownSyncOptions(request), ...listResourceFilterWarnings(request)],
   };

@@ -61,10 +61,20 @@ function readPluginCommand(spec: Value | undefined): string {
   return isShort && listAt(spec, "init", "command").length === 0 ? commandWords.join(" ").trim() : "";
 }
 
-/** The build flags of a Kustomize source. `--enable-helm` is assumed, since no Application with `helmCharts` syncs without it. */
+/** The build flags of a Kustomize source. `--enable-helm` is assumed, and compared with the live argocd-cm when the sync is decided. */
 export function findKustomizeBuildFlags({ findSetting }: Repository): KustomizeBuildFlags {
   const loadsOutsideRoot = findSetting(buildOptionsKey).some((options) => noLoadRestrictionsPattern.test(options));
   return { loadsOutsideRoot, inflatesCharts: true, passesCapabilities: true };
+}
+
+export function enablesHelmInRepository({ findSetting }: Repository): boolean {
+  return findSetting(buildOptionsKey).some((options) => options.includes("--enable-helm"));
+}
+
+/** Each kustomize version has its own key, which starts like the general one. */
+export function enablesHelmInCluster(argoConfigMap: Value): boolean {
+  const data = valueAt(argoConfigMap, "data");
+  return isMap(data) && [...data].some(([key, options]) => key.startsWith(buildOptionsKey) && String(options).includes("--enable-helm"));
 }
 
 /** The build flags of a plugin; undefined unless all its definitions in the repository are the same plain `kustomize build`. */

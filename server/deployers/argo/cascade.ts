@@ -54,6 +54,12 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
   };
 }
 
+/** Whether an Application's deletion stops before any of its resources is deleted, because one has `Delete=confirm`. */
+export function awaitsDeletionConfirmation(application: Value | undefined): boolean {
+  const isAsked = listAt(application, "status", "resources").some((entry) => valueAt(entry, "requiresDeletionConfirmation") === true);
+  return isAsked && findArgoCascadingDeletion(application ?? null) !== undefined;
+}
+
 /** The ApplicationSet's `applicationsSync`, if that forbids deleting Applications. */
 export function findNoDeleteSyncPolicy(applicationSet: Value): string | undefined {
   const syncPolicy = stringAt(applicationSet, "spec", "syncPolicy", "applicationsSync");

@@ -1,5 +1,4 @@
 /** How Argo CD decides whether an object is Synced. Counterpart in Go: its `CompareAppState`. */
-import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isMap, listAt, stringAt, type Value, type ValueList, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ComparisonPolicy } from "../../../shared/ownership/comparison/model.ts";
@@ -8,10 +7,11 @@ import { argoManager } from "../../../shared/ownership/managers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { findBundledType } from "../../../shared/schema/bundled.ts";
 import { type ApplyRequest, type DeployerConfig, describeController, identifyObject, toControllerObject } from "../deployer.ts";
+import { readApplicationAnnotation } from "./annotations.ts";
 import { listDiscardedFields } from "./discardedFields.ts";
 import { listIgnoreRuleSets } from "./ignoreDifferences.ts";
 import { parseYaml } from "./settings.ts";
-import { hasSyncOption, readAppSyncOptions } from "./syncOptions.ts";
+import { hasSyncOption, readAppSyncOptions, splitOptions } from "./syncOptions.ts";
 import { isVersionAtLeast } from "./version.ts";
 
 export const compareOptionsKey = "argocd.argoproj.io/compare-options";
@@ -52,14 +52,12 @@ function chooseMethod(request: ApplyRequest): ComparisonPolicy["method"] {
   return hasSyncOption(request, "ServerSideApply=true") ? "structured-merge" : "three-way";
 }
 
-export function usesServerSideDiff({ controller, liveController, parameters }: DeployerConfig): boolean {
-  // An annotation that was added in the cluster stays there.
-  const wasApplied = stringAt(liveController, "metadata", "annotations", lastAppliedAnnotation)?.includes(compareOptionsKey) === true;
-  const isGenerated = listAt(liveController, "metadata", "ownerReferences").length > 0;
-  const writtenOptions = readCompareOptions(controller?.value);
-  const options = writtenOptions.length > 0 || wasApplied || isGenerated ? writtenOptions : readCompareOptions(liveController);
+export function usesServerSideDiff(config: DeployerConfig): boolean {
+  const options = splitOptions(readApplicationAnnotation(config, compareOptionsKey));
   if (options.includes("ServerSideDiff=false")) return false;
-  return options.includes("ServerSideDiff=true") || stringAt(parameters, "data", "controller.diff.server.side")?.toLowerCase() === "true";
+  return (
+    options.includes("ServerSideDiff=true") || stringAt(config.parameters, "data", "controller.diff.server.side")?.toLowerCase() === "true"
+  );
 }
 
 /** The object's status in the live Application, unless the commit changes how that compares. */
@@ -94,7 +92,7 @@ const indexResourceStatuses = memoize(
 );
 
 export function readCompareOptions(application: Value | undefined): readonly string[] {
-  return (stringAt(application, "metadata", "annotations", compareOptionsKey) ?? "").split(",").flatMap((text) => text.trim() || []);
+  return splitOptions(stringAt(application, "metadata", "annotations", compareOptionsKey));
 }
 
 /** The fields that `resource.compareoptions` of argocd-cm hides. Its default changed in 3.0, from the status of CRDs to every status. */

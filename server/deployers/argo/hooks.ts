@@ -1,11 +1,14 @@
 /** When Argo CD runs a hook, and what becomes of an existing object of its name. Counterpart in Go: pkg/sync/hook of gitops-engine. */
-import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { hookAnnotation as helmHookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
+import type { FindingStatement } from "../../../shared/ownership/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { describeDataLostByDeletion } from "../../rules/advice/dataLoss.ts";
 import { existingHook } from "../../rules/helmRelease.ts";
 import type { ComparedStep } from "../comparedUnit.ts";
 import type { HookRun } from "../preflight.ts";
+import { splitOptions } from "./syncOptions.ts";
 
 const argoHookAnnotation = "argocd.argoproj.io/hook";
 
@@ -25,6 +28,25 @@ export function findHookPhase(annotations: Value | undefined): string | undefine
   const argoTypes = readList(annotations, argoHookAnnotation).filter((type) => type === "Skip" || syncPhases.includes(type));
   const types = argoTypes.length > 0 ? argoTypes : readList(annotations, helmHookAnnotation).map((event) => phaseByHelmEvent.get(event));
   return syncPhases.find((phase) => types.includes(phase));
+}
+
+/** Whether a sync that succeeds runs the hook. */
+export function runsInSync(annotations: Value | undefined): boolean {
+  return ![undefined, "SyncFail"].includes(findHookPhase(annotations));
+}
+
+/** Whether the manifest is a hook that such a sync does not run. Unlike `Skip`, that leaves a live object of its name to be pruned. */
+export function isIdleHook(manifest: Value): boolean {
+  const annotations = valueAt(manifest, "metadata", "annotations");
+  const isHook = describeHelmOrArgoHook(manifest) !== undefined && stringAt(annotations, helmHookAnnotation) !== "crd-install";
+  return isHook && !runsInSync(annotations) && !readList(annotations, argoHookAnnotation).includes("Skip");
+}
+
+export function checkHookType(manifest: Value): readonly FindingStatement[] {
+  const types = readList(valueAt(manifest, "metadata", "annotations"), argoHookAnnotation);
+  if (!isIdleHook(manifest) || types.length === 0 || types.some((type) => /^(?:SyncFail|PreDelete|PostDelete)$/.test(type))) return [];
+  const detail = `Argo CD never applies this object: its ${argoHookAnnotation} names no known phase`;
+  return [{ verdict: "note", detail, advice: "Write PreSync, Sync or PostSync in that letter case, or remove the annotation" }];
 }
 
 export function predictArgoHook({ object, facts, getLiveObject }: ComparedStep): HookRun {
@@ -50,5 +72,5 @@ export function predictArgoHook({ object, facts, getLiveObject }: ComparedStep):
 }
 
 export function readList(annotations: Value | undefined, key: string): readonly string[] {
-  return (stringAt(annotations, key) ?? "").split(",").flatMap((text) => text.trim() || []);
+  return splitOptions(stringAt(annotations, key));
 }

@@ -17,7 +17,7 @@ import {
 } from "../kustomizationEdits.ts";
 import { fieldAt, itemsAt } from "../locatedFields.ts";
 import { markUnknownStrings, refuseUnknownOptions } from "../uncertainty.ts";
-import { findKustomizeBuildFlags } from "./buildSettings.ts";
+import { enablesHelmInRepository, findKustomizeBuildFlags } from "./buildSettings.ts";
 import { expandBuildVariables, type SourceRenderRequest, unknownVariableOrigin, unknownVariableSentinel } from "./source.ts";
 
 const knownKustomizeOptions: readonly string[] = [
@@ -63,11 +63,13 @@ export async function renderKustomizeSource(
       ),
     ]);
   const pathField = fieldAt(source, "path") ?? source;
-  const rendering = await workspace.buildKustomization(folder, {
+  const built = await workspace.buildKustomization(folder, {
     ...findKustomizeBuildFlags(workspace.repository),
     declaration: pathField,
     editKustomization: applySourceOptions,
   });
+  const assumesHelmEnabled = built.objects.some(({ chartEntry }) => chartEntry) && !enablesHelmInRepository(workspace.repository);
+  const rendering = { ...built, ...(assumesHelmEnabled && { assumesHelmEnabled }) };
   return options === undefined
     ? rendering
     : markUnknownStrings(rendering, unknownVariableOrigin, (text) => text.includes(unknownVariableSentinel));

@@ -1,5 +1,5 @@
 /** The options that decide whether a sync deletes an object that is no longer in the Application's sources. */
-import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import { type DeployerConfig, describeController } from "../deployer.ts";
 import { readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
@@ -30,11 +30,24 @@ export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePo
   return {
     tool: "Argo CD",
     unit,
-    notPrunedReason: findReasonNotPruned(config, option),
+    notPrunedReason: findReasonNotExtra(config, live) ?? findReasonNotPruned(config, option),
     keepAnnotation: `${syncOptionsKey}: Prune=false`,
     sparedBy: "Application",
     ...(versionNote && (isVersionKnown ? { cause: `it is no longer part of ${unit}. ${versionNote}` } : { race: versionNote })),
   };
+}
+
+export function hasOwner(live: Value | undefined): boolean {
+  return listAt(live, "metadata", "ownerReferences").length > 0;
+}
+
+/** Says why a tracked object without a manifest is neither pruned nor keeps the Application OutOfSync. */
+export function findReasonNotExtra({ controller }: DeployerConfig, live: Value | undefined): string | undefined {
+  if (hasOwner(live)) return "it has an owner reference, and goes only with its owner";
+  const spec = valueAt(controller?.value, "spec");
+  const isDestination =
+    stringAt(live, "kind") === "Namespace" && stringAt(live, "metadata", "name") === stringAt(spec, "destination", "namespace");
+  return isDestination && isMap(valueAt(spec, "syncPolicy", "managedNamespaceMetadata")) ? "managedNamespaceMetadata keeps it" : undefined;
 }
 
 function findReasonNotPruned(config: DeployerConfig, option: string | undefined): string | undefined {

@@ -6,7 +6,7 @@ import { formatKindNamespaceName } from "../../files/indexedFile.ts";
 import { pathExists } from "../../files/repository.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import type { RenderedObject, Rendering, RenderProblem } from "../../render/model.ts";
-import { addRenderOmissions, throwRenderError, throwRenderErrorAt, toRenderProblem } from "../../render/refusals.ts";
+import { addRenderOmissions, throwFailureAt, throwRenderError, throwRenderErrorAt, toRenderProblem } from "../../render/refusals.ts";
 import type { RenderingWithRelease, SourceFolder, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, mergeLocatedValues, parseLocatedObjects } from "../locatedFields.ts";
 import { setFields } from "../objectEdits.ts";
@@ -15,6 +15,7 @@ import { refuseUnknownOptions } from "../uncertainty.ts";
 import { findPluginKustomizeFlags } from "./buildSettings.ts";
 import { renderDirectorySource } from "./directorySource.ts";
 import { renderHelmSource } from "./helmSource.ts";
+import { refuseIncompleteSource, refuseInvalidDestination, refuseSeveralTypes, refuseUntypedObject } from "./invalidSpec.ts";
 import { renderKustomizeSource } from "./kustomizeSource.ts";
 import { detectSourceType, findRevisionField, isRegistrySource, openSourceFolder, type SourceRenderRequest } from "./source.ts";
 
@@ -35,6 +36,7 @@ const checkOutputAdvice = 'Check the output of "argocd app manifests" with -f -'
 export async function renderApplication(application: LocatedValue, workspace: UnitWorkspace): Promise<RenderingWithRelease> {
   const hydrator = fieldAt(application, "spec", "sourceHydrator");
   if (hydrator !== undefined) throwRenderErrorAt(hydrator, "sourceHydrator is not modelled", checkOutputAdvice, "plugin");
+  refuseInvalidDestination(application);
   const multiSources = itemsAt(application, "spec", "sources");
   const sources = multiSources.length > 0 ? multiSources : [fieldAt(application, "spec", "source") ?? []].flat();
   const sourceRenderings: RenderingWithRelease[] = [];
@@ -53,6 +55,7 @@ export async function renderApplication(application: LocatedValue, workspace: Un
       ? throwRenderError(gaps[0])
       : throwRenderErrorAt(application, "it has no source with a path or chart", "Add spec.source");
   const rendering = addRenderOmissions(sourceRenderings.map((result) => result.rendering).reduce(joinRenderings), gaps);
+  refuseUntypedObject(rendering);
   const release = sourceRenderings.find((result) => result.release !== undefined)?.release;
   const objects = applyDestinationNamespace(rendering.objects, fieldAt(application, "spec", "destination", "namespace"));
   // Without a remote to compare the URLs with, a folder is only assumed to be the source.
@@ -63,15 +66,18 @@ export async function renderApplication(application: LocatedValue, workspace: Un
 
 async function renderSource(originalRequest: SourceRenderRequest): Promise<RenderingWithRelease> {
   const { source, workspace } = originalRequest;
+  refuseIncompleteSource(source);
+  refuseSeveralTypes(source);
   const plugin = fieldAt(source, "plugin");
   const pluginFlags = findPluginKustomizeFlags(plugin?.value, workspace.repository);
   if (plugin?.value && (pluginFlags === undefined || isRegistrySource(source.value)))
     throwRenderErrorAt(plugin, "config management plugins are never run", checkOutputAdvice, "plugin");
   refuseUnknownOptions(source, "source", knownSourceOptions);
   if (isRegistrySource(source.value)) return renderHelmSource(originalRequest, undefined);
-  const pathField = fieldAt(source, "path") ?? throwRenderErrorAt(source, "its source has no path or chart", "Add one of them");
+  const pathField = fieldAt(source, "path") ?? throwFailureAt(source, "its source has no path or chart", "Add one of them");
   const folder = await openSourceFolder(source.value, String(pathField.value), pathField, workspace);
   const request = { ...originalRequest, source: await mergeArgocdSourceFiles(originalRequest, folder) };
+  refuseSeveralTypes(request.source);
   const sourceType = await detectSourceType(request.source.value, folder.folder, pathExists);
   if (sourceType === "plugin") {
     const flags = findPluginKustomizeFlags(valueAt(request.source.value, "plugin"), workspace.repository);
@@ -83,7 +89,14 @@ async function renderSource(originalRequest: SourceRenderRequest): Promise<Rende
     });
     return { rendering: relocateToDeclaringField(builtRendering, folder, findRevisionField(source)) };
   }
-  if (sourceType === "helm") return renderHelmSource(request, folder);
+  if (sourceType === "helm") {
+    const chartFile = path.join(folder.folder, "Chart.yaml");
+    if (!workspace.unsavedTexts.has(chartFile) && !(await pathExists(chartFile)))
+      throwFailureAt(pathField, `${pathField.value} has no Chart.yaml`, "Correct the path, or remove the helm options", {
+        missingPath: chartFile,
+      });
+    return renderHelmSource(request, folder);
+  }
   const rendering = await (sourceType === "kustomize" ? renderKustomizeSource : renderDirectorySource)(request, folder);
   return { rendering: relocateToDeclaringField(rendering, folder, findRevisionField(source)) };
 }

@@ -4,41 +4,50 @@
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { applyFails } from "../../rules/applyFails.ts";
-import type { ComparedStep, ComparedUnit, StepFinding } from "../comparedUnit.ts";
-import type { ComparedUnitResult, DeployerConfig, UnitDecision } from "../deployer.ts";
-import { getGroupKind } from "../inventory.ts";
-import { compareOptionsKey, usesServerSideDiff } from "./comparison.ts";
-import { findHookPhase, predictArgoHook, readList } from "./hooks.ts";
+import { buildFails } from "../../rules/buildFails.ts";
+import { generateName } from "../../rules/generateName.ts";
+import type { ComparedStep, ComparedUnit } from "../comparedUnit.ts";
+import type { ComparedUnitResult, DeployerConfig } from "../deployer.ts";
+import { getGroupKind, indexObjectKeys } from "../inventory.ts";
+import { enablesHelmInCluster } from "./buildSettings.ts";
+import { awaitsDeletionConfirmation } from "./cascade.ts";
+import { usesServerSideDiff } from "./comparison.ts";
+import { predictArgoHook, readList, runsInSync } from "./hooks.ts";
 import { findApplicationRefusal, findObjectRefusal } from "./project.ts";
 import { findPruneOption, hasAutomatedOption, hasAutomatedSync } from "./pruneOptions.ts";
 import { listSources } from "./source.ts";
+import { findClosedWindow, findSkippedReconciliation, findStuckSync, findUnwatchedEdits } from "./syncHolds.ts";
 import { readAppSyncOptions, syncOptionsKey } from "./syncOptions.ts";
-import { assignWaves, compareWaves, readAnnotations } from "./waves.ts";
-
-/** A decision with the steps that run. The others are stopped if the sync is blocked, and otherwise left out. */
-interface SyncOutcome {
-  readonly decision: UnitDecision | undefined;
-  readonly runs: (step: ComparedStep) => boolean;
-  readonly findings?: readonly StepFinding[];
-}
+import { block, isRefused, type SyncOutcome, startNothing } from "./syncOutcome.ts";
+import {
+  describeExtraSteps,
+  describeFinishedSync,
+  isOutOfSync,
+  isSyncCertain,
+  isSynced,
+  isTrackedByOther,
+  listExtraSteps,
+} from "./syncStatus.ts";
+import { assignWaves, compareWaves } from "./waves.ts";
 
 export function decideSync(config: DeployerConfig, unit: ComparedUnit): ComparedUnitResult {
-  const isSent = ({ role, facts }: ComparedStep): boolean =>
-    role !== "hook" || ![undefined, "SyncFail"].includes(findHookPhase(facts?.annotations));
-  // Argo CD does not see a live object that its project refuses, and so never prunes it.
-  const tasks = unit.steps.filter((step) => isSent(step) && !(step.role === "removal" && findObjectRefusal(config, step)?.blocksSync));
-  const { decision, runs, findings = [] } = predictOutcome(config, { ...unit, steps: tasks });
+  const isSent = ({ role, facts }: ComparedStep): boolean => role !== "hook" || runsInSync(facts?.annotations);
+  const adoptedKeys = indexObjectKeys(config.controller?.stored?.adoptedObjects ?? []);
+  // Argo CD does not see a live object that its project refuses or another Application tracks, and so never prunes it.
+  const isUnseen = (step: ComparedStep): boolean =>
+    step.role === "removal" && (adoptedKeys.has(step.object) || findObjectRefusal(config, step)?.blocksSync === true);
+  const tasks = unit.steps.filter((step) => isSent(step) && !isUnseen(step));
+  const { decision, runs, race, findings = [] } = predictOutcome(config, { ...unit, steps: tasks });
   const skipsEqualObjects = readAppSyncOptions(config).includes("ApplyOutOfSyncOnly=true");
   const isDue = (step: ComparedStep): boolean => !isSynced(step) || (runs(step) && !skipsEqualObjects);
   const stoppedSteps = new Set(tasks.filter((step) => !runs(step) && isDue(step) && step.role !== "hook"));
   const runningSteps = new Set(tasks.filter((step) => runs(step) && isDue(step)));
   const hookRuns = tasks.flatMap((step) => (step.role === "hook" ? { step, ...predictArgoHook(step) } : []));
-  const mayPrune = decision?.cause === "comparison-error" && !unit.failsToBuild && usesServerSideDiff(config);
-  const racedSteps = tasks.filter(({ role, action }) => mayPrune && role === "removal" && action === "delete");
+  const deletions = tasks.filter(({ role, action }) => role === "removal" && action === "delete");
   return {
-    racedSteps: new Map(racedSteps.map((step) => [step, cachedComparisonNote])),
+    racedSteps: new Map(race === undefined ? [] : deletions.map((step) => [step, race])),
     decision: decision && { ...decision, ...(!hasAutomatedSync(config) && { isManual: true }) },
     stoppedSteps,
     skippedSteps: new Set(unit.steps.filter((step) => !runningSteps.has(step) && !stoppedSteps.has(step))),
@@ -53,6 +62,8 @@ const cachedComparisonNote = "Argo CD may sync despite the error, since server-s
 function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
   const { steps } = unit;
   if (unit.failsToBuild) return block("comparison-error", "its manifests cannot be generated");
+  const skipped = findSkippedReconciliation(config);
+  if (skipped !== undefined) return skipped;
   const applicationRefusal = findApplicationRefusal(config, unit);
   if (applicationRefusal?.blocksSync) return { ...block("project", applicationRefusal.reason), findings: [applicationRefusal.finding] };
   const refusals = steps.flatMap((step) => (step.role !== "removal" && findObjectRefusal(config, step)) || []);
@@ -61,8 +72,12 @@ function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome
   // A refused object counts as missing, so it starts a sync by itself. A refused hook does not.
   const hasRefusedMember = certainRefusals.some(({ finding }) => finding.step?.role === "member");
   const outcome =
-    findComparisonError(steps) ??
+    findUnwatchedEdits(config, steps) ??
+    findMissingBuildOption(config, unit) ??
+    findComparisonError(config, steps) ??
     (hasRefusedMember ? undefined : findReasonNotToSync(config, unit)) ??
+    findClosedWindow(config, unit) ??
+    findStuckSync(config, unit) ??
     (certainRefusals[0] && { ...block("project", certainRefusals[0].reason), findings: certainRefusals.map(({ finding }) => finding) }) ??
     findDryRunError(config, steps) ??
     runWaves(config, unit);
@@ -71,20 +86,37 @@ function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome
 
 const maxRefusals = 20;
 
-function findComparisonError(steps: readonly ComparedStep[]): SyncOutcome | undefined {
+function findMissingBuildOption(
+  { settings, liveController }: DeployerConfig,
+  { assumesHelmEnabled }: ComparedUnit,
+): SyncOutcome | undefined {
+  if (!assumesHelmEnabled || settings === undefined || enablesHelmInCluster(settings)) return undefined;
+  // A plugin that Argo CD selects by discovery has its own flags.
+  if (stringAt(liveController, "status", "sourceType") === "Plugin") return undefined;
+  const reason = "helmCharts needs --enable-helm, which kustomize.buildOptions of argocd-cm lacks";
+  const finding = {
+    rule: buildFails,
+    verdict: "fails",
+    detail: reason,
+    advice: "Add it there first, or deploy the chart as a source",
+  } as const;
+  return { ...block("comparison-error", reason), findings: [finding] };
+}
+
+function findComparisonError(config: DeployerConfig, steps: readonly ComparedStep[]): SyncOutcome | undefined {
   const step = steps.find(({ role, facts }) => role === "member" && facts?.state === "fails");
   if (step === undefined) return undefined;
   const reason = `Argo CD cannot compare ${formatObjectKey(step.object)}`;
   const error = step.action === "fail" ? undefined : step.facts?.error;
   const finding = { rule: applyFails, severity: "error", verdict: "fails", step } as const;
   const findings = error === undefined ? [] : [{ ...finding, detail: `${reason}: ${error.reason}`, advice: error.advice }];
-  return { ...block("comparison-error", reason), findings };
+  return { ...block("comparison-error", reason), findings, race: usesServerSideDiff(config) ? cachedComparisonNote : undefined };
 }
 
 /** Undefined if a sync starts. Where that is not known, the plan is that of a sync, without a decision. */
 function findReasonNotToSync(config: DeployerConfig, { steps, hasAllObjects, hasGaps }: ComparedUnit): SyncOutcome | undefined {
   const members = steps.filter(({ role }) => role === "member");
-  const extraSteps = listExtraSteps(steps);
+  const extraSteps = listExtraSteps(config, steps);
   const hasOutOfSyncMember = members.some(isOutOfSync);
   const isKnown = hasAllObjects && !hasGaps && config.liveController !== undefined && members.every(isSynced);
   if (!hasOutOfSyncMember && extraSteps.length === 0 && !hasChangedNamespaceMetadata(config))
@@ -107,14 +139,21 @@ function findReasonNotToSync(config: DeployerConfig, { steps, hasAllObjects, has
 
 /** The dry run is client-side, so it finds only what keeps a request from being built. */
 function findDryRunError(config: DeployerConfig, steps: readonly ComparedStep[]): SyncOutcome | undefined {
-  if (!isSyncCertain(steps)) return undefined;
+  if (!isSyncCertain(config, steps)) return undefined;
   const appOptions = readAppSyncOptions(config);
   const sharedStep = appOptions.includes("FailOnSharedResource=true") ? steps.find(isTrackedByOther) : undefined;
   if (sharedStep !== undefined) return block("shared-object", `${sharedStep.sharedWith} tracks ${formatObjectKey(sharedStep.object)}`);
+  const hasOption = ({ facts }: ComparedStep, option: string): boolean =>
+    [...appOptions, ...readList(facts?.annotations, syncOptionsKey)].includes(option);
+  const unnamedStep = steps.find((task) => task.role === "member" && task.object.name === "" && !hasOption(task, "Replace=true"));
+  if (unnamedStep !== undefined) {
+    const reason = `Argo CD cannot apply a ${unnamedStep.object.kind} with generateName`;
+    const statement = { severity: "error", verdict: "fails", detail: reason, advice: "Give it a name, or make it a hook" } as const;
+    return { ...block("apply-error", reason), findings: [{ rule: generateName, step: unnamedStep, ...statement }] };
+  }
   const definedKinds = new Set(steps.map(({ facts }) => facts?.definedKind));
-  const skipsDryRun = ({ object, facts }: ComparedStep): boolean =>
-    definedKinds.has(getGroupKind(object)) ||
-    [...appOptions, ...readList(facts?.annotations, syncOptionsKey)].includes("SkipDryRunOnMissingResource=true");
+  const skipsDryRun = (task: ComparedStep): boolean =>
+    definedKinds.has(getGroupKind(task.object)) || hasOption(task, "SkipDryRunOnMissingResource=true");
   const step = steps.find((task) => isCertainFailure(task) && (task.facts?.isUnsendable || (task.isKindMissing && !skipsDryRun(task))));
   return step && block("apply-error", `${formatObjectKey(step.object)} fails the dry run`);
 }
@@ -123,14 +162,15 @@ function runWaves(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
   const { steps, hasAllObjects } = unit;
   const appOptions = readAppSyncOptions(config);
   const isApplied = (step: ComparedStep): boolean => !(isSynced(step) && appOptions.includes("ApplyOutOfSyncOnly=true"));
-  const needsConfirmation = ({ role, getLiveObject }: ComparedStep): boolean =>
-    role === "removal" && findPruneOption(config, getLiveObject()) === "Prune=confirm";
+  const needsConfirmation = ({ role, action, getLiveObject }: ComparedStep): boolean =>
+    role === "removal" &&
+    (findPruneOption(config, getLiveObject()) === "Prune=confirm" || (action === "delete" && awaitsDeletionConfirmation(getLiveObject())));
   // A wave prunes before it applies, so a confirmation comes before a failure of the same wave.
   const obstacles = [...steps.filter(needsConfirmation), ...steps.filter((step) => isCertainFailure(step) && isApplied(step))];
-  if (!isSyncCertain(steps) && !hasChangedNamespaceMetadata(config)) return { decision: undefined, runs: () => true };
+  if (!isSyncCertain(config, steps) && !hasChangedNamespaceMetadata(config)) return { decision: undefined, runs: () => true };
   if (obstacles.length === 0) {
     const isKnown = hasAllObjects && steps.every((step) => !step.isUncertain && step.action !== "notChecked");
-    return { decision: isKnown ? describeFinishedSync(steps) : undefined, runs: () => true };
+    return { decision: isKnown ? describeFinishedSync(config, steps) : undefined, runs: () => true };
   }
   const waves = assignWaves(steps, appOptions.includes("PruneLast=true"));
   const compareSteps = (a: ComparedStep, b: ComparedStep): number => compareWaves(waves.get(a) ?? firstWave, waves.get(b) ?? firstWave);
@@ -151,100 +191,23 @@ function runWaves(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
 
 const firstWave = { phase: 0, number: 0 };
 
-function describeFinishedSync(steps: readonly ComparedStep[]): UnitDecision {
-  const sync = { action: "sync", cause: "changed" } as const;
-  const unsettledSteps = steps.filter(({ role, facts }) => role === "member" && facts?.differsAfterApply);
-  const settled = describeSettledSync(steps);
-  if (unsettledSteps.length === 0) return { ...sync, ...settled };
-  const dependsOnChildren = unsettledSteps.every(({ facts }) => facts?.differsAfterOwnSync);
-  return {
-    ...sync,
-    verdict: "stays-out-of-sync",
-    reason: `${listNames(unsettledSteps)} will still differ`,
-    ...(dependsOnChildren && { ifChildrenRest: { ...settled, children: unsettledSteps.map(({ object }) => object) } }),
-  };
-}
-
-function listNames(steps: readonly ComparedStep[]): string {
-  return formatList(steps.map(({ object }) => formatObjectKey(object)));
-}
-
-/** How a sync ends after which each applied object equals its manifest. */
-function describeSettledSync(steps: readonly ComparedStep[]): Pick<UnitDecision, "verdict" | "reason"> {
-  const keptSteps = listExtraSteps(steps).filter(({ action }) => action !== "delete");
-  if (keptSteps.length > 0) return { verdict: "stays-out-of-sync", reason: describeExtraSteps(keptSteps) };
-  const riskyStep = steps.find(({ role, facts }) => role === "member" && facts?.settlingRisk !== undefined);
-  if (riskyStep !== undefined)
-    return {
-      verdict: "may-stay-out-of-sync",
-      reason: `${formatObjectKey(riskyStep.object)} may differ again: ${riskyStep.facts?.settlingRisk}`,
-    };
-  const outOfSyncSteps = steps.filter((step) => step.role !== "hook" && !isSynced(step));
-  return { verdict: "syncs", reason: `${listNames(outOfSyncSteps) || "its namespace"} will be OutOfSync` };
-}
-
-function isSyncCertain(steps: readonly ComparedStep[]): boolean {
-  return steps.some(isOutOfSync) || listExtraSteps(steps).length > 0;
-}
-
-/** The live objects that make the Application OutOfSync until they are pruned. */
-function listExtraSteps(steps: readonly ComparedStep[]): readonly ComparedStep[] {
-  return steps.filter((step) => step.role === "removal" && !ignoresExtraneous(step));
-}
-
-function describeExtraSteps(steps: readonly ComparedStep[]): string {
-  return `it does not prune ${listNames(steps)}`;
-}
-
-function ignoresExtraneous(step: ComparedStep): boolean {
-  return readList(readAnnotations(step), compareOptionsKey).includes("IgnoreExtraneous");
-}
-
 function hasChangedNamespaceMetadata({ controller, liveController }: DeployerConfig): boolean {
   const metadata = valueAt(controller?.value, "spec", "syncPolicy", "managedNamespaceMetadata") ?? null;
   const lastSync = valueAt(liveController, "status", "operationState", "syncResult");
   return metadata !== null && lastSync !== undefined && !equalValues(metadata, valueAt(lastSync, "managedNamespaceMetadata") ?? null);
 }
 
-/** The result of the last sync, if that had the same sources and no commit can give them a new revision. */
+/** The result of the last sync, if that had the same sources and the commit gives them no new revision. */
 function findPhaseOfSameSync({ controller, liveController }: DeployerConfig): string | undefined {
   const operation = valueAt(liveController, "status", "operationState");
   const sources = listSources(controller?.value ?? null);
   const multipleSources = listAt(operation, "syncResult", "sources");
   const lastSources = multipleSources.length > 0 ? multipleSources : [valueAt(operation, "syncResult", "source") ?? null];
   const isPinned = (source: Value): boolean => /^(?:[0-9a-f]{40}|v?\d+\.\d+\.\d+)$/.test(stringAt(source, "targetRevision") ?? "");
-  return sources.every(isPinned) && equalValues(sources, lastSources) ? stringAt(operation, "phase") : undefined;
-}
-
-function isSynced(step: ComparedStep): boolean {
-  return step.role === "member" && step.facts?.state === "same" && !isTrackedByOther(step);
-}
-
-function isOutOfSync(step: ComparedStep): boolean {
-  return step.role === "member" && (step.facts?.state === "differs" || isTrackedByOther(step));
-}
-
-/** Such an object differs at least in its tracking annotation or label. */
-function isTrackedByOther({ sharedWith }: ComparedStep): boolean {
-  return sharedWith?.startsWith("Application ") === true;
+  const hasNewRevision = !sources.every(isPinned) && controller?.stored?.unwatchedEdits === undefined;
+  return !hasNewRevision && equalValues(sources, lastSources) ? stringAt(operation, "phase") : undefined;
 }
 
 function isCertainFailure({ action, isUncertain }: ComparedStep): boolean {
   return action === "fail" && !isUncertain;
-}
-
-/** In a blocked sync, a changed object that fails counts as run, so that one error does not hide the next. */
-function isRefused(step: ComparedStep): boolean {
-  return step.action === "fail" && !isSynced(step);
-}
-
-function block(cause: UnitDecision["cause"], reason: string, nextStep?: string): SyncOutcome {
-  return {
-    decision: { action: "blocked", verdict: "blocked", cause, reason, ...(nextStep && { nextStep }) },
-    runs: isRefused,
-  };
-}
-
-function startNothing(cause: UnitDecision["cause"], verdict: NonNullable<UnitDecision["verdict"]>, reason: string): SyncOutcome {
-  return { decision: { action: "nothing", verdict, cause, reason }, runs: () => false };
 }

@@ -9,7 +9,11 @@ export function readAppSyncOptions({ controller }: DeployerConfig): readonly str
 }
 
 export function readObjectSyncOptions(object: Value | undefined): readonly string[] {
-  return (stringAt(object, "metadata", "annotations", syncOptionsKey) ?? "").split(",").flatMap((text) => text.trim() || []);
+  return splitOptions(stringAt(object, "metadata", "annotations", syncOptionsKey));
+}
+
+export function splitOptions(text = ""): readonly string[] {
+  return text.split(",").flatMap((option) => option.trim() || []);
 }
 
 /** Whether the manifest or its Application has the option. */

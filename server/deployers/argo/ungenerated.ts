@@ -41,7 +41,12 @@ async function findNoLongerGeneratedApps(
   const generatedNames = new Set([...applications.map(getName), ...(refusedNames ?? [])]);
   const unmatchedApplications = ownedApplications.filter((application) => !generatedNames.has(getName(application)));
   // If the expansion is incomplete, assume that the live Applications are still generated, unless a git generator matches nothing.
-  if (gap !== undefined) return { certainlyDropped: [], possible: hasEmptyGenerator ? unmatchedApplications : [] };
+  if (gap !== undefined)
+    return {
+      certainlyDropped: [],
+      possible: hasEmptyGenerator ? unmatchedApplications : [],
+      doubt: "Its git generator matches no YAML or JSON file here",
+    };
   if ([...generatedNames].some((name) => /\{\{|\$\{/.test(name))) {
     // The generated names depend on the cluster, so compare the Applications by their sources instead.
     const generatedSources = new Set(applications.map(serializeSourcePaths));
@@ -52,7 +57,8 @@ async function findNoLongerGeneratedApps(
   }
   const isUnchanged = liveSet !== undefined && equalValues(readSpec(applicationSet), readSpec(liveSet));
   // If no generated name matches a live Application, an ApplicationSet that differs from the live one may be meant for another cluster.
-  if (!isUnchanged && !isDeployedHere && generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
+  const mayBeForOtherCluster = !isUnchanged && !isDeployedHere && !(liveSet && isOnlyDefinition(applicationSet, liveSet, repository));
+  if (mayBeForOtherCluster && generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
     return { certainlyDropped: [], possible: unmatchedApplications };
   const unlistedFolderFlags = await Promise.all(
     unmatchedApplications.map((application) => hasUnindexedSourceFolder(application, repository)),
@@ -74,6 +80,14 @@ async function hasUnindexedSourceFolder(application: Value, repository: Reposito
     if (!(await repository.listFiles()).some((file) => file.startsWith(prefix))) return true;
   }
   return false;
+}
+
+/** Whether the repository has no other set of this name, and the live one deploys to the same place. */
+function isOnlyDefinition(applicationSet: Value, liveSet: Value, repository: Repository): boolean {
+  const [destination = null, liveDestination = null] = [applicationSet, liveSet].map((set) =>
+    valueAt(readSpec(set), "template", "spec", "destination"),
+  );
+  return repository.findObjects("ApplicationSet", getName(applicationSet)).length === 1 && equalValues(destination, liveDestination);
 }
 
 /** Leaves out zero values, since the controller writes an empty template into each generator of the live object. */

@@ -1,6 +1,7 @@
 /** Decides what happens to an object that one unit no longer has and another now applies. The order of the two decides. */
 
 import { rewordFinding } from "../../../shared/ownership/finding.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import { groupBy } from "../../common/groupBy.ts";
@@ -19,11 +20,25 @@ interface Move {
   readonly destination: Plan;
 }
 
-export function resolveMovedObjects(plans: readonly Plan[], order: UnitOrder): readonly Plan[] {
-  const arrivalsById = groupBy(
+const indexArrivals = memoize((plans: readonly Plan[]) =>
+  groupBy(
     plans.flatMap((plan) => plan.objects.flatMap((object) => (object.live?.state === "live" ? { plan, object } : []))),
     ({ plan, object }) => getObjectIdInPlan(plan, object),
+  ),
+);
+
+/** The objects that a unit with a verdict leaves behind, and that stop counting against it once another unit has synced them. */
+export function listAdoptedObjects(origin: Plan, plans: readonly Plan[], order: UnitOrder): readonly ObjectKey[] {
+  if (origin.decision?.verdict === undefined) return [];
+  const isAdopter = ({ plan, object }: { readonly plan: Plan; readonly object: PlannedObject }): boolean =>
+    plan !== origin && order.sharesCluster(plan, origin) && object.deployerStep === "applied" && object.action !== "fail";
+  return origin.objects.flatMap(({ object, removal, action }) =>
+    removal !== undefined && action !== "delete" && indexArrivals(plans).get(getObjectId(object))?.some(isAdopter) ? object : [],
   );
+}
+
+export function resolveMovedObjects(plans: readonly Plan[], order: UnitOrder): readonly Plan[] {
+  const arrivalsById = indexArrivals(plans);
   /** The new entry of each changed object; undefined if it leaves its plan. */
   const replacements = new Map<PlannedObject, PlannedObject | undefined>();
 

@@ -4,7 +4,7 @@ import { groupBy } from "../../common/groupBy.ts";
 import { startsNothing } from "../../deployers/deployer.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
 import { deferredApply } from "../../rules/deferredApply.ts";
-import { deferChangesAfterFailure, isCertainFailure } from "../decision.ts";
+import { deferChangesAfterFailure, isCertainFailure, markNotChecked } from "../decision.ts";
 import { getObjectId, getObjectIdInPlan } from "./movedObjects.ts";
 import { createUnitOrder, describeUnit } from "./unitOrder.ts";
 
@@ -56,16 +56,7 @@ function softenFailure(object: PlannedObject, originName: string): PlannedObject
       : finding,
   );
   const reason = `it fails unless ${originName} has deleted the old object by then`;
-  const nextStep = "Move it and correct the failure in separate commits";
-  return {
-    ...object,
-    findings,
-    action: "notChecked",
-    verdict: "undecided",
-    serverMessage: undefined,
-    notJudged: [reason],
-    notChecked: { cause: "unknown-input", reason, nextStep },
-  };
+  return markNotChecked({ ...object, findings }, reason, "Move it and correct the failure in separate commits");
 }
 
 function undoDeferral({ isDeferred, ...object }: PlannedObject): PlannedObject {

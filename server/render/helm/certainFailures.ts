@@ -32,6 +32,8 @@ export function judgeHelmFailure(
     return inputs.capabilities.kubeVersion === undefined
       ? problem
       : { ...problem, failure: { detail: quotedError }, nextStep: "Use a version of the chart that supports this cluster" };
+  if (error.includes("library charts are not installable"))
+    return { ...problem, failure: { detail: quotedError }, nextStep: "Deploy a chart that depends on it, or remove type: library" };
   const unparsableLayer = inputs.layers.find(({ name }) => error.includes(`failed to parse ${name}`));
   if (unparsableLayer !== undefined) {
     const start = createLineIndex(unparsableLayer.text).offsetAt({

@@ -105,7 +105,7 @@ test("the sources of an Application are one unit, and one that fails leaves the 
 test.each([
   [argo("source: {path: app, plugin: {}}"), "plugins are never run"],
   [argo("source: {path: app, directory: {disableExtensionFilter: true}}"), "source.directory.disableExtensionFilter may change"],
-  [argo("source: {path: app, helm: {valueFiles: [../../outside.yaml]}}"), "lies outside of the repository"],
+  [argo("source: {path: chart, helm: {valueFiles: [../../outside.yaml]}}"), "lies outside of the repository"],
   [argo("sourceHydrator: {drySource: {path: app}}"), "sourceHydrator is not modelled"],
   [flux("apps", "path: ./", "sourceRef: {kind: Bucket, name: b}"), "come from the Bucket b"],
   ["releases: [{name: a, chart: b/c, values: [a.yaml.gotmpl]}]", "uses templates"],
@@ -113,7 +113,9 @@ test.each([
   ["releases:\n{{ range .Values.all }}\n- name: {{ . }}\n{{ end }}", "is a template"],
   ["helmfiles: [other.yaml]", "includes others"],
 ])("unmodelled features are not checked: %#", async (text, reason) => {
-  const { rendering } = await (await openCatalog({ ...folder, "helmfile.yaml": text })).render("helmfile.yaml");
+  const { rendering } = await (await openCatalog({ ...folder, "chart/Chart.yaml": "name: a\n", "helmfile.yaml": text })).render(
+    "helmfile.yaml",
+  );
   expect(rendering.refusal).toMatchObject({ message: expect.stringContaining(reason), nextStep: expect.any(String) });
 });
 

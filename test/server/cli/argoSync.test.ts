@@ -1,145 +1,32 @@
 /** The verdict of an Application, and what it means for each object, in the command line and the editor. */
 import { expect, test } from "vitest";
-import type { JsonReport } from "../../../server/cli/jsonReport.ts";
-import type { Cluster } from "../../../server/cluster/ports.ts";
-import { fromPlainJson, valueAt } from "../../../shared/fieldpath/value.ts";
-import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
-import { cli } from "../../support/cli.ts";
-import { liveCluster } from "../../support/cluster.ts";
-import { folderWith } from "../../support/folder.ts";
+import { valueAt } from "../../../shared/fieldpath/value.ts";
+import {
+  brokenConfig,
+  type Commit,
+  check,
+  claim,
+  config,
+  createApplication,
+  createManifest,
+  createProject,
+  hook,
+  type Json,
+  type Manifest,
+  print,
+  run,
+  setUp,
+  toLive,
+} from "../../support/argoCommit.ts";
 import { startSession } from "../../support/session.ts";
-
-type Json = Readonly<Record<string, unknown>>;
-
-interface Manifest extends Json {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: { readonly name: string; readonly namespace?: string; readonly annotations?: Json; readonly labels?: Json };
-}
-
-function createManifest(apiVersion: string, kind: string, name: string, body: Json, options: Json = {}): Manifest {
-  const annotations = Object.fromEntries(Object.entries(options).map(([key, value]) => [`argocd.argoproj.io/${key}`, value]));
-  return { apiVersion, kind, metadata: { name, annotations }, ...body };
-}
-
-const config = (name: string, level = "info", options: Json = {}) => createManifest("v1", "ConfigMap", name, { data: { level } }, options);
-const brokenConfig = (options: Json = {}) => createManifest("v1", "ConfigMap", "Not_A_Name", {}, options);
-const claimSpec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, volumeMode: "Filesystem" };
-const claim = (options: Json = {}) => createManifest("v1", "PersistentVolumeClaim", "data", { spec: claimSpec }, options);
-const hook = (phase = "PreSync", restartPolicy = "Never") =>
-  createManifest(
-    "batch/v1",
-    "Job",
-    "migrate",
-    { spec: { template: { spec: { restartPolicy, containers: [{ name: "m", image: "m" }] } } } },
-    { hook: phase },
-  );
-const inArgo = (manifest: Manifest): Manifest => ({ ...manifest, metadata: { ...manifest.metadata, namespace: "argocd" } });
-
-function createApplication(spec: Json = {}, name = "shop"): Manifest {
-  const source = { repoURL: "https://git.example.com/acme/fleet.git", path: "app" };
-  const destination = { server: "https://kubernetes.default.svc", namespace: "shop" };
-  const defaults = { project: "default", source, destination, syncPolicy: { automated: { prune: true } } };
-  return inArgo(createManifest("argoproj.io/v1alpha1", "Application", name, { spec: { ...defaults, ...spec } }));
-}
-
-function createProject(spec: Json = {}): Manifest {
-  const defaults = { sourceRepos: ["*"], destinations: [{ server: "*", namespace: "*" }] };
-  return inArgo(createManifest("argoproj.io/v1alpha1", "AppProject", "default", { spec: { ...defaults, ...spec } }));
-}
-
-/** The object as a client-side apply leaves it. With `application`, that is Argo CD's sync. */
-function toLive(manifest: Manifest, application?: string): Manifest {
-  const { apiVersion, kind, metadata } = manifest;
-  const { name, namespace = "shop" } = metadata;
-  const trackingId = `${application}:${apiVersion.split("/").at(-2) ?? ""}/${kind}:${namespace}/${name}`;
-  const annotations = { ...metadata.annotations, ...(application && { "argocd.argoproj.io/tracking-id": trackingId }) };
-  const sent = { ...manifest, metadata: { ...metadata, namespace, annotations } };
-  const manager = application === undefined ? "kubectl-client-side-apply" : "argocd-controller";
-  const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
-  const fieldsV1 = { "f:metadata": { "f:annotations": { [`f:${lastApplied}`]: {} } }, "f:data": { "f:level": {} } };
-  const managedFields = [{ manager, operation: "Update", apiVersion, time: "2026-01-01T00:00:00Z", fieldsType: "FieldsV1", fieldsV1 }];
-  const liveMetadata = { ...sent.metadata, annotations: { ...annotations, [lastApplied]: JSON.stringify(sent) }, managedFields };
-  return { ...sent, metadata: liveMetadata };
-}
-
-interface Commit {
-  /** The objects of the last sync. */
-  readonly before: readonly Manifest[];
-  readonly after?: readonly Manifest[];
-  readonly spec?: Json;
-  /** Further fields of the spec, after the commit. */
-  readonly newSpec?: Json;
-  readonly project?: Json;
-  readonly version?: string;
-  readonly files?: Readonly<Record<string, string>>;
-  readonly otherLiveObjects?: readonly Manifest[];
-}
-
-const toValue = (object: Json) => fromPlainJson(JSON.parse(JSON.stringify(object)));
-const print = (...manifests: readonly Manifest[]): string =>
-  manifests.map((manifest) => `${JSON.stringify(manifest, undefined, 1)}\n`).join("---\n");
-
-function setUp({ before, after = before, spec, newSpec, project, version, files, otherLiveObjects = [] }: Commit): {
-  readonly tree: Readonly<Record<string, string>>;
-  readonly cluster: Cluster;
-} {
-  const resources = before.map(({ apiVersion, kind, metadata }) => {
-    const [apiVersionName, group] = apiVersion.split("/").reverse();
-    return { group, version: apiVersionName, kind, namespace: "shop", name: metadata.name, hook: kind === "Job" };
-  });
-  const settings = {
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name: "argocd-cm", labels: { "app.kubernetes.io/version": version } },
-  };
-  const liveObjects = [
-    ...otherLiveObjects,
-    ...before.map((manifest) => toLive(manifest, "shop")),
-    { ...toLive(createApplication(spec)), status: { resources } },
-    ...[createProject(project), inArgo(settings)].map((manifest) => toLive(manifest)),
-  ];
-  const { cluster } = liveCluster(
-    ({ kind, name }) => {
-      const object = liveObjects.find((candidate) => candidate.kind === kind && candidate.metadata.name === name);
-      return object && toValue(object);
-    },
-    (_, kind) => {
-      const customKind = before.flatMap((manifest) => readCrdKinds(toValue(manifest))).find((candidate) => candidate.kind === kind);
-      return customKind && { ...customKind, resource: `${kind.toLowerCase()}s`, verbs: ["get", "patch"] };
-    },
-    Date.parse("2026-11-30T12:00:00Z"),
-  );
-  const tree = {
-    ".git/HEAD": "",
-    "argo/app.yaml": print(createApplication({ ...spec, ...newSpec })),
-    "app/all.yaml": print(...after),
-    ...files,
-  };
-  return { tree, cluster };
-}
-
-function run(commit: Commit, line: string) {
-  const { tree, cluster } = setUp(commit);
-  return cli(line, { cwd: folderWith(tree).root, client: cluster });
-}
-
-/** Lists the verdict, then the objects that are not unchanged, then the findings. */
-async function check(commit: Commit, name = "shop"): Promise<readonly string[]> {
-  const { units, findings }: JsonReport = JSON.parse((await run(commit, "check -R -f . -o json")).stdout);
-  const { decision, objects = [] } = units.find((unit) => unit.tool === "argo" && unit.name === name) ?? {};
-  return [
-    `${decision?.verdict} ${decision?.cause}${decision?.manual ? " manual" : ""}`,
-    ...objects.flatMap(({ object, action, deferred, uncertain }) =>
-      action === "unchanged" ? [] : `${uncertain ? "maybe " : ""}${action} ${object.name}${deferred ? " later" : ""}`,
-    ),
-    ...findings.map(({ severity, code }) => `${severity} ${code}`),
-  ];
-}
 
 const [a, b, editedA, editedB] = [config("a"), config("b"), config("a", "debug"), config("b", "debug")];
 const ignoresA = { ignoreDifferences: [{ kind: "ConfigMap", name: "a", jsonPointers: ["/data/level"] }] };
 const withOptions = (...syncOptions: readonly string[]): Json => ({ syncPolicy: { automated: { prune: true }, syncOptions } });
+const withOwner = (object: Manifest) => ({
+  ...object,
+  metadata: { ...object.metadata, ownerReferences: [{ kind: "Database", name: "db" }] },
+});
 const inWave = (wave: number): Json => ({ "sync-wave": String(wave) });
 const [syncs, noSync, failsApply] = ["syncs changed", "no-sync unchanged", "blocked apply-error"];
 const [deletion, keeping] = ["warning removes-object", "information removes-object"];
@@ -242,6 +129,37 @@ test.each<[string, Commit, readonly string[]]>([
     },
     [syncs, "delete data", deletion],
   ],
+  [
+    "a claim becomes a hook",
+    { before: [a, claim()], after: [a, claim({ hook: "PreSync" })] },
+    [syncs, "replace data", "warning existing-hook"],
+  ],
+  [
+    "Prune=false does not protect a claim that becomes a hook",
+    { before: [a, claim({ "sync-options": "Prune=false" })], after: [a, claim({ hook: "PreSync", "sync-options": "Prune=false" })] },
+    [syncs, "replace data", "warning existing-hook"],
+  ],
+  [
+    "a misspelt hook phase prunes the object",
+    { before: [a, claim()], after: [a, claim({ hook: "Presync" })] },
+    [syncs, "delete data", "warning deployer-option", deletion],
+  ],
+  ["Skip keeps it", { before: [a, claim()], after: [a, claim({ hook: "Skip" })] }, [noSync]],
+  [
+    "a removed object has an owner",
+    { before: [a, claim()], after: [a], otherLiveObjects: [withOwner(toLive(claim(), "shop"))] },
+    [noSync, keeping],
+  ],
+  [
+    "an object has generateName",
+    { before: [a], after: [editedA, { ...b, metadata: { generateName: "b-" } } as never] },
+    [failsApply, "update a later", "create  later", "error generate-name", waits, "information generate-name"],
+  ],
+  [
+    "neither the object nor the destination has a namespace",
+    { before: [], after: [a], newSpec: { destination: { server: "https://kubernetes.default.svc" } } },
+    [failsApply, "fail a", "error namespace-required"],
+  ],
   ["the project is missing", { before: [a], newSpec: { project: "taem" } }, ["blocked project", "error project-refuses"]],
   [
     "the commit adds the project",
@@ -337,6 +255,50 @@ test.each([
   expect(lines.includes("error apply-fails")).toBe(verdict !== syncs);
 });
 
+const localSource = { repoURL: "https://git.example.com/acme/fleet.git", path: "app" };
+
+test.each<[Partial<Commit>, string]>([
+  [{ newSpec: { destination: { server: "https://kubernetes.default.svc", name: "in-cluster" } } }, "has both a name and a server"],
+  [{ newSpec: { source: { ...localSource, helm: { releaseName: "a" }, directory: { recurse: true } } } }, "both helm and directory"],
+  [{ newSpec: { source: { ...localSource, helm: { releaseName: "a" } } } }, "app has no Chart.yaml"],
+  [{ newSpec: { source: { repoURL: "https://charts.example.com", chart: "web" } } }, "its chart has no targetRevision"],
+  [{ newSpec: { source: { ...localSource, repoURL: "" } } }, "has an empty repoURL"],
+  [{ files: { "app/more.yaml": "kind: ConfigMap\nmetadata: {name: c}\n" } }, "a document without apiVersion"],
+])("Argo CD refuses %j", async (change, message) => {
+  const { code, stdout } = await run({ before: [a], ...change }, "check -R -f .");
+  expect(stdout).toContain(message);
+  expect(stdout).toContain("Sync is blocked: shop");
+  expect(code).toBe(1);
+});
+
+test("empty options of another source type are no error", async () => {
+  expect((await check({ before: [a], newSpec: { source: { ...localSource, helm: {}, directory: { recurse: true } } } }))[0]).toBe(noSync);
+});
+
+test("deleting a child Application waits for Delete=confirm", async () => {
+  const rootSpec = { source: { ...localSource, path: "argo" } };
+  const child = toLive(createApplication({}, "old"), "root");
+  const claimEntry = { version: "v1", kind: "PersistentVolumeClaim", namespace: "shop", name: "data", requiresDeletionConfirmation: true };
+  const resources = ["shop", "old"].map((name) => ({
+    group: "argoproj.io",
+    version: "v1alpha1",
+    kind: "Application",
+    namespace: "argocd",
+    name,
+  }));
+  const otherLiveObjects = [
+    {
+      ...child,
+      metadata: { ...child.metadata, finalizers: ["resources-finalizer.argocd.argoproj.io"] },
+      status: { resources: [claimEntry] },
+    },
+    toLive(claim({ "sync-options": "Delete=confirm" }), "old"),
+    { ...toLive(createApplication(rootSpec, "root")), status: { resources } },
+  ];
+  const lines = await check({ before: [a], files: { "root.yaml": print(createApplication(rootSpec, "root")) }, otherLiveObjects }, "root");
+  expect(lines).toEqual(expect.arrayContaining(["blocked needs-confirmation", "delete old later", "delete data later"]));
+});
+
 test("a role that Argo CD wrote under its second field manager name is its own", async () => {
   const createRole = (verb: string): Manifest =>
     createManifest("rbac.authorization.k8s.io/v1", "Role", "reader", { rules: [{ apiGroups: [""], resources: ["pods"], verbs: [verb] }] });
@@ -388,6 +350,14 @@ test("renaming an Application without a finalizer is quiet", async () => {
   expect(await check(commit, "root")).toEqual([syncs, "create store", "delete shop"]);
   // The object gets the new tracking annotation.
   expect(await check(commit, "store")).toEqual([syncs, "update a"]);
+});
+
+test("an Application without pruning ends Synced if another one takes its removed object over", async () => {
+  const files = {
+    "argo/store.yaml": print(createApplication({ source: { ...localSource, path: "store" } }, "store")),
+    "store/b.yaml": print(b),
+  };
+  expect(await check({ before: [a, b], after: [a], spec: { syncPolicy: { automated: {} } }, files })).toEqual([noSync]);
 });
 
 test("text and Markdown state the verdict, and diff finds nothing in an untouched Application", async () => {

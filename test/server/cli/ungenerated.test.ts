@@ -5,7 +5,7 @@ import { cli } from "../../support/cli.ts";
 import { repositoryWith } from "../../support/repository.ts";
 
 const repoURL = "https://example.org/fleet.git";
-const managedFields = [{ manager: "ci", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: {} }];
+const managedFields = [{ manager: "ci", operation: "Apply", apiVersion: "argoproj.io/v1alpha1", fieldsType: "FieldsV1", fieldsV1: {} }];
 const createSet = (name: string, spec: object, metadata: object = {}) => ({
   apiVersion: "argoproj.io/v1alpha1",
   kind: "ApplicationSet",
@@ -79,9 +79,12 @@ test("the Application of a deleted folder goes, with its resources", async () =>
   });
 });
 
+const renaming = { name: "staging-{{path.basename}}", liveName: "{{path.basename}}" };
+
 test.each<[string, Case, string[]]>([
   ["all folders exist", { files: { "apps/one/a.yaml": account, "apps/two/a.yaml": account } }, []],
   ["the only folder left has a new name", { files: { "apps/three/a.yaml": account } }, ["two-data", "one", "two"]],
+  ["the only definition of the set renames them all", renaming, ["two-data", "one", "two"]],
   ["its claim is a hook", { isClaimHook: true }, ["two-data", "two"]],
   ["the policy forbids it", { spec: { syncPolicy: { applicationsSync: "create-update" } } }, []],
   ["resources are preserved", { spec: { syncPolicy: { preserveResourcesOnDeletion: true } }, finalizers: [] }, ["two"]],
@@ -93,9 +96,19 @@ const perCluster = [{ matrix: { generators: [{ clusters: {} }, { git: { repoURL,
 
 test.each<[string, Case]>([
   ["the names depend on the cluster", { name: "{{name}}-{{path.basename}}", spec: { generators: perCluster } }],
-  ["no name is live", { name: "staging-{{path.basename}}", liveName: "{{path.basename}}" }],
+  [
+    "no name is live, and another file has the set too",
+    { ...renaming, files: { "apps/one/a.yaml": account, "prod/set.yaml": JSON.stringify(createSet("{{path.basename}}", {})) } },
+  ],
   ["the folder has no YAML", { files: { "apps/one/a.yaml": account, "apps/two/main.jsonnet": "{}" } }],
-  ["the last folder is gone", { files: {} }],
 ])("is a gap where %s", async (_, given) => {
   expect(await check(given)).toMatchObject({ deleted: [], gaps: [expect.stringContaining("Application argocd/two")] });
+});
+
+test("a git generator that matches nothing may delete them all", async () => {
+  expect(await check({ files: {} })).toEqual({
+    deleted: ["two-data", "one", "two"],
+    gaps: [expect.stringContaining("Application argocd/two")],
+    messages: expect.arrayContaining([expect.stringMatching(/may delete PersistentVolumeClaim .*matches no YAML or JSON file/)]),
+  });
 });

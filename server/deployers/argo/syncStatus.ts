@@ -1,0 +1,97 @@
+/** Which objects make an Application OutOfSync, before a sync and after one that runs to its end. */
+import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
+import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ComparedStep } from "../comparedUnit.ts";
+import { type DeployerConfig, isSameTrackingOwner, type UnitDecision } from "../deployer.ts";
+import { getGroupKind } from "../inventory.ts";
+import { compareOptionsKey } from "./comparison.ts";
+import { readList } from "./hooks.ts";
+import { findReasonNotExtra, hasOwner } from "./pruneOptions.ts";
+import { findTrackingApplication } from "./tracking.ts";
+import { readAnnotations } from "./waves.ts";
+
+export function isSynced(step: ComparedStep): boolean {
+  return step.role === "member" && step.facts?.state === "same" && !isTrackedByOther(step);
+}
+
+export function isOutOfSync(step: ComparedStep): boolean {
+  return step.role === "member" && (step.facts?.state === "differs" || isTrackedByOther(step));
+}
+
+/** Such an object differs at least in its tracking annotation or label. */
+export function isTrackedByOther({ sharedWith }: ComparedStep): boolean {
+  return sharedWith?.startsWith("Application ") === true;
+}
+
+/** The live objects that make the Application OutOfSync until they are pruned, or replaced by a hook of their name. */
+export function listExtraSteps(config: DeployerConfig, steps: readonly ComparedStep[]): readonly ComparedStep[] {
+  const wasMember = ({ getLiveObject }: ComparedStep): boolean => {
+    const live = getLiveObject();
+    const tracker = live && describeHelmOrArgoHook(live) === undefined ? findTrackingApplication(live, config) : undefined;
+    return tracker !== undefined && config.controller !== undefined && isSameTrackingOwner(tracker, config.controller);
+  };
+  return steps.filter(
+    (step) =>
+      (step.role === "removal" || (step.role === "hook" && wasMember(step))) &&
+      !hasOwner(step.getLiveObject()) &&
+      !readList(readAnnotations(step), compareOptionsKey).includes("IgnoreExtraneous"),
+  );
+}
+
+export function isSyncCertain(config: DeployerConfig, steps: readonly ComparedStep[]): boolean {
+  return steps.some(isOutOfSync) || listExtraSteps(config, steps).length > 0;
+}
+
+export function describeExtraSteps(steps: readonly ComparedStep[]): string {
+  return `it does not prune ${listNames(steps)}`;
+}
+
+export function describeFinishedSync(config: DeployerConfig, steps: readonly ComparedStep[]): UnitDecision {
+  const sync = { action: "sync", cause: "changed" } as const;
+  const unsettledSteps = steps.filter(({ role, facts }) => role === "member" && facts?.differsAfterApply);
+  const settled = describeSettledSync(config, steps);
+  if (unsettledSteps.length === 0) return { ...sync, ...settled };
+  const dependsOnChildren = unsettledSteps.every(({ facts }) => facts?.differsAfterOwnSync);
+  return {
+    ...sync,
+    verdict: "stays-out-of-sync",
+    reason: `${listNames(unsettledSteps)} will still differ`,
+    ...(dependsOnChildren && { ifChildrenRest: { ...settled, children: unsettledSteps.map(({ object }) => object) } }),
+  };
+}
+
+/** How a sync ends after which each applied object equals its manifest. */
+function describeSettledSync(config: DeployerConfig, steps: readonly ComparedStep[]): Pick<UnitDecision, "verdict" | "reason"> {
+  const extraSteps = listExtraSteps(config, steps);
+  const keptSteps = extraSteps.filter(
+    ({ role, action, getLiveObject }) =>
+      role === "removal" && action !== "delete" && findReasonNotExtra(config, getLiveObject()) === undefined,
+  );
+  if (keptSteps.length > 0) return { verdict: "stays-out-of-sync", reason: describeExtraSteps(keptSteps) };
+  const container = steps.find((step) => step.role === "removal" && step.action === "delete" && takesMembersAlong(step, steps));
+  if (container !== undefined)
+    return { verdict: "stays-out-of-sync", reason: `pruning ${formatObjectKey(container.object)} deletes objects that it still has` };
+  const riskyStep = steps.find(({ role, facts }) => role === "member" && facts?.settlingRisk !== undefined);
+  if (riskyStep !== undefined)
+    return {
+      verdict: "may-stay-out-of-sync",
+      reason: `${formatObjectKey(riskyStep.object)} may differ again: ${riskyStep.facts?.settlingRisk}`,
+    };
+  const outOfSyncSteps = [...steps.filter((step) => step.role === "member" && !isSynced(step)), ...extraSteps];
+  return { verdict: "syncs", reason: `${listNames(outOfSyncSteps) || "its namespace"} will be OutOfSync` };
+}
+
+/** Whether the object is the Namespace or the CRD of a member. */
+function takesMembersAlong({ object: { kind, name }, getLiveObject }: ComparedStep, steps: readonly ComparedStep[]): boolean {
+  if (kind !== "Namespace" && kind !== "CustomResourceDefinition") return false;
+  const spec = valueAt(getLiveObject(), "spec");
+  const definedKind = `${stringAt(spec, "group")}/${stringAt(spec, "names", "kind")}`;
+  return steps.some(
+    ({ role, object }) => role === "member" && (kind === "Namespace" ? object.namespace === name : getGroupKind(object) === definedKind),
+  );
+}
+
+function listNames(steps: readonly ComparedStep[]): string {
+  return formatList(steps.map(({ object }) => formatObjectKey(object)));
+}

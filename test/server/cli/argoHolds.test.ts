@@ -1,0 +1,148 @@
+/** The settings with which Argo CD starts no sync although the commit changes the Application's objects. */
+import { expect, test } from "vitest";
+import {
+  type Commit,
+  check,
+  claim,
+  config,
+  createApplication,
+  type Json,
+  print,
+  setUp,
+  summarizeReport,
+  toLive,
+} from "../../support/argoCommit.ts";
+import { cli } from "../../support/cli.ts";
+import { repositoryWith } from "../../support/repository.ts";
+
+const [a, editedA] = [config("a"), config("a", "debug")];
+const syncs = "syncs changed";
+const heldByWindow = "stays-out-of-sync sync-window";
+
+// The command line's clock shows Monday, 12:00 UTC.
+const atNoon = { schedule: "30 11 * * MON-FRI", duration: "1h", applications: ["sh*"] };
+const atNight = { ...atNoon, schedule: "0 22 * * *", duration: "8h" };
+
+test.each<[string, readonly Json[], string]>([
+  ["a deny window is open", [{ kind: "deny", ...atNoon }], heldByWindow],
+  ["it has closed", [{ kind: "deny", ...atNight }], syncs],
+  ["it is open in its time zone", [{ kind: "deny", ...atNight, timeZone: "Pacific/Auckland" }], heldByWindow],
+  ["no allow window is open", [{ kind: "allow", ...atNight }], heldByWindow],
+  ["one of two is", [atNight, atNoon].map((window) => ({ kind: "allow", ...window })), syncs],
+  ["deny wins over allow", ["allow", "deny"].map((kind) => ({ kind, ...atNoon })), heldByWindow],
+  ["the window is for other Applications", [{ kind: "deny", ...atNoon, applications: ["other"] }], syncs],
+  ["it matches by namespace", [{ kind: "deny", ...atNoon, applications: ["other"], namespaces: ["shop"] }], heldByWindow],
+  ["andOperator needs both", [{ kind: "deny", ...atNoon, applications: ["other"], namespaces: ["shop"], andOperator: true }], syncs],
+  ["its schedule is not understood", [{ kind: "allow", ...atNight, schedule: "at night" }], syncs],
+])("sync windows: %s", async (_, syncWindows, verdict) => {
+  expect((await check({ before: [a], after: [editedA], project: { syncWindows } }))[0]).toBe(verdict);
+});
+
+test("a closed window still announces the deletion, and keeps an error", async () => {
+  const commit = { before: [a, claim()], after: [editedA, config("Not_A_Name")], project: { syncWindows: [{ kind: "deny", ...atNoon }] } };
+  expect(await check(commit)).toEqual([
+    ...[heldByWindow, "update a later", "fail Not_A_Name", "maybe delete data"],
+    ...["information deferred-apply", "error invalid-field", "warning removes-object"],
+  ]);
+});
+
+test.each([
+  [false, "blocked sync-window manual"],
+  [true, `${syncs} manual`],
+])("a manual sync in a deny window with manualSync: %s", async (manualSync, verdict) => {
+  const project = { syncWindows: [{ kind: "deny", ...atNoon, manualSync }] };
+  expect((await check({ before: [a], after: [editedA], spec: { syncPolicy: {} }, project }))[0]).toBe(verdict);
+});
+
+test.each<[Json, string]>([
+  [{ startedAt: "2026-11-30T11:59:00Z" }, syncs],
+  [{ startedAt: "2026-11-30T11:59:00Z", message: "Waiting for pruning confirmation of v1/ConfigMap/b" }, "blocked waiting"],
+  [{ startedAt: "2026-11-30T11:00:00Z" }, "blocked waiting"],
+  [{ startedAt: "2026-11-30T11:00:00Z", phase: "Failed" }, syncs],
+  [{ startedAt: "2026-11-30T11:00:00Z", operation: { retry: { refresh: true } } }, syncs],
+])("the last sync has the state %j", async (state, verdict) => {
+  const status = { operationState: { phase: "Running", ...state } };
+  expect((await check({ before: [a], after: [editedA], status }))[0]).toBe(verdict);
+});
+
+test("skip-reconcile defers every change, but a deletion may come first", async () => {
+  expect(await check({ before: [a, claim()], after: [editedA], annotations: { "skip-reconcile": "true" } })).toEqual([
+    ...["no-sync suspended", "update a later", "maybe delete data"],
+    ...["information deferred-apply", "warning removes-object"],
+  ]);
+});
+
+const source = { repoURL: "https://git.example.com/acme/fleet.git", path: "app" };
+const destination = { server: "https://kubernetes.default.svc", namespace: "shop" };
+
+/** Commits the files as the last sync saw them, and checks the edits. */
+async function checkEdits(commit: Commit, edits: Readonly<Record<string, string>>) {
+  const { ".git/HEAD": _, ...files } = setUp(commit).tree;
+  const { root, git, write } = repositoryWith(files);
+  const status = {
+    sync: { revision: git("rev-parse", "HEAD").trim(), comparedTo: { source, destination } },
+    operationState: { phase: "Succeeded", syncResult: { source } },
+  };
+  git("branch", "develop");
+  for (const [name, text] of Object.entries(edits)) write(name, text);
+  const { stdout } = await cli("check -R -f argo -o json", { cwd: root, client: setUp({ ...commit, status }).cluster });
+  return { lines: summarizeReport(JSON.parse(stdout)), stdout };
+}
+
+const withBase = (paths: string): Commit => ({
+  before: [a],
+  after: [],
+  annotations: { "manifest-generate-paths": paths },
+  files: {
+    "app/kustomization.yaml": "resources: [../base]\n",
+    "base/kustomization.yaml": "resources: [a.yaml]\n",
+    "base/a.yaml": print(a),
+  },
+});
+
+test("an edit outside manifest-generate-paths starts no sync", async () => {
+  const { lines, stdout } = await checkEdits(withBase("."), { "base/a.yaml": print(editedA) });
+  expect(lines).toEqual(["no-sync unwatched-path", "update a later", "warning deferred-apply"]);
+  expect(stdout).toContain("manifest-generate-paths does not cover base/a.yaml");
+});
+
+test.each<[string, Readonly<Record<string, string>>]>([
+  [".;/base", {}],
+  ["../base/*.yaml", {}],
+  ["/", {}],
+  [".", { "app/notes.txt": "covered" }],
+])("it syncs with the paths %s and the edits %j", async (paths, edits) => {
+  expect((await checkEdits(withBase(paths), { "base/a.yaml": print(editedA), ...edits })).lines).toEqual([syncs, "update a"]);
+});
+
+test("a commit outside those paths does not correct drift", async () => {
+  const commit = { ...withBase("."), otherLiveObjects: [{ ...toLive(a, "shop"), data: { level: "debug" } }] };
+  expect((await checkEdits(commit, { "README.md": "# Shop\n" })).lines[0]).toBe("stays-out-of-sync self-heal-disabled");
+});
+
+test.each([
+  ["develop", "no-sync unchanged"],
+  ["devlop", "undefined undefined"],
+])("the commit switches to the branch %s", async (targetRevision, verdict) => {
+  const { lines, stdout } = await checkEdits(
+    { before: [a] },
+    { "argo/app.yaml": print(createApplication({ source: { ...source, targetRevision } })) },
+  );
+  expect(lines).toEqual([verdict]);
+  expect(stdout.includes("which this clone does not have")).toBe(targetRevision === "devlop");
+});
+
+test.each<[Json, string]>([
+  [{}, syncs],
+  [{ syncPolicy: { applicationsSync: "create-only" } }, "no-sync unchanged"],
+  [{ ignoreApplicationDifferences: [{ jsonPointers: ["/spec/source/path"] }] }, "no-sync unchanged"],
+  [{ ignoreApplicationDifferences: [{ jqPathExpressions: [".spec.source"] }] }, "no-sync unchanged"],
+  [{ ignoreApplicationDifferences: [{ name: "other", jsonPointers: ["/spec/source/path"] }] }, syncs],
+])("an ApplicationSet with %j changes the path in its template", async (options, verdict) => {
+  const { spec } = createApplication({ source: { ...source, path: "new" } });
+  const set = {
+    ...{ apiVersion: "argoproj.io/v1alpha1", kind: "ApplicationSet", metadata: { name: "set", namespace: "argocd" } },
+    spec: { generators: [{ list: { elements: [{ name: "shop" }] } }], template: { metadata: { name: "{{name}}" }, spec }, ...options },
+  };
+  expect((await check({ before: [a], files: { "argo/app.yaml": print(set), "new/a.yaml": print(editedA) } }))[0]).toBe(verdict);
+});
