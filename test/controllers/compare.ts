@@ -40,11 +40,11 @@ function isBookkeeping({ kind, type }: Manifest): boolean {
   return kind === "HelmChart" || type === "helm.sh/release.v1";
 }
 
-/** What Argo CD writes without syncing it: the Application of an ApplicationSet, and the Namespace of `CreateNamespace=true`. */
+/** What Argo CD writes without syncing it: the Application of an ApplicationSet, and the Namespace of `CreateNamespace=true` or `managedNamespaceMetadata`. */
 function isImplied({ kind, metadata }: Manifest, effect: Effect): boolean {
   if (kind === "Application") return metadata.ownerReferences !== undefined;
   const isByArgo = listAt(metadata, "managedFields").some(({ manager }) => manager === "argocd-controller");
-  return kind === "Namespace" && effect === "created" && isByArgo && !JSON.stringify(metadata.annotations ?? {}).includes("tracking-id");
+  return kind === "Namespace" && effect !== "untouched" && isByArgo && !JSON.stringify(metadata.annotations ?? {}).includes("tracking-id");
 }
 
 export function compareOutcome(outcome: Outcome, prediction: Prediction): Comparison {
@@ -86,6 +86,8 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
     if (own.length === 0 && !isLost && real !== undefined && isImplied(real, effect)) continue;
     // A hook that is deleted when it has succeeded leaves no trace.
     if (old === undefined && real === undefined && outcome.commit.repository && own.some(({ planned }) => planned.hook)) continue;
+    // An object with generateName has no name in the plan.
+    if (name.endsWith("/") || (old === undefined && real?.metadata.generateName !== undefined)) continue;
     const expected = listExpectedEffects(own, old !== undefined);
     const text = `${name} was ${effect}, predicted ${own.map(describeEntry).join(" and ") || "nothing"}`;
     if (isLost && preciousKinds.has(old.kind) && !own.some(announcesLoss)) differences.push({ kind: "loss", text });
@@ -96,7 +98,7 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
       const states = entry?.planned.states;
       if (states?.after === undefined || others.length > 0 || real === undefined || (isLost && states.before !== undefined)) continue;
       // Argo CD normalizes the spec of its own objects after each apply.
-      if (isArgoObject(real)) continue;
+      if (isArgoObject(real) || (entry?.planned.removal !== undefined && isImplied(real, effect))) continue;
       const { changedValues, values, owners } = compareFields(states, states.after, isLost ? undefined : old, real);
       counts.values += changedValues;
       differences.push(...values.map((difference) => ({ kind: "value" as const, text: `${name} ${difference}` })));

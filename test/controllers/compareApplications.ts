@@ -4,6 +4,7 @@ import type { Plan } from "../../server/model/plan.ts";
 import { listFindings, willUnitFail } from "../../server/plan/summary.ts";
 import { getAt, listAt, type Manifest } from "./manifest.ts";
 import type { Outcome } from "./model.ts";
+import { baseFolder } from "./tools/argoRepository.ts";
 import { deploysElsewhere, findError, hasStartedSync, isOutOfSync, isSynced } from "./tools/argoStatus.ts";
 
 type Verdict = "no-sync" | "syncs" | "blocked" | "stays-out-of-sync";
@@ -44,7 +45,7 @@ function readPlannedVerdict(plan: Plan): UnitDecision["verdict"] {
 function isUntouched({ commit, isDisturbed }: Outcome, before: Manifest | undefined, after: Manifest): boolean {
   if (isDisturbed || !isSynced(before) || !isSynced(after) || hasStartedSync(before, after)) return false;
   const sources = [getAt(after, "spec.source") ?? [], listAt(after, "spec.sources")].flat();
-  const folders = sources.map((source) => `${getAt(source, "path") ?? getAt(source, "ref")}/`);
+  const folders = [baseFolder, ...sources.map((source) => getAt(source, "path") ?? getAt(source, "ref"))].map((folder) => `${folder}/`);
   const { parent = {} } = commit.repository ?? {};
   const changed = Object.keys({ ...parent, ...commit.files }).filter((name) => parent[name] !== commit.files[name]);
   const hasSameSpec = JSON.stringify(before?.spec) === JSON.stringify(after.spec);

@@ -19,7 +19,7 @@ export interface FieldComparison {
 
 /** What the server and the controllers maintain, and the annotations with which this suite asks a controller to act. */
 const unpredictedPattern =
-  /^\.(?:status|operation)|^\.metadata\.(?:resourceVersion|uid|generation|creationTimestamp|managedFields)|requestedAt|set-refresh|pvc-protection/;
+  /^\.(?:status|operation)|^\.metadata\.(?:resourceVersion|uid|generation|creationTimestamp|managedFields)|requestedAt|set-refresh|pvc-protection|\]\.nodePort$/;
 
 function toState(manifest: Manifest): ObjectState {
   const object = maskSecret(fromPlainJson(manifest), hashWithProcessKey);

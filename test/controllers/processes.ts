@@ -1,5 +1,5 @@
 /** Starts the controllers, and waits for them. */
-import { execFileSync, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { openSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
@@ -12,6 +12,8 @@ export interface Controller {
   signal(signal: "SIGSTOP" | "SIGCONT"): void;
   /** Throws with the end of its log if it has ended. */
   assertRunning(): void;
+  /** Ends the process and starts a new one, which has none of the old one's pending events. */
+  restart(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -25,8 +27,11 @@ export function startController(
   const log = join(cluster.folder, `${basename(program)}.log`);
   const output = openSync(log, "a");
   const env = { KUBECONFIG: cluster.kubeconfig, HOME: cluster.folder, TMPDIR: cluster.folder, GOGC: process.env.GOGC, ...variables };
-  const child = spawn(program, args, { env, stdio: ["ignore", output, output] });
-  const exited = once(child, "exit");
+  const launch = (): { readonly child: ChildProcess; readonly exited: Promise<unknown> } => {
+    const child = spawn(program, args, { env, stdio: ["ignore", output, output] });
+    return { child, exited: once(child, "exit") };
+  };
+  let { child, exited } = launch();
   const kill = (): void => void child.kill("SIGKILL");
   process.once("exit", kill);
   return {
@@ -34,6 +39,11 @@ export function startController(
     assertRunning() {
       if (child.exitCode !== null || child.signalCode !== null)
         throw new Error(`${program} ended:\n${readFileSync(log, "utf8").slice(-3000)}`);
+    },
+    async restart() {
+      kill();
+      await exited;
+      ({ child, exited } = launch());
     },
     async stop() {
       process.off("exit", kill);
@@ -76,7 +86,10 @@ export async function pollWhilePending(listPending: () => Promise<readonly strin
   for (let pending = await listPending(); pending.length > 0; pending = await listPending()) {
     if (!seen.has(pending.join())) deadline = Date.now() + patienceMs;
     seen.add(pending.join());
-    if (Date.now() > deadline) return pending;
+    if (Date.now() > deadline) {
+      console.error(`Gave up waiting for ${pending.join(", ")}`);
+      return pending;
+    }
     await sleep(500 + 40 * Math.min(pending.length, 100));
   }
   return [];

@@ -33,6 +33,8 @@ interface ArgoLayout {
   sourceType: "directory" | "kustomize" | "helm";
   /** Where the Application has the chart's values. `ref`: in a file of a second source. */
   valuesIn: "valuesObject" | "values" | "valueFiles" | "ref";
+  /** The sources of the Application of `apps` that follow its own. */
+  readonly otherSources: Json[];
   /** The metadata of the Application of `apps`. */
   readonly metadata: Json;
   /** A patch of the root Application. Without one, kubectl applies the Applications. */
@@ -94,7 +96,7 @@ export function createDraft(id: string): Draft {
     },
     home: "apps",
     argo: {
-      ...{ sourceType: "directory", valuesIn: "valuesObject", metadata: {}, declarations: [] },
+      ...{ sourceType: "directory", valuesIn: "valuesObject", otherSources: [], metadata: {}, declarations: [] },
       ...{ files: {}, tags: {}, submodules: {}, otherRepositories: {} },
     },
     disturbances: [],

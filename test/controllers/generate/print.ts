@@ -4,7 +4,7 @@ import type { Json, Manifest } from "../manifest.ts";
 import type { Files } from "../model.ts";
 import type { Draft } from "./draft.ts";
 
-export function printYaml(...documents: readonly Json[]): string {
+export function printYaml(...documents: readonly (Json | readonly Json[])[]): string {
   return documents.map((document) => stringify(document, { version: "1.1", aliasDuplicateObjects: false, lineWidth: 0 })).join("---\n");
 }
 
@@ -12,7 +12,7 @@ export function printYaml(...documents: readonly Json[]): string {
 export function printObjects(folder: string, objects: readonly Manifest[], printValue: (name: string) => string): Files {
   return Object.fromEntries(
     objects.map((object) => [
-      `${folder}/${object.kind.toLowerCase()}-${object.metadata.name.replace(/\..*|.*:/, "")}.yaml`,
+      `${folder}/${object.kind.toLowerCase()}-${String(object.metadata.name ?? "unnamed").replace(/\..*|.*:/, "")}.yaml`,
       printYaml(object).replace(/__([a-z]+)__/g, (_, name: string) => printValue(name)),
     ]),
   );

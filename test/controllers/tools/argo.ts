@@ -10,7 +10,17 @@ import type { Commit, DeployResult, Programs, RunningTool, Scenario, Tool } from
 import { mapConcurrently, pollWhilePending } from "../processes.ts";
 import { findArgoPrograms, type Installation, installArgo } from "./argoInstallation.ts";
 import { argoNamespace, bootstrapFolder, childrenFolder, printArgoRepository } from "./argoRepository.ts";
-import { deploysElsewhere, findError, hasStartedSync, isBusy, isOutOfSync, isSynced, refreshAnnotations } from "./argoStatus.ts";
+import {
+  awaitsEvent,
+  deploysElsewhere,
+  findError,
+  hasStartedSync,
+  isAutomated,
+  isBusy,
+  isOutOfSync,
+  isSynced,
+  refreshAnnotations,
+} from "./argoStatus.ts";
 
 export const argoCd: Tool = {
   name: "argo-cd",
@@ -26,11 +36,19 @@ export const argoCd: Tool = {
 interface Batch extends Installation {
   readonly cluster: ClusterClient;
   readonly ids: ReadonlySet<string | undefined>;
+  /** The names of the objects that did not come to rest, and are not waited for again. */
+  readonly abandonedNames: Set<string>;
 }
 
 async function startArgo(cluster: ClusterClient, programs: Programs): Promise<RunningTool> {
   const installation = await installArgo(cluster, programs);
-  const toBatch = (scenarios: readonly Scenario[]): Batch => ({ ...installation, cluster, ids: new Set(scenarios.map(({ id }) => id)) });
+  const abandonedNames = new Set<string>();
+  const toBatch = (scenarios: readonly Scenario[]): Batch => ({
+    ...installation,
+    cluster,
+    abandonedNames,
+    ids: new Set(scenarios.map(({ id }) => id)),
+  });
   return {
     deploy: (scenarios, commit) => deploy(toBatch(scenarios), scenarios, commit),
     async listUnsettled(scenarios) {
@@ -98,6 +116,8 @@ async function deploy(batch: Batch, scenarios: readonly Scenario[], commit: "bef
     const due = existing.filter((object) => findStage(object) === stage);
     if (stage > 0 && due.length === 0) continue;
     await refresh(batch, due);
+    // A resumed controller may learn of a disturbance before it learns of the commit, and heal with the old revision and spec.
+    if (stage === 0 && commit === "after") await batch.controllers[0].restart();
     resume(batch);
     objects = await waitForRest(batch);
     const seen =
@@ -178,9 +198,7 @@ async function syncManually(
   candidates: readonly Manifest[],
   done: Set<unknown>,
 ): Promise<readonly Manifest[]> {
-  const due = candidates.filter(
-    (object) => isOutOfSync(object) && getAt(object, "spec.syncPolicy.automated") === undefined && !done.has(object.metadata.uid),
-  );
+  const due = candidates.filter((object) => isOutOfSync(object) && !isAutomated(object) && !done.has(object.metadata.uid));
   for (const application of due) {
     done.add(application.metadata.uid);
     const sync = { syncOptions: getAt(application, "spec.syncPolicy.syncOptions"), syncStrategy: { hook: {} } };
@@ -193,12 +211,20 @@ async function syncManually(
 /** Waits until no object is busy or has changed since the last look. */
 async function waitForRest(batch: Batch): Promise<readonly Manifest[]> {
   let objects: readonly Manifest[] = [];
-  await pollWhilePending(async () => {
+  const restlessNames = await pollWhilePending(async () => {
     for (const program of [...batch.controllers, ...batch.services]) program.assertRunning();
     const versions = new Set(objects.map(({ metadata }) => metadata.resourceVersion));
     objects = await listArgoObjects(batch);
-    const pending = objects.filter((object) => isBusy(object) || !versions.has(object.metadata.resourceVersion));
+    const pending = objects
+      .filter(({ metadata }) => !batch.abandonedNames.has(metadata.name))
+      .filter((object) => isBusy(object) || !versions.has(object.metadata.resourceVersion));
+    // A sync can miss the event that it waits for. It then goes on only at the periodic refresh, which is switched off here.
+    await refresh(
+      batch,
+      pending.filter((object) => versions.has(object.metadata.resourceVersion) && awaitsEvent(object)),
+    );
     return pending.map(({ metadata }) => metadata.name);
   });
+  for (const name of restlessNames) batch.abandonedNames.add(name);
   return objects;
 }

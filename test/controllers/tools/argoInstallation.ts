@@ -18,7 +18,7 @@ export interface Installation {
   /** Holds the bare repositories, each at the path of its URL. */
   readonly gitFolder: string;
   /** The two that write to the cluster. */
-  readonly controllers: readonly Controller[];
+  readonly controllers: readonly [applications: Controller, applicationSets: Controller];
   readonly services: readonly Controller[];
 }
 
@@ -44,8 +44,6 @@ function listInstalledObjects(): readonly Manifest[] {
   const waitingKinds = [
     ...["apps_Deployment", "apps_StatefulSet", "batch_Job", "autoscaling_HorizontalPodAutoscaler"],
     ...["networking.k8s.io_Ingress", "PersistentVolumeClaim"],
-    // A sync can miss that a CRD has become established, and notices only at the periodic refresh, which is switched off here.
-    "apiextensions.k8s.io_CustomResourceDefinition",
   ];
   const data = {
     "resource.customizations.ignoreResourceUpdates.all": printYaml({ jsonPointers: ["/status"] }),
@@ -103,12 +101,13 @@ export async function installArgo(cluster: ClusterClient, programs: Programs): P
   const services = [
     start(redis, `--bind 127.0.0.1 --dir ${cluster.folder} --appendonly no`),
     start(programs["git-daemon"] ?? "", `--listen=127.0.0.1 --reuseaddr --export-all --max-connections=0 --base-path=${gitFolder}`),
+    // With a cached revision, an edited ApplicationSet would run its new generator on the files of the last commit.
     startComponent(
       "repo-server",
-      "--address=127.0.0.1 --metrics-address=127.0.0.1 --redis=127.0.0.1:6379 --disable-tls --parallelismlimit=3",
+      "--address=127.0.0.1 --metrics-address=127.0.0.1 --redis=127.0.0.1:6379 --disable-tls --parallelismlimit=3 --revision-cache-expiration=2s",
     ),
   ];
-  const controllers = [
+  const controllers: Installation["controllers"] = [
     // Nothing is refreshed unless it is asked for, and an Application that never settles heals itself only once.
     startComponent(
       "application-controller",

@@ -3,11 +3,13 @@ import { posix } from "node:path";
 import type { Draft, Unit } from "../generate/draft.ts";
 import { createConfigMap } from "../generate/objects.ts";
 import { printChart, printObjects, printYaml } from "../generate/print.ts";
-import { getAt, type Json, listAt, type Manifest, merge } from "../manifest.ts";
+import { type Json, listAt, type Manifest, merge } from "../manifest.ts";
 import type { Commit, Files } from "../model.ts";
 
 export const bootstrapFolder = "bootstrap";
 export const childrenFolder = "applications";
+/** A kustomization that the folders of Applications may include. */
+export const baseFolder = "base";
 export const argoNamespace = "argocd";
 export const inClusterServer = "https://kubernetes.default.svc";
 
@@ -88,19 +90,21 @@ export function printSources(draft: Draft): Files {
 function createApplication({ id, units, argo, overrides }: Draft, unit: Unit): Manifest {
   const application = createArgoObject("Application", `${id}-${unit.name}`, { source: { path: unit.path } });
   merge(application, structuredClone({ spec: unit.spec, ...(unit === units.apps && { metadata: argo.metadata }) }));
-  const spec = application.spec as Json;
-  if (unit !== units.apps || argo.sourceType !== "helm" || argo.set) return application;
+  if (unit !== units.apps || argo.set) return application;
+  const { source: plainSource, ...spec } = application.spec as Json & { source: Json };
   const helm = {
     valuesObject: { valuesObject: overrides },
     values: { values: printYaml(overrides) },
     valueFiles: { valueFiles: ["prod.yaml"] },
     ref: { valueFiles: ["$values/values/prod.yaml"] },
   }[argo.valuesIn];
+  const isChart = argo.sourceType === "helm";
   // Not `merge`, which would drop a null among the values.
-  const source = { ...(spec.source as Json), helm: { ...(getAt(spec, "source.helm") as Json), ...helm } };
-  const valuesSource = { repoURL: toRepositoryUrl(id), targetRevision: "main", ref: "values" };
-  const { source: _, ...rest } = spec;
-  return { ...application, spec: argo.valuesIn === "ref" ? { ...rest, sources: [source, valuesSource] } : { ...spec, source } };
+  const source = isChart ? { ...plainSource, helm: { ...(plainSource.helm as Json), ...helm } } : plainSource;
+  // Argo CD refuses a reference to another revision of the same repository.
+  const valuesSource = { repoURL: toRepositoryUrl(id), targetRevision: plainSource.targetRevision, ref: "values" };
+  const others = [...(isChart && argo.valuesIn === "ref" ? [valuesSource] : []), ...argo.otherSources];
+  return { ...application, spec: { ...spec, ...(others.length > 0 ? { sources: [source, ...others] } : { source }) } };
 }
 
 function createApplicationSet(draft: Draft, { generator, spec }: NonNullable<Draft["argo"]["set"]>): Manifest {

@@ -29,8 +29,24 @@ export function hasStartedSync(before: Manifest | undefined, after: Manifest): b
   return getAt(before, "status.operationState.startedAt") !== getAt(after, "status.operationState.startedAt");
 }
 
-function awaitsConfirmation(application: Manifest): boolean {
-  return /Waiting for pruning confirmation/.test(String(getAt(application, "status.operationState.message")));
+export function isAutomated(application: Manifest): boolean {
+  const policy = getAt(application, "spec.syncPolicy.automated");
+  return policy !== undefined && getAt(policy, "enabled") !== false;
+}
+
+/** Whether a sync waits for a hook, a deletion or an object's health, and no refresh is requested. */
+export function awaitsEvent(application: Manifest): boolean {
+  return /^waiting for /.test(String(getAt(application, "status.operationState.message"))) && !hasRefreshRequest(application);
+}
+
+function hasRefreshRequest({ metadata }: Manifest): boolean {
+  const annotations = Object.keys(metadata.annotations ?? {});
+  return Object.values(refreshAnnotations).some((request) => annotations.some((key) => key in request));
+}
+
+/** Whether a sync stands still until a person confirms it, or a sync window opens. */
+function awaitsPermission(application: Manifest): boolean {
+  return /Waiting for pruning confirmation|blocked by sync window/.test(String(getAt(application, "status.operationState.message")));
 }
 
 /** Says why an Application is blocked, or why an ApplicationSet is rejected. */
@@ -41,7 +57,7 @@ export function findError(object: Manifest): string | undefined {
     return error && String(error.message);
   }
   const hasFailed = ["Failed", "Error"].includes(String(getAt(object, "status.operationState.phase")));
-  if (hasFailed || awaitsConfirmation(object)) {
+  if (hasFailed || awaitsPermission(object)) {
     const failures = listAt(object, "status.operationState.syncResult.resources").filter(
       ({ status, hookPhase }) => status === "SyncFailed" || hookPhase === "Failed",
     );
@@ -55,10 +71,10 @@ export function findError(object: Manifest): string | undefined {
 
 export function isBusy(object: Manifest): boolean {
   if (object.metadata.deletionTimestamp !== undefined) return true;
-  const annotations = Object.keys(object.metadata.annotations ?? {});
-  const hasRequest = Object.values(refreshAnnotations).some((request) => annotations.some((key) => key in request));
+  if ((object.metadata.annotations as Json | undefined)?.["argocd.argoproj.io/skip-reconcile"] === "true") return false;
+  const hasRequest = hasRefreshRequest(object);
   // The ApplicationSet controller leaves the request in place if it cannot generate.
   if (object.kind === "ApplicationSet") return findError(object) === undefined && (hasRequest || object.status === undefined);
   const isSyncing = object.operation !== undefined || getAt(object, "status.operationState.phase") === "Running";
-  return hasRequest || getAt(object, "status.sync.status") === undefined || (isSyncing && !awaitsConfirmation(object));
+  return hasRequest || getAt(object, "status.sync.status") === undefined || (isSyncing && !awaitsPermission(object));
 }

@@ -2,7 +2,7 @@
 import { getAt, merge } from "../../manifest.ts";
 import { type Draft, defineChange, defineSetup, findContainer, findObject, type Step, takeObject } from "../draft.ts";
 import { createClusterRole, definedFieldsPath } from "../objects.ts";
-import { annotate, editSpec, setSyncOption } from "./edits.ts";
+import { annotate, annotateApplication, editSpec, findProject, raiseTag, setSyncOption } from "./edits.ts";
 
 const randomHookTemplate = `apiVersion: v1
 kind: Secret
@@ -26,14 +26,13 @@ export const adviceSetups: readonly Step[] = [
   defineSetup("project-without-roles", 0, (draft) => allowClusterKinds(draft, ["Namespace"]), ["project"]),
 ];
 
-function allowClusterKinds({ argo }: Draft, kinds: readonly string[]): void {
-  const project = argo.declarations.find(({ kind }) => kind === "AppProject");
-  merge(project, { spec: { clusterResourceWhitelist: kinds.map((kind) => ({ group: "*", kind })) } });
+function allowClusterKinds(draft: Draft, kinds: readonly string[]): void {
+  merge(findProject(draft), { spec: { clusterResourceWhitelist: kinds.map((kind) => ({ group: "*", kind })) } });
 }
 
 function ignorePassword(draft: Draft): void {
   editSpec(draft, { ignoreDifferences: [{ kind: "Secret", name: "database", jsonPointers: ["/data/password"] }] });
-  merge(draft.overrides, { tag: "1.2.0" });
+  raiseTag(draft);
 }
 
 export const adviceChanges: readonly Step[] = [
@@ -42,7 +41,7 @@ export const adviceChanges: readonly Step[] = [
     setSyncOption(draft, "RespectIgnoreDifferences=true");
   }),
   defineChange("only-ignore-password", { weight: 0, needs: ["password"] }, ignorePassword),
-  defineChange("raise-tag", { weight: 0 }, ({ overrides }) => merge(overrides, { tag: "1.2.0" })),
+  defineChange("raise-tag", { weight: 0 }, raiseTag),
   defineChange("stop-ignoring-edit", { weight: 0, needs: ["replicas-ignored"] }, (draft) => {
     merge(draft.overrides, { replicas: 4 });
     editSpec(draft, { ignoreDifferences: null });
@@ -55,8 +54,8 @@ export const adviceChanges: readonly Step[] = [
     argo.valuesIn = "valuesObject";
     overrides.limits = { cpu: null };
   }),
-  defineChange("server-side-diff-off", { weight: 0, needs: ["server-side-diff"] }, ({ argo }) =>
-    merge(argo.metadata, { annotations: { "argocd.argoproj.io/compare-options": "ServerSideDiff=false" } }),
+  defineChange("server-side-diff-off", { weight: 0, needs: ["server-side-diff"] }, (draft) =>
+    annotateApplication(draft, { "compare-options": "ServerSideDiff=false" }),
   ),
   defineChange("use-defined-field", { weight: 0, needs: ["field-defined-first"] }, (draft) =>
     merge(findObject(draft, "Widget"), { spec: { colour: "red" } }),

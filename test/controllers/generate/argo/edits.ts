@@ -13,9 +13,21 @@ export function setSyncOption(draft: Draft, option: string): void {
   editSpec(draft, { syncPolicy: { syncOptions: [...others, option] } });
 }
 
-export function annotate(object: Manifest | undefined, annotations: Readonly<Record<string, string>>): void {
+export function annotate(object: Json | undefined, annotations: Readonly<Record<string, string>>): void {
   const entries = Object.entries(annotations).map(([key, value]) => [`argocd.argoproj.io/${key}`, value]);
   merge(object, { metadata: { annotations: Object.fromEntries(entries) } });
+}
+
+export function annotateApplication({ argo }: Draft, annotations: Readonly<Record<string, string>>): void {
+  annotate({ metadata: argo.metadata }, annotations);
+}
+
+export function raiseTag({ overrides }: Draft): void {
+  merge(overrides, { tag: "1.2.0" });
+}
+
+export function findProject({ argo }: Draft): Manifest | undefined {
+  return argo.declarations.find(({ kind }) => kind === "AppProject");
 }
 
 export function setObjectOption(draft: Draft, kind: string, options: string): void {

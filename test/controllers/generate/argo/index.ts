@@ -4,10 +4,13 @@ import { applicationSteps } from "../applicationSteps.ts";
 import { chartSteps } from "../chartSteps.ts";
 import type { Step } from "../draft.ts";
 import { adviceChanges, adviceSetups } from "./adviceSteps.ts";
+import { holdChanges, holdSetups } from "./holdSteps.ts";
 import { layoutChanges, layoutSetups } from "./layoutSteps.ts";
+import { optionChanges, optionSetups } from "./optionSteps.ts";
 import { settleChanges, settleSetups } from "./settleSteps.ts";
 import { sourceChanges, sourceSetups } from "./sourceSteps.ts";
 import { syncChanges, syncSetups } from "./syncSteps.ts";
+import { trackingSteps } from "./trackingSteps.ts";
 
 /** The disturbances whose author is a controller, which writes again after each sync, with the setups that show it. */
 const repeatedDisturbances: Readonly<Record<string, readonly string[]>> = { autoscaled: ["autoscaler"], "resized-by-operator": [] };
@@ -32,10 +35,15 @@ export const argoSteps: readonly Step[] = [
   ...syncSetups,
   ...adviceSetups,
   ...settleSetups,
+  ...holdSetups,
+  ...optionSetups,
   ...sourceSetups,
+  ...trackingSteps,
   ...syncChanges,
   ...adviceChanges,
   ...settleChanges,
+  ...holdChanges,
+  ...optionChanges,
   ...sourceChanges,
   ...layoutChanges,
 ];

@@ -72,6 +72,27 @@ const setChanges: readonly Step[] = [
   defineChange("set-drops-application", { weight: 2, needs: ["application-set", "extras"], isAlone: true }, ({ units }) => {
     units.apps.isAbsent = true;
   }),
+  changeSet("set-patches-template", () => ({ templatePatch: printYaml({ spec: { syncPolicy: { automated: { selfHeal: true } } } }) })),
+  defineChange("set-does-not-update", { needs: ["application-set"], isAlone: true }, (draft, random) => {
+    const ignoresPath = { ignoreApplicationDifferences: [{ jsonPointers: ["/spec/source/path"] }] };
+    merge(draft.argo.set?.spec, random.pick([ignoresPath, { syncPolicy: { applicationsSync: "create-only" } }]));
+    merge(draft.argo.set?.spec, { template: { spec: { source: { path: "empty" } } } });
+    draft.argo.files["empty/other.yaml"] = printYaml(createConfigMap("other"));
+  }),
+  defineChange("set-reads-files", { needs: ["application-set", "claim"], isAlone: true }, (draft, random) => {
+    draft.argo.files["settings/shop.yaml"] = printYaml({ name: random.pick(["shop", "store"]), folder: "apps/shop" });
+    const git = {
+      repoURL: toRepositoryUrl(draft.id),
+      revision: "main",
+      files: [{ path: random.below(4) > 0 ? "settings/*.yaml" : "setings/*.yaml" }],
+    };
+    merge(draft.argo.set?.spec, { generators: [{ git }], template: toTemplate(draft, "{{ .name }}", "{{ .folder }}") });
+  }),
+  changeSet("set-uses-matrix", (draft) => ({
+    generators: [{ matrix: { generators: [listOf(shop), listOf({ stage: "prod" })] } }],
+    template: toTemplate(draft, "{{ .name }}-{{ .stage }}", "{{ .folder }}"),
+  })),
+  changeSet("set-names-missing-project", ({ id }) => ({ template: { spec: { project: `${id}-taem` } } })),
   changeSet("set-lacks-key", (draft) => ({
     goTemplateOptions: ["missingkey=error"],
     generators: [listOf(shop)],
@@ -119,6 +140,15 @@ export const layoutChanges: readonly Step[] = [
   }),
   defineChange("remove-application", { weight: 2, needs: ["app-of-apps", "extras"], isAlone: true }, ({ units }) => {
     units.apps.isAbsent = true;
+  }),
+  defineChange("remove-set", { needs: ["app-of-apps", "application-set", "claim", "project"], isAlone: true }, (draft) => {
+    delete draft.argo.set;
+    draft.units.apps.isAbsent = true;
+    draft.units.extras.isAbsent = true;
+  }),
+  defineChange("leave-set", { needs: ["app-of-apps", "application-set", "claim"], isAlone: true }, ({ argo, units }) => {
+    delete argo.set;
+    units.apps.name = "store";
   }),
   defineChange("add-application", { needs: ["app-of-apps"] }, ({ units }) => {
     units.extras.isAbsent = false;

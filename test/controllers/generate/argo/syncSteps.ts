@@ -4,7 +4,17 @@ import { createArgoObject, inClusterServer, toRepositoryUrl } from "../../tools/
 import { type Draft, defineChange, defineDisturbance, defineSetup, findContainer, findObject, type Step, takeObject } from "../draft.ts";
 import { createClusterRole, createConfigMap, createJob, createManifest } from "../objects.ts";
 import { printYaml } from "../print.ts";
-import { annotate, editSpec, findNamed, ignoreDifferences, setObjectOption, setSyncOption } from "./edits.ts";
+import {
+  annotate,
+  annotateApplication,
+  editSpec,
+  findNamed,
+  findProject,
+  ignoreDifferences,
+  raiseTag,
+  setObjectOption,
+  setSyncOption,
+} from "./edits.ts";
 
 function setUpOption(name: string, weight: number, option: string, needs: readonly string[] = []): Step {
   return defineSetup(name, weight, (draft) => setSyncOption(draft, option), needs);
@@ -38,20 +48,19 @@ export const syncSetups: readonly Step[] = [
   setUpAutomation("allow-empty", 8, { allowEmpty: true }),
   setUpAutomation("manual", 8, null),
   setUpOption("server-side", 30, "ServerSideApply=true"),
-  defineSetup(
-    "migrates-creator",
-    2,
-    ({ argo }) => merge(argo.metadata, { annotations: { "argocd.argoproj.io/client-side-apply-migration-manager": "kubectl-create" } }),
-    ["server-side"],
-  ),
+  defineSetup("migrates-creator", 2, (draft) => annotateApplication(draft, { "client-side-apply-migration-manager": "kubectl-create" }), [
+    "server-side",
+  ]),
   setUpOption("no-migration", 2, "ClientSideApplyMigration=false", ["server-side"]),
-  defineSetup("server-side-diff", 10, ({ argo }) =>
-    merge(argo.metadata, { annotations: { "argocd.argoproj.io/compare-options": "ServerSideDiff=true" } }),
-  ),
+  defineSetup("server-side-diff", 10, (draft) => annotateApplication(draft, { "compare-options": "ServerSideDiff=true" })),
   setUpOption("out-of-sync-only", 10, "ApplyOutOfSyncOnly=true"),
   setUpOption("prune-last", 5, "PruneLast=true"),
   defineSetup("deployment-replaced", 4, (draft) => setObjectOption(draft, "Deployment", "Replace=true")),
-  setUpOption("replace-all", 2, "Replace=true"),
+  defineSetup("replace-all", 2, (draft) => {
+    setSyncOption(draft, "Replace=true");
+    // A Job cannot be replaced, so the first commit would already fail at its second sync.
+    if (findObject(draft, "Job") !== undefined) setObjectOption(draft, "Job", "Force=true,Replace=true");
+  }),
   defineSetup("job-recreated", 4, (draft) => setObjectOption(draft, "Job", "Force=true,Replace=true"), ["job"]),
   setUpClaim("claim-not-pruned", 6, "Prune=false"),
   setUpClaim("claim-confirmed", 5, "Prune=confirm"),
@@ -107,25 +116,22 @@ export const syncSetups: readonly Step[] = [
 
 function restrictProject(name: string, restrict: (draft: Draft) => Json): Step {
   return defineChange(name, { needs: ["project"] }, (draft) => {
-    merge(
-      draft.argo.declarations.find(({ kind }) => kind === "AppProject"),
-      { spec: restrict(draft) },
-    );
-    merge(draft.overrides, { tag: "1.2.0" });
+    merge(findProject(draft), { spec: restrict(draft) });
+    raiseTag(draft);
   });
 }
 
 function addObject(name: string, ...objects: readonly Manifest[]): Step {
   return defineChange(name, {}, (draft, random) => {
     draft.objects.push(structuredClone(random.pick(objects)));
-    merge(draft.overrides, { tag: "1.2.0" });
+    raiseTag(draft);
   });
 }
 
 function removeClaim(name: string, setup: string): Step {
   return defineChange(name, { needs: [setup] }, (draft, random) => {
     takeObject(draft, "PersistentVolumeClaim");
-    if (random.below(2) === 0) merge(draft.overrides, { tag: "1.2.0" });
+    if (random.below(2) === 0) raiseTag(draft);
   });
 }
 
@@ -172,7 +178,7 @@ export const syncChanges: readonly Step[] = [
   ),
   defineChange("break-hook", { weight: 2, needs: ["sync-hook"] }, (draft) => {
     merge(findNamed(draft, "prepare"), { spec: { template: { spec: { restartPolicy: null } } } });
-    merge(draft.overrides, { tag: "1.2.0" });
+    raiseTag(draft);
   }),
   addObject("add-hook", createHook("verify", { hook: "PostSync" }), createHook("verify", { hook: "Sync" })),
   addObject(
