@@ -187,7 +187,7 @@ export interface MigrationAdvice {
 }
 
 export interface CascadingDeletion {
-  readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "preventPruneAdvice" | "sparedBy">;
+  readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "race" | "preventPruneAdvice" | "sparedBy">;
   /** The objects that the owner manages. Undefined if it does not list them, or they are in another cluster. */
   readonly managedObjectKeys: readonly ObjectKey[] | undefined;
   /** Set if the objects are deleted even when another apply unit has taken them over. */

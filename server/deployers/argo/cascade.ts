@@ -36,8 +36,9 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
   }
   if (!isKind(owner, "argoproj.io", "Application") || !hasFinalizer) return undefined;
   const controller = toControllerObject(owner);
+  const race = 'That waits for "argocd app confirm-deletion" (Delete=confirm)';
   return {
-    policy: cascadingDeletionPolicy,
+    policy: { ...cascadingDeletionPolicy, ...(hasDeleteConfirmOption(owner) && { race }) },
     managedObjectKeys:
       hasInClusterDestination(owner) && valueAt(owner, "status") !== undefined
         ? listStatusResources(owner, { includesHooks: true })
@@ -56,8 +57,11 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
 
 /** Whether an Application's deletion stops before any of its resources is deleted, because one has `Delete=confirm`. */
 export function awaitsDeletionConfirmation(application: Value | undefined): boolean {
-  const isAsked = listAt(application, "status", "resources").some((entry) => valueAt(entry, "requiresDeletionConfirmation") === true);
-  return isAsked && findArgoCascadingDeletion(application ?? null) !== undefined;
+  return hasDeleteConfirmOption(application) && findArgoCascadingDeletion(application ?? null) !== undefined;
+}
+
+function hasDeleteConfirmOption(application: Value | undefined): boolean {
+  return listAt(application, "status", "resources").some((entry) => valueAt(entry, "requiresDeletionConfirmation") === true);
 }
 
 /** The ApplicationSet's `applicationsSync`, if that forbids deleting Applications. */

@@ -12,7 +12,6 @@ import type { ComparedStep, ComparedUnit } from "../comparedUnit.ts";
 import type { ComparedUnitResult, DeployerConfig } from "../deployer.ts";
 import { getGroupKind, indexObjectKeys } from "../inventory.ts";
 import { enablesHelmInCluster } from "./buildSettings.ts";
-import { awaitsDeletionConfirmation } from "./cascade.ts";
 import { usesServerSideDiff } from "./comparison.ts";
 import { predictArgoHook, readList, runsInSync } from "./hooks.ts";
 import { findApplicationRefusal, findObjectRefusal } from "./project.ts";
@@ -162,9 +161,8 @@ function runWaves(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
   const { steps, hasAllObjects } = unit;
   const appOptions = readAppSyncOptions(config);
   const isApplied = (step: ComparedStep): boolean => !(isSynced(step) && appOptions.includes("ApplyOutOfSyncOnly=true"));
-  const needsConfirmation = ({ role, action, getLiveObject }: ComparedStep): boolean =>
-    role === "removal" &&
-    (findPruneOption(config, getLiveObject()) === "Prune=confirm" || (action === "delete" && awaitsDeletionConfirmation(getLiveObject())));
+  const needsConfirmation = ({ role, getLiveObject }: ComparedStep): boolean =>
+    role === "removal" && findPruneOption(config, getLiveObject()) === "Prune=confirm";
   // A wave prunes before it applies, so a confirmation comes before a failure of the same wave.
   const obstacles = [...steps.filter(needsConfirmation), ...steps.filter((step) => isCertainFailure(step) && isApplied(step))];
   if (!isSyncCertain(config, steps) && !hasChangedNamespaceMetadata(config)) return { decision: undefined, runs: () => true };

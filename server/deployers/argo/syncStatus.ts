@@ -5,6 +5,7 @@ import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts"
 import type { ComparedStep } from "../comparedUnit.ts";
 import { type DeployerConfig, isSameTrackingOwner, type UnitDecision } from "../deployer.ts";
 import { getGroupKind } from "../inventory.ts";
+import { awaitsDeletionConfirmation } from "./cascade.ts";
 import { compareOptionsKey } from "./comparison.ts";
 import { readList } from "./hooks.ts";
 import { findReasonNotExtra, hasOwner } from "./pruneOptions.ts";
@@ -69,7 +70,11 @@ function describeSettledSync(config: DeployerConfig, steps: readonly ComparedSte
       role === "removal" && action !== "delete" && findReasonNotExtra(config, getLiveObject()) === undefined,
   );
   if (keptSteps.length > 0) return { verdict: "stays-out-of-sync", reason: describeExtraSteps(keptSteps) };
-  const container = steps.find((step) => step.role === "removal" && step.action === "delete" && takesMembersAlong(step, steps));
+  const deletions = steps.filter(({ role, action }) => role === "removal" && action === "delete");
+  const unconfirmedSteps = deletions.filter(({ getLiveObject }) => awaitsDeletionConfirmation(getLiveObject()));
+  if (unconfirmedSteps.length > 0)
+    return { verdict: "stays-out-of-sync", reason: `deleting ${listNames(unconfirmedSteps)} waits for a confirmation` };
+  const container = deletions.find((step) => takesMembersAlong(step, steps));
   if (container !== undefined)
     return { verdict: "stays-out-of-sync", reason: `pruning ${formatObjectKey(container.object)} deletes objects that it still has` };
   const riskyStep = steps.find(({ role, facts }) => role === "member" && facts?.settlingRisk !== undefined);

@@ -275,10 +275,10 @@ test("empty options of another source type are no error", async () => {
   expect((await check({ before: [a], newSpec: { source: { ...localSource, helm: {}, directory: { recurse: true } } } }))[0]).toBe(noSync);
 });
 
-test("deleting a child Application waits for Delete=confirm", async () => {
+function checkRemovedChild(claimStatus: Json, files: Readonly<Record<string, string>> = {}) {
   const rootSpec = { source: { ...localSource, path: "argo" } };
   const child = toLive(createApplication({}, "old"), "root");
-  const claimEntry = { version: "v1", kind: "PersistentVolumeClaim", namespace: "shop", name: "data", requiresDeletionConfirmation: true };
+  const claimEntry = { version: "v1", kind: "PersistentVolumeClaim", namespace: "shop", name: "data", ...claimStatus };
   const resources = ["shop", "old"].map((name) => ({
     group: "argoproj.io",
     version: "v1alpha1",
@@ -292,11 +292,15 @@ test("deleting a child Application waits for Delete=confirm", async () => {
       metadata: { ...child.metadata, finalizers: ["resources-finalizer.argocd.argoproj.io"] },
       status: { resources: [claimEntry] },
     },
-    toLive(claim({ "sync-options": "Delete=confirm" }), "old"),
+    toLive(claim(), "old"),
     { ...toLive(createApplication(rootSpec, "root")), status: { resources } },
   ];
-  const lines = await check({ before: [a], files: { "root.yaml": print(createApplication(rootSpec, "root")) }, otherLiveObjects }, "root");
-  expect(lines).toEqual(expect.arrayContaining(["blocked needs-confirmation", "delete old later", "delete data later"]));
+  return check({ before: [a], files: { "root.yaml": print(createApplication(rootSpec, "root")), ...files }, otherLiveObjects }, "root");
+}
+
+test("deleting a child Application waits for Delete=confirm", async () => {
+  const lines = await checkRemovedChild({ requiresDeletionConfirmation: true });
+  expect(lines).toEqual(expect.arrayContaining(["stays-out-of-sync changed", "delete old", "maybe delete data"]));
 });
 
 test("a role that Argo CD wrote under its second field manager name is its own", async () => {
@@ -350,6 +354,11 @@ test("renaming an Application without a finalizer is quiet", async () => {
   expect(await check(commit, "root")).toEqual([syncs, "create store", "delete shop"]);
   // The object gets the new tracking annotation.
   expect(await check(commit, "store")).toEqual([syncs, "update a"]);
+});
+
+test("what a child Application deployed stays while its parent is blocked", async () => {
+  const lines = await checkRemovedChild({}, { "argo/typed.yaml": print({ ...b, metadata: { name: "b", labels: { version: 2 } } }) });
+  expect(lines).toEqual(expect.arrayContaining([failsApply, "delete old later", "delete data later"]));
 });
 
 test("an Application without pruning ends Synced if another one takes its removed object over", async () => {

@@ -4,7 +4,7 @@ import { baseFolder } from "../../tools/argoRepository.ts";
 import { type Draft, defineChange, defineSetup, findObject, type Step, takeObject } from "../draft.ts";
 import { createConfigMap } from "../objects.ts";
 import { printYaml } from "../print.ts";
-import { annotate, annotateApplication, editSpec, findProject, raiseTag, setObjectOption } from "./edits.ts";
+import { annotate, annotateApplication, editSpec, findProject, raiseTag } from "./edits.ts";
 
 function printBase(mode: string): Record<string, string> {
   return {
@@ -30,7 +30,6 @@ export const holdSetups: readonly Step[] = [
   defineSetup("extraneous-ignored", 3, (draft) => annotate(findObject(draft, "ConfigMap"), { "compare-options": "IgnoreExtraneous" }), [
     "config",
   ]),
-  defineSetup("claim-deletion-confirmed", 0, (draft) => setObjectOption(draft, "PersistentVolumeClaim", "Delete=confirm"), ["claim"]),
 ];
 
 const always = { schedule: "* * * * *", duration: "1h" };
