@@ -63,8 +63,9 @@ function explainDifference(snapshot: Snapshot, field: UnsettledField): Omit<Find
   switch (cause) {
     case "defaulted": {
       const names = [...new Set(differences.map((difference) => formatLastKey(difference.path)))];
-      const advice = `Write ${pluralize(names.length, "that default", "these defaults")} in the file${alternative}`;
-      return { detail: `the server adds ${formatList(names, 4)} to ${name}`, advice };
+      const advice = `Write ${pluralize(names.length, "that default", "these defaults")} in the file${managers.length > 0 ? "" : alternative}`;
+      const author = managers.length > 0 ? formatOwnerNames(snapshot, managers) : "the server";
+      return { detail: `${author} adds ${formatList(names, 4)} to ${name}`, advice };
     }
     case "filled":
       return { detail: `the server fills in the empty ${name}`, ...adviseFieldRemoval() };

@@ -8,6 +8,10 @@ import type { Snapshot } from "./snapshot.ts";
 
 const emptyTemplate = fromPlainJson({ metadata: {}, spec: { destination: {}, project: "" } });
 
+export function isEmptyGeneratorTemplate(value: Value | undefined): boolean {
+  return value !== undefined && equalValues(value, emptyTemplate);
+}
+
 /** Whether the live generators are those of this or the last apply, apart from such templates. Overwriting them then loses nothing. */
 export function overwritesOnlyEmptyTemplates(snapshot: Snapshot, { path, live = null, sent }: FieldValueChange): boolean {
   if (snapshot.object.kind !== "ApplicationSet" || printPath(path) !== ".spec.generators") return false;
@@ -19,6 +23,6 @@ export function overwritesOnlyEmptyTemplates(snapshot: Snapshot, { path, live = 
 function withoutEmptyTemplates(value: Value): Value {
   if (isList(value)) return value.map(withoutEmptyTemplates);
   if (!isMap(value)) return value;
-  const entries = [...value].filter(([key, child]) => key !== "template" || !equalValues(child, emptyTemplate));
+  const entries = [...value].filter(([key, child]) => key !== "template" || !isEmptyGeneratorTemplate(child));
   return new Map(entries.map(([key, child]) => [key, withoutEmptyTemplates(child)]));
 }

@@ -1,10 +1,12 @@
 /**
- * The empty values that Argo CD removes from an Application, because it writes it back through its Go type whenever it syncs it.
+ * The empty values that Argo CD removes from an Application, because it writes it back through its Go type whenever it syncs it. An
+ * ApplicationSet loses those of its template at each refresh by a webhook, which counts once it has happened.
  * Counterparts in Go: `SetAppOperation` and `NormalizeSource`.
  */
 import { isList, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { type KeyPath, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import type { FieldSelector } from "../../../shared/ownership/fieldSelector.ts";
+import { argoSetManager } from "../../../shared/ownership/managers.ts";
 import { type ApplyRequest, identifyObject } from "../deployer.ts";
 import { maxFieldSelectors } from "../fieldSelectors.ts";
 import { isVersionAtLeast } from "./version.ts";
@@ -12,8 +14,10 @@ import { isVersionAtLeast } from "./version.ts";
 /** `isOutOfSync`: whether the parent reports a difference in this object, which stands in for an unknown version. */
 export function listDiscardedFields(request: ApplyRequest, isOutOfSync: boolean): readonly FieldSelector[] {
   const { group, kind } = identifyObject(request);
-  if (group !== "argoproj.io" || kind !== "Application") return [];
   const { manifest, live } = request;
+  const isRewrittenSet = live?.managedFields.some(({ manager, subresource }) => manager === argoSetManager && subresource === "") === true;
+  if (group !== "argoproj.io" || !(kind === "Application" || (kind === "ApplicationSet" && isRewrittenSet))) return [];
+  const specKeys = kind === "Application" ? ["spec"] : ["spec", "template", "spec"];
   const keepsFalseOptions = isVersionAtLeast(request, 3, 4) ?? !isOutOfSync;
   const emptyToolKeys = ["directory", "helm", "kustomize"]
     .map((tool) => ["spec", "source", tool])
@@ -24,7 +28,7 @@ export function listDiscardedFields(request: ApplyRequest, isOutOfSync: boolean)
         [...options].every(([key, value]) => isOmitted(key, value) || (isMap(value) && value.size === 0 && key !== "valuesObject"))
       );
     });
-  return [...emptyToolKeys, ...iterateOmittedFields(valueAt(manifest, "spec") ?? null, ["spec"])]
+  return [...emptyToolKeys, ...iterateOmittedFields(valueAt(manifest, ...specKeys) ?? null, specKeys)]
     .filter((keys) => !(keepsFalseOptions && keys.at(-2) === "automated"))
     .filter((keys) => valueAtKeyPath(live?.object, keys) === undefined)
     .slice(0, maxFieldSelectors)

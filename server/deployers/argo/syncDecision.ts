@@ -10,7 +10,7 @@ import { buildFails } from "../../rules/buildFails.ts";
 import { generateName } from "../../rules/generateName.ts";
 import type { ComparedStep, ComparedUnit } from "../comparedUnit.ts";
 import type { ComparedUnitResult, DeployerConfig } from "../deployer.ts";
-import { getGroupKind, indexObjectKeys } from "../inventory.ts";
+import { getGroupKind } from "../inventory.ts";
 import { enablesHelmInCluster } from "./buildSettings.ts";
 import { usesServerSideDiff } from "./comparison.ts";
 import { predictArgoHook, readList, runsInSync } from "./hooks.ts";
@@ -23,6 +23,7 @@ import { block, isRefused, type SyncOutcome, startNothing } from "./syncOutcome.
 import {
   describeExtraSteps,
   describeFinishedSync,
+  isAdopted,
   isOutOfSync,
   isSyncCertain,
   isSynced,
@@ -33,10 +34,10 @@ import { assignWaves, compareWaves } from "./waves.ts";
 
 export function decideSync(config: DeployerConfig, unit: ComparedUnit): ComparedUnitResult {
   const isSent = ({ role, facts }: ComparedStep): boolean => role !== "hook" || runsInSync(facts?.annotations);
-  const adoptedKeys = indexObjectKeys(config.controller?.stored?.adoptedObjects ?? []);
-  // Argo CD does not see a live object that its project refuses or another Application tracks, and so never prunes it.
+  // Argo CD does not see a live object that its project refuses. One that moves away starts a sync only if that may prune.
   const isUnseen = (step: ComparedStep): boolean =>
-    step.role === "removal" && (adoptedKeys.has(step.object) || findObjectRefusal(config, step)?.blocksSync === true);
+    step.role === "removal" &&
+    ((isAdopted(config, step) && !hasAutomatedOption(config, "prune")) || findObjectRefusal(config, step)?.blocksSync === true);
   const tasks = unit.steps.filter((step) => isSent(step) && !isUnseen(step));
   const { decision, runs, race, findings = [] } = predictOutcome(config, { ...unit, steps: tasks });
   const skipsEqualObjects = readAppSyncOptions(config).includes("ApplyOutOfSyncOnly=true");
@@ -161,8 +162,8 @@ function runWaves(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
   const { steps, hasAllObjects } = unit;
   const appOptions = readAppSyncOptions(config);
   const isApplied = (step: ComparedStep): boolean => !(isSynced(step) && appOptions.includes("ApplyOutOfSyncOnly=true"));
-  const needsConfirmation = ({ role, getLiveObject }: ComparedStep): boolean =>
-    role === "removal" && findPruneOption(config, getLiveObject()) === "Prune=confirm";
+  const needsConfirmation = (step: ComparedStep): boolean =>
+    step.role === "removal" && findPruneOption(config, step.getLiveObject()) === "Prune=confirm" && !isAdopted(config, step);
   // A wave prunes before it applies, so a confirmation comes before a failure of the same wave.
   const obstacles = [...steps.filter(needsConfirmation), ...steps.filter((step) => isCertainFailure(step) && isApplied(step))];
   if (!isSyncCertain(config, steps) && !hasChangedNamespaceMetadata(config)) return { decision: undefined, runs: () => true };

@@ -1,10 +1,12 @@
 /** Which objects make an Application OutOfSync, before a sync and after one that runs to its end. */
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ObjectKey } from "../../cluster/ports.ts";
 import type { ComparedStep } from "../comparedUnit.ts";
 import { type DeployerConfig, isSameTrackingOwner, type UnitDecision } from "../deployer.ts";
-import { getGroupKind } from "../inventory.ts";
+import { getGroupKind, indexObjectKeys } from "../inventory.ts";
 import { awaitsDeletionConfirmation } from "./cascade.ts";
 import { compareOptionsKey } from "./comparison.ts";
 import { readList } from "./hooks.ts";
@@ -40,6 +42,14 @@ export function listExtraSteps(config: DeployerConfig, steps: readonly ComparedS
   );
 }
 
+/** Whether another Application of the same commit takes this removed object over. */
+export function isAdopted({ controller }: DeployerConfig, { object }: ComparedStep): boolean {
+  const keys = controller?.stored?.adoptedObjects;
+  return keys !== undefined && indexAdoptedKeys(keys).has(object);
+}
+
+const indexAdoptedKeys = memoize((keys: readonly ObjectKey[]) => indexObjectKeys(keys));
+
 export function isSyncCertain(config: DeployerConfig, steps: readonly ComparedStep[]): boolean {
   return steps.some(isOutOfSync) || listExtraSteps(config, steps).length > 0;
 }
@@ -65,10 +75,9 @@ export function describeFinishedSync(config: DeployerConfig, steps: readonly Com
 /** How a sync ends after which each applied object equals its manifest. */
 function describeSettledSync(config: DeployerConfig, steps: readonly ComparedStep[]): Pick<UnitDecision, "verdict" | "reason"> {
   const extraSteps = listExtraSteps(config, steps);
-  const keptSteps = extraSteps.filter(
-    ({ role, action, getLiveObject }) =>
-      role === "removal" && action !== "delete" && findReasonNotExtra(config, getLiveObject()) === undefined,
-  );
+  const isKept = (step: ComparedStep): boolean =>
+    step.role === "removal" && step.action !== "delete" && findReasonNotExtra(config, step.getLiveObject()) === undefined;
+  const keptSteps = extraSteps.filter((step) => isKept(step) && !isAdopted(config, step));
   if (keptSteps.length > 0) return { verdict: "stays-out-of-sync", reason: describeExtraSteps(keptSteps) };
   const deletions = steps.filter(({ role, action }) => role === "removal" && action === "delete");
   const unconfirmedSteps = deletions.filter(({ getLiveObject }) => awaitsDeletionConfirmation(getLiveObject()));

@@ -23,7 +23,7 @@ export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, s
   const { controller, settings, live, manifest } = request;
   if (controller === undefined || live === undefined) return undefined;
   const trackingMethod = readTrackingMethod(settings);
-  if (trackingMethod === "annotation") return new Map();
+  if (trackingMethod === "annotation" || isUntrackedKind(request)) return new Map();
   const applicationLabel = findApplicationLabel(live.object, request);
   if (trackingMethod?.includes("label"))
     return new Map([applicationLabel ?? [readTrackingLabelKey(settings), controller.name.slice(0, 63)]]);
@@ -40,7 +40,8 @@ export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, s
 /** The tracking annotation for an existing object that this Application syncs for the first time. */
 export function findFirstSyncAnnotations(request: ApplyRequest): ReadonlyMap<string, string> | undefined {
   const { controller, settings, live } = request;
-  if (controller === undefined || live === undefined || readTrackingMethod(settings) === "label") return undefined;
+  if (controller === undefined || live === undefined || readTrackingMethod(settings) === "label" || isUntrackedKind(request))
+    return undefined;
   const trackingId = readTrackingId(live.object);
   if (trackingId !== undefined) {
     const [instance = "", ...objectId] = trackingId.split(":");
@@ -80,6 +81,11 @@ function guessCustomTrackingLabel({ controller, live, manifest }: ApplyRequest):
     (name) => labels.get(name) === controller.name && valueAt(manifest, "metadata", "labels", name) === undefined,
   );
   return labelKey === undefined || otherLabelKeys.length > 0 ? undefined : [labelKey, controller.name];
+}
+
+/** Argo CD marks no CRD, and so never prunes one. */
+function isUntrackedKind(request: ApplyRequest): boolean {
+  return identifyObject(request).kind === "CustomResourceDefinition";
 }
 
 function hasArgoFieldManager({ live }: Pick<ApplyRequest, "live">): boolean {

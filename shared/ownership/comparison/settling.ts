@@ -10,8 +10,9 @@ import { has } from "../../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../fieldpath/value.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { getDecisiveSnapshot } from "../decisiveWrite.ts";
+import { isEmptyGeneratorTemplate } from "../generatorTemplates.ts";
 import { findListsWithLostEdits } from "../ignoredFields.ts";
-import { findKnownManager } from "../managers.ts";
+import { argoSetManager, findKnownManager } from "../managers.ts";
 import { memoize } from "../memoize.ts";
 import { getFinalApplyOutcome } from "../outcome.ts";
 import { isEntryOfApplier, readLastAppliedObject } from "../owners.ts";
@@ -23,7 +24,7 @@ import { predictStoredObject } from "./storedObject.ts";
 
 export interface RemainingDifference extends FieldDifference {
   /**
-   * - `defaulted`: the server adds a field that the manifest lacks.
+   * - `defaulted`: the server, or one of `managers`, adds a field that the manifest lacks.
    * - `filled`: the server replaces an empty value.
    * - `dropped`: the server does not store the field, or the deployer removes it.
    * - `converted`: the server stores another value.
@@ -45,6 +46,7 @@ export const listRemainingDifferences: (snapshot: Snapshot) => readonly Remainin
   const differences = [
     ...listRewrittenFields(snapshot, comparison),
     ...listMutatedFields(snapshot, comparison),
+    ...listGeneratorTemplates(snapshot, comparison),
     ...listDifferencesFromStored(snapshot, comparison),
   ];
   if (differences.length === 0 || comparison.reportedState !== "same") return differences;
@@ -90,8 +92,7 @@ export function mayBeRewritten(snapshot: Snapshot, { path, managers }: FieldConf
   if (snapshot.policy?.comparison === undefined || findUnsettledField(snapshot, path) !== undefined) return false;
   // The ApplicationSet controller owns a set's generators only because it once wrote them back with empty defaults.
   const arePrograms = managers.every(
-    (owner) =>
-      owner.manager !== "argocd-applicationset-controller" && ["program", "platform"].includes(findKnownManager(owner)?.kind ?? "program"),
+    (owner) => owner.manager !== argoSetManager && ["program", "platform"].includes(findKnownManager(owner)?.kind ?? "program"),
   );
   return arePrograms && getDifferences(compareAsDeployer(snapshot)).some((difference) => isAtOrBelow(difference.path, path));
 }
@@ -177,6 +178,16 @@ function listRewrittenFields(snapshot: Snapshot, { wasJustCorrected }: Compariso
     const { managers } = rewrittenFields.find(({ path }) => isAtOrBelow(difference.path, path)) ?? {};
     return managers === undefined ? [] : { ...difference, cause: "rewritten" as const, managers };
   });
+}
+
+/** An ApplicationSet that its controller has written back once is refreshed by a webhook, and so gets the empty templates at each push. */
+function listGeneratorTemplates(snapshot: Snapshot, { method }: ComparisonPolicy): readonly RemainingDifference[] {
+  const { live, object } = snapshot;
+  if (object.kind !== "ApplicationSet" || method === "three-way" || live.state !== "live") return [];
+  const managers = live.live.managedFields.filter(({ manager, subresource }) => manager === argoSetManager && subresource === "");
+  return getDifferences(compareAsDeployer(snapshot)).flatMap((difference) =>
+    managers.length > 0 && isEmptyGeneratorTemplate(difference.live) ? { ...difference, cause: "defaulted" as const, managers } : [],
+  );
 }
 
 /** Admission runs after ownership is recorded. So a value that only the applier owns, and that it did not send, comes from a webhook. */

@@ -92,6 +92,18 @@ ${source}  syncPolicy:
 `;
 const childFiles = { "child/settings.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n" };
 
+const emptySet = `apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata: {name: $ID-set, namespace: argocd}
+spec:
+  generators:
+    - list:
+        elements: []
+  template:
+    metadata: {name: "{{name}}"}
+    spec: {project: default, destination: {name: in-cluster}}
+`;
+
 const everyFix = ["write-as-stored", "server-side-diff", "ignore-difference"];
 
 export const settlingCases: readonly SettlingCase[] = [
@@ -126,6 +138,12 @@ export const settlingCases: readonly SettlingCase[] = [
   {
     name: "the only sync option of a child Application",
     files: { ...childFiles, "object.yaml": printChild("", "\n      prune: false") },
+    fixes: ["write-as-stored", "ignore-difference"],
+  },
+  {
+    name: "a refreshed ApplicationSet",
+    files: { "object.yaml": emptySet },
+    isServerSide: true,
     fixes: ["write-as-stored", "ignore-difference"],
   },
   { name: "autoscaled replicas", files: { "object.yaml": deployment }, rewrite: scale, fixes: ["leave-field"] },
