@@ -30,7 +30,7 @@ import {
   isTrackedByOther,
   listExtraSteps,
 } from "./syncStatus.ts";
-import { assignWaves, compareWaves } from "./waves.ts";
+import { assignWaves, compareWaves, listPrunedUpTo } from "./waves.ts";
 
 export function decideSync(config: DeployerConfig, unit: ComparedUnit): ComparedUnitResult {
   const isSent = ({ role, facts }: ComparedStep): boolean => role !== "hook" || runsInSync(facts?.annotations);
@@ -171,16 +171,19 @@ function runWaves(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
     const isKnown = hasAllObjects && steps.every((step) => !step.isUncertain && step.action !== "notChecked");
     return { decision: isKnown ? describeFinishedSync(config, steps) : undefined, runs: () => true };
   }
-  const waves = assignWaves(steps, appOptions.includes("PruneLast=true"));
+  const prunesLast = appOptions.includes("PruneLast=true");
+  const waves = assignWaves(steps, prunesLast);
   const compareSteps = (a: ComparedStep, b: ComparedStep): number => compareWaves(waves.get(a) ?? firstWave, waves.get(b) ?? firstWave);
   const obstacle = obstacles.reduce((first, step) => (compareSteps(step, first) < 0 ? step : first));
   const name = formatObjectKey(obstacle.object);
   const started = { action: "sync", verdict: "blocked" } as const;
-  if (obstacle.role !== "removal")
+  if (obstacle.role !== "removal") {
+    const prunedSteps = listPrunedUpTo(waves.get(obstacle) ?? firstWave, steps, prunesLast, countAttempts(config));
     return {
       decision: { ...started, cause: "apply-error", reason: `${name} fails` },
-      runs: (step) => isRefused(step) || compareSteps(step, obstacle) <= 0,
+      runs: (step) => isRefused(step) || compareSteps(step, obstacle) <= 0 || prunedSteps.has(step),
     };
+  }
   const nextStep = 'Confirm it in Argo CD, or with "argocd app confirm-deletion"';
   return {
     decision: { ...started, cause: "needs-confirmation", reason: `it waits for a confirmation to delete ${name}`, nextStep },
@@ -189,6 +192,14 @@ function runWaves(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
 }
 
 const firstWave = { phase: 0, number: 0 };
+const maxAttempts = 100;
+
+/** An automated sync is retried five times, unless `retry` says otherwise. A negative limit means no end. */
+function countAttempts({ controller }: DeployerConfig): number {
+  const retry = valueAt(controller?.value, "spec", "syncPolicy", "retry") ?? null;
+  const limit = retry === null ? 5 : Number(valueAt(retry, "limit") ?? 0);
+  return limit >= 0 ? Math.min(limit + 1, maxAttempts) : maxAttempts;
+}
 
 function hasChangedNamespaceMetadata({ controller, liveController }: DeployerConfig): boolean {
   const metadata = valueAt(controller?.value, "spec", "syncPolicy", "managedNamespaceMetadata") ?? null;

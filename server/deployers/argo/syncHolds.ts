@@ -15,7 +15,12 @@ export function findSkippedReconciliation(config: DeployerConfig): SyncOutcome |
   const { liveController } = config;
   const isNew = liveController !== undefined && !skipsReconciliation({ controller: toControllerObject(liveController) });
   return {
-    ...startNothing("suspended", "no-sync", `it has the annotation ${skipReconcileKey}`),
+    // Its status stays as it is.
+    ...startNothing(
+      "suspended",
+      stringAt(liveController, "status", "sync", "status") === "OutOfSync" ? "stays-out-of-sync" : "no-sync",
+      `it has the annotation ${skipReconcileKey}`,
+    ),
     race: isNew ? "Adding skip-reconcile in the same commit may come too late" : undefined,
   };
 }

@@ -36,6 +36,25 @@ export function assignWaves(steps: readonly ComparedStep[], prunesLast: boolean)
   return waves;
 }
 
+/** Each retry reverses the waves of the objects that are left to prune, so it reaches some that the last attempt did not. */
+export function listPrunedUpTo(
+  lastWave: Wave,
+  steps: readonly ComparedStep[],
+  prunesLast: boolean,
+  attempts: number,
+): ReadonlySet<ComparedStep> {
+  const pruned = new Set<ComparedStep>();
+  for (let attempt = 0; attempt < attempts; attempt++) {
+    const remaining = steps.filter((step) => step.role === "removal" && !pruned.has(step));
+    const reached = [...assignWaves(remaining, prunesLast)].filter(
+      ([{ action }, wave]) => action === "delete" && compareWaves(wave, lastWave) <= 0,
+    );
+    if (reached.length === 0) break;
+    for (const [step] of reached) pruned.add(step);
+  }
+  return pruned;
+}
+
 /** A Namespace or CRD joins the first wave that has an object which needs it. */
 function moveUpPrerequisites(waves: Map<ComparedStep, Wave>): void {
   const sentEntries = [...waves].filter(([{ role }]) => role !== "removal").sort(([, a], [, b]) => compareWaves(b, a));

@@ -74,6 +74,20 @@ test.each<[string, Commit, readonly string[]]>([
     [failsApply, "update a", "update b later", "fail Not_A_Name", "delete data", waits, invalid, deletion],
   ],
   [
+    "the retries of a failed sync prune one wave after another",
+    { before: [claim(), config("b", "info", inWave(1)), config("c", "info", inWave(2))], after: [brokenConfig()] },
+    [failsApply, "fail Not_A_Name", "delete data", "delete b", "delete c", invalid, deletion],
+  ],
+  [
+    "without a retry, only the highest wave is pruned",
+    {
+      before: [claim(), config("b", "info", inWave(1))],
+      after: [brokenConfig()],
+      spec: { syncPolicy: { automated: { prune: true }, retry: {} } },
+    },
+    [failsApply, "fail Not_A_Name", "delete data later", "delete b", waits, invalid, deletion],
+  ],
+  [
     "a failure stops PruneLast",
     { before: [a, claim()], after: [a, brokenConfig()], spec: withOptions("PruneLast=true") },
     [failsApply, "fail Not_A_Name", "delete data later", waits, invalid, deletion],
