@@ -2,7 +2,6 @@
  * Finds the apply units that the file index cannot see: a chart generates their deployer objects, an overlay sets their folders, or they
  * exist only in the cluster.
  */
-
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { printJson } from "../../shared/fieldpath/json.ts";

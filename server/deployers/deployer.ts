@@ -135,6 +135,8 @@ export interface UnitDecision {
   readonly verdict?: "no-sync" | "syncs" | "blocked" | "stays-out-of-sync" | "may-stay-out-of-sync";
   /** The verdict that holds instead if none of these child units is applied by the same commit. */
   readonly ifChildrenRest?: Pick<UnitDecision, "verdict" | "reason"> & { readonly children: readonly ObjectKey[] };
+  /** Set if the unit's project refuses the unit itself, so that no apply is even requested. */
+  readonly refusesUnit?: true;
   /** Set if the deployer waits for a person to start the apply. The plan is that of this apply. */
   readonly isManual?: true;
   /** A clause such as "Kustomization apps is suspended". */

@@ -244,7 +244,8 @@ export interface UnitPlanner {
   planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<Plan>;
   /**
    * Plans the deletion of objects that a generator, such as an ApplicationSet, no longer generates; undefined if there are none. `planned`
-   * is the generator's own plan entry. If that is a deletion, all its objects go, apart from `listedNames`. The cluster is listed once per session.
+   * is the generator's own plan entry. If that is a deletion, all its objects go, apart from `listedNames`. The cluster is listed once
+   * per session.
    */
   planUngenerated(
     request: {

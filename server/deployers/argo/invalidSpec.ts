@@ -1,15 +1,20 @@
 /** The specs and documents for which Argo CD syncs nothing of an Application. Counterparts in Go: `ValidatePermissions` and `ExplicitType`. */
+import path from "node:path";
 import { isMap, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { pathExists } from "../../files/repository.ts";
 import { toLocatedValue } from "../../render/kustomize/sources.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import type { Rendering } from "../../render/model.ts";
 import { throwFailureAt } from "../../render/refusals.ts";
+import type { SourceFolder, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, hasNonZeroValue } from "../locatedFields.ts";
 
 export function refuseInvalidDestination(application: LocatedValue): void {
   const destination = fieldAt(application, "spec", "destination");
   const name = fieldAt(destination, "name");
-  if (name?.value && stringAt(destination?.value, "server"))
+  // A template or variable may come out empty.
+  const isSet = (key: string): boolean => /^[^{$]/.test(stringAt(destination?.value, key) ?? "");
+  if (name !== undefined && isSet("name") && isSet("server"))
     throwFailureAt(name, "its destination has both a name and a server", "Remove one of them");
 }
 
@@ -29,10 +34,20 @@ export function refuseSeveralTypes(source: LocatedValue): void {
     throwFailureAt(fieldAt(source, second) ?? source, `its source has options for both ${first} and ${second}`, "Remove one of them");
 }
 
-export function refuseUntypedObject({ objects, files }: Rendering): void {
-  for (const key of ["kind", "apiVersion"]) {
-    const object = objects.find(({ value }) => !stringAt(value, key));
-    if (object !== undefined)
-      throwFailureAt(toLocatedValue(object, files), `Argo CD rejects a document without ${key}`, `Add ${key}, or remove it`);
+export async function requireChart({ folder, remote }: SourceFolder, pathField: LocatedValue, workspace: UnitWorkspace): Promise<void> {
+  const chartFile = path.join(folder, "Chart.yaml");
+  if (workspace.unsavedTexts.has(chartFile) || (await pathExists(chartFile))) return;
+  // Without a remote to compare the URL with, the folder is only assumed to be the source.
+  if (remote === undefined && workspace.repository.remoteUrls.length === 0) workspace.markSourceUncertain();
+  const nextStep = "Correct the path, or remove the helm options";
+  throwFailureAt(pathField, `${pathField.value} has no Chart.yaml`, nextStep, { missingPath: chartFile });
+}
+
+export function refuseIncompleteObject({ objects, files }: Rendering): void {
+  for (const object of objects) {
+    const hasName = ["name", "generateName"].some((key) => valueAt(object.value, "metadata", key));
+    const field = ["kind", "apiVersion"].find((key) => !stringAt(object.value, key)) ?? (hasName ? undefined : "metadata.name");
+    if (field !== undefined && !stringAt(object.value, "kind")?.endsWith("List"))
+      throwFailureAt(toLocatedValue(object, files), `Argo CD rejects a document without ${field}`, `Add ${field}, or remove the document`);
   }
 }

@@ -15,7 +15,13 @@ import { refuseUnknownOptions } from "../uncertainty.ts";
 import { findPluginKustomizeFlags } from "./buildSettings.ts";
 import { renderDirectorySource } from "./directorySource.ts";
 import { renderHelmSource } from "./helmSource.ts";
-import { refuseIncompleteSource, refuseInvalidDestination, refuseSeveralTypes, refuseUntypedObject } from "./invalidSpec.ts";
+import {
+  refuseIncompleteObject,
+  refuseIncompleteSource,
+  refuseInvalidDestination,
+  refuseSeveralTypes,
+  requireChart,
+} from "./invalidSpec.ts";
 import { renderKustomizeSource } from "./kustomizeSource.ts";
 import { detectSourceType, findRevisionField, isRegistrySource, openSourceFolder, type SourceRenderRequest } from "./source.ts";
 
@@ -55,7 +61,7 @@ export async function renderApplication(application: LocatedValue, workspace: Un
       ? throwRenderError(gaps[0])
       : throwRenderErrorAt(application, "it has no source with a path or chart", "Add spec.source");
   const rendering = addRenderOmissions(sourceRenderings.map((result) => result.rendering).reduce(joinRenderings), gaps);
-  refuseUntypedObject(rendering);
+  refuseIncompleteObject(rendering);
   const release = sourceRenderings.find((result) => result.release !== undefined)?.release;
   const objects = applyDestinationNamespace(rendering.objects, fieldAt(application, "spec", "destination", "namespace"));
   // Without a remote to compare the URLs with, a folder is only assumed to be the source.
@@ -90,11 +96,7 @@ async function renderSource(originalRequest: SourceRenderRequest): Promise<Rende
     return { rendering: relocateToDeclaringField(builtRendering, folder, findRevisionField(source)) };
   }
   if (sourceType === "helm") {
-    const chartFile = path.join(folder.folder, "Chart.yaml");
-    if (!workspace.unsavedTexts.has(chartFile) && !(await pathExists(chartFile)))
-      throwFailureAt(pathField, `${pathField.value} has no Chart.yaml`, "Correct the path, or remove the helm options", {
-        missingPath: chartFile,
-      });
+    await requireChart(folder, pathField, workspace);
     return renderHelmSource(request, folder);
   }
   const rendering = await (sourceType === "kustomize" ? renderKustomizeSource : renderDirectorySource)(request, folder);

@@ -65,7 +65,10 @@ function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome
   const skipped = findSkippedReconciliation(config);
   if (skipped !== undefined) return skipped;
   const applicationRefusal = findApplicationRefusal(config, unit);
-  if (applicationRefusal?.blocksSync) return { ...block("project", applicationRefusal.reason), findings: [applicationRefusal.finding] };
+  if (applicationRefusal?.blocksSync) {
+    const { decision, runs } = block("project", applicationRefusal.reason);
+    return { decision: { ...decision, refusesUnit: true }, runs, findings: [applicationRefusal.finding] };
+  }
   const refusals = steps.flatMap((step) => (step.role !== "removal" && findObjectRefusal(config, step)) || []);
   const warnings = applicationRefusal ? [applicationRefusal] : refusals.filter(({ blocksSync }) => !blocksSync).slice(0, maxRefusals);
   const certainRefusals = refusals.filter(({ blocksSync }) => blocksSync).slice(0, maxRefusals);

@@ -17,7 +17,7 @@ export function isRefused(step: ComparedStep): boolean {
   return step.action === "fail" && !isSynced(step);
 }
 
-export function block(cause: UnitDecision["cause"], reason: string, nextStep?: string): SyncOutcome {
+export function block(cause: UnitDecision["cause"], reason: string, nextStep?: string): SyncOutcome & { readonly decision: UnitDecision } {
   return {
     decision: { action: "blocked", verdict: "blocked", cause, reason, ...(nextStep && { nextStep }) },
     runs: isRefused,

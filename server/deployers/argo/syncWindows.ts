@@ -11,11 +11,14 @@ const [maxWindows, maxScheduleLength] = [100, 200];
 /** False also if a window cannot be evaluated, so that the plan is that of a sync. */
 export function isHeldBySyncWindow(config: DeployerConfig, now: number): boolean {
   const { controller, project } = config;
-  const windows = listAt(controller?.stored?.project ?? valueAt(project, "spec"), "syncWindows")
-    .slice(0, maxWindows)
-    .filter((window) => appliesTo(window, controller?.value ?? null))
-    .map((window) => ({ window, kind: stringAt(window, "kind"), isActive: isActive(window, now) }));
-  if (windows.some(({ isActive }) => isActive === undefined)) return false;
+  const windows: { readonly window: Value; readonly kind: string | undefined; readonly isActive: boolean }[] = [];
+  for (const window of listAt(controller?.stored?.project ?? valueAt(project, "spec"), "syncWindows").slice(0, maxWindows)) {
+    if (!appliesTo(window, controller?.value ?? null)) continue;
+    const isActive = isActiveAt(window, now);
+    // Searching a schedule that never matches is slow, so the first one ends the search.
+    if (isActive === undefined) return false;
+    windows.push({ window, kind: stringAt(window, "kind"), isActive });
+  }
   const denying = windows.filter(({ kind, isActive }) => kind === "deny" && isActive);
   const allowing = windows.filter(({ kind }) => kind === "allow");
   const holding = denying.length > 0 || allowing.some(({ isActive }) => isActive) ? denying : allowing;
@@ -37,7 +40,7 @@ function appliesTo(window: Value, application: Value): boolean {
 }
 
 /** Whether the window opened less than its duration ago. Undefined if its schedule, duration or time zone is not understood. */
-function isActive(window: Value, now: number): boolean | undefined {
+function isActiveAt(window: Value, now: number): boolean | undefined {
   const [schedule = "", duration = "", timezone] = ["schedule", "duration", "timeZone"].map((key) => stringAt(window, key));
   const nanoseconds = parseDuration(duration);
   if (nanoseconds === undefined || schedule.length > maxScheduleLength || schedule.trim().split(/\s+/).length !== 5) return undefined;

@@ -4,6 +4,7 @@
  */
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { type ApplyRequest, type DeployerConfig, identifyObject, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
+import { isVersionAtLeast } from "./version.ts";
 
 const trackingAnnotation = "argocd.argoproj.io/tracking-id";
 const defaultTrackingLabel = "app.kubernetes.io/instance";
@@ -37,7 +38,7 @@ export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, s
   return trackingLabel && new Map([trackingLabel]);
 }
 
-/** The tracking annotation for an existing object that this Application syncs for the first time. */
+/** The tracking annotation for an existing object that this Application syncs for the first time, or that has lost it. */
 export function findFirstSyncAnnotations(request: ApplyRequest): ReadonlyMap<string, string> | undefined {
   const { controller, settings, live } = request;
   if (controller === undefined || live === undefined || readTrackingMethod(settings) === "label" || isUntrackedKind(request))
@@ -51,7 +52,7 @@ export function findFirstSyncAnnotations(request: ApplyRequest): ReadonlyMap<str
     const newInstance = instance.slice(0, -tracker.name.length) + controller.name;
     return new Map([[trackingAnnotation, [newInstance, ...objectId].join(":")]]);
   }
-  if (hasArgoFieldManager(request) || live.managedFields.length === 0) return undefined;
+  if ((hasArgoFieldManager(request) && !hasLostTrackingId(request)) || live.managedFields.length === 0) return undefined;
   const { group, kind, namespace, name } = identifyObject(request);
   const recordedNamespace = namespace || (stringAt(controller.value, "spec", "destination", "namespace") ?? "");
   return new Map([[trackingAnnotation, `${controller.name}:${group}/${kind}:${recordedNamespace}/${name}`]]);
@@ -81,6 +82,13 @@ function guessCustomTrackingLabel({ controller, live, manifest }: ApplyRequest):
     (name) => labels.get(name) === controller.name && valueAt(manifest, "metadata", "labels", name) === undefined,
   );
   return labelKey === undefined || otherLabelKeys.length > 0 ? undefined : [labelKey, controller.name];
+}
+
+/** Whether Argo CD tracks by annotation. An object that still has the label of an earlier method counts as tracked. */
+function hasLostTrackingId(request: ApplyRequest): boolean {
+  const { settings, live } = request;
+  const usesAnnotation = readTrackingMethod(settings)?.includes("annotation") ?? isVersionAtLeast(request, 3, 0) === true;
+  return settings !== undefined && usesAnnotation && !stringAt(live?.object, "metadata", "labels", readTrackingLabelKey(settings));
 }
 
 /** Argo CD marks no CRD, and so never prunes one. */

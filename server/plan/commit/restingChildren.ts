@@ -19,5 +19,8 @@ export function settleParentsOfRestingUnits(plans: readonly Plan[]): readonly Pl
 const causesWithoutRequest: readonly UnitDecision["cause"][] = ["comparison-error", "would-empty", "retries-exhausted"];
 
 function rests(decision: UnitDecision | undefined): boolean {
-  return decision !== undefined && (decision.action === "nothing" || causesWithoutRequest.includes(decision.cause));
+  return (
+    decision !== undefined &&
+    (decision.action === "nothing" || decision.refusesUnit === true || causesWithoutRequest.includes(decision.cause))
+  );
 }

@@ -274,10 +274,17 @@ const localSource = { repoURL: "https://git.example.com/acme/fleet.git", path: "
 test.each<[Partial<Commit>, string]>([
   [{ newSpec: { destination: { server: "https://kubernetes.default.svc", name: "in-cluster" } } }, "has both a name and a server"],
   [{ newSpec: { source: { ...localSource, helm: { releaseName: "a" }, directory: { recurse: true } } } }, "both helm and directory"],
-  [{ newSpec: { source: { ...localSource, helm: { releaseName: "a" } } } }, "app has no Chart.yaml"],
+  [
+    {
+      newSpec: { source: { ...localSource, helm: { releaseName: "a" } } },
+      files: { ".git/config": `[remote "origin"]\n\turl = ${localSource.repoURL}\n` },
+    },
+    "app has no Chart.yaml",
+  ],
   [{ newSpec: { source: { repoURL: "https://charts.example.com", chart: "web" } } }, "its chart has no targetRevision"],
   [{ newSpec: { source: { ...localSource, repoURL: "" } } }, "has an empty repoURL"],
   [{ files: { "app/more.yaml": "kind: ConfigMap\nmetadata: {name: c}\n" } }, "a document without apiVersion"],
+  [{ files: { "app/more.yaml": "apiVersion: v1\nkind: ConfigMap\ndata: {}\n" } }, "a document without metadata.name"],
 ])("Argo CD refuses %j", async (change, message) => {
   const { code, stdout } = await run({ before: [a], ...change }, "check -R -f .");
   expect(stdout).toContain(message);

@@ -66,7 +66,8 @@ const applicationChanges: readonly Step[] = [
     () => ({ source: { helm: { releaseName: "shop" } } }),
     () => ({ source: { kustomize: { namePrefix: "a-" } } }),
   ),
-  changeApplication("misspell-revision", [], () => ({ source: { targetRevision: "mian" } })),
+  // Its only right answer is "not checked".
+  defineChange("misspell-revision", { weight: 0 }, (draft) => editSpec(draft, { source: { targetRevision: "mian" } })),
   changeApplication(
     "drop-source-field",
     [],
