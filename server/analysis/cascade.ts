@@ -5,7 +5,7 @@ import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { getGroupKind, indexObjectKeys } from "../deployers/inventory.ts";
-import { findCascadingDeletion, hasCascadingDeletion } from "../deployers/registry.ts";
+import { findCascadingDeletion, findObjectGenerator, hasCascadingDeletion } from "../deployers/registry.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
 import type { RemovedObject } from "./removalFindings.ts";
 
@@ -33,11 +33,13 @@ export function findCascadedRemovals(
   const adoptedKeys = indexObjectKeys(directCount === 0 ? [] : renderedKeys);
   const keysToRead: ObjectKey[] = [];
   const incompleteOwners = new Set<string>();
+  const unlistedGenerators: ObjectKey[] = [];
   for (const { key: ownerKey, live: owner, file, range, race } of deletions) {
     const cascade = findCascadingDeletion(owner);
     if (cascade === undefined) continue;
     const ownerName = formatObjectKey(ownerKey);
     if (cascade.managedObjectKeys === undefined) incompleteOwners.add(ownerName);
+    if (cascade.managedObjectKeys === undefined && findObjectGenerator(owner) !== undefined) unlistedGenerators.push(ownerKey);
     for (const key of cascade.managedObjectKeys ?? []) {
       if (seenIds.has(toIdentityKey(key)) || (!cascade.ignoresTracking && adoptedKeys.has(key))) continue;
       const answer = keysToRead.length < maxObjects ? live.answer(target, key) : undefined;
@@ -66,6 +68,7 @@ export function findCascadedRemovals(
     cause: "unknown-input",
     reason: `not all objects that go with ${formatList([...incompleteOwners])} are known`,
     nextStep: "Look for volumes and other data among them before you apply",
+    ...(unlistedGenerators.length === incompleteOwners.size && { unlistedGenerators: unlistedGenerators.map(({ name }) => name) }),
   };
   return { objects: deletions.slice(directCount), keysToRead, gap: incompleteOwners.size === 0 ? undefined : gap };
 }

@@ -150,7 +150,7 @@ function toJsonProblems(run: PlanRun, plan: Plan): JsonPreexistingProblems {
 
 function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
   const { id, name, tool, source, declaredAt } = plan.unit;
-  const toJsonGap = ({ file, range, shortReason: _, ...explanation }: Gap): JsonLocation & NotCheckedReason => ({
+  const toJsonGap = ({ file, range, shortReason: _, unlistedGenerators: __, ...explanation }: Gap): JsonLocation & NotCheckedReason => ({
     ...toJsonLocation(run, plan, { file, range }),
     ...explanation,
   });

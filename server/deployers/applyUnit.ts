@@ -52,6 +52,8 @@ export interface NotCheckedReason {
   readonly cause: GapCause;
   /** If known, the only kinds of objects that are affected. */
   readonly kinds?: readonly string[];
+  /** Set if all that is missing are the objects of these deleted generators, which a list of the cluster can supply. */
+  readonly unlistedGenerators?: readonly string[];
   readonly reason: string;
   readonly nextStep?: string;
 }

@@ -23,6 +23,7 @@ import { createUnitOrder, type UnitOrder } from "../plan/commit/unitOrder.ts";
 import { type RuleSettings, withDecision } from "../plan/decision.ts";
 import { maxUnitsAtOnce } from "./concurrency.ts";
 import { reportUnpackagedEdits } from "./packagedCharts.ts";
+import { withoutAnsweredGaps } from "./planGenerators.ts";
 import type { StoredControllers } from "./storedControllers.ts";
 import { type LiveSpecPlanner, planUnappliedReleases } from "./unappliedReleases.ts";
 
@@ -60,7 +61,7 @@ export async function planCommit(units: readonly CommitUnit[], context: CommitCo
   const resolvedPlans = livePlans.size === 0 ? resolvedWrittenPlans : resolveBlocksAndMoves(plans, liveSpecUnitIds);
   const softenedPlans = softenTransientFailures(plans, resolvedPlans);
   const finalPlans = softenedPlans === undefined ? resolvedPlans : resolveBlocksAndMoves(softenedPlans, liveSpecUnitIds);
-  return settleParentsOfRestingUnits(quietRenamedUnits(addUninstalledObjects(finalPlans)));
+  return settleParentsOfRestingUnits(quietRenamedUnits(addUninstalledObjects(withoutAnsweredGaps(finalPlans))));
 }
 
 async function judgeAgainstEarlierUnits(

@@ -62,9 +62,9 @@ function isSameSpec(a: Value, b: Value): boolean {
   return equalValues(withoutZeroValues(a), withoutZeroValues(b));
 }
 
-/** Helm values are left as they are, since false and null count there. */
+/** Helm values and `enabled` are left as they are, since false counts there. */
 function withoutZeroValues(value: Value): Value {
   if (!isMap(value)) return value;
-  const fields = [...value].filter(([, child]) => child !== false && child !== "");
+  const fields = [...value].filter(([key, child]) => key === "enabled" || (child !== false && child !== ""));
   return new Map(fields.map(([key, child]) => [key, key === "helm" ? child : withoutZeroValues(child)]));
 }

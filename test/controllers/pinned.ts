@@ -77,5 +77,6 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "app-of-apps,no-prune,edit-readme",
     "claim,extras,set-loses-go-template",
     "server-side-diff,port-edited-by-hand,remove-claim",
+    "object-becomes-hook",
   ],
 };

@@ -90,15 +90,10 @@ function listRecipes(tool: Tool): readonly Recipe[] {
   // Recordings from seed 1000 are replayed by `npm test`, and played live only to record them again.
   const recordsAgain = options.record && options.seed === undefined && options.steps === undefined;
   const recorded = recordsAgain && existsSync(toRecordingFile(tool.name)) ? readRecordings(toRecordingFile(tool.name)) : [];
-  const draw = (recipeSeed: number): Recipe => {
-    const recipe = drawRecipe(tool, recipeSeed);
-    // Healing a disturbance races with the commit. A measurement counts that, but the pinned run must give one result.
-    return options.seed === undefined ? { ...recipe, steps: recipe.steps.filter((name) => name !== "self-heal") } : recipe;
-  };
   return [
     ...recorded.map(({ recipe }) => recipe).filter((recipe) => recipe.seed >= 1000),
     ...written.map((names, index) => ({ seed: seed + index, steps: completeSteps(tool, names.split(",")) })),
-    ...Array.from({ length: options.steps ? 0 : readCount("commits") }, (_, index) => draw(seed + written.length + index)),
+    ...Array.from({ length: options.steps ? 0 : readCount("commits") }, (_, index) => drawRecipe(tool, seed + written.length + index)),
   ];
 }
 

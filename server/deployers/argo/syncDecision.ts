@@ -5,14 +5,11 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { applyFails } from "../../rules/applyFails.ts";
-import { buildFails } from "../../rules/buildFails.ts";
 import { generateName } from "../../rules/generateName.ts";
 import type { ComparedStep, ComparedUnit } from "../comparedUnit.ts";
 import type { ComparedUnitResult, DeployerConfig } from "../deployer.ts";
 import { getGroupKind } from "../inventory.ts";
-import { enablesHelmInCluster } from "./buildSettings.ts";
-import { usesServerSideDiff } from "./comparison.ts";
+import { findComparisonError } from "./comparisonErrors.ts";
 import { predictArgoHook, readList, runsInSync } from "./hooks.ts";
 import { findApplicationRefusal, findObjectRefusal } from "./project.ts";
 import { findPruneOption, hasAutomatedOption, hasAutomatedSync } from "./pruneOptions.ts";
@@ -56,9 +53,6 @@ export function decideSync(config: DeployerConfig, unit: ComparedUnit): Compared
   };
 }
 
-/** A failed comparison leaves "no difference" in the cache. The next one reuses that, sees only the extra objects, and starts a sync. */
-const cachedComparisonNote = "Argo CD may sync despite the error, since server-side diff caches a failed comparison";
-
 function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
   const { steps } = unit;
   if (unit.failsToBuild) return block("comparison-error", "its manifests cannot be generated");
@@ -76,8 +70,7 @@ function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome
   const hasRefusedMember = certainRefusals.some(({ finding }) => finding.step?.role === "member");
   const outcome =
     findUnwatchedEdits(config, steps) ??
-    findMissingBuildOption(config, unit) ??
-    findComparisonError(config, steps) ??
+    findComparisonError(config, unit) ??
     (hasRefusedMember ? undefined : findReasonNotToSync(config, unit)) ??
     findClosedWindow(config, unit) ??
     findStuckSync(config, unit) ??
@@ -88,33 +81,6 @@ function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome
 }
 
 const maxRefusals = 20;
-
-function findMissingBuildOption(
-  { settings, liveController }: DeployerConfig,
-  { assumesHelmEnabled }: ComparedUnit,
-): SyncOutcome | undefined {
-  if (!assumesHelmEnabled || settings === undefined || enablesHelmInCluster(settings)) return undefined;
-  // A plugin that Argo CD selects by discovery has its own flags.
-  if (stringAt(liveController, "status", "sourceType") === "Plugin") return undefined;
-  const reason = "helmCharts needs --enable-helm, which kustomize.buildOptions of argocd-cm lacks";
-  const finding = {
-    rule: buildFails,
-    verdict: "fails",
-    detail: reason,
-    advice: "Add it there first, or deploy the chart as a source",
-  } as const;
-  return { ...block("comparison-error", reason), findings: [finding] };
-}
-
-function findComparisonError(config: DeployerConfig, steps: readonly ComparedStep[]): SyncOutcome | undefined {
-  const step = steps.find(({ role, facts }) => role === "member" && facts?.state === "fails");
-  if (step === undefined) return undefined;
-  const reason = `Argo CD cannot compare ${formatObjectKey(step.object)}`;
-  const error = step.action === "fail" ? undefined : step.facts?.error;
-  const finding = { rule: applyFails, severity: "error", verdict: "fails", step } as const;
-  const findings = error === undefined ? [] : [{ ...finding, detail: `${reason}: ${error.reason}`, advice: error.advice }];
-  return { ...block("comparison-error", reason), findings, race: usesServerSideDiff(config) ? cachedComparisonNote : undefined };
-}
 
 /** Undefined if a sync starts. Where that is not known, the plan is that of a sync, without a decision. */
 function findReasonNotToSync(config: DeployerConfig, { steps, hasAllObjects, hasGaps }: ComparedUnit): SyncOutcome | undefined {

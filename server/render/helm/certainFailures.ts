@@ -1,5 +1,6 @@
 /** Decides whether the real Helm fails as our isolated run did, and finds the value that makes a chart refuse. */
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { kubePatchInputName } from "../../../shared/ownership/renderFacts.ts";
 import { locateValue } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 import { findTemplate } from "./chart.ts";
@@ -63,7 +64,10 @@ export function judgeHelmFailure(
         : { failure: { detail }, nextStep: value === undefined ? "Set the values that the chart asks for" : "Change or remove the value" }),
     };
   }
-  const readsUnknownInput = unknownInputs.some(({ bodies }) => bodies.some(({ name }) => failingTemplates.has(name)));
+  // A patch number that is only printed cannot make a template fail.
+  const readsUnknownInput = unknownInputs.some(
+    (input) => input.name !== kubePatchInputName && input.bodies.some(({ name }) => failingTemplates.has(name)),
+  );
   return templateErrorPattern.test(error) && !hasUnknownValues && !readsUnknownInput
     ? { ...problem, failure: { detail: quotedError }, nextStep: "Correct the template, or the values that it reads" }
     : problem;

@@ -358,6 +358,14 @@ test("an Application is rendered as it will be stored", async () => {
   ).toEqual([noSync]);
 });
 
+test("automation that somebody switched off in the cluster stays off", async () => {
+  const live = toLive(createApplication());
+  const spec = { ...(live.spec as Json), syncPolicy: { automated: { prune: true, enabled: false } } };
+  const status = { resources: ["a", "b"].map((name) => ({ version: "v1", kind: "ConfigMap", namespace: "shop", name })) };
+  const lines = await check({ before: [a, b], after: [a], otherLiveObjects: [{ ...live, spec, status }] });
+  expect(lines).toEqual(["stays-out-of-sync changed manual", keeping]);
+});
+
 test("a null in valuesObject that a client-side apply drops is reported", async () => {
   const source = { repoURL: "https://charts.example.com", chart: "web", targetRevision: "1.0.0" };
   const newSpec = { source: { ...source, helm: { valuesObject: { limits: { cpu: null } } } } };

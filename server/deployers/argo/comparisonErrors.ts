@@ -1,0 +1,69 @@
+/** Why Argo CD cannot compare an Application that renders here. It then applies nothing of it. */
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { applyFails } from "../../rules/applyFails.ts";
+import { buildFails } from "../../rules/buildFails.ts";
+import type { ComparedStep, ComparedUnit } from "../comparedUnit.ts";
+import type { DeployerConfig } from "../deployer.ts";
+import { getGroupKind, indexObjectKeys } from "../inventory.ts";
+import { enablesHelmInCluster } from "./buildSettings.ts";
+import { listStatusResources } from "./cascade.ts";
+import { usesServerSideDiff } from "./comparison.ts";
+import { readAppSyncOptions } from "./syncOptions.ts";
+import { block, type SyncOutcome } from "./syncOutcome.ts";
+
+export function findComparisonError(config: DeployerConfig, unit: ComparedUnit): SyncOutcome | undefined {
+  return findMissingBuildOption(config, unit) ?? findFailingObject(config, unit.steps) ?? findUnservedVersion(config, unit.steps);
+}
+
+function findMissingBuildOption(
+  { settings, liveController }: DeployerConfig,
+  { assumesHelmEnabled }: ComparedUnit,
+): SyncOutcome | undefined {
+  if (!assumesHelmEnabled || settings === undefined || enablesHelmInCluster(settings)) return undefined;
+  // A plugin that Argo CD selects by discovery has its own flags.
+  if (stringAt(liveController, "status", "sourceType") === "Plugin") return undefined;
+  const reason = "helmCharts needs --enable-helm, which kustomize.buildOptions of argocd-cm lacks";
+  const finding = {
+    rule: buildFails,
+    verdict: "fails",
+    detail: reason,
+    advice: "Add it there first, or deploy the chart as a source",
+  } as const;
+  return { ...block("comparison-error", reason), findings: [finding] };
+}
+
+/** A failed comparison leaves "no difference" in the cache. The next one reuses that, sees only the extra objects, and starts a sync. */
+const cachedComparisonNote = "Argo CD may sync despite the error, since server-side diff caches a failed comparison";
+
+function findFailingObject(config: DeployerConfig, steps: readonly ComparedStep[]): SyncOutcome | undefined {
+  const step = steps.find(({ role, facts }) => role === "member" && facts?.state === "fails");
+  if (step === undefined) return undefined;
+  const reason = `Argo CD cannot compare ${formatObjectKey(step.object)}`;
+  const error = step.action === "fail" ? undefined : step.facts?.error;
+  const finding = { rule: applyFails, severity: "error", verdict: "fails", step } as const;
+  const findings = error === undefined ? [] : [{ ...finding, detail: `${reason}: ${error.reason}`, advice: error.advice }];
+  return { ...block("comparison-error", reason), findings, race: usesServerSideDiff(config) ? cachedComparisonNote : undefined };
+}
+
+/** An existing object moves to a version that its CRD gains in the same sync. Only the three-way comparison needs no schema for it. */
+function findUnservedVersion(config: DeployerConfig, steps: readonly ComparedStep[]): SyncOutcome | undefined {
+  const candidates = steps.filter(({ role, isKindMissing, action }) => role === "member" && isKindMissing && action === "notChecked");
+  if (candidates.length === 0 || !(usesServerSideDiff(config) || readAppSyncOptions(config).includes("ServerSideApply=true")))
+    return undefined;
+  const syncedKeys = indexObjectKeys(listStatusResources(config.liveController ?? null));
+  const changedKinds = new Set(steps.map(({ action, facts }) => action === "update" && facts?.definedKind));
+  const step = candidates.find(({ object }) => syncedKeys.has(object) && changedKinds.has(getGroupKind(object)));
+  if (step === undefined) return undefined;
+  const reason = `Argo CD cannot compare ${formatObjectKey(step.object)}`;
+  const detail = `${reason}: the cluster does not serve ${step.object.apiVersion} yet`;
+  const finding = {
+    rule: applyFails,
+    severity: "error",
+    verdict: "fails",
+    step,
+    detail,
+    advice: "Push the change of the CRD first",
+  } as const;
+  return { ...block("comparison-error", reason), findings: [finding] };
+}
