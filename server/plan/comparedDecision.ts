@@ -70,7 +70,7 @@ export function withComparedDecision(
     const race = decidingStep && racedSteps?.get(decidingStep);
     if (race !== undefined) return markUncertain(object, race);
     const isSpared = decidingStep !== undefined && (stoppedSteps.has(decidingStep) || skippedSteps.has(decidingStep));
-    const plannedObject = step?.role === "hook" ? toHook(object, hookActions.get(step)) : object;
+    const plannedObject = step?.role === "hook" ? toHook(object, hookActions.get(step), decision?.action === "sync" && !isSpared) : object;
     if (step !== undefined && skippedSteps.has(step) && object.removal === undefined) return leaveAlone(plannedObject);
     if (isSpared) return stop(plannedObject);
     return decision?.action === "sync" ? reviseFindings({ ...plannedObject, deployerStep: "applied" }) : plannedObject;
@@ -101,10 +101,11 @@ function toStep(planned: PlannedObject, live: LiveObjectStore, { target }: OpenF
 }
 
 /** A hook is predicted as a new object, so its states are no diff of the existing one. */
-function toHook(object: PlannedObject, action: PlannedObject["action"] = "unchanged"): PlannedObject {
-  if (object.action === "fail") return { ...object, hook: { isCounted: true } };
+function toHook(object: PlannedObject, action: PlannedObject["action"] | undefined, isSent: boolean): PlannedObject {
+  if (object.action === "fail")
+    return { ...object, hook: { isCounted: true }, ...(isSent && action === "replace" && { isDeletedFirst: true }) };
   const { states: _, ...rest } = object;
-  return { ...rest, action, hook: { isCounted: false } };
+  return { ...rest, action: action ?? "unchanged", hook: { isCounted: false } };
 }
 
 /** An object that the deployer does not send is unchanged, unless it holds an edit or a failure for a later apply. */

@@ -33,7 +33,7 @@ export function findUnwatchedEdits(config: DeployerConfig, steps: readonly Compa
   const nextStep = "Add it there, and edit a file that is covered in the same commit";
   return {
     decision: { action: "nothing", verdict: "no-sync", cause: "unwatched-path", reason, nextStep },
-    // A later sync applies the edit without a further commit, once the cache has expired.
+    // Once the cache has expired, self-healing applies the edit without a further commit.
     runs: isRefused,
     race: "That happens once Argo CD renders the source anew, and syncs",
   };
