@@ -27,6 +27,7 @@ const withOwner = (object: Manifest) => ({
   ...object,
   metadata: { ...object.metadata, ownerReferences: [{ kind: "Database", name: "db" }] },
 });
+const untrackedA = JSON.parse(JSON.stringify(toLive(a)).replace("kubectl-client-side-apply", "argocd-controller"));
 const inWave = (wave: number): Json => ({ "sync-wave": String(wave) });
 const [syncs, noSync, failsApply] = ["syncs changed", "no-sync unchanged", "blocked apply-error"];
 const [deletion, keeping] = ["warning removes-object", "information removes-object"];
@@ -174,6 +175,7 @@ test.each<[string, Commit, readonly string[]]>([
     { before: [], after: [a], newSpec: { destination: { server: "https://kubernetes.default.svc" } } },
     [failsApply, "fail a", "error namespace-required"],
   ],
+  ["an object has lost its tracking annotation", { before: [a], otherLiveObjects: [untrackedA], version: "v3.2.11" }, [syncs, "update a"]],
   ["the project is missing", { before: [a], newSpec: { project: "taem" } }, ["blocked project", "error project-refuses"]],
   [
     "the commit adds the project",
