@@ -19,7 +19,7 @@ import type { Repository } from "../../files/declarations.ts";
 import { listMissingSubmodules } from "../../files/partialCheckout.ts";
 import { parsePathGlob, parseSlashMatchingGlob } from "../globs.ts";
 import { parseFirstYamlValue } from "../locatedFields.ts";
-import { looksPinned, mayBeThisRepository } from "../sourceFolders.ts";
+import { isDefaultBranch, looksPinned, mayBeThisRepository } from "../sourceFolders.ts";
 import type { TemplateData, WorkBudget } from "./goTemplate.ts";
 import { GenerationError, quoteBriefly } from "./setRejection.ts";
 import { normalizeName } from "./templateFunctions.ts";
@@ -203,7 +203,7 @@ async function generateFromGit(
     matchedPaths.length === 0 &&
     !files.some((name) => patterns.some(({ glob }) => glob?.test(isDirectoryGenerator ? path.posix.dirname(name) : name)))
   ) {
-    const followsDefaultBranch = ["", "HEAD", "main", "master"].includes(stringAt(gitGenerator, "revision") ?? "");
+    const followsDefaultBranch = isDefaultBranch(stringAt(gitGenerator, "revision"));
     if (repository.remoteUrls.length > 0 && followsDefaultBranch) gitGeneratorsWithoutMatch.push(gitGenerator);
     return unknownParameterSets;
   }

@@ -35,7 +35,7 @@ export function findUnwatchedEdits(config: DeployerConfig, steps: readonly Compa
     decision: { action: "nothing", verdict: "no-sync", cause: "unwatched-path", reason, nextStep },
     // Once the cache has expired, self-healing applies the edit without a further commit.
     runs: isRefused,
-    race: "That happens once Argo CD renders the source anew, and syncs",
+    race: "That happens once Argo CD renders the source again, and syncs",
   };
 }
 
