@@ -6,7 +6,7 @@ import { formatKindNamespaceName } from "../../files/indexedFile.ts";
 import { pathExists } from "../../files/repository.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import type { RenderedObject, Rendering, RenderProblem } from "../../render/model.ts";
-import { addRenderOmissions, throwFailureAt, throwRenderError, throwRenderErrorAt, toRenderProblem } from "../../render/refusals.ts";
+import { addRenderOmissions, throwFailureAt, throwRenderErrorAt, toRenderProblem, withoutCertainty } from "../../render/refusals.ts";
 import type { RenderingWithRelease, SourceFolder, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, mergeLocatedValues, parseLocatedObjects } from "../locatedFields.ts";
 import { setFields } from "../objectEdits.ts";
@@ -46,21 +46,27 @@ export async function renderApplication(application: LocatedValue, workspace: Un
   const multiSources = itemsAt(application, "spec", "sources");
   const sources = multiSources.length > 0 ? multiSources : [fieldAt(application, "spec", "source") ?? []].flat();
   const sourceRenderings: RenderingWithRelease[] = [];
-  const gaps: RenderProblem[] = [];
+  const problems: RenderProblem[] = [];
+  const uncertainSources = new Set<LocatedValue>();
   for (const source of sources) {
     const isRefOnlySource = multiSources.length > 0 && !stringAt(source.value, "path") && !isRegistrySource(source.value);
     if (isRefOnlySource) continue;
     try {
-      sourceRenderings.push(await renderSource({ application, source, workspace }));
+      const markSourceUncertain = (): void => void uncertainSources.add(source);
+      sourceRenderings.push(await renderSource({ application, source, workspace: { ...workspace, markSourceUncertain } }));
     } catch (error) {
-      gaps.push(toRenderProblem(error));
+      problems.push(uncertainSources.has(source) ? withoutCertainty(toRenderProblem(error)) : toRenderProblem(error));
     }
   }
-  if (sourceRenderings.length === 0)
-    return gaps[0]
-      ? throwRenderError(gaps[0])
-      : throwRenderErrorAt(application, "it has no source with a path or chart", "Add spec.source");
-  const rendering = addRenderOmissions(sourceRenderings.map((result) => result.rendering).reduce(joinRenderings), gaps);
+  // One source that fails stops the sync, whatever is unknown about the others.
+  const failure = problems.find((problem) => problem.failure !== undefined);
+  if (failure === undefined && uncertainSources.size > 0) workspace.markSourceUncertain();
+  if (sourceRenderings.length === 0) {
+    const refusal = failure ?? problems[0] ?? throwRenderErrorAt(application, "it has no source with a path or chart", "Add spec.source");
+    const otherProblems = problems.filter((problem) => problem !== refusal);
+    return { rendering: addRenderOmissions({ objects: [], files: new Map(), refusal }, otherProblems) };
+  }
+  const rendering = addRenderOmissions(sourceRenderings.map((result) => result.rendering).reduce(joinRenderings), problems);
   refuseIncompleteObject(rendering);
   const release = sourceRenderings.find((result) => result.release !== undefined)?.release;
   const objects = applyDestinationNamespace(rendering.objects, fieldAt(application, "spec", "destination", "namespace"));
