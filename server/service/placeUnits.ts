@@ -165,13 +165,18 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
       const rivalry = compareWithRival(await own.readBeforeChange(), await other.readBeforeChange());
       const isRuledOut = rivalry === "contradicted" || (rivalry === "tied" && isChosen(rival));
       if (rivalry === "tied") competitorsById.set(unit.id, rival.name);
-      // A deployer object that is added beside its rival competes with it in this cluster.
-      const isAddedBeside = unit.deployer !== undefined && path.dirname(unit.declaredAt.file) === path.dirname(rival.declaredAt.file);
-      if (!isRuledOut || (isAddedBeside && (await isNew(unit)))) continue;
+      if (!isRuledOut || (await mayBeAddedBeside(unit, rival, isChosen(rival)))) continue;
       const reason = `${unit.name} seems to be for another cluster: this one runs ${rival.name}`;
       return { runsHere: false, evidence: "rival", reason, ...(isChosen(rival) && { isChosenByUser: true }) };
     }
     return undefined;
+  }
+
+  /** A deployer object that is added beside its rival competes with it in this cluster. Only a named base shows that one is not new. */
+  async function mayBeAddedBeside(unit: ApplyUnit, rival: ApplyUnit, isRivalChosen: boolean): Promise<boolean> {
+    if (unit.deployer === undefined || path.dirname(unit.declaredAt.file) !== path.dirname(rival.declaredAt.file)) return false;
+    const isOtherObject = rival.deployer !== undefined && rival.deployer.name !== unit.deployer.name;
+    return (isOtherObject && !change.hasBase && !isRivalChosen) || isNew(unit);
   }
 
   /** Lists the names of the deployer objects that last applied the unit's live objects. */

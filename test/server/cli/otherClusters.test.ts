@@ -203,7 +203,45 @@ test("folders of plain manifests, and Applications of another Argo CD, are told 
   const plain = await checkEnvironments(folder(envs), "-R -f .", { objects: [applied(claim("dev"))] });
   expect(plain.units).toEqual(["envs/dev/a.yaml: unchanged", "envs/prod/b.yaml: other-target"]);
   const [dev, prod] = [application("dev", "envs/dev"), application("prod", "envs/prod")];
-  const root = folder({ ...envs, "argo/apps.yaml": toYaml(dev, prod) });
+  const root = folder({ ...envs, "argo/dev/app.yaml": toYaml(dev), "argo/prod/app.yaml": toYaml(prod) });
   const argo = await checkEnvironments(root, "-R -f .", { objects: [applied(dev), applied(claim("dev"), "dev")] });
   expect(argo.units).toEqual(expect.arrayContaining(["dev: unchanged", "prod: other-target"]));
+});
+
+describe.each([
+  ["Application", application, applied],
+  ["Kustomization", fluxKustomization, appliedByFlux],
+])("a committed %s beside a live one, with which it shares an object", (_, declare, appliedBy) => {
+  const settings = (queue: string) => ({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "settings", namespace: "shop" },
+    data: { queue },
+  });
+  const till = { "deploy/till.yaml": toYaml(declare("till", "apps/till")), "apps/till/settings.yaml": toYaml(settings("till")) };
+  const stock = {
+    "deploy/stock.yaml": toYaml(declare("stock", "apps/stock")),
+    "apps/stock/settings.yaml": toYaml(settings("stock")),
+    "apps/stock/invalid.yaml": toYaml(claim("any", "Not_A_Name")),
+  };
+  const cluster = { objects: [applied(declare("till", "apps/till")), appliedBy(settings("till"), "till")] };
+
+  test("is checked", async () => {
+    const { code, report } = await checkEnvironments(repositoryWith({ ...till, ...stock }).root, "-R -f deploy -f apps", cluster);
+    expect([code, report.findings.map((finding) => finding.code)]).toEqual([1, expect.arrayContaining(["shared-object"])]);
+  });
+
+  test("is checked in the editor", async () => {
+    const { session, open } = startSession({ ".git/HEAD": "", ...till, ...stock }, { cluster: clusterWith(cluster) });
+    open("apps/stock/settings.yaml", stock["apps/stock/settings.yaml"]);
+    await session.waitForLiveReads("apps/stock/settings.yaml");
+    expect((await session.getDiagnostics("apps/stock/settings.yaml"))?.map(({ code }) => code)).toContain("shared-object");
+    session.dispose();
+  });
+
+  test("is set aside if the base already had it", async () => {
+    const { root, write } = repositoryWith({ ...till, ...stock });
+    write("apps/stock/settings.yaml", toYaml(settings("other")));
+    expect((await checkEnvironments(root, "-R -f . --changed-since HEAD", cluster)).units).toEqual(["stock: other-target"]);
+  });
 });
