@@ -3,11 +3,12 @@
  * or its rendering differs. If the rendering is only partly known, a changed input is enough.
  */
 import path from "node:path";
-import type { Value } from "../../../shared/fieldpath/value.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
 import { createDeclaredUnit } from "../../catalog/units.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
+import { getSettingsObjectKeys } from "../../deployers/deployedBy.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { formatKindNamespaceName } from "../../files/indexedFile.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
@@ -74,11 +75,18 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     isReconfigured(unit) ||
     reach.includes(unit) ||
     reach.includes(former) ||
-    hasReachedOuterParent(unit);
+    hasReachedOuterParent(unit) ||
+    hasChangedProject(unit);
+
+  /** A project decides what its Applications may sync, which no rendering shows. */
+  function hasChangedProject({ deployer }: ApplyUnit): boolean {
+    const project = deployer && getSettingsObjectKeys({ ...deployer, namespace: "" }).project;
+    return project !== undefined && reach.hasChanged(`${project.kind} ${project.name}`);
+  }
 
   /** Helm values from a Secret are never read, so only its name tells. */
   const hasChangedSecret = ({ declaration }: ApplyUnit): boolean =>
-    declaration?.references?.some((reference) => reach.hasChangedSecret(reference)) === true;
+    declaration?.references?.some((reference) => reference.startsWith("Secret ") && reach.hasChanged(reference)) === true;
 
   function pairChildren(after: BuiltUnit, before: BuiltUnit | undefined): readonly UnitPair[] {
     const formerChildren = new Map(before?.children.flatMap((child) => [child.id, getIdentity(child)].map((key) => [key, child] as const)));
@@ -100,14 +108,17 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       buildUnit(head, getOrAddSelection(head, unit)),
       isKnownToDiffer ? undefined : buildFormer(),
     ]);
-    // A unit that is known to differ is built in the base only to tell which of its children do.
-    const before = builtFormer ?? (after.children.length > 0 ? await buildFormer() : undefined);
+    // Other units take their values only from a parent, but their project from anywhere.
+    const listReferenceable = (built: BuiltUnit | undefined): readonly Value[] =>
+      (built?.rendered?.rendering.objects ?? [])
+        .map(({ value }) => value)
+        .filter((value) => (after.children.length > 0 ? isReferenceable(value) : stringAt(value, "kind") === "AppProject"));
+    // A unit that is known to differ is built in the base only to tell which other units do.
+    const before = builtFormer ?? (after.children.length + listReferenceable(after).length > 0 ? await buildFormer() : undefined);
     const children = pairChildren(after, before);
     const [was, is] = [before?.rendered, after.rendered];
     const references = was && is ? listChangedReferences(was, is) : [];
     const changedVariables = listChangedVariables(references);
-    const listReferenceable = (built: BuiltUnit | undefined): readonly Value[] =>
-      children.length === 0 ? [] : (built?.rendered?.rendering.objects ?? []).map(({ value }) => value).filter(isReferenceable);
     const changedObjects = listDifferingObjects(listReferenceable(before), listReferenceable(after));
 
     async function differs(formerUnit: ApplyUnit, formerChildren: readonly ApplyUnit[]): Promise<boolean> {
@@ -131,7 +142,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     const { isAffected, children, changedVariables, ...comparison } = await getOrCompute(comparisonsById, pair.unit.id, () =>
       compare(pair),
     );
-    if (isAffected) affectedIds.add(pair.unit.id);
+    if (isAffected || hasChangedProject(pair.unit)) affectedIds.add(pair.unit.id);
     for (const { unit, isNewChild } of children)
       if (isNewChild || usesVariable(unit.declaration?.value ?? null, changedVariables)) affectedIds.add(unit.id);
     changedObjects.push(...comparison.changedObjects);

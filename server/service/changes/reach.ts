@@ -21,13 +21,13 @@ export interface Reach {
   includes(unit: ApplyUnit): boolean;
   /** Extends the reach to whatever refers to these changed objects. Resolves to true if that is news. */
   addChangedObjects(objects: readonly Value[]): Promise<boolean>;
-  /** Whether a reference such as "Secret db" names a Secret that has changed. */
-  hasChangedSecret(reference: string): boolean;
+  /** Whether a reference such as "Secret db" names an object that has changed. */
+  hasChanged(reference: string): boolean;
 }
 
-/** The kinds from which deployers take variables, values and sources, by name. */
-const referencedKindPattern = /^(?:ConfigMap|Secret|HelmChart|Bucket|ExternalArtifact)$|Repository$/;
-const referencedKindTextPattern = /ConfigMap|Secret|HelmChart|Bucket|Artifact|Repository/;
+/** The kinds from which deployers take variables, values, sources and permissions, by name. */
+const referencedKindPattern = /^(?:ConfigMap|Secret|HelmChart|Bucket|ExternalArtifact|AppProject)$|Repository$/;
+const referencedKindTextPattern = /ConfigMap|Secret|HelmChart|Bucket|Artifact|Repository|AppProject/;
 const wordSeparator = /[^\w.-]+/;
 const maxFileBytes = 32 * 1024 * 1024;
 
@@ -52,13 +52,15 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
     );
   // A reached unit is found through its parent, so the file that declares it counts as reached too.
   const reached = createFileClosure(sides, loadTexts, listDeclaringFiles);
-  const [objectNames, secretNames, fileNames] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const [objectNames, references, fileNames] = [new Set<string>(), new Set<string>(), new Set<string>()];
 
   /** A reference is found by its text alone, because patches, templates and variables can add one anywhere. */
   const mentionsChange = (text: string): boolean =>
     text
       .split(wordSeparator)
-      .some((word, index, words) => fileNames.has(word) || (objectNames.has(word) && /^(?:name|value)$/.test(words[index - 1] ?? "")));
+      .some(
+        (word, index, words) => fileNames.has(word) || (objectNames.has(word) && /^(?:name|value|project)$/.test(words[index - 1] ?? "")),
+      );
 
   async function addMentioningFiles(): Promise<void> {
     // A HelmChart passes a change of its repository on to the releases that refer to it.
@@ -70,13 +72,13 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
   }
 
   function addObjectNames(objects: readonly Value[]): boolean {
-    const countBefore = objectNames.size + secretNames.size;
+    const countBefore = references.size;
     for (const object of hasDeployers ? objects.filter(isReferenceable) : []) {
       const name = stringAt(object, "metadata", "name") ?? "";
       objectNames.add(name);
-      if (stringAt(object, "kind") === "Secret") secretNames.add(`Secret ${name}`);
+      references.add(`${stringAt(object, "kind")} ${name}`);
     }
-    return objectNames.size + secretNames.size > countBefore;
+    return references.size > countBefore;
   }
 
   let reachesEverything = [head, base].some(({ files }) => files.findFirstUnindexedPath() !== undefined);
@@ -130,7 +132,7 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
       await addMentioningFiles();
       return true;
     },
-    hasChangedSecret: (reference) => secretNames.has(reference),
+    hasChanged: (reference) => references.has(reference),
   };
 }
 

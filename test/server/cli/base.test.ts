@@ -4,6 +4,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import { cli } from "../../support/cli.ts";
+import { application, toYaml } from "../../support/environments.ts";
 import { pathWithHelm } from "../../support/helm.ts";
 import { repositoryWith } from "../../support/repository.ts";
 
@@ -166,6 +167,42 @@ test("Argo CD deletes the Applications that a set no longer generates", async ()
     "warning removes-object (data loss)",
     "web: update ConfigMap settings",
   ]);
+});
+
+describe("a changed AppProject selects its Applications", () => {
+  const project = (namespace: string): string =>
+    manifest(
+      "AppProject",
+      "team",
+      `spec: {sourceRepos: ["*"], destinations: [{name: in-cluster, namespace: "${namespace}"}]}`,
+      "argoproj.io/v1alpha1",
+    ).replace("namespace: shop}", "namespace: argocd}");
+  const inProject = (name: string, folder: string): string => toYaml(application(name, folder)).replace('"default"', "team");
+  const tree = {
+    "root.yaml": toYaml(application("root", "apps")),
+    "apps/web.yaml": inProject("web", "web"),
+    "apps/mail.yaml": toYaml(application("mail", "mail")),
+    "web/settings.yaml": settings("a"),
+    "mail/claim.yaml": claim("1Gi"),
+  };
+  const chart = {
+    "projects.yaml": toYaml(application("projects", "chart")),
+    "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+    "chart/values.yaml": '{"dns": "None", "allowed": "shop"}\n',
+    "chart/templates/project.yaml": project("{{ .Values.allowed }}"),
+  };
+  test.each<[string, Record<string, string>, Tree]>([
+    ["beside them", { "apps/project.yaml": project("shop") }, { "apps/project.yaml": project("shop-*") }],
+    ["applied by hand", { "project.yaml": project("shop") }, { "project.yaml": project("shop-*") }],
+    ["from a chart", chart, { "chart/values.yaml": '{"dns": "None", "allowed": "shop-*"}\n' }],
+  ])("%s", async (_, files, change) => {
+    for (const flags of ["", " --changed-since main"]) {
+      const { stdout } = await runAfter({ ...tree, ...files }, change, `check -R -f . -o json${flags}`);
+      const { units, findings }: JsonReport = JSON.parse(stdout);
+      expect(findings.map(({ code }) => code)).toEqual(["project-refuses"]);
+      expect(units.map(({ name }) => name)).not.toContain("mail");
+    }
+  });
 });
 
 test("Helm deletes what its last release had", async () => {
