@@ -6,6 +6,7 @@ import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { cli } from "./cli.ts";
 import { liveCluster } from "./cluster.ts";
 import { folderWith } from "./folder.ts";
+import { startSession } from "./session.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
 
@@ -134,6 +135,17 @@ export function setUp({ before, after = before, spec, newSpec, project, version,
 export function run(commit: Commit, line: string): ReturnType<typeof cli> {
   const { tree, cluster } = setUp(commit);
   return cli(line, { cwd: folderWith(tree).root, client: cluster });
+}
+
+/** The diagnostics of one open file. */
+export async function showInEditor(commit: Commit, file: string): Promise<readonly string[]> {
+  const { tree, cluster } = setUp(commit);
+  const { session, open } = startSession(tree, { cluster });
+  open(file, tree[file] ?? "");
+  await session.waitForLiveReads(file);
+  const findings = await session.getDiagnostics(file);
+  session.dispose();
+  return findings.map(({ severity, message }) => `${severity}: ${message}`);
 }
 
 /** Lists the verdict, then the objects that are not unchanged, then the findings. */

@@ -17,11 +17,12 @@ import { readIgnoreDifferences } from "./ignoreDifferences.ts";
 import { compareWithLastSync } from "./lastSync.ts";
 import { getProjectName } from "./project.ts";
 import { getArgoPrunePolicy, hasAutomatedSync } from "./pruneOptions.ts";
-import { listResourceFilterWarnings } from "./settings.ts";
+import { listSettingsWarnings } from "./settings.ts";
 import { listApplicationSettlingEdits } from "./settlingEdits.ts";
 import { listSources } from "./source.ts";
 import { decideSync } from "./syncDecision.ts";
 import { findUnknownSyncOptions, hasSyncOption, readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
+import { listSyncWindowWarnings } from "./syncWindows.ts";
 import { findFirstSyncAnnotations, findTrackingApplication, findTrackingLabels } from "./tracking.ts";
 import { findHelmValuesKeyPath } from "./valuesKeys.ts";
 import { isVersionAtLeast } from "./version.ts";
@@ -131,7 +132,7 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
       ...checkFailOnSharedResource(request),
       ...checkHookType(request.manifest),
     ],
-    unmodelled: [...unmodelled, ...findUnknownSyncOptions(request), ...listResourceFilterWarnings(request)],
+    unmodelled: [...unmodelled, ...findUnknownSyncOptions(request), ...listSettingsWarnings(request), ...listSyncWindowWarnings(request)],
   };
 }
 

@@ -14,6 +14,7 @@ import { mayBeThisRepository } from "../sourceFolders.ts";
 import { expandApplicationSet } from "./applicationSet.ts";
 import { readBuildSettings } from "./buildSettings.ts";
 import { hasInClusterDestination } from "./cascade.ts";
+import { findPathRefusal } from "./invalidSpec.ts";
 import { getProjectName } from "./project.ts";
 import { renderApplication } from "./renderApplication.ts";
 import { locateRejection } from "./setRejection.ts";
@@ -80,7 +81,9 @@ async function declareApplication(application: Value, repository: Repository, ap
   const declaredSources = await Promise.all(sourceSpecs.map((source) => declareSource(source, application, repository)));
   const folder = declaredSources.find((source) => source.folder !== undefined)?.folder ?? "";
   const namespace = stringAt(applicationSet ?? application, "metadata", "namespace");
+  // The folder's files do not show what a refused path does, so that counts as an option.
   const hasOptions = (source: Value): boolean =>
+    findPathRefusal(valueAt(source, "path")) !== undefined ||
     [["kustomize"], ["directory", "include"], ["directory", "exclude"]].some((keys) => hasNonZeroValue(valueAt(source, ...keys)));
   const changesFields =
     sourceSpecs.some(hasOptions) || declaredSources.some(({ readMode }) => readMode === "chart" || readMode === "opaque");

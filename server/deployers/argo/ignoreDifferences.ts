@@ -3,7 +3,8 @@ import { listAt, stringAt, stringsAt, type Value } from "../../../shared/fieldpa
 import type { IgnoredFieldsPolicy, IgnoredFieldsRule } from "../../../shared/ownership/applyPolicy.ts";
 import { type ApplyRequest, describeController, identifyObject } from "../deployer.ts";
 import { maxFieldSelectors, parseJqPath, parseJsonPointer } from "../fieldSelectors.ts";
-import { matchesGlob, readResourceSettings } from "./settings.ts";
+import { matchesArgoGlob } from "../globs.ts";
+import { readResourceSettings } from "./settings.ts";
 import { readAppSyncOptions } from "./syncOptions.ts";
 
 export function readIgnoreDifferences(request: ApplyRequest): {
@@ -62,7 +63,7 @@ function ruleMatchesObject(rule: Value, request: ApplyRequest): boolean {
   // A new object gets the destination's namespace.
   if (request.live === undefined) identity.namespace ||= stringAt(request.controller?.value, "spec", "destination", "namespace") ?? "";
   return (
-    (["group", "kind"] as const).every((key) => matchesGlob(stringAt(rule, key) ?? "", identity[key])) &&
+    (["group", "kind"] as const).every((key) => matchesArgoGlob(stringAt(rule, key) ?? "", identity[key]) !== false) &&
     (["name", "namespace"] as const).every((key) => ["", identity[key]].includes(stringAt(rule, key) ?? ""))
   );
 }

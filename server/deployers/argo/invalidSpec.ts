@@ -1,6 +1,6 @@
 /** The specs and documents for which Argo CD syncs nothing of an Application. Counterparts in Go: `ValidatePermissions` and `ExplicitType`. */
 import path from "node:path";
-import { isMap, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { pathExists } from "../../files/repository.ts";
 import { toLocatedValue } from "../../render/kustomize/sources.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
@@ -23,6 +23,21 @@ export function refuseIncompleteSource(source: LocatedValue): void {
   if (url?.value === "") throwFailureAt(url, "its source has an empty repoURL", "Write the repository's address");
   if (chart?.value && (valueAt(source.value, "targetRevision") ?? "") === "")
     throwFailureAt(chart, "its chart has no targetRevision", "Add the chart's version");
+  const helmVersion = fieldAt(source, "helm", "version");
+  if (helmVersion?.value && !/^v[34]$|[{$]/.test(String(helmVersion.value)))
+    throwFailureAt(helmVersion, "Argo CD does not support this helm.version", "Remove it");
+  const pathField = chart?.value ? undefined : fieldAt(source, "path");
+  const refusal = findPathRefusal(pathField?.value);
+  if (pathField && refusal) throwFailureAt(pathField, ...refusal);
+}
+
+/** Flux would resolve such a path within the repository. Counterpart in Go: `Path` of util/app/path. */
+export function findPathRefusal(text: Value | undefined): readonly [reason: string, nextStep: string] | undefined {
+  if (typeof text !== "string") return undefined;
+  if (text.startsWith("/"))
+    return [`Argo CD refuses the absolute path ${text}`, `Drop the slash: write ${text.replace(/^\/+/, "") || '"."'}`];
+  const leavesRoot = /^\.\.(?:\/|$)/.test(path.posix.normalize(text));
+  return leavesRoot ? [`the path ${text} leaves the repository`, "Write it relative to the repository's root"] : undefined;
 }
 
 /** Options that hold only zero values do not count, because the controller removes them. */

@@ -1,38 +1,70 @@
 /** Where a live Application does not follow the commit: its ApplicationSet leaves it alone, or it does not watch the changed files. */
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { removeSelectedFields } from "../../../shared/ownership/comparison/normalize.ts";
+import type { FieldSelector } from "../../../shared/ownership/fieldSelector.ts";
 import type { GitOpsObject } from "../../files/gitOps.ts";
 import type { LastSyncFacts, UnitHistory } from "../deployer.ts";
 import { maxFieldSelectors, parseJqPath, parseJsonPointer } from "../fieldSelectors.ts";
 import { parsePathGlob } from "../globs.ts";
+import { hasNonZeroValue } from "../locatedFields.ts";
 import { isDefaultBranch, looksPinned } from "../sourceFolders.ts";
 import { generatePathsKey } from "./annotations.ts";
 import { isRegistrySource, listSources } from "./source.ts";
 
 export async function compareWithLastSync(controller: GitOpsObject, history: UnitHistory): Promise<LastSyncFacts> {
-  const own = await findKeptSpec(controller, history);
+  const { own, gap: ruleGap } = await findKeptSpec(controller, history);
   const application = own === undefined || !isMap(controller.value) ? controller.value : new Map(controller.value).set("spec", own);
-  const [unwatchedEdits, gap] = [await listUnwatchedEdits(application, history), await findUnknownBranch(application, history)];
+  const [unwatchedEdits, gap] = [
+    await listUnwatchedEdits(application, history),
+    ruleGap ?? (await findUnknownBranch(application, history)),
+  ];
   return { ...(own !== undefined && { own }), ...(unwatchedEdits && { unwatchedEdits }), ...(gap && { gap }) };
 }
 
 /** The spec of a generated Application, if its set does not update it or keeps some of its live fields. */
-async function findKeptSpec({ generatedBy, value, name }: GitOpsObject, history: UnitHistory): Promise<Value | undefined> {
+async function findKeptSpec({ generatedBy, value, name }: GitOpsObject, history: UnitHistory): Promise<Pick<LastSyncFacts, "own" | "gap">> {
   const isNeverUpdated = /^create-(?:only|delete)$/.test(stringAt(generatedBy, "spec", "syncPolicy", "applicationsSync") ?? "");
-  const keyPaths = listAt(generatedBy, "spec", "ignoreApplicationDifferences")
+  const parsedSelectors = listAt(generatedBy, "spec", "ignoreApplicationDifferences")
     .filter((rule) => (stringAt(rule, "name") || name) === name)
     .flatMap((rule) => [...stringsAt(rule, "jsonPointers").map(parseJsonPointer), ...stringsAt(rule, "jqPathExpressions").map(parseJqPath)])
-    .slice(0, maxFieldSelectors)
-    .flatMap((selector) => (selector?.every((step) => typeof step === "string") ? [selector] : []));
-  const live = isNeverUpdated || keyPaths.length > 0 ? await history.fetchLiveController() : undefined;
-  if (live === undefined) return undefined;
-  const stored = isNeverUpdated ? live : keyPaths.reduce((application: Value, keys) => copyField(application, live, keys), value);
-  const spec = valueAt(stored, "spec") ?? null;
-  return equalValues(spec, valueAt(value, "spec") ?? null) ? undefined : spec;
+    .map((selector, index) => (index < maxFieldSelectors ? selector : undefined));
+  const live = isNeverUpdated || parsedSelectors.length > 0 ? await history.fetchLiveController() : undefined;
+  if (live === undefined) return {};
+  const selectors = parsedSelectors.filter((selector) => selector !== undefined);
+  const own = valueAt(isNeverUpdated ? live : keepIgnoredFields(value, live, selectors), "spec") ?? null;
+  const isSameSpec = (application: Value): boolean => equalValues(own, valueAt(application, "spec") ?? null);
+  const reason = "an expression in ignoreApplicationDifferences is not modelled, so the Application may keep some of its live fields";
+  const gap = { cause: "unsupported", reason, nextStep: "Write it as a plain path, or compare with the live Application" } as const;
+  return { ...(!isSameSpec(value) && { own }), ...(selectors.length < parsedSelectors.length && !isSameSpec(live) && { gap }) };
 }
 
-/** Copies a field, or its absence. A list is left alone, since the controller's merge patch replaces it as a whole. */
+/**
+ * The controller removes the ignored fields from both sides, and sends their difference as a merge patch. That replaces a list as a
+ * whole, so any other change in a list also drops its ignored fields.
+ */
+function keepIgnoredFields(generated: Value, live: Value, selectors: readonly FieldSelector[]): Value {
+  const [wanted, current] = [generated, live].map((application) => selectors.reduce(removeSelectedFields, application));
+  return selectors.reduce((application: Value, selector) => {
+    const keys: string[] = [];
+    for (const step of selector) {
+      if (typeof step !== "string" || [generated, live].some((side) => isList(valueAt(side, ...keys)))) break;
+      keys.push(step);
+    }
+    const [wantedValue, currentValue] = [wanted, current].map((side) => valueAt(side, ...keys));
+    return copyField(application, equalValues(dropZeroValues(wantedValue), dropZeroValues(currentValue)) ? live : wanted, keys);
+  }, generated);
+}
+
+/** The controller compares Go structs, which do not tell an empty field from a missing one. */
+function dropZeroValues(value: Value | undefined): Value {
+  if (value === undefined || !hasNonZeroValue(value)) return null;
+  if (!isMap(value)) return isList(value) ? value.map(dropZeroValues) : value;
+  return new Map([...value].flatMap(([key, child]) => (hasNonZeroValue(child) ? [[key, dropZeroValues(child)]] : [])));
+}
+
+/** Copies a field, or its absence. */
 function copyField(target: Value, source: Value | undefined, [key, ...remainingKeys]: readonly string[]): Value {
   if (key === undefined || !isMap(target)) return target;
   const [child, sourceChild] = [target.get(key), valueAt(source, key)];

@@ -7,10 +7,10 @@ import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { projectRefuses } from "../../rules/projectRefuses.ts";
 import type { ComparedStep, ComparedUnit, StepFinding } from "../comparedUnit.ts";
 import type { DeployerConfig } from "../deployer.ts";
-import { parsePathGlob } from "../globs.ts";
+import { matchesArgoGlob } from "../globs.ts";
 import { hasInClusterDestination } from "./cascade.ts";
-import { matchesGlob } from "./settings.ts";
 import { listSources } from "./source.ts";
+import { findInvalidWindow } from "./syncWindows.ts";
 
 export interface ProjectRefusal {
   /** A clause such as "AppProject team does not allow namespace shop". */
@@ -89,17 +89,28 @@ function findSourceRefusal(config: DeployerConfig, sources: readonly Value[]): P
   );
 }
 
-/** Judges by the AppProject as the commit leaves it. Where that is not planned, the repository's definition may replace the cluster's. */
-function checkProject(
-  { controller, settings, project: liveProject }: DeployerConfig,
-  check: ProjectCheck,
-  exception?: string,
-): ProjectRefusal | undefined {
+/** The refusal of every sync because of a window that Argo CD cannot parse. `isNew`: the cluster's AppProject does not have it yet. */
+export function findWindowRefusal(config: DeployerConfig): (ProjectRefusal & { readonly isNew: boolean }) | undefined {
+  const [invalid, ...others] = listProjects(config).map((project) => findInvalidWindow(valueAt(project, "spec"), config));
+  if (invalid === undefined || others.includes(undefined)) return undefined;
+  const isNew = findInvalidWindow(valueAt(config.project, "spec"), config) === undefined;
+  const reason = `Argo CD cannot parse ${invalid.setting} of a sync window in AppProject ${getProjectName(config.controller?.value)}`;
+  const blocksSync = !isNew || config.controller?.stored?.project !== undefined;
+  return { ...createRefusal(reason, invalid.advice, blocksSync ? undefined : "with the repository's AppProject", blocksSync), isNew };
+}
+
+/** The AppProject as the commit leaves it. Where that is not planned, the repository's definitions may replace the cluster's. */
+function listProjects({ controller, project }: DeployerConfig): readonly (Value | undefined)[] {
+  const storedSpec = controller?.stored?.project;
+  return storedSpec === undefined ? (controller?.writtenProjects ?? [project]) : [new Map([["spec", storedSpec]])];
+}
+
+function checkProject(config: DeployerConfig, check: ProjectCheck, exception?: string): ProjectRefusal | undefined {
+  const { controller, settings, project: liveProject } = config;
   // Global projects add to the lists of other projects.
   if (valueAt(settings, "data", "globalProjects") !== undefined) return undefined;
   const storedSpec = controller?.stored?.project;
-  const projects = storedSpec === undefined ? (controller?.writtenProjects ?? [liveProject]) : [new Map([["spec", storedSpec]])];
-  const [problem, ...otherProblems] = projects.map((project) => project && check(project));
+  const [problem, ...otherProblems] = listProjects(config).map((project) => project && check(project));
   if (!problem || otherProblems.some((other) => !other)) return undefined;
   const reason = `AppProject ${getProjectName(controller?.value)} does not allow ${problem.subject}`;
   const advice = `Change ${problem.field} of the AppProject, or use another project`;
@@ -137,16 +148,10 @@ function checkNamespace(project: Value, application: Value, namespace: string): 
 
 function allowsRepository(project: Value, url: string): boolean {
   const patterns = stringsAt(project, "spec", "sourceRepos");
-  const matches = (pattern: string): boolean | undefined => pattern === "*" || matchesRepository(normalizeUrl(pattern), normalizeUrl(url));
+  const matches = (pattern: string): boolean | undefined =>
+    pattern === "*" || matchesArgoGlob(normalizeUrl(pattern), normalizeUrl(url), true);
   const isDenied = patterns.some((pattern) => pattern.startsWith("!") && matches(pattern.slice(1)) === true);
   return !isDenied && patterns.some((pattern) => pattern.startsWith("!") || matches(pattern) !== false);
-}
-
-/** Undefined if the pattern cannot be evaluated. In Argo CD's globs, `**` matches slashes even within a segment. */
-function matchesRepository(pattern: string, url: string): boolean | undefined {
-  if (!/[*?[{]/.test(pattern)) return pattern === url;
-  if (/[?[{]/.test(pattern)) return undefined;
-  return matchesGlob(pattern, url) && (pattern.includes("**") || pattern.split("/").length === url.split("/").length);
 }
 
 function normalizeUrl(url: string): string {
@@ -157,8 +162,7 @@ function normalizeUrl(url: string): string {
 
 /** Matches a glob that `!` negates. One that cannot be evaluated allows the text. */
 function matchesPattern(pattern: string, text: string): boolean {
-  const glob = pattern.replace(/^!/, "");
-  const matches = /[?[{]/.test(glob) ? parsePathGlob(glob)?.test(text) : matchesGlob(glob, text);
+  const matches = matchesArgoGlob(pattern.replace(/^!/, ""), text);
   return matches === undefined || matches !== pattern.startsWith("!");
 }
 

@@ -1,15 +1,16 @@
 /** The cluster-wide settings in the ConfigMap argocd-cm that concern an apply. */
-import { isList, isMap, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { isList, isMap, listAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { matchesGoRegexp } from "../../../shared/schema/pattern.ts";
 import { type ApplyRequest, identifyObject } from "../deployer.ts";
+import { matchesArgoGlob } from "../globs.ts";
+import { parseFirstYamlValue } from "../locatedFields.ts";
 
 interface ArgoCmResourceSettings {
   /** The global ignore rules, converted to the form of an Application's `ignoreDifferences`. */
   readonly ignoreDifferences: readonly Value[];
   readonly exclusions: readonly Value[];
   readonly inclusions: readonly Value[];
+  readonly unreadableKey?: string | undefined;
 }
 
 export function readResourceSettings(argoConfigMap: Value | undefined): ArgoCmResourceSettings {
@@ -18,7 +19,6 @@ export function readResourceSettings(argoConfigMap: Value | undefined): ArgoCmRe
 }
 
 const ignoreDifferencesPrefix = "resource.customizations.ignoreDifferences.";
-const maxResourceFilters = 200;
 
 const parseSettings = memoize((data: ReadonlyMap<string, Value>): ArgoCmResourceSettings => {
   const legacyCustomizations = parseYaml(data.get("resource.customizations"));
@@ -37,38 +37,47 @@ const parseSettings = memoize((data: ReadonlyMap<string, Value>): ArgoCmResource
     const rule = parseYaml(text);
     return isMap(rule) ? [new Map(rule).set("group", group).set("kind", kind)] : [];
   });
-  const readFilters = (key: string): readonly Value[] => {
-    const filters = parseYaml(data.get(key));
-    return isList(filters) ? filters.slice(0, maxResourceFilters) : [];
+  return {
+    ignoreDifferences,
+    exclusions: listAt(parseYaml(data.get("resource.exclusions"))),
+    inclusions: listAt(parseYaml(data.get("resource.inclusions"))),
+    unreadableKey: [...data].find(([key, text]) => !isReadable(key, text))?.[0],
   };
-  return { ignoreDifferences, exclusions: readFilters("resource.exclusions"), inclusions: readFilters("resource.inclusions") };
 });
 
 export function parseYaml(text: Value | undefined): Value | undefined {
-  if (typeof text !== "string" || text.length > 200_000) return undefined;
-  // Nest the text under a key, since the manifest parser expects a top-level map and some settings are lists.
-  return valueAt(readDocumentsAsKubectl(`setting:\n  ${text.replaceAll("\n", "\n  ")}`).documents[0], "setting");
+  return typeof text !== "string" || text.length > 1_048_576 ? undefined : parseFirstYamlValue(text);
 }
+
+/** Whether Argo CD can decode a setting. If it cannot, it compares and syncs no Application. Counterpart in Go: `getComparisonSettings`. */
+function isReadable(key: string, text: Value): boolean {
+  const [, name, type, groupKind = ""] =
+    /^resource\.(exclusions|inclusions|compareoptions|customizations)(?:\.(\w+)\.(.+))?$/.exec(key) ?? [];
+  if (groupKind.split("_").length > 2) return false;
+  if (name === undefined || ["health", "actions", "useOpenLibs"].includes(type ?? "")) return true;
+  if (type !== undefined && !["ignoreDifferences", "ignoreResourceUpdates", "knownTypeFields"].includes(type)) return false;
+  const value = parseYaml(text);
+  const entries = name.endsWith("clusions") || type === "knownTypeFields" ? value : [value];
+  const hasLists = (entry: Value | undefined): boolean => listKeys.every((listKey) => isList(valueAt(entry, listKey) ?? []));
+  return value === null || (Array.isArray(entries) && entries.every((entry) => isMap(entry) && hasLists(entry)));
+}
+
+const listKeys = ["apiGroups", "kinds", "clusters", "jsonPointers", "jqPathExpressions", "managedFieldsManagers"];
 
 /**
  * Warns if resource.exclusions or resource.inclusions may make Argo CD skip the object. This is uncertain, since a filter can be limited to
- * cluster addresses that only Argo CD knows.
+ * cluster addresses that only Argo CD knows. Also warns of a setting that cannot be read.
  */
-export function listResourceFilterWarnings(request: ApplyRequest): readonly string[] {
-  const { exclusions, inclusions } = readResourceSettings(request.settings);
+export function listSettingsWarnings(request: ApplyRequest): readonly string[] {
+  const { exclusions, inclusions, unreadableKey } = readResourceSettings(request.settings);
+  if (unreadableKey !== undefined) return [`Argo CD may sync nothing: ${unreadableKey} of argocd-cm is malformed`];
   const { group, kind } = identifyObject(request);
   const matchesAny = (globs: readonly string[], text: string): boolean =>
-    globs.length === 0 || globs.some((glob) => matchesGlob(glob, text));
+    globs.length === 0 || globs.some((glob) => matchesArgoGlob(glob, text) !== false);
   const matchesFilter = (filter: Value): boolean =>
     matchesAny(stringsAt(filter, "apiGroups"), group) && matchesAny(stringsAt(filter, "kinds"), kind);
   if (exclusions.some(matchesFilter)) return [`Argo CD may skip it: resource.exclusions of argocd-cm has ${kind}`];
   return inclusions.length === 0 || inclusions.some(matchesFilter)
     ? []
     : [`Argo CD may skip it: resource.inclusions of argocd-cm lacks ${kind}`];
-}
-
-export function matchesGlob(glob: string, text: string): boolean {
-  return (
-    glob === text || (glob.includes("*") && matchesGoRegexp(`^${glob.replace(/[^\w*-]/g, "\\$&").replaceAll("*", ".*")}$`, text) !== false)
-  );
 }

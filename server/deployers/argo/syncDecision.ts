@@ -11,7 +11,7 @@ import type { ComparedUnitResult, DeployerConfig } from "../deployer.ts";
 import { getGroupKind } from "../inventory.ts";
 import { findComparisonError } from "./comparisonErrors.ts";
 import { predictArgoHook, readList, runsInSync } from "./hooks.ts";
-import { findApplicationRefusal, findObjectRefusal } from "./project.ts";
+import { findApplicationRefusal, findObjectRefusal, findWindowRefusal } from "./project.ts";
 import { findPruneOption, hasAutomatedOption, hasAutomatedSync } from "./pruneOptions.ts";
 import { listSources } from "./source.ts";
 import { findClosedWindow, findSkippedReconciliation, findStuckSync, findUnwatchedEdits } from "./syncHolds.ts";
@@ -77,7 +77,10 @@ function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome
     (certainRefusals[0] && { ...block("project", certainRefusals[0].reason), findings: certainRefusals.map(({ finding }) => finding) }) ??
     findDryRunError(config, steps) ??
     runWaves(config, unit);
-  return { ...outcome, findings: [...(outcome.findings ?? []), ...warnings.map(({ finding }) => finding)] };
+  // A commit that breaks a sync window stops the later syncs too, even if it starts none itself.
+  const windowRefusal = outcome.decision?.cause === "sync-window" ? undefined : findWindowRefusal(config);
+  const allWarnings = windowRefusal?.isNew ? [...warnings, windowRefusal] : warnings;
+  return { ...outcome, findings: [...(outcome.findings ?? []), ...allWarnings.map(({ finding }) => finding)] };
 }
 
 const maxRefusals = 20;

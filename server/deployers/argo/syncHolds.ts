@@ -4,10 +4,10 @@ import { formatList } from "../../../shared/ownership/words.ts";
 import type { ComparedStep, ComparedUnit } from "../comparedUnit.ts";
 import { type DeployerConfig, toControllerObject } from "../deployer.ts";
 import { generatePathsKey, skipReconcileKey, skipsReconciliation } from "./annotations.ts";
-import { getProjectName } from "./project.ts";
+import { findWindowRefusal, getProjectName } from "./project.ts";
 import { hasAutomatedSync } from "./pruneOptions.ts";
 import { block, isRefused, type SyncOutcome, startNothing } from "./syncOutcome.ts";
-import { isSyncCertain } from "./syncStatus.ts";
+import { isOutOfSync, isSyncCertain } from "./syncStatus.ts";
 import { isHeldBySyncWindow } from "./syncWindows.ts";
 
 export function findSkippedReconciliation(config: DeployerConfig): SyncOutcome | undefined {
@@ -41,7 +41,15 @@ export function findUnwatchedEdits(config: DeployerConfig, steps: readonly Compa
 
 /** The sync follows by itself, so its failures stay errors and its deletions stay announced. */
 export function findClosedWindow(config: DeployerConfig, { steps, now }: ComparedUnit): SyncOutcome | undefined {
-  if (!isSyncCertain(config, steps) || !isHeldBySyncWindow(config, now)) return undefined;
+  if (!isSyncCertain(config, steps)) return undefined;
+  const refusal = findWindowRefusal(config);
+  if (refusal?.blocksSync) {
+    // The error goes to a changed object, since the Application's file need not be open.
+    const step = steps.find(isOutOfSync);
+    const findings = [{ ...refusal.finding, ...(step && { step }) }];
+    return { ...block("sync-window", refusal.reason), findings, race: "That happens once the sync window is corrected" };
+  }
+  if (!isHeldBySyncWindow(config, now)) return undefined;
   const reason = `the sync windows of AppProject ${getProjectName(config.controller?.value)} allow no sync now`;
   const { decision } = hasAutomatedSync(config) ? startNothing("sync-window", "stays-out-of-sync", reason) : block("sync-window", reason);
   return { decision, runs: isRefused, race: "That happens once a sync window allows it" };

@@ -6,9 +6,13 @@ import {
   claim,
   config,
   createApplication,
+  createManifest,
+  createProject,
   type Json,
   print,
+  run,
   setUp,
+  showInEditor,
   summarizeReport,
   toLive,
 } from "../../support/argoCommit.ts";
@@ -33,9 +37,57 @@ test.each<[string, readonly Json[], string]>([
   ["the window is for other Applications", [{ kind: "deny", ...atNoon, applications: ["other"] }], syncs],
   ["it matches by namespace", [{ kind: "deny", ...atNoon, applications: ["other"], namespaces: ["shop"] }], heldByWindow],
   ["andOperator needs both", [{ kind: "deny", ...atNoon, applications: ["other"], namespaces: ["shop"], andOperator: true }], syncs],
-  ["its schedule is not understood", [{ kind: "allow", ...atNight, schedule: "at night" }], syncs],
+  ["it matches by a list of names", [{ kind: "deny", ...atNoon, applications: ["{mail,sh[a-o]?}"] }], heldByWindow],
+  ["its pattern is malformed", [{ kind: "deny", ...atNoon, applications: ["[a-z0-9]*"] }], syncs],
+  ["an unknown time zone is UTC", [{ kind: "deny", ...atNoon, timeZone: "Europe/Atlantis" }], heldByWindow],
+  ["so is one that only JavaScript knows", [{ kind: "deny", ...atNoon, timeZone: "PST" }], heldByWindow],
+  ["the schedule has its own zone", [{ kind: "deny", ...atNight, schedule: "CRON_TZ=Pacific/Auckland 0 22 * * *" }], heldByWindow],
+  ["a day that never comes is always open", [{ kind: "deny", ...atNight, schedule: "0 0 30 2 *" }], heldByWindow],
+  ["the day or the weekday is enough", [{ kind: "deny", ...atNoon, schedule: "0/15 11 1 * mon" }], heldByWindow],
+  ["a malformed one is for other Applications", [{ kind: "deny", ...atNoon, schedule: "at night", applications: ["other"] }], syncs],
+  ...["0 3 1 1 7", "0 3 * * 6-7", "0 3 * * FRI-SUN", "0 3 L * *", "@daily", "0 0 3 * * *", "*/0 * * * *", "TZ=Mars 0 3 * * *"].map(
+    (schedule): [string, Json[], string] => [schedule, [{ kind: "deny", ...atNight, schedule }], "blocked sync-window"],
+  ),
+  ["its duration is in days", [{ kind: "allow", ...atNoon, duration: "1d" }], "blocked sync-window"],
 ])("sync windows: %s", async (_, syncWindows, verdict) => {
   expect((await check({ before: [a], after: [editedA], project: { syncWindows } }))[0]).toBe(verdict);
+});
+
+const onSunday = { syncWindows: [{ kind: "deny", schedule: "0 3 1 1 7", duration: "1m", applications: ["*"] }] };
+
+test("a window that Argo CD cannot parse is an error, and a deletion is still announced", async () => {
+  const commit = { before: [a, claim()], after: [editedA], project: onSunday };
+  const { code, stdout } = await run(commit, "check -R -f .");
+  expect(stdout).toContain('Sync of shop will fail: Argo CD cannot parse the schedule "0 3 1 1 7" of a sync window in AppProject default');
+  expect([code, stdout.includes("may delete PersistentVolumeClaim")]).toEqual([1, true]);
+  expect((await showInEditor(commit, "app/all.yaml")).join()).toContain("error: Sync of shop will fail: Argo CD cannot parse the schedule");
+});
+
+test("a commit that breaks a window is an error even if it starts no sync, and one that mends it syncs", async () => {
+  const withProject = (spec: Json) => ({ "argo/project.yaml": print(createProject(spec)) });
+  expect(await check({ before: [a], files: withProject(onSunday) })).toEqual(["no-sync unchanged", "error project-refuses"]);
+  expect(await check({ before: [a], project: onSunday })).toEqual(["no-sync unchanged"]);
+  expect(await check({ before: [a], after: [editedA], project: onSunday, files: withProject({}) })).toEqual([syncs, "update a"]);
+});
+
+test.each<[Json, boolean]>([
+  [{ "resource.exclusions": "- kinds: [Event" }, true],
+  [{ "resource.exclusions": "kinds: [Event]" }, true],
+  [{ "resource.inclusions": "- kinds: ConfigMap" }, true],
+  [{ "resource.compareoptions": "ignoreAggregatedRoles" }, true],
+  [{ "resource.customizations.ignoreDifferences.apps_Deployment": "- /spec/replicas" }, true],
+  [{ "resource.customizations.ignoreDifference.all": "jsonPointers: [/status]" }, true],
+  [{ "resource.customizations.health.apps_v1_Deployment": "return {}" }, true],
+  [{ "resource.exclusions": "---\n- kinds: [Event]", "resource.inclusions": "", "resource.customizations.health.a.b_C": "a: [" }, false],
+])("argocd-cm has %j", async (settings, isMalformed) => {
+  const { code, stdout } = await run({ before: [a], after: [editedA], settings }, "check -R -f . --strict");
+  expect(stdout.includes(`${Object.keys(settings)[0]} of argocd-cm is malformed`)).toBe(isMalformed);
+  expect([stdout.includes("Syncs: shop"), code === 0]).toEqual([!isMalformed, !isMalformed]);
+});
+
+test("an ignore rule selects kinds by any glob", async () => {
+  const spec = { ignoreDifferences: [{ kind: "{Secret,ConfigMap}", jsonPointers: ["/data/level"] }] };
+  expect((await check({ before: [a], after: [editedA], spec }))[0]).toBe("no-sync unchanged");
 });
 
 test("a closed window still announces the deletion, and keeps an error", async () => {
@@ -145,4 +197,22 @@ test.each<[Json, string]>([
     spec: { generators: [{ list: { elements: [{ name: "shop" }] } }], template: { metadata: { name: "{{name}}" }, spec }, ...options },
   };
   expect((await check({ before: [a], files: { "argo/app.yaml": print(set), "new/a.yaml": print(editedA) } }))[0]).toBe(verdict);
+});
+
+test.each<[string, Json, string]>([
+  ["/spec/sources/0/path", {}, "no-sync unchanged"],
+  [".spec.sources[] | .path", {}, "no-sync unchanged"],
+  [".spec.sources[].targetRevision", {}, syncs],
+  // The list is replaced, and its item then has no path.
+  [".spec.sources[].path", { name: "renamed" }, "undefined undefined"],
+  ['.spec.sources[] | select(.path | startswith("a"))', {}, "undefined undefined"],
+])("an ApplicationSet ignores %s in a list whose item gets another path and %j", async (rule, fields, verdict) => {
+  const { spec } = createApplication({ source: undefined, sources: [{ ...source, path: "new", ...fields }] });
+  const ignoreApplicationDifferences = [{ [rule.startsWith("/") ? "jsonPointers" : "jqPathExpressions"]: [rule] }];
+  const set = createManifest("argoproj.io/v1alpha1", "ApplicationSet", "set", {
+    metadata: { name: "set", namespace: "argocd" },
+    spec: { generators: [{ list: { elements: [{}] } }], template: { metadata: { name: "shop" }, spec }, ignoreApplicationDifferences },
+  });
+  const files = { "argo/app.yaml": print(set), "new/a.yaml": print(editedA) };
+  expect((await check({ before: [a], spec: { source: undefined, sources: [source] }, files }))[0]).toBe(verdict);
 });
