@@ -324,7 +324,7 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
 }
 
 /** The findings whose words or fixes depend on what the user changed. Only they are worth running git for. */
-const codesNeedingMergeBase = new Set(["apply-conflict", "replaces-list", "takes-over", "image-rollback"]);
+const codesNeedingMergeBase = new Set(["apply-conflict", "replaces-list", "takes-over", "image-rollback", "ignored-field"]);
 
 /** Memoized, because every query of a file asks. */
 const needsMergeBase = memoize((analyses: readonly DocumentAnalysis[]): boolean =>

@@ -1,19 +1,25 @@
-import { findListsWithLostEdits } from "../../shared/ownership/ignoredFields.ts";
+import { isList } from "../../shared/fieldpath/value.ts";
+import { describeValueChange } from "../../shared/ownership/changeText.ts";
+import { type DiscardedEdit, listDiscardedEdits } from "../../shared/ownership/discardedEdits.ts";
+import { findIgnoredField, findListsWithLostEdits } from "../../shared/ownership/ignoredFields.ts";
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../../shared/ownership/missingIgnoredFields.ts";
-import { formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
-import type { Rule } from "./rule.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
+import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
- * The Flux Kustomization lists this field under `ignore`, but the file lacks it. Flux keeps the live value by writing it over the file's,
- * so the whole apply fails if the field is missing.
+ * An ignore rule stops your edit of this field, or makes the apply fail.
  *
- * This happens when `replicas` is removed from the file before the autoscaler has written it, and with parts of an atomic map, such as one
+ * With `ignore` in a Flux Kustomization, or `ignoreDifferences` and `RespectIgnoreDifferences=true` in Argo CD, the deployer sends the live
+ * value, so your edit never arrives. A rule for a field manager covers the whole of each atomic list that the manager has changed. For a
+ * field inside a list without a merge key, as any list of a custom resource is, Argo CD sends the whole live list. This is a warning, or
+ * information if nothing shows that the difference is your edit. A single value that another manager owns is reported only if it is.
+ *
+ * Flux fails if the file lacks an ignored field: `replicas` before the autoscaler has written it, or a part of an atomic map, such as one
  * key of a Service's `selector`. As long as nothing else of the object changes, Flux applies nothing: then this is a warning.
  *
- * What to do: write the field into the file, or have Flux ignore the map as a whole.
- *
- * Argo CD with `RespectIgnoreDifferences=true` has a related limit, which is a warning. When it ignores a field inside a list without a merge key,
- * as any list of a custom resource is, it sends the whole live list, and your other edits of that list are not applied.
+ * What to do: make your edit in the cluster too, or remove the rule. Write a missing field into the file, or have Flux ignore the map as a
+ * whole.
  */
 export const ignoredField: Rule = {
   code: "ignored-field",
@@ -44,5 +50,23 @@ export const ignoredField: Rule = {
         advice: "Sync once without the ignore rule, which also resets the ignored field",
       });
     }
+    for (const edit of listDiscardedEdits(snapshot).slice(0, maxFindings)) report(describeDiscardedEdit(snapshot, edit));
   },
 };
+
+const maxFindings = 20;
+
+function describeDiscardedEdit(snapshot: Snapshot, edit: DiscardedEdit): RuleFinding {
+  const { path, live, managers, isProven } = edit;
+  const values = snapshot.object.hasMaskedValues ? "" : ` (${describeValueChange(snapshot, edit)})`;
+  const ownerNames = managers.length === 0 ? undefined : formatOwnerNames(snapshot, managers);
+  const scope = ownerNames !== undefined && isList(live) ? `. That rule covers the whole list, which ${ownerNames} changed` : "";
+  return {
+    path,
+    severity: isProven ? "warning" : "information",
+    verdict: "keeps",
+    detail: `change ${formatShortFieldPath(path)}${values}: ${findIgnoredField(snapshot, path)?.because}${scope}`,
+    advice: `Make your edit in the cluster too, or remove the rule${ownerNames === undefined ? "" : `, which resets what ${ownerNames} set`}`,
+    managers,
+  };
+}

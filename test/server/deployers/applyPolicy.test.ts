@@ -107,11 +107,15 @@ test.each<[string, string, string, ...Edit[]]>([
   ["argo-roleref", "server-side", "server-side replace; warning immutable-field .roleRef", syncOption("ServerSideApply=true")],
   ["argo-ssa-turned-off", "", "client-side unchanged"],
   ["argo-unknown-field", "", `client-side unchanged; warning unknown-field ${web}.colour`],
-  ["flux-ignore-immutable", "", "server-side fail; error immutable-field .spec.selector"],
+  [
+    "flux-ignore-immutable",
+    "",
+    "server-side fail; error immutable-field .spec.selector; warning ignored-field .spec.template.metadata.labels.app",
+  ],
   [
     "flux-ignore-immutable",
     "with an unknown option",
-    "server-side notChecked; warning immutable-field .spec.selector",
+    "server-side notChecked; warning immutable-field .spec.selector; warning ignored-field .spec.template.metadata.labels.app",
     ["flux/ks.yaml", "prune:", "future:"],
   ],
 ])("%s %s", async (name, _, expected, ...edits) => {
