@@ -255,12 +255,10 @@ export function mergeCascadedRemovals(
   cascade: CascadedRemovals,
   gaps: readonly (NotCheckedReason | undefined)[],
 ): Removals {
+  const isExpected = ({ isRehashed, leftover }: RemovedObject): boolean => isRehashed === true && leftover === undefined;
   return {
-    objects: [...directRemovals.filter(({ isRehashed }) => !isRehashed), ...cascade.objects.filter(deletionLosesData)],
-    expected: [
-      ...cascade.objects.filter((removal) => !deletionLosesData(removal)),
-      ...directRemovals.filter(({ isRehashed }) => isRehashed),
-    ],
+    objects: [...directRemovals.filter((removal) => !isExpected(removal)), ...cascade.objects.filter(deletionLosesData)],
+    expected: [...cascade.objects.filter((removal) => !deletionLosesData(removal)), ...directRemovals.filter(isExpected)],
     cascadeKeysToRead: cascade.keysToRead,
     gaps: [...gaps, cascade.gap].filter((gap) => gap !== undefined),
   };

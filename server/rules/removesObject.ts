@@ -21,7 +21,9 @@ import type { Rule } from "./rule.ts";
  *
  * What was applied is read from the `Kustomization` or `Application` in the cluster, or from Helm's last release. Without that release, it is
  * the live objects with its annotations. If none of these is available, the plan says that deletions were not checked. A generated ConfigMap
- * or Secret that only gets another hash is listed in the plan, without a finding.
+ * or Secret that only gets another hash is listed in the plan, without a finding, unless the old one keeps an Application OutOfSync.
+ *
+ * If Argo CD tracks by label, it also prunes an object that was never in Git, because an operator copied that label to it.
  *
  * What to do: usually that is intended. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`.
  * That protects it from an upgrade only: an uninstall reads the annotation from the release, so suspend a `HelmRelease` before you remove it.
@@ -51,13 +53,14 @@ export function describePrunedObjects(
   const deletedObjects = objects.filter(({ notPrunedReason }) => notPrunedReason === undefined).sort(compareByDataLoss);
   const [firstDeletedObject] = deletedObjects;
   if (firstDeletedObject === undefined) {
-    const reason = objects[0]?.notPrunedReason;
-    const keptNames = objects.filter(({ notPrunedReason }) => notPrunedReason === reason).map(formatObjectName);
+    const { notPrunedReason: reason, origin, leftover } = objects[0] ?? {};
+    const keptNames = objects.filter((object) => object.notPrunedReason === reason && object.origin === origin).map(formatObjectName);
     return {
       path,
-      severity: "information",
+      severity: leftover?.severity ?? "information",
       verdict: "keeps",
-      detail: `delete ${formatList(keptNames)}, no longer in the files: ${reason}`,
+      detail: `delete ${formatList(keptNames)}, ${origin ?? "no longer in the files"}: ${reason}${leftover ? `. ${leftover.consequence}` : ""}`,
+      advice: leftover?.advice,
     };
   }
   const deletedNames = deletedObjects.map(

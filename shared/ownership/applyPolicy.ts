@@ -7,7 +7,7 @@ import type { ManagerIdentity } from "../apply/model.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { ComparisonPolicy } from "./comparison/model.ts";
 import type { FieldSelector } from "./fieldSelector.ts";
-import type { FindingStatement } from "./finding.ts";
+import type { FindingStatement, Severity } from "./finding.ts";
 
 /** How a deployer (Flux, Argo CD, Helm) applies an object. An absent property means that it behaves as `kubectl apply` does. */
 export interface ApplyPolicy {
@@ -165,6 +165,10 @@ export interface PrunePolicy {
   readonly sparedBy?: string;
   /** Advice on preventing the deletion if no annotation can prevent it. */
   readonly preventPruneAdvice?: string;
+  /** Where the object comes from, if it did not just leave the files: "left over from release shop". */
+  readonly origin?: string;
+  /** Set if it does harm that the object stays: the harm, and its cure. */
+  readonly leftover?: { readonly consequence: string; readonly advice: string; readonly severity?: Severity } | undefined;
 }
 
 export interface PrunedObject extends PrunePolicy {

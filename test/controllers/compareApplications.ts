@@ -1,6 +1,6 @@
 /** Compares the verdict that we give each Argo CD Application, and each ApplicationSet, with what the controllers did. */
 import type { UnitDecision } from "../../server/deployers/deployer.ts";
-import type { Plan } from "../../server/model/plan.ts";
+import type { Plan, PlanFinding } from "../../server/model/plan.ts";
 import { listFindings, willUnitFail } from "../../server/plan/summary.ts";
 import { getAt, listAt, type Manifest } from "./manifest.ts";
 import type { Outcome } from "./model.ts";
@@ -10,6 +10,8 @@ import { deploysElsewhere, findError, hasStartedSync, isOutOfSync, isSynced } fr
 type Verdict = "no-sync" | "syncs" | "blocked" | "stays-out-of-sync";
 
 export interface ApplicationComparison {
+  /** The predicted verdicts, other than "syncs" and "no sync", for which no finding gives a reason. */
+  readonly unexplained: readonly string[];
   /** One sentence per wrong verdict. */
   readonly verdicts: readonly string[];
   /** Those without a verdict whose plan admits a gap. Without a gap, a missing verdict is a wrong one. */
@@ -94,7 +96,16 @@ export function compareApplications(outcome: Outcome, plans: readonly Plan[]): A
         `Application ${name} is untouched, predicted ${changes.map(({ action, object }) => `${action} ${object.kind}`).join(", ")}`,
       );
   }
-  return { verdicts, unjudged, doubts, noise, judged, untouched };
+  return { verdicts, unjudged, doubts, noise, judged, untouched, unexplained: plans.flatMap((plan) => findUnexplainedVerdict(plan) ?? []) };
+}
+
+function findUnexplainedVerdict(plan: Plan): string | undefined {
+  const { verdict = "syncs", reason = "" } = plan.decision ?? {};
+  if (verdict === "syncs" || verdict === "no-sync") return undefined;
+  const givesReason = ({ severity, verdict: findingVerdict, code, message }: PlanFinding): boolean =>
+    message.includes(reason) ||
+    (verdict === "blocked" ? severity === "error" || findingVerdict === "fails" : message.includes("OutOfSync") || code === "random-value");
+  return listFindings([plan]).some(givesReason) ? undefined : `${plan.unit.name}: ${verdict} (${reason})`;
 }
 
 function explain(application: Manifest, plan: Plan | undefined): string {

@@ -16,6 +16,7 @@ describe.concurrent("recorded commits", () => {
     test(`${nameCase(recording)}: ${recording.recipe.steps.join(", ")}`, async () => {
       const { comparison } = await replayWithRenderings(recording, recording.renderings ?? {});
       expect(listDeviations(comparison)).toEqual(known[nameCase(recording)] ?? []);
+      expect(comparison.applications.unexplained).toEqual([]);
     });
   }
 });

@@ -2,7 +2,9 @@
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import { type DeployerConfig, describeController } from "../deployer.ts";
-import { readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
+import { compareOptionsKey } from "./comparison.ts";
+import { readAppSyncOptions, readObjectSyncOptions, splitOptions, syncOptionsKey } from "./syncOptions.ts";
+import { findLabelCopier } from "./tracking.ts";
 import { isVersionAtLeast } from "./version.ts";
 
 export function hasAutomatedSync({ controller }: DeployerConfig): boolean {
@@ -27,14 +29,37 @@ export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePo
   const unit = describeController(config.controller);
   const versionNote = appOption && `Only Argo CD 3.4 and later follow ${appOption} in an Application`;
   const isVersionKnown = isVersionAtLeast(config, 3, 4) !== undefined;
+  const notPrunedReason = findReasonNotExtra(config, live) ?? findReasonNotPruned(config, option);
+  const copier = findLabelCopier(live, config);
+  const origin = copier && `never in Git (${copier} gave it the tracking label of ${unit})`;
+  const isExtra = notPrunedReason !== undefined && findReasonNotExtra(config, live) === undefined && !isExtraneousIgnored(live);
+  const advice = copier ? `For Argo CD to leave it alone, ${trackByAnnotation}` : adviseOnExtraObject(config, option);
   return {
     tool: "Argo CD",
     unit,
-    notPrunedReason: findReasonNotExtra(config, live) ?? findReasonNotPruned(config, option),
+    notPrunedReason,
+    leftover: isExtra && option !== "Prune=confirm" ? { consequence: `That keeps ${unit} OutOfSync`, advice } : undefined,
     keepAnnotation: `${syncOptionsKey}: Prune=false`,
     sparedBy: "Application",
     ...(versionNote && (isVersionKnown ? { cause: `it is no longer part of ${unit}. ${versionNote}` } : { race: versionNote })),
+    ...(origin && {
+      origin,
+      cause: `it was ${origin}`,
+      keepsManualAnnotation: true,
+      preventPruneAdvice: `To keep it, ${trackByAnnotation}. Until then, annotate the live object with "${syncOptionsKey}: Prune=false"`,
+    }),
   };
+}
+
+const trackByAnnotation = "set application.resourceTrackingMethod: annotation in argocd-cm";
+
+function adviseOnExtraObject(config: DeployerConfig, option: string | undefined): string {
+  if (option === "Prune=false") return `Delete it by hand, or annotate the live object with "${compareOptionsKey}: IgnoreExtraneous"`;
+  return hasAutomatedSync(config) ? "Sync once with prune, or set automated.prune: true" : "Sync with prune";
+}
+
+function isExtraneousIgnored(live: Value | undefined): boolean {
+  return splitOptions(stringAt(live, "metadata", "annotations", compareOptionsKey)).includes("IgnoreExtraneous");
 }
 
 export function hasOwner(live: Value | undefined): boolean {

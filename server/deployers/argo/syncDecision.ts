@@ -96,7 +96,7 @@ function findReasonNotToSync(config: DeployerConfig, { steps, hasAllObjects, has
   if (!hasAutomatedSync(config)) return undefined;
   if (!hasAutomatedOption(config, "prune") && isKnown) {
     const reason = extraSteps.length > 0 ? describeExtraSteps(extraSteps) : "a change of managedNamespaceMetadata alone starts no sync";
-    return startNothing("prune-disabled", "stays-out-of-sync", reason);
+    return startNothing("prune-disabled", "stays-out-of-sync", reason, extraSteps.length > 0 ? undefined : "Start a sync by hand");
   }
   const lastPhase = findPhaseOfSameSync(config);
   if (lastPhase === "Failed" || lastPhase === "Error")
@@ -141,7 +141,7 @@ function runWaves(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
   if (!isSyncCertain(config, steps) && !hasChangedNamespaceMetadata(config)) return { decision: undefined, runs: () => true };
   if (obstacles.length === 0) {
     const isKnown = hasAllObjects && steps.every((step) => !step.isUncertain && step.action !== "notChecked");
-    return { decision: isKnown ? describeFinishedSync(config, steps) : undefined, runs: () => true };
+    return { decision: undefined, ...(isKnown && describeFinishedSync(config, steps)), runs: () => true };
   }
   const prunesLast = appOptions.includes("PruneLast=true");
   const waves = assignWaves(steps, prunesLast);

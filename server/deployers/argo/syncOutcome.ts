@@ -24,6 +24,11 @@ export function block(cause: UnitDecision["cause"], reason: string, nextStep?: s
   };
 }
 
-export function startNothing(cause: UnitDecision["cause"], verdict: NonNullable<UnitDecision["verdict"]>, reason: string): SyncOutcome {
-  return { decision: { action: "nothing", verdict, cause, reason }, runs: () => false };
+export function startNothing(
+  cause: UnitDecision["cause"],
+  verdict: NonNullable<UnitDecision["verdict"]>,
+  reason: string,
+  nextStep?: string,
+): SyncOutcome {
+  return { decision: { action: "nothing", verdict, cause, reason, ...(nextStep && { nextStep }) }, runs: () => false };
 }

@@ -4,8 +4,9 @@ import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
-import type { ComparedStep } from "../comparedUnit.ts";
-import { type DeployerConfig, isSameTrackingOwner, type UnitDecision } from "../deployer.ts";
+import { staysOutOfSync } from "../../rules/staysOutOfSync.ts";
+import type { ComparedStep, StepFinding } from "../comparedUnit.ts";
+import { type DeployerConfig, describeController, isSameTrackingOwner, type UnitDecision } from "../deployer.ts";
 import { getGroupKind, indexObjectKeys } from "../inventory.ts";
 import { awaitsDeletionConfirmation } from "./cascade.ts";
 import { compareOptionsKey } from "./comparison.ts";
@@ -58,22 +59,31 @@ export function describeExtraSteps(steps: readonly ComparedStep[]): string {
   return `it does not prune ${listNames(steps)}`;
 }
 
-export function describeFinishedSync(config: DeployerConfig, steps: readonly ComparedStep[]): UnitDecision {
+export function describeFinishedSync(
+  config: DeployerConfig,
+  steps: readonly ComparedStep[],
+): { readonly decision: UnitDecision; readonly findings: readonly StepFinding[] } {
   const sync = { action: "sync", cause: "changed" } as const;
   const unsettledSteps = steps.filter(({ role, facts }) => role === "member" && facts?.differsAfterApply);
-  const settled = describeSettledSync(config, steps);
-  if (unsettledSteps.length === 0) return { ...sync, ...settled };
+  const { advice, ...settled } = describeSettledSync(config, steps);
+  const detail = `${describeController(config.controller)} will stay OutOfSync: ${settled.reason}`;
+  const findings = advice === undefined ? [] : [{ rule: staysOutOfSync, verdict: "note", detail, advice } as const];
+  if (unsettledSteps.length === 0) return { decision: { ...sync, ...settled }, findings };
   const dependsOnChildren = unsettledSteps.every(({ facts }) => facts?.differsAfterOwnSync);
-  return {
+  const decision: UnitDecision = {
     ...sync,
     verdict: "stays-out-of-sync",
     reason: `${listNames(unsettledSteps)} will still differ`,
     ...(dependsOnChildren && { ifChildrenRest: { ...settled, children: unsettledSteps.map(({ object }) => object) } }),
   };
+  return { decision, findings };
 }
 
-/** How a sync ends after which each applied object equals its manifest. */
-function describeSettledSync(config: DeployerConfig, steps: readonly ComparedStep[]): Pick<UnitDecision, "verdict" | "reason"> {
+/** How a sync ends after which each applied object equals its manifest. It has `advice` if no finding of an object gives the reason. */
+function describeSettledSync(
+  config: DeployerConfig,
+  steps: readonly ComparedStep[],
+): Pick<UnitDecision, "verdict" | "reason"> & { readonly advice?: string } {
   const extraSteps = listExtraSteps(config, steps);
   const isKept = (step: ComparedStep): boolean =>
     step.role === "removal" && step.action !== "delete" && findReasonNotExtra(config, step.getLiveObject()) === undefined;
@@ -82,10 +92,18 @@ function describeSettledSync(config: DeployerConfig, steps: readonly ComparedSte
   const deletions = steps.filter(({ role, action }) => role === "removal" && action === "delete");
   const unconfirmedSteps = deletions.filter(({ getLiveObject }) => awaitsDeletionConfirmation(getLiveObject()));
   if (unconfirmedSteps.length > 0)
-    return { verdict: "stays-out-of-sync", reason: `deleting ${listNames(unconfirmedSteps)} waits for a confirmation` };
+    return {
+      verdict: "stays-out-of-sync",
+      reason: `deleting ${listNames(unconfirmedSteps)} waits for a confirmation`,
+      advice: 'Confirm it in Argo CD, or with "argocd app confirm-deletion"',
+    };
   const container = deletions.find((step) => takesMembersAlong(step, steps));
   if (container !== undefined)
-    return { verdict: "stays-out-of-sync", reason: `pruning ${formatObjectKey(container.object)} deletes objects that it still has` };
+    return {
+      verdict: "stays-out-of-sync",
+      reason: `pruning ${formatObjectKey(container.object)} deletes objects that it still has`,
+      advice: "Keep it in the files, or remove those objects too",
+    };
   const riskyStep = steps.find(({ role, facts }) => role === "member" && facts?.settlingRisk !== undefined);
   if (riskyStep !== undefined)
     return {

@@ -2,7 +2,11 @@
  * How Argo CD recognizes its objects: by an annotation (the default since 3.0), a label (before), or both. Where argocd-cm does not name the
  * method, the live object shows it. Counterpart in Go: `ResourceTracking`.
  */
+import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { has } from "../../../shared/fieldpath/set.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { decodeLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { type ApplyRequest, type DeployerConfig, identifyObject, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
 import { isVersionAtLeast } from "./version.ts";
 
@@ -12,11 +16,30 @@ const defaultTrackingLabel = "app.kubernetes.io/instance";
 const chartTrackingLabel = "argocd.argoproj.io/instance";
 
 export function findTrackingApplication(liveObject: Value, config: DeployerConfig): TrackingOwner | undefined {
+  if (hasCopiedTrackingId(liveObject, config)) return undefined;
   const instanceName =
     readTrackingId(liveObject)?.split(":")[0] ??
     findApplicationLabel(liveObject, config)?.[1] ??
     stringAt(liveObject, "metadata", "labels", chartTrackingLabel);
   return instanceName === undefined ? undefined : parseInstanceName(instanceName);
+}
+
+/** Whether the tracking annotation names another object, as when a controller copies it. Argo CD then neither compares nor prunes this one. */
+function hasCopiedTrackingId(liveObject: Value, { settings }: DeployerConfig): boolean {
+  const objectId = /^[^:]*:(.*)$/.exec(readTrackingId(liveObject) ?? "")?.[1];
+  if (objectId === undefined || readTrackingMethod(settings) === "label") return false;
+  const { group, kind, namespace, name } = identifyObject({ manifest: liveObject, live: undefined });
+  // A cluster-scoped object is recorded with the destination's namespace.
+  return !objectId.startsWith(`${group}/${kind}:${namespace && `${namespace}/`}`) || !objectId.endsWith(`/${name}`);
+}
+
+/** Names who gave an object the Application's tracking label, if Argo CD has never written to that object. */
+export function findLabelCopier(liveObject: Value, config: DeployerConfig): string | undefined {
+  const [key] = findApplicationLabel(liveObject, config) ?? [];
+  if (key === undefined || readTrackingId(liveObject) !== undefined) return undefined;
+  const live = decodeLiveObject(liveObject);
+  const owner = live.managedFields.find(({ fields }) => has(fields, fieldPath("metadata", "labels", key)));
+  return owner === undefined || hasArgoFieldManager({ live }) ? undefined : getManagerDisplayName(owner, { aliases: {} });
 }
 
 /** Returns the tracking labels that the next sync sets; undefined if they cannot be determined. */
