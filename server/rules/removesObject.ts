@@ -28,7 +28,7 @@ import type { Rule } from "./rule.ts";
  * What to do: usually that is intended. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`.
  * That protects it from an upgrade only: an uninstall reads the annotation from the release, so suspend a `HelmRelease` before you remove it.
  * With a `Kustomization` or `Application`, put the object back with `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`, and remove it
- * once that has been applied.
+ * once that has been applied. The Application then stays OutOfSync unless the object also has `argocd.argoproj.io/compare-options: IgnoreExtraneous`.
  */
 export const removesObject: Rule = {
   code: "removes-object",
@@ -102,8 +102,8 @@ export function deletionLosesData(object: PrunedObject): boolean {
 function adviseOnKeepingObject({ tool, keepAnnotation, keepsManualAnnotation, preventPruneAdvice }: PrunedObject): string {
   if (preventPruneAdvice !== undefined) return preventPruneAdvice;
   return keepsManualAnnotation
-    ? `To keep it, first annotate the live object with "${keepAnnotation}"`
-    : `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it`;
+    ? `To keep it, first annotate the live object with "${keepAnnotation}". The upgrade then leaves it behind, outside the release`
+    : `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it. ${tool} then no longer updates it`;
 }
 
 function buildKeepCommand({ live, keepAnnotation, keepsManualAnnotation }: PrunedObject, source: LiveSource): AdvisedCommand | undefined {

@@ -22,7 +22,7 @@ export const sharedObject: Rule = {
     const { name, keepAnnotation } = sharedWith;
     report({
       ...describeDoublyAppliedObject(object.kind, name),
-      advice: `To keep it only here, add "${keepAnnotation}" to it in both, apply both, then take it out of the other's files. Don't uninstall or delete ${name} for this`,
+      advice: `To keep it only here, add "${keepAnnotation}" to it in both, apply both, then take it out of the other's files and apply this one again. Don't uninstall or delete ${name} for this`,
     });
   },
 };

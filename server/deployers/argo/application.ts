@@ -7,7 +7,15 @@ import type { FindingStatement } from "../../../shared/ownership/finding.ts";
 import { argoDefaultManager, argoManager, kubectlClientSideManager } from "../../../shared/ownership/managers.ts";
 import type { ApplyMethod } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
-import { type ApplyRequest, type Deployer, type DeployerConfig, identifyObject, isSameTrackingOwner } from "../deployer.ts";
+import {
+  type ApplyRequest,
+  type ControllerObject,
+  type Deployer,
+  type DeployerConfig,
+  identifyObject,
+  isSameTrackingOwner,
+  type SettingsObjectKeys,
+} from "../deployer.ts";
 import { findArgoCascadingDeletion, listStatusResources } from "./cascade.ts";
 import { getArgoComparison } from "./comparison.ts";
 import { applicationDiscovery } from "./discovery.ts";
@@ -59,17 +67,19 @@ export const argoApplicationDeployer: Deployer = {
     automaticMigrationNote: "Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true",
     rollbackStep: "Remove ServerSideApply=true first, and sync once.",
   },
-  getSettingsObjectKeys({ namespace, value }) {
-    const toKey = (name: string): ObjectKey => ({ apiVersion: "v1", kind: "ConfigMap", namespace, name });
-    if (namespace === undefined) return {};
-    return {
-      settings: toKey("argocd-cm"),
-      parameters: toKey("argocd-cmd-params-cm"),
-      project: { apiVersion: "argoproj.io/v1alpha1", kind: "AppProject", namespace, name: getProjectName(value) },
-      workload: { apiVersion: "apps/v1", kind: "StatefulSet", namespace, name: "argocd-application-controller" },
-    };
-  },
+  getSettingsObjectKeys,
 };
+
+function getSettingsObjectKeys({ namespace, value }: ControllerObject): SettingsObjectKeys {
+  const toKey = (name: string): ObjectKey => ({ apiVersion: "v1", kind: "ConfigMap", namespace, name });
+  if (namespace === undefined) return {};
+  return {
+    settings: toKey("argocd-cm"),
+    parameters: toKey("argocd-cmd-params-cm"),
+    project: { apiVersion: "argoproj.io/v1alpha1", kind: "AppProject", namespace, name: getProjectName(value) },
+    workload: { apiVersion: "apps/v1", kind: "StatefulSet", namespace, name: "argocd-application-controller" },
+  };
+}
 
 /** Whether two Applications deploy from the same repositories to the same place, whatever their paths. */
 function hasSameTarget(a: Value, b: Value): boolean {
@@ -223,7 +233,7 @@ function checkFailOnSharedResource(request: ApplyRequest): readonly FindingState
     {
       verdict: "mayFail",
       detail,
-      advice: `Add "${syncOptionsKey}: Prune=false" to it in ${tracker.name}, sync that, then take it out of its files`,
+      advice: `Add "${syncOptionsKey}: Prune=false" to it in ${tracker.name}, sync that, and take it out of its files. Then remove the tracking annotation or label from the live object`,
     },
   ];
 }

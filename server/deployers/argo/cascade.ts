@@ -12,6 +12,10 @@ import { findTrackingApplication } from "./tracking.ts";
 
 const cascadingDeletionPolicy = { tool: "Argo CD", keepAnnotation: `${syncOptionsKey}: Delete=false` };
 
+/** Garbage collection deletes the Applications of a set, whatever their annotations. */
+const keepGeneratedAdvice =
+  "To keep it, keep the ApplicationSet. To keep only its resources, first apply preserveResourcesOnDeletion: true";
+
 export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   const hasFinalizer = stringsAt(owner, "metadata", "finalizers").some((name) =>
     /^resources-finalizer\.argocd\.argoproj\.io(?:\/|$)/.test(name),
@@ -27,7 +31,7 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
     // The controller cuts off a long list in the status, and records its real length.
     const isComplete = applicationKeys.length > 0 && applicationKeys.length >= Number(valueAt(owner, "status", "resourcesCount") ?? 0);
     return {
-      policy: cascadingDeletionPolicy,
+      policy: { ...cascadingDeletionPolicy, preventPruneAdvice: keepGeneratedAdvice },
       managedObjectKeys: isComplete ? applicationKeys : undefined,
       // Applying an Application from another file does not remove its owner reference.
       ignoresTracking: true,

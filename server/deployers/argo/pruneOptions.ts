@@ -22,6 +22,9 @@ export function findPruneOption(config: DeployerConfig, live: Value | undefined)
   return options.find((option) => option.startsWith("Prune="));
 }
 
+/** With `Prune=false` alone the Application stays OutOfSync, and deleting the Application would still take the object along. */
+const keepAdvice = `To keep it: undo this, annotate it with "${syncOptionsKey}: Prune=false,Delete=false" and "${compareOptionsKey}: IgnoreExtraneous", let Argo CD apply that, then remove it. Without the second, the Application stays OutOfSync`;
+
 export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePolicy {
   const option = findPruneOption(config, live);
   const appOption =
@@ -40,6 +43,7 @@ export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePo
     notPrunedReason,
     leftover: isExtra && option !== "Prune=confirm" ? { consequence: `That keeps ${unit} OutOfSync`, advice } : undefined,
     keepAnnotation: `${syncOptionsKey}: Prune=false`,
+    preventPruneAdvice: keepAdvice,
     sparedBy: "Application",
     ...(versionNote && (isVersionKnown ? { cause: `it is no longer part of ${unit}. ${versionNote}` } : { race: versionNote })),
     ...(origin && {

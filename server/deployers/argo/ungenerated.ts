@@ -22,7 +22,8 @@ export const applicationSetGenerator: ObjectGenerator = {
       unit: `ApplicationSet ${getName(applicationSet)}`,
       notPrunedReason: syncPolicy && `its ApplicationSet has applicationsSync: ${syncPolicy}`,
       keepAnnotation: "",
-      preventPruneAdvice: "To keep it: undo this, set syncPolicy.applicationsSync: create-update in the ApplicationSet, then remove it",
+      preventPruneAdvice:
+        "To keep it: undo this, set syncPolicy.applicationsSync: create-update in the ApplicationSet, then remove it. The set then deletes no Application, and this one keeps syncing its old source",
     };
   },
 };

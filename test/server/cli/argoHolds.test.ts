@@ -1,5 +1,6 @@
 /** The settings with which Argo CD starts no sync although the commit changes the Application's objects. */
 import { expect, test } from "vitest";
+import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import {
   type Commit,
   check,
@@ -215,4 +216,14 @@ test.each<[string, Json, string]>([
   });
   const files = { "argo/app.yaml": print(set), "new/a.yaml": print(editedA) };
   expect((await check({ before: [a], spec: { source: undefined, sources: [source] }, files }))[0]).toBe(verdict);
+});
+
+test("the advice to keep a claim ends Synced", async () => {
+  const commit = { before: [a, claim()], after: [a] };
+  const { findings }: JsonReport = JSON.parse((await run(commit, "check -R -f . -o json")).stdout);
+  const advice = findings[0]?.advice ?? "";
+  const annotations = Object.fromEntries([...advice.matchAll(/"argocd\.argoproj\.io\/([\w-]+): ([^"]+)"/g)].map((match) => match.slice(1)));
+  expect((await check({ before: [a, claim(annotations)], after: [a] }))[0]).toBe("no-sync unchanged");
+  expect((await check({ before: [a, claim({ "sync-options": "Prune=false" })], after: [a] }))[0]).toMatch(/^stays-out-of-sync/);
+  expect((await showInEditor(commit, "app/all.yaml")).join()).toContain(advice);
 });
