@@ -57,7 +57,7 @@ const forceOptionsByPattern: readonly (readonly [RegExp, string])[] = [
 
 function explainError({ object, path, cause }: ApplyError, matches: readonly ErrorSourceMatch[], forceOption: string): ExplainedError {
   const objectName = [object.kind ?? [], [object.namespace ?? [], object.name ?? []].flat().join("/")].flat().join(" ");
-  const { reason, advice } = "manager" in cause ? explainConflict(cause, forceOption) : cause;
+  const { reason, advice } = "manager" in cause ? explainConflict(cause, forceOption, object.kind === "Secret") : cause;
   const subject = "isSentence" in cause ? "" : [objectName, path ?? ""].filter((part) => part !== "").join(": ") || "An object";
   return {
     summary: toSanitizedLine(`${subject} ${reason}`.trim()),
@@ -69,10 +69,14 @@ function explainError({ object, path, cause }: ApplyError, matches: readonly Err
   };
 }
 
-function explainConflict(owner: ManagerIdentity, forceOption: string): { readonly reason: string; readonly advice: string } {
+function explainConflict(
+  owner: ManagerIdentity,
+  forceOption: string,
+  isSecret: boolean,
+): { readonly reason: string; readonly advice: string } {
   const name = getManagerDisplayName(owner, { aliases: {} });
   const reason = `is owned by ${name}${name.includes(`"${owner.manager}"`) ? "" : ` (field manager "${owner.manager}")`}`;
-  const controllerAdvice = "Leave the field out of the manifest, or use the live value. After a forced apply it would be written again";
+  const controllerAdvice = `Leave the field out of the manifest${isSecret ? "" : ", or use the live value"}. After a forced apply it would be written again`;
   if (isPlatformManager(owner.manager)) return { reason, advice: controllerAdvice };
   const migrationAdvice = `An earlier client-side apply left this entry. Preview the takeover with kubectl ownership migrate, or use ${forceOption}`;
   const deployerAdvice = `Deploy this field from one place only. If that deployment is retired, take the field over with ${forceOption}`;
@@ -86,6 +90,8 @@ function explainConflict(owner: ManagerIdentity, forceOption: string): { readonl
   };
   return {
     reason,
-    advice: adviceByManagerKind[findKnownManager(owner)?.kind ?? "program"] ?? `Use the live value, or overwrite it with ${forceOption}`,
+    advice:
+      adviceByManagerKind[findKnownManager(owner)?.kind ?? "program"] ??
+      `${isSecret ? "Leave the field out" : "Use the live value"}, or overwrite it with ${forceOption}`,
   };
 }

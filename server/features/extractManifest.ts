@@ -65,7 +65,9 @@ export function extractManifestOfManager(
   const manifest = redact(
     orderKeysForDisplay(selectFields({ value: object, type: liveObject.kind.type }, fields, applyEntry === undefined)),
   );
-  const note = hasMaskedValues ? "# Secret values are hidden. Fill in each REPLACE before you apply this.\n" : "";
+  const note = hasMaskedValues
+    ? "# Secret values are hidden. Fill in each REPLACE before you apply this, and keep the file out of Git.\n"
+    : "";
   return { text: note + printYaml(manifest, { indent: 2, indentSeq: true }) };
 }
 

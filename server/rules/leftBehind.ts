@@ -15,7 +15,7 @@ import {
 } from "../../shared/ownership/leftovers.ts";
 import { getManagerDisplayName, writesWholeObjects } from "../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { pluralize } from "../../shared/ownership/words.ts";
+import { capitalize, pluralize } from "../../shared/ownership/words.ts";
 import { listValueChildren, typeAtPath } from "../../shared/typed/atPath.ts";
 import { adviseAddingField } from "./advice/charts.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
@@ -51,7 +51,8 @@ function describeLeftoverFields(snapshot: Snapshot, group: NonEmptyArray<FieldLe
   const managers = [...new Set(group.map(({ owner }) => owner))];
   const leftoverText = `${describeFieldGroup(group, firstLeftover.live)}, left over from ${nameFormerAppliers(snapshot, firstLeftover)}`;
   const pronoun = pluralize(group.length, "it", "them");
-  const finding = { path: firstLeftover.path, managers, advice: `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun)}` };
+  const keepInstruction = adviseAddingField(snapshot, pronoun, firstLeftover.path);
+  const finding = { path: firstLeftover.path, managers, advice: `To keep ${pronoun}, ${keepInstruction}` };
   if (isEntryAdoptedByApplier(snapshot, firstLeftover.owner))
     return { ...finding, verdict: "changes", detail: `delete ${leftoverText}: ${snapshot.policy?.managerAdoption?.because}` };
   if (isPreviousDeployersEntry(snapshot, firstLeftover.owner))
@@ -59,7 +60,7 @@ function describeLeftoverFields(snapshot: Snapshot, group: NonEmptyArray<FieldLe
       ...finding,
       verdict: "keeps",
       detail: `delete ${describeLeftoverItems(snapshot, group)}, left over from ${nameDeployer(snapshot, firstLeftover.owner)}`,
-      advice: `Add ${pronoun} to the file, or hand the old fields over so that the next apply deletes ${pronoun}`,
+      advice: `${capitalize(keepInstruction)}, or hand the old fields over so that the next apply deletes ${pronoun}`,
       command: buildHandOverCommand(snapshot, firstLeftover.owner),
     };
   if (firstLeftover.isFromClientSide)
@@ -68,7 +69,7 @@ function describeLeftoverFields(snapshot: Snapshot, group: NonEmptyArray<FieldLe
     ...finding,
     verdict: "keeps",
     detail: `delete ${leftoverText}`,
-    advice: `Remove ${pronoun} with kubectl edit, or ${adviseAddingField(snapshot, pronoun)}`,
+    advice: `Remove ${pronoun} with kubectl edit, or ${keepInstruction}`,
   };
 }
 

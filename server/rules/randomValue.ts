@@ -10,7 +10,7 @@ import type { Rule } from "./rule.ts";
  * Annotations and labels are not reported, since a random one is the usual way to restart pods. Nor is the `caBundle` of a generated
  * certificate.
  *
- * What to do: set the value in your values, or name an existing Secret if the chart has an option for that. In a chart of your own, read the
+ * What to do: name an existing Secret if the chart has an option for that, or pass the value from outside Git. In a chart of your own, read the
  * live value with `lookup`. Under Argo CD, add the field to `ignoreDifferences` instead, with the sync option `RespectIgnoreDifferences=true`.
  * That does not help a hook, which is created anew at each sync.
  */
@@ -29,7 +29,10 @@ export const randomValue: Rule = {
       path: firstField.path,
       verdict: "changesRepeatedly",
       detail: `replace ${formatFieldPaths(fields)} of ${snapshot.object.kind} ${snapshot.object.name} with ${pluralize(fields.length, "a new random value", "new random values")}`,
-      advice: `To keep ${pronoun}, set ${pronoun} in your values, or ${option ?? "use an existing Secret if the chart allows"}`,
+      advice:
+        snapshot.object.kind === "Secret"
+          ? `To keep ${pronoun}, ${option ?? `use an existing Secret if the chart allows, or pass ${pronoun} in values that are not in Git`}`
+          : `To keep ${pronoun}, set ${pronoun} in your values, or ${option ?? "use an existing Secret if the chart allows"}`,
       isAboutUnknownInput: true,
     });
   },

@@ -15,6 +15,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { adviseOnOverwrite } from "./advice/overwrite.ts";
+import { isSecretData } from "./advice/secrets.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -85,12 +86,12 @@ function explainDifference(snapshot: Snapshot, field: UnsettledField): Omit<Find
     case "mutated":
       return {
         detail: `an admission webhook changes ${name}${describeValues(snapshot, field)}`,
-        advice: "Write the live value, or ignore the field",
+        advice: isSecretData(snapshot, path) ? "Ignore the field" : "Write the live value, or ignore the field",
       };
     case "kept":
       return {
         detail: `the apply leaves ${name} as it is in the cluster${describeValues(snapshot, field)}`,
-        advice: "Write the live value, or correct it in the cluster",
+        advice: isSecretData(snapshot, path) ? "Correct it in the cluster" : "Write the live value, or correct it in the cluster",
       };
     case "rewritten": {
       const conflict = findContestedField(snapshot, path)?.conflict;

@@ -11,6 +11,7 @@ import { findUnknownInputAffecting } from "../../shared/ownership/unknownInputs.
 import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import type { FieldSource, RenderedObject } from "../render/model.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
+import { isSecretData } from "../rules/advice/secrets.ts";
 import { adviseSafeResolution, applyConflict, describeConflict, getForceOptionUnlessAutoscaled } from "../rules/applyConflict.ts";
 import { editedByHand } from "../rules/editedByHand.ts";
 import { nullValue } from "../rules/nullValue.ts";
@@ -172,7 +173,7 @@ export function describeHowToPatchChart({ unit }: UnitBuild, { chartEntry }: Ren
 /** Whether the rule has no better advice for this conflict than to write the live value. */
 function advisesWritingLiveValue(snapshot: Snapshot, code: string, conflict: FieldConflict): boolean {
   const { live, managers } = conflict;
-  if (live === undefined) return false;
+  if (live === undefined || isSecretData(snapshot, conflict.path)) return false;
   if (code === applyConflict.code) return adviseSafeResolution(snapshot, conflict) === undefined;
   if (code !== takesOver.code && code !== replacesList.code) return false;
   return advisePlatformOptOut(snapshot, managers) === undefined && !managers.every((owner) => findKnownManager(owner)?.kind === "deployer");

@@ -1,7 +1,9 @@
 /** Tells which deletions and recreations destroy stored data, so that findings say so and no advice leads there. */
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
+import { listFilledSecretKeys } from "./secrets.ts";
 
 /** Describes the data that goes with a deleted object, as a suffix of its name; undefined if none does. */
 export function describeDataLostByDeletion(live: Value | undefined): string | undefined {
@@ -12,6 +14,11 @@ export function describeDataLostByDeletion(live: Value | undefined): string | un
       return stringAt(live, "spec", "persistentVolumeReclaimPolicy") === "Delete" ? " with its storage" : undefined;
     case "StatefulSet":
       return deletesClaims(live, "whenDeleted") ? " with its claims" : undefined;
+    case "Secret": {
+      const keys = listFilledSecretKeys(live);
+      const writers = new Set(keys.flatMap(({ owners }) => owners.map((owner) => getManagerDisplayName(owner, { aliases: {} }))));
+      return keys.length === 0 ? undefined : ` (${formatList([...writers])} wrote ${formatList(keys.map(({ key }) => key))} into it)`;
+    }
     case "Namespace":
       return " with all that is in it";
     case "CustomResourceDefinition":

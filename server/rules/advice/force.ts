@@ -1,13 +1,14 @@
 /** Finds the conflicts that force must not settle, and keeps all advice from leading there: force takes every conflict of an apply. */
-import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { type Finding, rewordFinding } from "../../../shared/ownership/finding.ts";
 import { findInjectedPlaceholders, isFilledByClusterIfOmitted } from "../../../shared/ownership/injectedFields.ts";
-import { findKnownManager } from "../../../shared/ownership/managers.ts";
+import { findKnownManager, isManualClient } from "../../../shared/ownership/managers.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import { deletesClaims } from "./dataLoss.ts";
+import { isEmptySecretValue, listFilledSecretKeys } from "./secrets.ts";
 
 /** A value of an injector that is longer than this is a certificate or a key, rather than a setting. */
 const maxSettingLength = 40;
@@ -25,6 +26,10 @@ export function isInjectedValue(snapshot: Snapshot, { path, managers, live }: Fi
 export function describeForceDamage(snapshot: Snapshot, conflict: FieldConflict): string | undefined {
   const { path, live, sent } = conflict;
   if (isInjectedValue(snapshot, conflict)) return `overwrite the injected ${formatShortFieldPath(path.slice(-1))}`;
+  const filledKeys = listFilledSecretKeys(getUpToDateLiveObject(snapshot.live));
+  const filled = filledKeys.find(({ key }) => equalPaths(path, fieldPath("data", key)));
+  if (filled !== undefined && (isEmptySecretValue(sent) || !filled.owners.every(({ manager }) => isManualClient(manager))))
+    return `overwrite ${filled.key}, which may have no other copy`;
   const cutsReplicas = printPath(path) === ".spec.replicas" && typeof live === "number" && typeof sent === "number" && sent < live;
   return cutsReplicas && deletesClaims(snapshot.object.value, "whenScaled") ? "cut replicas and delete claims" : undefined;
 }
@@ -41,7 +46,7 @@ export function createForceAdviceFilter(findings: readonly Pick<Finding, "forceD
     if (damage === undefined || finding.isForceLastResort || !advisesForce(finding)) return finding;
     const advice =
       finding.forceDamage === undefined
-        ? `Use the live value, or resolve the other conflict first: force would also ${damage}`
+        ? `${finding.advice?.startsWith("Leave") ? "Leave the field out" : "Use the live value"}, or resolve the other conflict first: force would also ${damage}`
         : `Don't force it: that would ${finding.forceDamage}`;
     return rewordFinding(finding, { advice });
   };
