@@ -189,6 +189,8 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
   if (policy?.unmodelled?.[0] !== undefined)
     return { cause: "unsupported", reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };
   if (kind.schemaSource === "deduced") return { cause: "no-schema", reason, nextStep: "Provide its CustomResourceDefinition" };
+  const inputStep = renderFacts?.unknownInputs?.find(({ name }) => reason.endsWith(name))?.nextStep;
+  if (inputStep !== undefined) return { cause: "unknown-input", reason, nextStep: inputStep };
   // Suggest Helm's dry run: this tool's own would send the same rendering, with the same unknown fields.
   if (policy?.tool === "Helm" && renderFacts?.unknownInputs)
     return { cause: "unknown-input", reason, nextStep: "Compare with helm upgrade --dry-run=server" };

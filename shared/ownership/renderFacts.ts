@@ -21,6 +21,8 @@ export const kubePatchInputName = "the version of Argo CD";
 export interface UnknownTemplateInput {
   /** The input's name, worded to follow "depends on" in a message. */
   readonly name: string;
+  /** How to make the input known, if a dry run would not. */
+  readonly nextStep?: string;
   /** The JSON pointers of the fields whose values, including all descendants, depend on this input. */
   readonly fields: readonly string[];
   /** The JSON pointers of the maps and lists to which this input may add keys or items. */

@@ -1,9 +1,43 @@
-/** Finds out which major version of Helm renders the charts. Helm 3 and 4 render some templates differently. */
+/** Chooses the Helm that renders a chart, and finds out its major version. Helm 3 and 4 render some templates differently. */
+import path from "node:path";
+import type { UnknownTemplateInput } from "../../../shared/ownership/renderFacts.ts";
 import { createLruCache } from "../../common/lruCache.ts";
-import { findTool, type Tool } from "../../files/findTool.ts";
+import { findProgramOutsideRoots } from "../../files/findProgram.ts";
+import { findTool, type Tool, toolPathEnvVariables } from "../../files/findTool.ts";
 import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 
-const majorByPath = createLruCache<string, Promise<number | undefined>>(8);
+/** The Helm that a controller renders with. */
+export interface DeployersHelm {
+  readonly tool: string;
+  readonly major: number;
+}
+
+/** The program that stands in for the usual one, or else the input that is unknown because none has the deployer's major version. */
+export type HelmChoice = { readonly program?: string; readonly mismatch?: Pick<UnknownTemplateInput, "name" | "nextStep"> };
+
+const majorByPath = createLruCache<string, Promise<number | undefined>>(16);
+
+/** A program that the user has named is never replaced, and none from the workspace is run. */
+export async function chooseHelm({ tool, major }: DeployersHelm, options: IsolationOptions): Promise<HelmChoice> {
+  const { env = process.env, roots } = options;
+  const ownMajor = await findHelmMajor(options);
+  if (ownMajor === major) return {};
+  const isNamed = Boolean(env[toolPathEnvVariables.helm]);
+  const folders = isNamed ? [] : (env.PATH ?? env.Path ?? "").split(path.delimiter);
+  const programs = [`helm${major}`, "helm"].flatMap((name) =>
+    folders.flatMap((folder) => findProgramOutsideRoots(name, roots, { PATHEXT: env.PATHEXT, PATH: folder }) ?? []),
+  );
+  for (const program of programs) if ((await findHelmMajor(withHelmProgram(options, program))) === major) return { program };
+  if (ownMajor === undefined) return {};
+  const nextStep = isNamed
+    ? `Name a Helm ${major} in ${toolPathEnvVariables.helm} or fieldOwnership.tools.helm`
+    : `Put Helm ${major} on the PATH, as helm${major}`;
+  return { mismatch: { name: `the Helm version: ${tool} has Helm ${major}, and this check Helm ${ownMajor}`, nextStep } };
+}
+
+export function withHelmProgram(options: IsolationOptions, program: string | undefined): IsolationOptions {
+  return program === undefined ? options : { ...options, env: { ...(options.env ?? process.env), [toolPathEnvVariables.helm]: program } };
+}
 
 export async function findHelmMajor(options: IsolationOptions): Promise<number | undefined> {
   const tool = await findTool("helm", options);

@@ -134,6 +134,7 @@ export function markUnknownFields(
         const demandedKeys = body && bodiesWithLookupChecks.has(body) ? listSecretKeys(value, input.fields) : [];
         return {
           ...input,
+          ...(input.name === inputs.release.helm?.mismatch?.name && inputs.release.helm.mismatch),
           ...(input.fields.some((field) => field === "" || identityPointers.has(field)) && { fields: [""], incomplete: [] }),
           ...(input.fields.includes("/kind") && kind === "lookup" && { decidesExistence: true }),
           ...((kind === "lookup" || kind === "time") && { isVolatile: true }),

@@ -7,6 +7,7 @@ import type { ResolvedProjectConfig } from "../../files/projectConfig.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import type { ChartIdentity } from "../chartIdentity.ts";
 import type { LocatedValue } from "../locatedValues.ts";
+import type { HelmChoice } from "./helmVersion.ts";
 
 export interface Release {
   /** The absolute path of the chart's folder or `.tgz`. With `remote`, its folder within that source: "" unless it is a Git repository. */
@@ -50,6 +51,8 @@ export interface Release {
   readonly hasUnknownVersion?: boolean;
   /** Set after rendering, by a deployer that upgrades only if this differs from the last release. */
   readonly identity?: ChartIdentity;
+  /** Set by the renderer, if it is known which Helm the deployer has. */
+  readonly helm?: HelmChoice;
   /** Overrides the cluster's capabilities. */
   readonly capabilities?: HelmCapabilities;
   /**

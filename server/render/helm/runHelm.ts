@@ -10,6 +10,7 @@ import { describeProgramFailure, type IsolationOptions, runIsolated, withPrivate
 import { createCapabilityFlags, hideUnservedApiVersions } from "./capabilities.ts";
 import { getChartFileText, packSubcharts } from "./chartFiles.ts";
 import { separateCrdFiles } from "./crdFiles.ts";
+import { withHelmProgram } from "./helmVersion.ts";
 import { plansHooks } from "./hooks.ts";
 import type { HelmInputs, HelmResult, HelmRunChanges } from "./model.ts";
 import { stdinLayerName } from "./storedValues.ts";
@@ -19,7 +20,7 @@ import { isValuesSchemaFile, makeOfflineSchema } from "./valuesSchema.ts";
 /** Runs Helm and returns its output or its failure. The promise rejects only if the signal aborts. */
 export async function runHelm(inputs: HelmInputs, changes: HelmRunChanges, options: IsolationOptions): Promise<HelmResult> {
   const { signal, maxMs } = options;
-  const tool = await findTool("helm", options);
+  const tool = await findTool("helm", withHelmProgram(options, inputs.release.helm?.program));
   if ("problem" in tool) return { stderr: "", notRunReason: tool.problem };
   const args = createArguments(inputs, changes);
   const stdinText = changes.values?.get(stdinLayerName) ?? inputs.layers.find(({ name }) => name === stdinLayerName)?.content;

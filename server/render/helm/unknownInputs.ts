@@ -81,6 +81,8 @@ export function findUnknownInputs(inputs: HelmInputs): readonly UnknownChartInpu
   // No taint analysis is needed: probe.ts finds the dependent fields by rendering with a different chart version.
   if (release.hasUnknownVersion) taintedInputs.push({ kind: "chartVersion", name: "the digest in the chart's version", bodies: [] });
   addInputIfUsed(/(?<![\w.$])now\b/, { kind: "time", name: "the time of the apply" });
+  if (release.helm?.mismatch)
+    addInputIfUsed(/\.HelmVersion\b|\bto(?:Yaml|Json) \$?\.Chart(?![.\w])/, { kind: "capabilities", ...release.helm.mismatch });
   if (capabilities.kubeVersion === undefined)
     addInputIfUsed(/\.KubeVersion\b/, {
       kind: "capabilities",
