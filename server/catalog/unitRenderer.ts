@@ -16,6 +16,7 @@ import { unitDiscoveries } from "../deployers/registry.ts";
 import type { ApplyDeclaration } from "../files/declarations.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
+import { findConfinedRoot, type GitSource } from "../files/readPolicy.ts";
 import { createChartRenderer } from "../render/helm/renderer.ts";
 import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";
 import { attachTemplateLocations, type LocatedValue } from "../render/locatedValues.ts";
@@ -49,6 +50,7 @@ interface RenderRecord {
   /** The declaring object as built. It has the namespace that an overlay sets, which a unit that fails to render needs too. */
   builtDeployer?: ApplyUnit["deployer"];
   isPinned: boolean;
+  gitSource?: GitSource;
 }
 
 /**
@@ -84,8 +86,11 @@ export function createUnitRenderer(
     }));
   });
 
-  const findRepositoryRoot = (target: string): string =>
-    files.getWorkspaceScope().repositoryRoots.find((root) => isWithin(target, root)) ?? target;
+  /** A folder outside of all repositories is its own root, unless the run is confined to one. */
+  const findRepositoryRoot = (target: string): string => {
+    const { repositoryRoots } = files.getWorkspaceScope();
+    return repositoryRoots.find((root) => isWithin(target, root)) ?? repositoryRoots.find(findConfinedRoot) ?? target;
+  };
   const buildRenderOptions = (unit: ApplyUnit, context: RenderContext) => ({
     ...context,
     roots: files.getWorkspaceScope().repositoryRoots,
@@ -144,13 +149,23 @@ export function createUnitRenderer(
         markPinned: () => {
           record.isPinned = true;
         },
+        markGitSource: (source, lacksIgnored) => {
+          record.gitSource = { ...source, isIgnored: lacksIgnored && !record.isSourceUncertain ? record.revisions.isIgnored : undefined };
+        },
+        getGitSource: () => record.gitSource,
         reportOmission: (problem) => void omissionsByMessage.set(problem.message, problem),
         classifyRef: (name) => record.revisions.classifyRef(repository.top, name),
-        renderChart: (request) => bindChartRenderer(workspaceUnit, record.isPinned ? sourceContext : context, repository.top)(request),
+        renderChart: (request) =>
+          bindChartRenderer(
+            workspaceUnit,
+            { ...(record.isPinned ? sourceContext : context), gitSource: record.gitSource },
+            repository.top,
+          )(request),
         buildKustomization: ({ folder, top }, overrides, generated) =>
           kustomizeRenderer.render(folder, {
             ...buildRenderOptions(unit, context),
             top,
+            gitSource: record.gitSource,
             overrides,
             loadsOutsideRoot: overrides.loadsOutsideRoot === true,
             cacheKey: unit.id,

@@ -6,20 +6,29 @@ import { markUnresolvedValues } from "../deployers/chartValues.ts";
 import type { UnitWorkspace } from "../deployers/discovery.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { countLevelsToCommonFolder, isWithin } from "../files/findFiles.ts";
-import { getErrorCode } from "../files/regularFile.ts";
-import { readTextWithin } from "../files/repository.ts";
+import { findReadRefusal, type GitSource, isLackedByDeployer, type ReadScope } from "../files/readPolicy.ts";
+import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
+import { pathExists } from "../files/repository.ts";
+import { decodeText } from "../files/textEncoding.ts";
 import { describeReadError } from "../render/kustomize/inputFiles.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering } from "../render/model.ts";
-import { throwRenderError, throwRenderErrorAt, toRenderProblem } from "../render/refusals.ts";
+import { throwRenderError, throwRenderErrorAt, toReadProblem, toRenderProblem } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import type { RenderedUnit } from "./renderings.ts";
 
 export interface UnitWorkspaceInputs
   extends Pick<
     UnitWorkspace,
-    "buildKustomization" | "renderChart" | "repository" | "markSourceUncertain" | "markPinned" | "reportOmission" | "classifyRef"
+    | "buildKustomization"
+    | "renderChart"
+    | "repository"
+    | "markSourceUncertain"
+    | "markPinned"
+    | "markGitSource"
+    | "reportOmission"
+    | "classifyRef"
   > {
   readonly files: WorkspaceFiles;
   /** The file that declares the unit. */
@@ -31,6 +40,8 @@ export interface UnitWorkspaceInputs
   readonly texts: Map<string, string>;
   /** Receives a note on what each remote Git branch or version range resolved to. */
   readonly notes: string[];
+  /** Returns what `markGitSource` has recorded. */
+  getGitSource(): GitSource | undefined;
   /** `parseObjects`, shared by the units of a run. */
   parse(file: string, text: string): readonly LocatedValue[];
 }
@@ -39,23 +50,33 @@ export interface UnitWorkspaceInputs
 const maxBytesPerUnit = 32 * 1024 * 1024;
 
 export function createUnitWorkspace(inputs: UnitWorkspaceInputs): UnitWorkspace {
-  const { files, repository, context, ancestorUnits, texts } = inputs;
+  const { files, repository, context, ancestorUnits, texts, getGitSource } = inputs;
   const { open = new Map<string, string>(), sources, signal } = context;
   const hasUnknownVariables = ancestorUnits[0]?.unit.declaration?.substitutesVariables === true;
   let bytesRead = 0;
 
-  async function readText(file: string, rootFolder: string): Promise<string | undefined> {
-    const name = path.basename(file);
-    let text: string | undefined;
-    try {
-      text = isWithin(file, rootFolder)
-        ? (open.get(file) ?? (await readTextWithin(file, rootFolder, maxBytesPerUnit - bytesRead)))
-        : undefined;
-    } catch (error) {
-      if (["ENOENT", "ENOTDIR", "ENOTFILE"].includes(getErrorCode(error))) return undefined;
-      throw new RenderError("broken", `${name} ${describeReadError(error)}`, inputs.file);
-    }
-    if (text === undefined) throw new RenderError("outside", `${name} lies outside of the repository`, inputs.file);
+  function throwReadError(file: string, error: unknown): never {
+    throw new RenderError("broken", `${path.basename(file)} ${describeReadError(error)}`, inputs.file);
+  }
+
+  /** False for an ignored file that the deployer builds without. Throws on any other refusal. */
+  async function mayRead(file: string, scope: ReadScope, field?: LocatedValue): Promise<boolean> {
+    const refusal = await findReadRefusal(file, scope).catch((error: unknown) => throwReadError(file, error));
+    if (refusal !== undefined && (refusal.cause !== "ignored" || refusal.effect !== "lacks"))
+      throwRenderError(toReadProblem(refusal, inputs.file, field));
+    return refusal === undefined;
+  }
+
+  async function readText(file: string, scope: ReadScope, field?: LocatedValue): Promise<string | undefined> {
+    // The user's own tools follow links, so a text that the user has given counts, wherever it came from.
+    const isGiven = scope.gitSource === undefined && open.has(file) && isWithin(file, scope.root);
+    if (!isGiven && !(await mayRead(file, scope, field))) return undefined;
+    const text =
+      open.get(file) ??
+      (await readRegularFile(file, maxBytesPerUnit - bytesRead).then(decodeText, (error: unknown) =>
+        ["ENOENT", "ENOTDIR", "ENOTFILE"].includes(getErrorCode(error)) ? undefined : throwReadError(file, error),
+      ));
+    if (text === undefined) return undefined;
     bytesRead += text.length;
     texts.set(file, text);
     return text;
@@ -76,7 +97,8 @@ export function createUnitWorkspace(inputs: UnitWorkspaceInputs): UnitWorkspace 
     for (const { file, distance } of filesByDistance) {
       if (distance > nearestDistance) break;
       if (files.index.isFragment(file)) return undefined;
-      const text = texts.get(file) ?? (await readText(file, repository.top)) ?? "";
+      // An object that the unit refers to need not come from Git: the user may have applied it.
+      const text = texts.get(file) ?? (await readText(file, { root: repository.top })) ?? "";
       matchingObjects.push(...inputs.parse(file, text).filter(({ value }) => matches(value)));
       if (matchingObjects.length > 0) nearestDistance = distance;
     }
@@ -97,7 +119,13 @@ export function createUnitWorkspace(inputs: UnitWorkspaceInputs): UnitWorkspace 
     markPinned: inputs.markPinned,
     reportOmission: inputs.reportOmission,
     classifyRef: inputs.classifyRef,
-    readText,
+    markGitSource: inputs.markGitSource,
+    readText: (file, root, requiredBy) => readText(file, { root, gitSource: getGitSource(), isOptional: !requiredBy }, requiredBy),
+    exists: async (file) =>
+      (open.has(file) || (await pathExists(file))) &&
+      !(await isLackedByDeployer(file, { root: repository.top, gitSource: getGitSource() })),
+    assertReadable: async (target, root, field, isOptional = false) =>
+      void (await mayRead(target, { root, gitSource: getGitSource(), isOptional }, field)),
     getFileText: (locatedValue) => texts.get(locatedValue.text.file) ?? "",
     async findObject(kind, name, namespace) {
       const hasKindAndName = (object: Value): boolean => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name;

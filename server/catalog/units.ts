@@ -11,6 +11,7 @@ import {
 } from "../deployers/applyUnit.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
 import type { ApplyDeclaration } from "../files/declarations.ts";
+import type { ReadRefusal } from "../files/readPolicy.ts";
 import { limitExceededCode } from "../files/regularFile.ts";
 import type { UnindexedPath } from "../files/unindexedPaths.ts";
 
@@ -39,6 +40,11 @@ export function createUnindexedUnit({ path: target, code }: UnindexedPath, repos
     reason,
     nextStep,
   });
+}
+
+/** Creates the unit for a file that was found in a folder and may not be read. */
+export function createRefusedFileUnit(file: string, { message, nextStep }: ReadRefusal, repositoryRoots: readonly string[]): ApplyUnit {
+  return createUnavailableUnit("refused", "kubectl", file, repositoryRoots, { cause: "unsupported", reason: message, nextStep });
 }
 
 function explainUnindexed(code: string): readonly [cause: string, nextStep: string] {

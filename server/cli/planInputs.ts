@@ -10,6 +10,7 @@ import type { Plan, PlanFinding, PlanOptions } from "../model/plan.ts";
 import { countActions, listFindings, listSentObjects } from "../plan/summary.ts";
 import { buildFails } from "../rules/buildFails.ts";
 import { openOwnershipService } from "../service/factory.ts";
+import { isInShard } from "../service/shards.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { createUnknownCluster, describeSimulation, openBase } from "./baseInputs.ts";
 import { correctGuessedRelease, hintIfReleaseNotInCluster } from "./chart.ts";
@@ -18,6 +19,7 @@ import type { CliEnvironment, PlanRun } from "./model.ts";
 import { listStderrNotes } from "./notes.ts";
 import { printLine } from "./printable.ts";
 import { createProgressLine } from "./progress.ts";
+import { confineToContent, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
 import { isSavedCluster, parseSavedCluster } from "./saved/format.ts";
 import { createMaskedSecretFilter, createReplayCluster } from "./saved/replay.ts";
 import { readCheckInputs } from "./subject.ts";
@@ -95,15 +97,31 @@ async function planWithSavedLiveFiles(
     for (const problem of problems) printNote(`error: ${problem}`);
   };
   const { unit } = subject;
-  const inputs = subject.inputs.filter(({ text }) => subject.inputs.length === 1 || !isSavedCluster(text));
-  if (fatalProblems.length > 0 || (inputs.length === 0 && unit === undefined)) return printErrors([...subject.problems, ...fatalProblems]);
+  const candidateInputs = subject.inputs.filter(({ text }) => subject.inputs.length === 1 || !isSavedCluster(text));
+  if (fatalProblems.length > 0 || (candidateInputs.length === 0 && unit === undefined))
+    return printErrors([...subject.problems, ...fatalProblems]);
 
   const repositoryRoots = findRepositoryRoots(
-    unit ? [path.resolve(cwd, unit.declaredAt.file)] : inputs.map((input) => input.path ?? subject.anchor),
+    unit ? [path.resolve(cwd, unit.declaredAt.file)] : candidateInputs.map((input) => input.path ?? subject.anchor),
     cwd,
   );
   const base = await openBase(options, repositoryRoots, environment);
   if (base !== undefined && "problem" in base) return printErrors([...subject.problems, base.problem]);
+  const endConfinement = base && confineToContent(base.revision, environment);
+  const closeBase = (): void => {
+    endConfinement?.();
+    base?.revision.close();
+  };
+  const { inputs, refused, ...screened } = await screenInputs(candidateInputs);
+  // The inputs of -k are the files that its build reads, and that reports them itself.
+  const refusalProblems = [
+    ...(options.kustomize === undefined ? screened.problems : []),
+    ...(await screenInputs([...savedLiveFiles.inputs, ...releaseManifests.inputs], true)).problems,
+  ];
+  if (refusalProblems.length > 0) {
+    closeBase();
+    return printErrors([...subject.problems, ...refusalProblems]);
+  }
   const inputProblems = subject.problems.filter((problem) => !base?.hadProblem(problem));
   printErrors(inputProblems);
   for (const problem of subject.problems) if (base?.hadProblem(problem)) printNote(`not counted, as in the base: ${problem}`);
@@ -131,7 +149,7 @@ async function planWithSavedLiveFiles(
     const units = await service.findUnits(inputs, {
       only: unit,
       whole: request.whole === true,
-      base,
+      base: base && { ...base, inputs: (await screenInputs(base.inputs)).inputs },
       shard: options.shard,
     });
     if (options.changedSince !== undefined)
@@ -165,8 +183,11 @@ async function planWithSavedLiveFiles(
   } finally {
     progress.clear();
     service.dispose();
-    base?.revision.close();
+    closeBase();
   }
+  for (const plan of planRefusedInputs(refused, plans, repositoryRoots, base?.revision))
+    if (isInShard(plan.unit, options.shard) && (!plan.isUnaffected || base?.keepsUnaffected))
+      (plan.isUnaffected ? unaffectedPlans : plans).push(applyScope(plan));
   const savedFileErrors = listSavedLiveParseErrors(plans, savedLiveFiles.inputs);
   const fileCount = new Set([...displayNamesByPath.keys(), ...plans.flatMap(({ objects }) => objects.map(({ file }) => file))]).size;
   const planRun = {

@@ -1,8 +1,10 @@
 /** The interfaces through which a deployer finds its apply units and passes them to the renderers. */
+
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
 import type { ListableCustomResource } from "../cluster/ports.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader, Repository } from "../files/declarations.ts";
+import type { GitSource } from "../files/readPolicy.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { DeployerBuildOptions } from "../render/kustomize/layerModel.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
@@ -62,8 +64,17 @@ export interface UnitWorkspace {
   readonly unsavedTexts: ReadonlyMap<string, string>;
   /** Whether a `${…}` left in the declaring object is a variable with an unknown value, rather than literal text. */
   readonly hasUnknownVariables: boolean;
-  /** Reads a file; undefined if it does not exist. `repositoryRoot` is the repository or checkout that must contain it. */
-  readText(file: string, repositoryRoot: string): Promise<string | undefined>;
+  /**
+   * Reads a file; undefined if it does not exist. `repositoryRoot` is the repository or checkout that must contain it. `requiredBy` is the
+   * field that cannot do without the file. If there is none, a file that the deployer does not get from Git counts as missing.
+   */
+  readText(file: string, repositoryRoot: string, requiredBy?: LocatedValue): Promise<string | undefined>;
+  /** Whether a path exists in the deployer's copy of the repository. */
+  exists(file: string): Promise<boolean>;
+  /** Throws if the read policy refuses a path. `field` is where that is reported, and `isOptional` is as in `ReadScope`. */
+  assertReadable(target: string, repositoryRoot: string, field: LocatedValue, isOptional?: boolean): Promise<void>;
+  /** Records that the files come from Git, which limits later reads. `lacksIgnored` is false if the deployer may get ignored files. */
+  markGitSource(source: Omit<GitSource, "isIgnored">, lacksIgnored: boolean): void;
   /** The whole text of the file in which a value is written. */
   getFileText(locatedValue: LocatedValue): string;
   /** Finds an object that the declaring one refers to: in the parent units' builds, else the nearest in the repository. */

@@ -2,10 +2,9 @@
 import path from "node:path";
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { isWithin } from "../files/findFiles.ts";
-import { pathExists } from "../files/repository.ts";
 import type { KustomizationFields } from "../render/kustomize/layerModel.ts";
 import { assembleLocatedList, assembleLocatedMap, getFields, type LocatedValue } from "../render/locatedValues.ts";
-import type { SourceFolder } from "./discovery.ts";
+import type { SourceFolder, UnitWorkspace } from "./discovery.ts";
 import { hasNonZeroValue, itemsAt } from "./locatedFields.ts";
 
 type KustomizationFieldUpdates = readonly (readonly [string, LocatedValue])[];
@@ -53,10 +52,14 @@ export function mergeImage(existingImage: LocatedValue, image: LocatedValue): Lo
 }
 
 /** Lists the kustomize `components` in a deployer's options, leaving out missing folders if `ignoreMissingComponents` is set. */
-export async function listComponents(options: LocatedValue | undefined, { folder, top }: SourceFolder): Promise<readonly LocatedValue[]> {
+export async function listComponents(
+  options: LocatedValue | undefined,
+  { folder, top }: SourceFolder,
+  { exists }: UnitWorkspace,
+): Promise<readonly LocatedValue[]> {
   const components = itemsAt(options, "components");
   if (valueAt(options?.value, "ignoreMissingComponents") !== true) return components;
   const folders = components.map(({ value }) => path.resolve(folder, String(value)));
-  const existenceFlags = await Promise.all(folders.map((component) => isWithin(component, top) && pathExists(component)));
+  const existenceFlags = await Promise.all(folders.map((component) => isWithin(component, top) && exists(component)));
   return components.filter((_, index) => existenceFlags[index]);
 }

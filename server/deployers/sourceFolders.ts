@@ -1,10 +1,12 @@
 /** Finds and lists the folder that a deployer's Git source names. */
+
 import path from "node:path";
 import { getOrCompute } from "../common/maps.ts";
 import { isWithin, toSlashes } from "../files/findFiles.ts";
 import { hasSameRepositoryName, isSameRepository } from "../files/gitUrls.ts";
 import { kustomizationNames } from "../files/kustomization.ts";
 import { listMissingSubmodules } from "../files/partialCheckout.ts";
+import type { GitSource } from "../files/readPolicy.ts";
 import { listFolder } from "../files/regularFile.ts";
 import { joinWithin, pathExists } from "../files/repository.ts";
 import { relocateSourcesToEntry } from "../render/kustomize/remoteEntries.ts";
@@ -14,6 +16,7 @@ import { createRenderProblemAt, throwFailureAt, throwRenderError, throwRenderErr
 import type { SourceFolder, UnitWorkspace } from "./discovery.ts";
 
 export interface GitFolder {
+  readonly readBy: Omit<GitSource, "isIgnored">;
   readonly url: string | undefined;
   readonly ref: string | undefined;
   /** Set if `ref` is a semver range that selects a tag; names the tool whose range rules apply. */
@@ -50,7 +53,12 @@ export async function openGitFolder(
   const isOwn = mayBeThisRepository(url, remotes);
   const isPinned = isOwn && url !== undefined && (await isPinnedRef(gitFolder, workspace));
   const folder = isOwn && !isPinned ? await repository.resolvePath(gitFolder.path) : undefined;
-  if (folder !== undefined) await checkSubmodules({ folder, top: repository.top }, gitFolder, errorLocation, workspace);
+  // A pipeline may commit what it generates to another branch.
+  workspace.markGitSource(gitFolder.readBy, isPinned || !isOwn || isDefaultBranch(ref));
+  if (folder !== undefined) {
+    await checkSubmodules({ folder, top: repository.top }, gitFolder, errorLocation, workspace);
+    await workspace.assertReadable(folder, repository.top, errorLocation);
+  }
   if (folder !== undefined && ((await pathExists(folder)) || [...unsavedTexts.keys()].some((file) => isWithin(file, folder))))
     return { folder, top: repository.top };
   // A branch must not be fetched, since that would hide a deleted folder.

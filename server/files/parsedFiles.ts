@@ -2,6 +2,7 @@
 
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { findMatchingFiles, isInSearchScope, resolvesInside } from "./findFiles.ts";
+import { findConfinedRoot, findInputRefusal } from "./readPolicy.ts";
 import { getErrorCode, limitExceededCode, readRegularFile, statRegularFile, type UnreadableFileHandler } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
@@ -45,7 +46,9 @@ export interface ParsedFileCacheOptions<T> {
   readonly maxTotalBytes: number;
   readonly onUnread: UnreadableFileHandler;
   /** Provides the value for an unreadable file, which is otherwise treated as missing. */
-  readonly createUnreadableValue?: (code: string) => T;
+  readonly createUnreadableValue?: (reason: string) => T;
+  /** As in `ReadScope`. */
+  readonly isUserSupplied?: boolean;
 }
 
 /** Kept below the size of Node's thread pool, so that a hung disk leaves one thread for DNS lookups. */
@@ -60,6 +63,7 @@ export function createParsedFileCache<T>({
   maxTotalBytes,
   onUnread,
   createUnreadableValue,
+  isUserSupplied,
 }: ParsedFileCacheOptions<T>): ParsedFileCache<T> {
   let cache: ReadonlyMap<string, ParsedFile<T>> = new Map();
 
@@ -73,6 +77,9 @@ export function createParsedFileCache<T>({
       if (allowedRoots !== undefined && !(await resolvesInside(file, allowedRoots))) return undefined;
       const stats = await statRegularFile(file);
       if (stats === undefined) return undefined;
+      const refusal = findConfinedRoot(file) === undefined ? undefined : await findInputRefusal(file, isUserSupplied);
+      if (refusal !== undefined)
+        return { fingerprint: refusal.cause, size: 0, modifiedAt: 0, parsedContent: createUnreadableValue?.(refusal.message) };
       const { mtimeMs, size } = stats;
       const fingerprint = `${mtimeMs}/${size}`;
       if (cachedFile?.fingerprint === fingerprint) return cachedFile;

@@ -159,8 +159,8 @@ function parseProjectConfig(text: string): ProjectConfig {
 /**
  * An unreadable config could name any cluster, so it is reported as an error and the files that it covers are not compared with a cluster.
  */
-function createUnreadableConfig(code: string): ProjectConfig {
-  const message = `it cannot be read (${code})`;
+function createUnreadableConfig(reason: string): ProjectConfig {
+  const message = `it cannot be read (${reason})`;
   return { text: "", rules: [], pathGlobs: [], problems: [{ severity: "error", message, range: { start: 0, end: 0 } }] };
 }
 

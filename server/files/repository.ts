@@ -1,11 +1,13 @@
 /**
  * Finds the repository that contains a file. Deployers' paths are relative to the repository root, which may be above the workspace folder.
  */
+
 import path from "node:path";
 import { getOrCompute } from "../common/maps.ts";
 import type { Repository } from "./declarations.ts";
-import { isWithin, listFolderAndAncestors, resolvesInside, toSlashes } from "./findFiles.ts";
-import { findStats, readRegularFile, resolveRealPath } from "./regularFile.ts";
+import { isWithin, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
+import { findReadRefusal } from "./readPolicy.ts";
+import { findStats, readRegularFile } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
 type RepositoryOnDisk = Omit<Repository, "folder" | "findObjects" | "findSetting">;
@@ -88,8 +90,7 @@ export function pathExists(file: string): Promise<boolean> {
   return findStats(file).then(Boolean);
 }
 
-/** Reads a file's text. Returns undefined if its real path is outside `folder`, and rejects if it cannot be read. */
-export async function readTextWithin(file: string, folder: string, limit: number = maxBytes): Promise<string | undefined> {
-  const isInside = await resolvesInside(file, [await resolveRealPath(folder)]);
-  return isInside ? decodeText(await readRegularFile(file, limit)) : undefined;
+/** Reads a file's text. Returns undefined if a build in `root` may not read it, and rejects if it cannot be read. */
+export async function readTextWithin(file: string, root: string): Promise<string | undefined> {
+  return (await findReadRefusal(file, { root })) ? undefined : decodeText(await readRegularFile(file, maxBytes));
 }

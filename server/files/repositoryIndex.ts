@@ -2,14 +2,17 @@
  * The index of what deployers apply in a workspace. Their objects can be anywhere, so all YAML files are searched
  * once; lookups then need no disk. Patches and templates declare nothing: what they produce is added with `setBuilt`.
  */
+
 import path from "node:path";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { createNameDeduplicator, getOrCompute, groupByEachKey } from "../common/maps.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader, Repository } from "./declarations.ts";
 import { countLevelsToCommonFolder, findMatchingFiles, isWithin, listFolderAndAncestors } from "./findFiles.ts";
+import { createIgnoreLookup } from "./ignoredFiles.ts";
 import { type IndexedObject, indexFile } from "./indexedFile.ts";
 import { type KustomizationIndex, kustomizationNames } from "./kustomization.ts";
 import { createParsedFileCache } from "./parsedFiles.ts";
+import { omitIgnored } from "./readPolicy.ts";
 import { limitExceededCode, type UnreadableFileHandler } from "./regularFile.ts";
 import { createRepositoryFinder } from "./repository.ts";
 
@@ -173,9 +176,11 @@ export function createRepositoryIndex({
       const filesKey = [...roots, ...filesWithObjects].join();
       if (!hasChanged && writtenDeclarations !== undefined && !hasListedFiles && indexedFilesKey === filesKey) return false;
       [indexedFilesKey, hasListedFiles] = [filesKey, false];
-      findRepository = createRepositoryFinder(roots, allowedRoots, (folder) => {
+      findRepository = createRepositoryFinder(roots, allowedRoots, async (folder) => {
         hasListedFiles = true;
-        return findMatchingFiles(["**/*.{yaml,yml,json}"], [folder], allowedRoots, onUnread);
+        const files = await findMatchingFiles(["**/*.{yaml,yml,json}"], [folder], allowedRoots, onUnread);
+        // A deployer's patterns match only what is in Git. In an untrusted workspace git is not run.
+        return allowedRoots === undefined ? omitIgnored(files, folder, createIgnoreLookup({ roots, env: process.env })) : files;
       });
       filesByName = groupByEachKey(filesWithObjects, (file) =>
         (parsedFiles.get(file)?.objectKindsAndNames ?? []).flatMap((name) => [name, ...name.split(" ", 1)]),

@@ -47,7 +47,7 @@ interface SavedDocument {
 const [maxBytes, maxTotalBytes] = [100 * 1024 * 1024, 200 * 1024 * 1024];
 
 export function createSavedLiveObjectIndex(onUnread: UnreadableFileHandler): SavedLiveObjectIndex {
-  const files = createParsedFileCache({ parse: splitSavedDocuments, maxBytes, maxTotalBytes, onUnread });
+  const files = createParsedFileCache({ parse: splitSavedDocuments, maxBytes, maxTotalBytes, onUnread, isUserSupplied: true });
   let roots: readonly string[] = [];
   /** Indexed by object name, because thousands of objects are looked up in thousands of files. */
   let mentionsByName: ReadonlyMap<string, readonly ObjectNameMention[]> = new Map();

@@ -1,4 +1,5 @@
 /** Creates refusals, which say why something is not rendered and point at the value that causes it. */
+import type { ReadRefusal } from "../files/readPolicy.ts";
 import { type LocatedValue, locateValue } from "./locatedValues.ts";
 import { type CertainFailure, RenderError, type Rendering, type RenderProblem } from "./model.ts";
 
@@ -23,6 +24,13 @@ export function throwRenderError({ code, message, file, range, nextStep, shortMe
 /** Refuses a unit for a reason that stops the real tool too. */
 export function throwFailureAt(offendingValue: LocatedValue, reason: string, nextStep: string, failure: CertainFailure = {}): never {
   return throwRenderError({ ...createRenderProblemAt(offendingValue, reason, nextStep), failure });
+}
+
+/** Describes a read that the policy refuses, at the value that names the file or else at the start of `file`. */
+export function toReadProblem({ message, nextStep, effect }: ReadRefusal, file: string, referrer?: LocatedValue): RenderProblem {
+  const location = referrer && locateValue(referrer);
+  const range = location?.value ?? { start: 0, end: 0 };
+  return { code: "outside", message, nextStep, file: location?.file ?? file, range, ...(effect === "fails" && { failure: {} }) };
 }
 
 export function withoutCertainty({ failure: _, ...problem }: RenderProblem): RenderProblem {

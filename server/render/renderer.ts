@@ -1,5 +1,7 @@
 /** The interface that kustomize and Helm rendering share. */
+
 import type { HelmCapabilities, HelmRelease, StoredRelease } from "../cluster/ports.ts";
+import type { GitSource } from "../files/readPolicy.ts";
 import type { RemoteSourceResolver } from "../sources/model.ts";
 import type { SharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";
 import type { Rendering } from "./model.ts";
@@ -18,6 +20,8 @@ export interface RenderContext {
    * which needs just one run of the tool.
    */
   readonly trace?: "objects" | "fields";
+  /** Set if a deployer gets the files from Git, which limits what may be read. */
+  readonly gitSource?: GitSource | undefined;
   /** Aborting stops the child processes. */
   readonly signal?: AbortSignal;
   /** Resolves remote charts and bases. If absent, they are not checked. */

@@ -1,6 +1,8 @@
 /** Reads the tags and commits that deployers pin from the local clone, so that they need no fetch. The working tree and index are not touched. */
+
 import { getOrCompute } from "../common/maps.ts";
 import { findLocalGit, type GitOptions } from "../files/git.ts";
+import { createIgnoreLookup, type IsIgnored } from "../files/ignoredFiles.ts";
 import { openRevision } from "../files/revision.ts";
 import { selectTagsInRange } from "./gitTags.ts";
 import type { RemoteSource, RemoteSourceResolver, SourceLookupResult } from "./model.ts";
@@ -9,6 +11,8 @@ import type { RemoteSource, RemoteSourceResolver, SourceLookupResult } from "./m
 export interface LocalRevisions extends RemoteSourceResolver {
   /** What a name is in the clone at `root`. A branch wins, as it does in Argo CD's list of refs. */
   classifyRef(root: string, name: string): Promise<"branch" | "tag" | undefined>;
+  /** False in an untrusted workspace. */
+  readonly isIgnored: IsIgnored;
   close(): void;
 }
 
@@ -41,6 +45,7 @@ export async function listRefs(root: string, options: Pick<GitOptions, "roots" |
 export function createLocalRevisions(options: LocalRevisionOptions): (remote: RemoteSourceResolver | undefined) => LocalRevisions {
   const { env, getWorkspaceScope } = options;
   const holdRefs = createSharedValues<Refs>(() => undefined);
+  const holdIgnoreLookup = createSharedValues<IsIgnored>(() => undefined);
   const holdRevision = createSharedValues<Awaited<ReturnType<typeof openRevision>>>((revision) => "close" in revision && revision.close());
 
   async function listTrustedRefs(root: string): Promise<Refs> {
@@ -66,7 +71,14 @@ export function createLocalRevisions(options: LocalRevisionOptions): (remote: Re
       return { state: "cached", path: revision.folder, resolved: tag ?? revision.commit, fetchedAt: 0, note };
     }
 
+    let ignoreLookup: Promise<IsIgnored> | undefined;
     return {
+      async isIgnored(root, name) {
+        const { repositoryRoots: roots, trusted } = getWorkspaceScope();
+        if (!trusted) return false;
+        ignoreLookup ??= holdIgnoreLookup(String(options.getScanCount()), async () => createIgnoreLookup({ roots, env }), releases);
+        return (await ignoreLookup)(root, name);
+      },
       async classifyRef(root, name) {
         const { branches, tags } = await getRefs(root);
         return branches.has(name) ? "branch" : tags.has(name) ? "tag" : undefined;

@@ -12,7 +12,8 @@ import { parseFirstYamlValue } from "../locatedFields.ts";
 type KustomizeBuildFlags = Pick<DeployerBuildOptions, "loadsOutsideRoot" | "inflatesCharts" | "passesCapabilities">;
 
 const buildOptionsKey = "kustomize.buildOptions";
-const buildSettingsPattern = /kustomize\.buildOptions|[Cc]onfigManagementPlugin|\scmp:/;
+const linksOutKey = "reposerver.allow.oob.symlinks";
+const buildSettingsPattern = /kustomize\.buildOptions|allow\.oob\.symlinks|[Cc]onfigManagementPlugin|\scmp:/;
 const noLoadRestrictionsPattern = /--load[-_]restrictor[= ](?:LoadRestrictionsNone|none)\b/;
 /** The nesting limit of the settings search, deep enough for a ConfigMap in a subchart's values in a HelmRelease. */
 const maxSearchDepth = 10;
@@ -31,6 +32,7 @@ export function readBuildSettings(text: string): readonly DeployerSetting[] {
     if (depth > maxSearchDepth || remainingValues-- <= 0) return;
     if (typeof value === "string" && key === buildOptionsKey)
       settings.push({ name: key, value: value.slice(0, maxCommandWords * maxWordLength) });
+    else if (key === linksOutKey) settings.push({ name: key, value: String(value === true || value === "true") });
     else if (typeof value === "string" && (key === "configManagementPlugins" || buildSettingsPattern.test(value))) {
       remainingValues -= value.length / 100;
       const embeddedYaml = parseFirstYamlValue(value);
@@ -69,6 +71,10 @@ export function findKustomizeBuildFlags({ findSetting }: Repository): KustomizeB
 
 export function enablesHelmInRepository({ findSetting }: Repository): boolean {
   return findSetting(buildOptionsKey).some((options) => options.includes("--enable-helm"));
+}
+
+export function allowsLinksOutOfRepository({ findSetting }: Repository): boolean {
+  return findSetting(linksOutKey).includes("true");
 }
 
 /** Each kustomize version has its own key, which starts like the general one. */

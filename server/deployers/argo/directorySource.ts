@@ -26,6 +26,8 @@ export async function renderDirectorySource({ source, workspace }: SourceRenderR
   const gaps: RenderProblem[] = [];
   let valueCount = 0;
   await walkFolder(folder, pathField, workspace.unsavedTexts, async ({ file, name, type }) => {
+    // Argo CD rejects a link that leaves the repository, whatever its name is.
+    if (type === "link") await workspace.assertReadable(file, top, pathField, true);
     if (type === "folder") return valueAt(directoryOptions?.value, "recurse") === true;
     if (!/\.(?:ya?ml|json|jsonnet)$/.test(name) || excludeGlob?.test(name) || includeGlob?.test(name) === false) return false;
     const text = await workspace.readText(file, top);

@@ -44,7 +44,7 @@ export async function renderKustomizeSource(
       new Map([["pairs", labels], ...setKustomizationField("includeTemplates", fieldAt(options, "labelIncludeTemplates"))]),
       labels,
     );
-  const components = await listComponents(options, folder);
+  const components = await listComponents(options, folder, workspace);
   const applySourceOptions = (fields: KustomizationFields): KustomizationFields =>
     new Map([
       ...fields,

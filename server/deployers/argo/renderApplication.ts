@@ -3,7 +3,6 @@ import path from "node:path";
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { formatKindNamespaceName } from "../../files/indexedFile.ts";
-import { pathExists } from "../../files/repository.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import type { RenderedObject, Rendering, RenderProblem } from "../../render/model.ts";
 import { addRenderOmissions, throwFailureAt, throwRenderErrorAt, toRenderProblem, withoutCertainty } from "../../render/refusals.ts";
@@ -90,7 +89,7 @@ async function renderSource(originalRequest: SourceRenderRequest): Promise<Rende
   const folder = await openSourceFolder(source.value, String(pathField.value), pathField, workspace);
   const request = { ...originalRequest, source: await mergeArgocdSourceFiles(originalRequest, folder) };
   refuseSeveralTypes(request.source);
-  const sourceType = await detectSourceType(request.source.value, folder.folder, pathExists);
+  const sourceType = await detectSourceType(request.source.value, folder.folder, workspace.exists);
   if (sourceType === "plugin") {
     const flags = findPluginKustomizeFlags(valueAt(request.source.value, "plugin"), workspace.repository);
     if (flags === undefined) throwRenderErrorAt(pathField, "config management plugins are never run", checkOutputAdvice, "plugin");

@@ -1,4 +1,5 @@
 /** Code shared by all Argo CD source types: source type detection and build environment variables. */
+
 import path from "node:path";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
@@ -7,6 +8,7 @@ import { isVersionRange, normalizeVersion } from "../../sources/versionRanges.ts
 import type { SourceFolder, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, hasNonZeroValue } from "../locatedFields.ts";
 import { hasKustomization, openGitFolder } from "../sourceFolders.ts";
+import { allowsLinksOutOfRepository } from "./buildSettings.ts";
 
 /** The inputs for rendering one source of an Application. */
 export interface SourceRenderRequest {
@@ -53,7 +55,8 @@ export function openSourceFolder(
   const gitSource = { url: stringAt(source, "repoURL"), ref, rangeOf: selectsTag ? "argo" : undefined, path: sourcePath } as const;
   // A source that only supplies values files is opened at its root, and a missing file is reported by itself.
   const readsSubmodules = sourcePath === "" ? undefined : valueAt(source, "directory", "recurse") === true ? "all" : "of a chart";
-  return openGitFolder({ ...gitSource, readsSubmodules }, workspace.repository.remoteUrls, errorLocation, workspace);
+  const readBy = { tool: "Argo CD", form: "clone", allowsLinksOut: allowsLinksOutOfRepository(workspace.repository) } as const;
+  return openGitFolder({ ...gitSource, readsSubmodules, readBy }, workspace.repository.remoteUrls, errorLocation, workspace);
 }
 
 /** The field at which findings in a fetched source are reported. */

@@ -2,11 +2,11 @@
 import path from "node:path";
 import { stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../files/declarations.ts";
-import { isWithin, toSlashes } from "../../files/findFiles.ts";
+import { toSlashes } from "../../files/findFiles.ts";
 import { joinWithin } from "../../files/repository.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
 import { attachTemplateLocations, type LocatedValue } from "../../render/locatedValues.ts";
-import { throwFailureAt, throwRenderErrorAt } from "../../render/refusals.ts";
+import { throwFailureAt } from "../../render/refusals.ts";
 import { readInlineValues } from "../chartValues.ts";
 import type { SourceFolder } from "../discovery.ts";
 import { parsePathGlob } from "../globs.ts";
@@ -68,7 +68,7 @@ async function resolveValueFileEntry(
     return files === undefined ? [{ unknown: `the values files that match ${name}` }] : files.length > 0 ? files : handleMissingFile();
   }
   if (fileLocation === undefined) return [{ inChart: name.replace(/^\//, ""), optional: isOptional }];
-  const text = await workspace.readText(fileLocation.file, fileLocation.top);
+  const text = await workspace.readText(fileLocation.file, fileLocation.top, isOptional ? undefined : entry);
   if (text === undefined) return handleMissingFile();
   if (!fileLocation.isFetched) return [fileLocation.file];
   return parseLocatedObjects(fileLocation.file, text).flatMap(({ value }) =>
@@ -83,7 +83,7 @@ export async function readFileParameter(
   folder: SourceFolder | undefined,
 ): Promise<string | undefined> {
   const fileLocation = await locateValuesFile(entry, request, folder);
-  return fileLocation && request.workspace.readText(fileLocation.file, fileLocation.top);
+  return fileLocation && request.workspace.readText(fileLocation.file, fileLocation.top, entry);
 }
 
 /** Resolves a values file to its path on disk; undefined for a file inside a chart from a registry. */
@@ -104,8 +104,7 @@ async function locateValuesFile(
     isFetched && name.startsWith("/")
       ? joinWithin(baseFolder.top, name)
       : await resolveLocalPath(name, baseFolder.folder, workspace.repository);
-  if (!isWithin(file, baseFolder.top))
-    throwRenderErrorAt(entry, `${name} lies outside of the repository`, "Move the file into the repository", "outside");
+  await workspace.assertReadable(file, baseFolder.top, entry, true);
   return { file, top: baseFolder.top, isFetched };
 }
 

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import path from "node:path";
 import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { joinWithin, pathExists } from "../../files/repository.ts";
+import { joinWithin } from "../../files/repository.ts";
 import type { ChartIdentity } from "../../render/chartIdentity.ts";
 import type { Release } from "../../render/helm/release.ts";
 import { type LocatedValue, locateGeneratedText } from "../../render/locatedValues.ts";
@@ -202,7 +202,7 @@ async function resolveChartSpec(helmChart: LocatedValue, namespace: string | und
       values,
     };
   }
-  const keepFlags = await Promise.all(valuesFilePaths.map((file) => !ignoresMissingFiles || pathExists(file)));
+  const keepFlags = await Promise.all(valuesFilePaths.map((file) => !ignoresMissingFiles || workspace.exists(file)));
   const values = valuesFilePaths.filter((_, index) => keepFlags[index]);
   return { ...sharedFields, chart: folder, values, replacesDefaults: values.length > 0 };
 }

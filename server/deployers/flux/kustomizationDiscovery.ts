@@ -1,7 +1,6 @@
 /** Finds and builds Flux Kustomizations. Counterpart in Go: `Generator` of Flux's pkg/kustomize. */
 import path from "node:path";
 import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { pathExists } from "../../files/repository.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { throwRenderErrorAt } from "../../render/refusals.ts";
@@ -60,7 +59,7 @@ export const kustomizationDiscovery: UnitDiscovery = {
       throwRenderErrorAt(spec, "it has no sourceRef and no path", "Add them, or list the file as a patch");
     const source = await findFluxSourceObject(fieldAt(spec, "sourceRef"), deployer?.namespace, workspace);
     const folder = await openSourceFolder(spec, "path", source, workspace);
-    const components = await listComponents(spec, folder);
+    const components = await listComponents(spec, folder, workspace);
     const applySpecOptions = (fields: KustomizationFields): KustomizationFields =>
       new Map([
         ...addPatchesAndImages(fields, spec),
@@ -100,10 +99,10 @@ async function scanManifests(
   workspace: UnitWorkspace,
 ): Promise<readonly string[]> {
   const isIgnored = createIgnoreMatcher(top, specIgnore, errorLocation, workspace);
-  const isInArtifact = async (file: string): Promise<boolean> => (await pathExists(file)) && !(await isIgnored(file));
+  const isInArtifact = async (file: string): Promise<boolean> => (await workspace.exists(file)) && !(await isIgnored(file));
   const resources: string[] = [];
   await walkFolder(folder, errorLocation, workspace.unsavedTexts, async ({ file, name, type }) => {
-    const isManifest = type === "file" && /\.ya?ml$/.test(name) && !(await isIgnored(file));
+    const isManifest = type === "file" && /\.ya?ml$/.test(name) && (await isInArtifact(file));
     const isResource = isManifest || (type === "folder" && (await hasKustomization(file, isInArtifact)));
     if (isResource) resources.push(`./${name}`);
     return !isResource;

@@ -100,6 +100,7 @@ export async function openSourceFolder(
   return openGitFolder(
     {
       ...{ url, ref, path: sourcePath },
+      readBy: { tool: "Flux", form: "archive" },
       rangeOf: refKey === "semver" ? "flux" : undefined,
       isPinned: refKey === "name" ? ref?.startsWith("refs/tags/") : refKey !== undefined && refKey !== "branch",
       readsSubmodules: spec === undefined || valueAt(spec, "recurseSubmodules") === true ? "all" : undefined,

@@ -3,7 +3,7 @@ import path from "node:path";
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { DeclaredApply, Repository } from "../../files/declarations.ts";
-import { isWithin, toSlashes } from "../../files/findFiles.ts";
+import { toSlashes } from "../../files/findFiles.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
 import type { UnitDiscovery } from "../discovery.ts";
 import { renderRelease } from "./release.ts";
@@ -71,7 +71,7 @@ function isBase(file: string, { findSetting }: Repository): boolean {
 
 /** Returns the documents of a base; null stands for one that is missing or a template. */
 async function readBase(file: string, repository: Repository): Promise<readonly Value[]> {
-  const text = isWithin(file, repository.top) ? await repository.readText(file) : undefined;
+  const text = await repository.readText(file);
   if (text === undefined || (text.includes("{{") && file.endsWith(".gotmpl"))) return [null];
   const { documents } = readDocumentsAsKubectl(text);
   return documents.length === 0 && /^\w/m.test(text) ? [null] : documents;

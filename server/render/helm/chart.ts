@@ -1,10 +1,12 @@
 /** Assembles a chart with its dependencies in memory, as `helm dependency build` would on disk. The user's folder is never written to. */
+
 import path from "node:path";
 import { formatList } from "../../../shared/ownership/words.ts";
 import type { LruCache } from "../../common/lruCache.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import { isVersionInRange, isVersionRange } from "../../sources/versionRanges.ts";
 import { RenderError, type RenderProblem } from "../model.ts";
+import { throwRenderError, toReadProblem } from "../refusals.ts";
 import type { RenderContext } from "../renderer.ts";
 import { type ChartFile, type ChartFiles, type ChartReader, createChartReader } from "./chartFiles.ts";
 import { readChartLock } from "./chartLock.ts";
@@ -20,7 +22,7 @@ export interface Chart {
   readonly root: string;
   readonly declaredAt: DeclarationLocation;
   readonly notes: readonly string[];
-  /** Why `helm dependency build` would fail. The chart is then assembled as after `helm dependency update`. */
+  /** Why `helm dependency build` would fail, in which case it is assembled as after an update, and the files that may not be read. */
   readonly leftOut: readonly RenderProblem[];
 }
 
@@ -52,6 +54,7 @@ interface ChartContents extends Pick<Chart, "files" | "location" | "root"> {
 
 const maxSubcharts = 500;
 const maxDependencyDepth = 10;
+const maxListedOmissions = 10;
 const updateDependenciesAdvice = 'Run "helm dependency update"';
 
 /** Loads a release's chart with all its dependencies. Throws `RenderError` if that is not possible. */
@@ -186,6 +189,9 @@ export async function loadChart(
   const isReadOnly = (folder: string): boolean => fetchedFolders.has(folder) || files.get(`${folder}Chart.yaml`)?.isPacked === true;
   const chartDeclaration = isReadOnly("") ? remote?.declaredAt : readChartMetadata(files, "")?.declaredAt;
   const declaredAt = chartDeclaration ?? { file: chart, text: "", range: { start: 0, end: 0 } };
+  for (const refusal of [...reader.omissions.values()].slice(0, maxListedOmissions))
+    if (refusal.effect === "lacks") notes.push(refusal.message);
+    else leftOut.push(toReadProblem(refusal, declaredAt.file));
   const scopes = listChartScopes(
     files,
     { folder: "", valuesPath: [], isReadOnly: isReadOnly(""), canBeDisabledByValues: false, declaredAt },
@@ -249,7 +255,8 @@ export function listChartFilesInFolder(chart: Chart, folder: string): ChartFiles
 
 function relocateReadError<T>({ file, range }: DeclarationLocation, readPromise: Promise<T>): Promise<T> {
   return readPromise.catch((error: unknown) => {
-    throw error instanceof RenderError ? new RenderError(error.refusal.code, error.message, file, range) : error;
+    if (!(error instanceof RenderError)) throw error;
+    return throwRenderError({ ...error.refusal, file, range });
   });
 }
 

@@ -1,16 +1,17 @@
 /**
  * Reads the files of charts into memory, with their packed subcharts unpacked.
- * Invariant: only regular files are read whose real path is inside the given root; unsaved texts win over the disk.
+ * Invariant: only regular files are read that the read policy allows in the given root; unsaved texts win over the disk.
  */
 import path from "node:path";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
-import { isWithin } from "../../files/findFiles.ts";
-import { getErrorCode, listFolder, readRegularFile, resolveRealPath, statPath } from "../../files/regularFile.ts";
+import { findReadRefusal, type GitSource, type ReadRefusal } from "../../files/readPolicy.ts";
+import { type DirectoryEntry, getErrorCode, listFolder, readRegularFile, statPath } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import { packTgzArchive, unpackTgzArchive } from "../../sources/archive.ts";
 import { describeReadError } from "../kustomize/inputFiles.ts";
 import { RenderError, type RenderProblem } from "../model.ts";
+import { throwRenderError, toReadProblem } from "../refusals.ts";
 
 export interface ChartFile {
   /** The file's absolute path. For a file in an archive, the archive's path followed by the name inside it. */
@@ -32,6 +33,8 @@ export interface ChartReader {
   /** Reads a folder or an archive. */
   readChart(location: string, root: string): Promise<ChartFiles>;
   readFile(file: string, root: string): Promise<ChartFile>;
+  /** The files that were left out of the charts read so far, if a template may depend on them. */
+  readonly omissions: ReadonlyMap<string, ReadRefusal>;
 }
 
 const maxFiles = 10_000;
@@ -39,10 +42,13 @@ const maxBytes = 64 * 1024 * 1024;
 const maxDepth = 16;
 const ignoredNames: ReadonlySet<string> = new Set([".git", "node_modules"]);
 const packedSubchartPattern = /(?:^|\/)charts\/[^/_.][^/]*\.tgz(?=\/|$)/;
+/** The files of a chart or subchart that Helm uses even if no template reads `.Files`. */
+const renderedFilePattern = /(?:^|\/)(?:templates\/|crds\/|(?:Chart|requirements|values)\.yaml$|values\.schema\.json$|\.helmignore$)/;
 
-export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = new Map()): ChartReader {
+export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = new Map(), gitSource?: GitSource): ChartReader {
   const readSemaphore = createSemaphore(16);
   const usage = { files: 0, bytes: 0 };
+  const omissions = new Map<string, ReadRefusal>();
 
   function countAgainstLimits(file: string, size: number): void {
     usage.files++;
@@ -61,10 +67,10 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
 
   async function readChart(location: string, root: string): Promise<ChartFiles> {
     const chartFiles = new Map<string, ChartFile>();
+    const refusalsByName = new Map<string, ReadRefusal>();
 
     async function addOrUnpackFile(name: string, entry: ChartFile, depth: number): Promise<void> {
-      const isArchive = name === "" || (name.endsWith(".tgz") && packedSubchartPattern.test(name.split("/").slice(-2).join("/")));
-      if (!isArchive) return void chartFiles.set(name, entry);
+      if (!isArchive(name)) return void chartFiles.set(name, entry);
       if (depth > maxDepth) throwChartFileError("tooLarge", location, "nests its subcharts too deeply");
       const archive = await readSemaphore.run(() => unpackTgzArchive(entry.content, { maxBytes: maxBytes - usage.bytes, maxFiles }));
       if ("problem" in archive) throwChartFileError("broken", entry.file, archive.problem);
@@ -79,30 +85,45 @@ export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = ne
       }
     }
 
-    async function visitPath(file: string, name: string, depth: number): Promise<void> {
-      await assertInsideRoot(file, root);
-      if (!(await runDiskOperation(file, () => statPath(file))).isDirectory())
-        return addOrUnpackFile(name, await readChartFile(file), depth);
+    async function visitPath(file: string, name: string, depth: number, entry?: DirectoryEntry): Promise<void> {
+      const scope = { root, gitSource, isOptional: name !== "" && name !== "Chart.yaml", isChartArchive: isArchive(name) };
+      const refusal = await readSemaphore.run(() => runDiskOperation(file, () => findReadRefusal(file, scope)));
+      if (refusal !== undefined && refusal.cause !== "ignored") throwRenderError(toReadProblem(refusal, file));
+      // An ignored folder is entered, since it may hold downloaded charts.
+      const mayEnter = !entry?.isFile() && (refusal === undefined || !entry?.isSymbolicLink());
+      if (!mayEnter || !(await runDiskOperation(file, () => statPath(file))).isDirectory()) {
+        if (refusal === undefined) return addOrUnpackFile(name, await readChartFile(file), depth);
+        if (!scope.isOptional) throwRenderError(toReadProblem(refusal, file));
+        countAgainstLimits(file, 0);
+        return void refusalsByName.set(name, refusal);
+      }
       if (depth > maxDepth) throwChartFileError("tooLarge", file, "lies too deep in the chart");
       countAgainstLimits(file, 0);
       const entries = (await runDiskOperation(file, () => listFolder(file))).filter((entry) => !ignoredNames.has(entry.name));
       await Promise.all(
-        entries.map(async (entry) => {
-          const [child, childName] = [path.join(file, entry.name), path.posix.join(name, entry.name)];
-          await (entry.isFile() ? addOrUnpackFile(childName, await readChartFile(child), depth) : visitPath(child, childName, depth + 1));
-        }),
+        entries.map((child) => visitPath(path.join(file, child.name), path.posix.join(name, child.name), depth + 1, child)),
       );
     }
 
+    await runDiskOperation(location, () => statPath(location));
     await visitPath(location, "", 0);
     if (!chartFiles.has("Chart.yaml")) throwChartFileError("broken", location, "has no Chart.yaml");
+    const readsFiles =
+      refusalsByName.size > 0 && [...chartFiles.values()].some(({ content, isPacked }) => !isPacked && content.includes(".Files"));
+    for (const [name, refusal] of [...refusalsByName].sort(([a], [b]) => (a < b ? -1 : 1)))
+      if (renderedFilePattern.test(name) || (readsFiles && !/(?:Chart|requirements)\.lock$/.test(name)))
+        omissions.set(path.join(location, name), refusal);
     return new Map([...chartFiles].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
   return {
     readChart,
+    omissions,
     async readFile(file, root) {
-      if (!unsavedTexts.has(file)) await assertInsideRoot(file, root);
+      // The user may give the helm command a values file from anywhere.
+      const isGiven = gitSource === undefined && unsavedTexts.has(file);
+      const refusal = isGiven ? undefined : await runDiskOperation(file, () => findReadRefusal(file, { root, gitSource }));
+      if (refusal !== undefined) throwRenderError(toReadProblem(refusal, file));
       return readChartFile(file);
     },
   };
@@ -122,10 +143,8 @@ export function packSubcharts(files: ReadonlyMap<string, string | Buffer>): Read
   return packedFiles;
 }
 
-async function assertInsideRoot(file: string, root: string): Promise<void> {
-  const realRoot = await resolveRealPath(root).catch(() => root);
-  if (!isWithin(await runDiskOperation(file, () => resolveRealPath(file)), realRoot))
-    throwChartFileError("outside", file, "lies outside of the repository");
+function isArchive(name: string): boolean {
+  return name === "" || (name.endsWith(".tgz") && packedSubchartPattern.test(name.split("/").slice(-2).join("/")));
 }
 
 function runDiskOperation<T>(file: string, operation: () => Promise<T>): Promise<T> {

@@ -93,7 +93,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
       let hasGuessedInputs = false;
       let mayReuseValues = false;
       try {
-        const loadOptions = { ...options, fetchedChartCache, reader: createChartReader(options.open) };
+        const loadOptions = { ...options, fetchedChartCache, reader: createChartReader(options.open, options.gitSource) };
         const chart = await loadChart(requestedRelease, loadOptions);
         const [templates, givenLayers] = [
           listChartFilesInFolder(chart, "templates/"),

@@ -1,16 +1,16 @@
-/**
- * Reads the files that kustomizations reference. Invariant: only regular files of bounded size are read, and only if their real path is
- * inside the repository.
- */
+/** Reads the files that kustomizations reference: regular files of bounded size that the read policy allows. */
+
 import path from "node:path";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
-import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
+import { isWithin } from "../../files/findFiles.ts";
+import { findReadRefusal } from "../../files/readPolicy.ts";
 import { findStats, getErrorCode, readRegularFile, resolveRealPath } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import { type LocatedValue, locateValue, locateWholeFile, parseLocatedDocuments, refuseLockedFile } from "../locatedValues.ts";
 import { type CertainFailure, RenderError, type RenderProblem } from "../model.ts";
+import { throwRenderError, toReadProblem } from "../refusals.ts";
 import type { KustomizeReadOptions, ReferencedFile } from "./layerModel.ts";
 
 export interface KustomizeInputReader {
@@ -31,7 +31,7 @@ const maxExpandedValues = 1_000_000;
 
 /** Creates the reader for one build. `findFetchedRoot` returns the checkout that a fetched file must stay inside. */
 export async function createKustomizeInputReader(
-  { top, open = new Map<string, string>() }: KustomizeReadOptions,
+  { top, gitSource, open = new Map<string, string>() }: KustomizeReadOptions,
   findFetchedRoot: (file: string) => string | undefined,
 ): Promise<KustomizeInputReader> {
   const realRepositoryRoot = await resolveRealPath(top).catch(() => top);
@@ -42,16 +42,10 @@ export async function createKustomizeInputReader(
   let [idCounter, totalBytes, totalValues] = [0, 0, 0];
 
   async function readInputFile(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<ReferencedFile> {
-    const name = path.basename(file);
     const unsavedText = open.get(file);
-    // A file that was never saved has no real path.
-    const realPathPromise = resolveRealPath(file).catch((error: unknown) =>
-      unsavedText === undefined ? Promise.reject(error) : resolveNearestFolder(file),
-    );
-    const realPath = await realPathPromise.catch((error: unknown) => throwReadError(error, referrer, file));
-    const fetchedRoot = findFetchedRoot(file);
-    if (!isWithin(realPath, fetchedRoot === undefined ? realRepositoryRoot : await resolveRealPath(fetchedRoot).catch(() => fetchedRoot)))
-      throwInputFileError("outside", `${name} lies outside of the repository`, referrer, file);
+    const scope = { root: findFetchedRoot(file) ?? top, gitSource };
+    const refusal = await findReadRefusal(file, scope).catch((error: unknown) => throwReadError(error, referrer, file));
+    if (refusal !== undefined) throwRenderError(toReadProblem(refusal, file, referrer));
     const content =
       unsavedText === undefined
         ? await readRegularFile(file, maxInputBytes).catch((error: unknown) => throwReadError(error, referrer, file))
@@ -125,15 +119,6 @@ export function describeReadError(error: unknown): string {
   const code = getErrorCode(error);
   if (isMissingFileError(error)) return "is not there";
   return code === "EFBIG" ? "is too large" : `cannot be read (${code})`;
-}
-
-/** Resolves symlinks for an unsaved file, whose folder may not exist yet either. */
-async function resolveNearestFolder(file: string): Promise<string> {
-  for (const folder of listFolderAndAncestors(path.dirname(file))) {
-    const realPath = await resolveRealPath(folder).catch(() => undefined);
-    if (realPath !== undefined) return realPath;
-  }
-  return file;
 }
 
 export async function isFile(file: string): Promise<boolean> {

@@ -1,4 +1,6 @@
 /** A tree of kustomizations as it was read from disk. */
+
+import type { GitSource } from "../../files/readPolicy.ts";
 import type { LocatedValue } from "../locatedValues.ts";
 
 export type KustomizationFields = ReadonlyMap<string, LocatedValue>;
@@ -32,6 +34,7 @@ export interface ReferencedFile {
 export interface KustomizeReadOptions {
   /** The repository root. Nothing outside it is read. */
   readonly top: string;
+  readonly gitSource?: GitSource | undefined;
   /** Unsaved texts by absolute path. */
   readonly open?: ReadonlyMap<string, string>;
   readonly overrides?: DeployerBuildOptions;

@@ -1,9 +1,11 @@
 /** Reads the tree of kustomizations below a folder, with all files that they name. Remote entries and charts become ordinary resources. */
+
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt } from "../../../shared/fieldpath/value.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
+import { isLackedByDeployer } from "../../files/readPolicy.ts";
 import { statPath } from "../../files/regularFile.ts";
 import { getFields, type LocatedValue, listItems, locateGeneratedText, parseLocatedDocuments } from "../locatedValues.ts";
 import { RenderError } from "../model.ts";
@@ -198,7 +200,10 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
     referrer: LocatedValue | undefined,
     overrides: DeployerBuildOptions | undefined,
   ): Promise<Pick<KustomizeLayer, "file" | "id" | "fields">> {
-    const existenceFlags = await Promise.all(kustomizationNames.map((name) => isFile(path.join(folder, name))));
+    // Flux generates a kustomization in place of one that it does not get.
+    const scope = { root: options.top, gitSource: overrides?.listResources && options.gitSource };
+    const isPresent = async (file: string): Promise<boolean> => (await isFile(file)) && !(await isLackedByDeployer(file, scope));
+    const existenceFlags = await Promise.all(kustomizationNames.map((name) => isPresent(path.join(folder, name))));
     const [name, secondName] = kustomizationNames.filter((_, index) => existenceFlags[index]);
     if (name === undefined) {
       if (overrides?.listResources === undefined) {

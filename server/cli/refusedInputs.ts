@@ -1,0 +1,71 @@
+/** Applies the read policy to a command line's inputs, and accounts for the files that it refuses. */
+
+import { couldBeManifest } from "../../shared/manifest/couldBeManifest.ts";
+import { createRefusedFileUnit } from "../catalog/units.ts";
+import { listFolderAndAncestors } from "../files/findFiles.ts";
+import { createIgnoreLookup } from "../files/ignoredFiles.ts";
+import { confineReads, findInputRefusal, type ReadRefusal } from "../files/readPolicy.ts";
+import { getErrorCode } from "../files/regularFile.ts";
+import type { Revision } from "../files/revision.ts";
+import type { InputFileText, Plan } from "../model/plan.ts";
+import { assemblePlan } from "../plan/fragment.ts";
+import { createUnrenderedGap } from "../plan/planBuild.ts";
+import { listFindings } from "../plan/summary.ts";
+import { describeUnreadable } from "./inputs.ts";
+import type { CliEnvironment } from "./model.ts";
+
+interface RefusedInput extends ReadRefusal {
+  readonly file: string;
+}
+
+interface ScreenedInputs<Input> {
+  readonly inputs: readonly Input[];
+  readonly problems: readonly string[];
+  /** The refused files that were found in a folder. One that was named is among the problems instead. */
+  readonly refused: readonly RefusedInput[];
+}
+
+/** Confines the repository of a run that compares revisions, and returns the function that ends this. */
+export function confineToContent(base: Revision, { variables }: CliEnvironment): () => void {
+  return confineReads(base.root, createIgnoreLookup({ roots: [base.root], env: { ...process.env, ...variables } }, base));
+}
+
+/** `isUserSupplied` is as in `ReadScope`. */
+export async function screenInputs<Input extends InputFileText>(
+  files: readonly Input[],
+  isUserSupplied = false,
+): Promise<ScreenedInputs<Input>> {
+  const [inputs, problems, refused] = [[] as Input[], [] as string[], [] as RefusedInput[]];
+  for (const input of files) {
+    const { name, path: file, isNamed, text } = input;
+    const refusal = file === undefined ? undefined : await findInputRefusal(file, isUserSupplied).catch(getErrorCode);
+    if (file === undefined || refusal === undefined) inputs.push(input);
+    else if (typeof refusal === "string") problems.push(describeUnreadable(name, refusal));
+    else if (isNamed || isUserSupplied) problems.push(describeUnreadable(name, `${refusal.message}. ${refusal.nextStep}`));
+    // Most ignored files, such as those in node_modules, would not have been checked anyway.
+    else if (refusal.cause !== "ignored" || couldBeManifest(text)) refused.push({ ...refusal, file });
+  }
+  return { inputs, problems, refused };
+}
+
+/**
+ * Creates a plan with a gap for each refused file, unless a unit that reads the file has reported it. With a `base`, a file that is no part
+ * of the change, as an ignored one never is, counts as unaffected.
+ */
+export function planRefusedInputs(
+  refused: readonly RefusedInput[],
+  plans: readonly Plan[],
+  repositoryRoots: readonly string[],
+  base: Revision | undefined,
+): readonly Plan[] {
+  if (refused.length === 0) return [];
+  const gapReasons = plans.flatMap(({ gaps }) => gaps.map(({ reason }) => reason));
+  const reported = new Set([...gapReasons, ...listFindings(plans).map(({ detail }) => detail)]);
+  const changedFiles = new Set(base?.changedFiles);
+  return refused.flatMap((refusal) => {
+    if (reported.has(refusal.message)) return [];
+    const unit = createRefusedFileUnit(refusal.file, refusal, repositoryRoots);
+    const isUnaffected = base !== undefined && !listFolderAndAncestors(refusal.file).some((target) => changedFiles.has(target));
+    return { ...assemblePlan(unit, [{ gaps: [createUnrenderedGap(unit)] }]), ...(isUnaffected && { isUnaffected }) };
+  });
+}
