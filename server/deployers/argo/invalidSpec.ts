@@ -1,6 +1,7 @@
 /** The specs and documents for which Argo CD syncs nothing of an Application. Counterparts in Go: `ValidatePermissions` and `ExplicitType`. */
 import path from "node:path";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { findStats } from "../../files/regularFile.ts";
 import { pathExists } from "../../files/repository.ts";
 import { toLocatedValue } from "../../render/kustomize/sources.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
@@ -47,6 +48,11 @@ export function refuseSeveralTypes(source: LocatedValue): void {
   );
   if (second !== undefined)
     throwFailureAt(fieldAt(source, second) ?? source, `its source has options for both ${first} and ${second}`, "Remove one of them");
+}
+
+export async function refuseFileAsFolder({ folder }: SourceFolder, pathField: LocatedValue): Promise<void> {
+  if ((await findStats(folder))?.isFile())
+    throwFailureAt(pathField, `${pathField.value} is a file, not a folder`, "Name its folder, and select the file with directory.include");
 }
 
 export async function requireChart({ folder, remote }: SourceFolder, pathField: LocatedValue, workspace: UnitWorkspace): Promise<void> {

@@ -15,6 +15,7 @@ import { findPluginKustomizeFlags } from "./buildSettings.ts";
 import { renderDirectorySource } from "./directorySource.ts";
 import { renderHelmSource } from "./helmSource.ts";
 import {
+  refuseFileAsFolder,
   refuseIncompleteObject,
   refuseIncompleteSource,
   refuseInvalidDestination,
@@ -87,6 +88,7 @@ async function renderSource(originalRequest: SourceRenderRequest): Promise<Rende
   if (isRegistrySource(source.value)) return renderHelmSource(originalRequest, undefined);
   const pathField = fieldAt(source, "path") ?? throwFailureAt(source, "its source has no path or chart", "Add one of them");
   const folder = await openSourceFolder(source.value, String(pathField.value), pathField, workspace);
+  await refuseFileAsFolder(folder, pathField);
   const request = { ...originalRequest, source: await mergeArgocdSourceFiles(originalRequest, folder) };
   refuseSeveralTypes(request.source);
   const sourceType = await detectSourceType(request.source.value, folder.folder, workspace.exists);

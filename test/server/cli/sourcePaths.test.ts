@@ -22,6 +22,11 @@ test.each<[Json, string]>([
   expect((await showInEditor(commit, "argo/app.yaml")).join()).toContain(`error: Sync of shop will fail: ${reason}`);
 });
 
+test("a path must name a folder", async () => {
+  const { code, stdout } = await run({ before, newSpec: { source: { ...source, path: "app/all.yaml" } }, files }, "check -f argo");
+  expect([code, stdout.includes("app/all.yaml is a file, not a folder")]).toEqual([1, true]);
+});
+
 test("a generated Application is refused too", async () => {
   const template = { metadata: { name: "shop" }, spec: createApplication({ source: { ...source, path: "{{folder}}/app" } }).spec };
   const set = createManifest("argoproj.io/v1alpha1", "ApplicationSet", "set", {
