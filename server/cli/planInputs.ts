@@ -19,7 +19,7 @@ import type { CliEnvironment, PlanRun } from "./model.ts";
 import { listStderrNotes } from "./notes.ts";
 import { printLine } from "./printable.ts";
 import { createProgressLine } from "./progress.ts";
-import { confineToContent, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
+import { confineToContent, listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
 import { isSavedCluster, parseSavedCluster } from "./saved/format.ts";
 import { createMaskedSecretFilter, createReplayCluster } from "./saved/replay.ts";
 import { readCheckInputs } from "./subject.ts";
@@ -115,6 +115,7 @@ async function planWithSavedLiveFiles(
   const { inputs, refused, ...screened } = await screenInputs(candidateInputs);
   // The inputs of -k are the files that its build reads, and that reports them itself.
   const refusalProblems = [
+    ...(base === undefined ? [] : await listLinkedRootProblems(base.revision, environment)),
     ...(options.kustomize === undefined ? screened.problems : []),
     ...(await screenInputs([...savedLiveFiles.inputs, ...releaseManifests.inputs], true)).problems,
   ];

@@ -1,10 +1,11 @@
 /** Applies the read policy to a command line's inputs, and accounts for the files that it refuses. */
 
+import path from "node:path";
 import { couldBeManifest } from "../../shared/manifest/couldBeManifest.ts";
 import { createRefusedFileUnit } from "../catalog/units.ts";
-import { listFolderAndAncestors } from "../files/findFiles.ts";
+import { findRepositoryRoot, listFolderAndAncestors } from "../files/findFiles.ts";
 import { createIgnoreLookup } from "../files/ignoredFiles.ts";
-import { confineReads, findInputRefusal, type ReadRefusal } from "../files/readPolicy.ts";
+import { confineReads, findInputRefusal, findReadRefusal, type ReadRefusal } from "../files/readPolicy.ts";
 import { getErrorCode } from "../files/regularFile.ts";
 import type { Revision } from "../files/revision.ts";
 import type { InputFileText, Plan } from "../model/plan.ts";
@@ -28,6 +29,12 @@ interface ScreenedInputs<Input> {
 /** Confines the repository of a run that compares revisions, and returns the function that ends this. */
 export function confineToContent(base: Revision, { variables }: CliEnvironment): () => void {
   return confineReads(base.root, createIgnoreLookup({ roots: [base.root], env: { ...process.env, ...variables } }, base));
+}
+
+/** A change can replace a named folder with a link to another repository, which would then be taken for the one to compare. */
+export async function listLinkedRootProblems({ root }: Revision, { cwd }: CliEnvironment): Promise<readonly string[]> {
+  const refusal = await findReadRefusal(root, { root: findRepositoryRoot(cwd) ?? root }).catch(() => undefined);
+  return refusal?.cause === "link" ? [describeUnreadable(path.relative(cwd, root), refusal.message)] : [];
 }
 
 /** `isUserSupplied` is as in `ReadScope`. */

@@ -268,6 +268,13 @@ describe("the verdict", () => {
     expect(await check(repository, "-k web --base main")).toMatchObject({ code: 0, gaps: [expect.stringContaining("Git ignores")] });
   });
 
+  test("a named folder that became a link to another repository is refused", async () => {
+    const other = repositoryIn(folderWith());
+    other.write("a.yaml", planted);
+    const output = await diff(prepare({}, { deploy: `-> ${other.root}` }), "-f deploy --base main");
+    expect(output).toBe("error: cannot read deploy: deploy lies outside of the repository\n");
+  });
+
   test("saved live objects may be ignored", async () => {
     const repository = prepare({}, { "kept/a.yaml": configMap("kept", "{a: b}"), "live.local.yaml": configMap("kept") });
     expect(await check(repository, "-f kept --live live.local.yaml --changed-since main")).toMatchObject({ code: 0 });
