@@ -6,12 +6,14 @@ import type { LocatedFinding, LocatedFix } from "../model/session.ts";
 import { rangesTouch } from "./locations.ts";
 
 /**
- * Adds a copy action for each command of the findings in `range`, unless one of `fixes` copies that command already. Fixes with a drawback
- * stay last.
+ * Adds a copy action for each command of the findings in `range`, unless one of `fixes` copies that command already. A command that must
+ * run before the apply comes first, and fixes with a drawback stay last. `appliedFindings`: those of all objects that are applied with
+ * the file.
  */
 export function addCopyCommandFixes(
   fixes: readonly LocatedFix[],
   findings: readonly LocatedFinding[],
+  appliedFindings: () => readonly LocatedFinding[],
   { parts, version }: OpenFile,
   range: Range,
 ): readonly LocatedFix[] {
@@ -25,5 +27,20 @@ export function addCopyCommandFixes(
     const title = `Copy command to ${command.purpose}`;
     return [{ id: "copy-command", title, preferred: false, findings: [finding], edits: [], copies: command.line, version }];
   });
-  return [...fixes, ...copyFixes].sort(compareByDrawback);
+  const runsFirst = ({ id, findings: [finding] }: LocatedFix): boolean => id === "copy-command" && finding?.command?.runsFirst === true;
+  const menu = [...fixes, ...copyFixes].sort((a, b) => Number(runsFirst(b)) - Number(runsFirst(a)) || compareByDrawback(a, b));
+  return menu.map((fix) =>
+    fix.copies !== undefined && (fix.edits.length > 0 || runsFirst(fix))
+      ? { ...fix, copies: joinCommandsToRunFirst([fix.copies], appliedFindings()) }
+      : fix,
+  );
+}
+
+/** Joins new commands with those that earlier edits still need, which the new ones would replace on the clipboard. */
+export function joinCommandsToRunFirst(lines: readonly string[], findings: readonly Pick<LocatedFinding, "command">[]): string {
+  const earlierLines = findings.flatMap(({ command }) => (command?.runsFirst ? command.line : []));
+  const otherLines = lines.filter((line) => !earlierLines.includes(line));
+  return [...new Set([...earlierLines.filter((earlier) => !otherLines.some((line) => line.includes(earlier))), ...otherLines])].join(
+    " && ",
+  );
 }

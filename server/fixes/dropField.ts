@@ -7,7 +7,14 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findRemainingOwners, isRequiredField } from "../../shared/ownership/withoutField.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
 import type { Fix, FixProposal } from "./fix.ts";
-import { findResetPrevention, getInitialReplicas, mayKeepWritingField, withoutManifestField } from "./leaveField.ts";
+import {
+  findResetPrevention,
+  getInitialReplicas,
+  keepsWritingField,
+  listSameFields,
+  mayKeepWritingField,
+  withoutManifestField,
+} from "./leaveField.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
 /**
@@ -18,11 +25,11 @@ import { fitFieldIntoTitle } from "./titles.ts";
 export const dropField: Fix = {
   id: "drop-field",
   findingCodes: ["apply-conflict", "takes-over", "replaces-list"],
-  propose({ snapshot, path }) {
+  propose({ snapshot, code, path }) {
     const contestedField = findContestedField(snapshot, path);
     if (contestedField === undefined) return [];
     if (!canLeaveFieldToOtherManager(snapshot, contestedField.conflict))
-      return proposeRemovalAfterCommand(snapshot, contestedField.conflict);
+      return proposeRemovalAfterCommand(snapshot, code, contestedField.conflict);
     const isSetOnEveryCluster = isFilledByClusterIfOmitted(snapshot, path, contestedField.conflict.managers);
     const initialReplicas = isSetOnEveryCluster ? undefined : getInitialReplicas(snapshot, contestedField.conflict);
     const isResetByHelm3 = initialReplicas !== undefined && snapshot.applier.decided && snapshot.applier.with === "helm3";
@@ -46,15 +53,18 @@ export const dropField: Fix = {
 };
 
 /** Never preferred: "Fix all" and saving would make the edit without the command, and the next apply would reset the field. */
-function proposeRemovalAfterCommand(snapshot: Snapshot, conflict: FieldConflict): FixProposal | readonly [] {
+function proposeRemovalAfterCommand(snapshot: Snapshot, code: string, conflict: FieldConflict): FixProposal | readonly [] {
   const { path } = conflict;
-  const prevention = mayKeepWritingField(snapshot, conflict) ? findResetPrevention(snapshot, path) : undefined;
+  const paths = keepsWritingField(snapshot, conflict) ? listSameFields(snapshot, conflict) : [path];
+  const prevention = mayKeepWritingField(snapshot, conflict) ? findResetPrevention(snapshot, ...paths) : undefined;
   if (prevention === undefined || isRequiredField(snapshot.object, path)) return [];
+  const composeTitle = (name: string): string => `Remove ${paths.length > 1 ? `each ${name}` : name} and copy the command to run first`;
   return {
-    title: fitFieldIntoTitle(path, (name) => `Remove ${name} and copy the command to run first`),
-    fieldRemovals: [{ path }],
+    title: fitFieldIntoTitle(paths.length > 1 ? path.slice(-1) : path, composeTitle),
+    fieldRemovals: paths.map((removedPath) => ({ path: removedPath })),
+    resolves: paths.map((resolvedPath) => ({ snapshot, code, path: resolvedPath })),
     copies: prevention.command.line,
-    afterCommand: () => withoutManifestField(prevention.snapshot, path),
+    afterCommand: () => withoutManifestField(prevention.snapshot, ...paths),
   };
 }
 

@@ -1,11 +1,13 @@
 import { equalPaths, type FieldPath, field } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
-import { findDroppedExceptRekeyed } from "../../shared/ownership/droppedFields.ts";
+import { findDroppedExceptRekeyed, type RemovedField } from "../../shared/ownership/droppedFields.ts";
 import { groupByExistingAncestor } from "../../shared/ownership/groupByAncestor.ts";
 import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/leftovers.ts";
 import { findMissingIgnoredFields } from "../../shared/ownership/missingIgnoredFields.ts";
 import { formatCount, formatShortValue } from "../../shared/ownership/words.ts";
+import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
+import { areAllAutomaticWriters } from "../rules/applyConflict.ts";
 import type { FindingToFix, Fix } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 import { useLiveValueName } from "./useLiveValue.ts";
@@ -22,7 +24,15 @@ export const addLiveFieldsToFile: Fix = {
     if (edits === undefined) return [];
     // The one value that is not the live one, see `listMissingFields`.
     if (missingFields.some(({ isReplacement }) => isReplacement)) return { title: defaultAccountTitle, link: defaultAccountTitle, edits };
-    return { title: composeAddFieldsTitle(missingFields, path), link: useLiveValueName, edits };
+    const pinsValue = missingFields.some(
+      (missing) => isLeftToOwner(snapshot, { others: [], ...missing }) && areAllAutomaticWriters(missing.others ?? []),
+    );
+    return {
+      title: composeAddFieldsTitle(missingFields, path),
+      link: useLiveValueName,
+      edits,
+      ...(pinsValue && { drawback: "pinsValue" }),
+    };
   },
 };
 
@@ -36,7 +46,7 @@ export function composeAddFieldsTitle(fields: readonly FieldMissingFromFile[], p
   return fitFieldIntoTitle(missingPath, (name) => `${useLiveValueName} (adds ${name}${valueSuffix})`);
 }
 
-interface FieldMissingFromFile {
+interface FieldMissingFromFile extends Partial<Pick<RemovedField, "others">> {
   readonly path: FieldPath;
   readonly live: Value;
   readonly isReplacement?: true;

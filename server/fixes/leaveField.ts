@@ -2,7 +2,7 @@
 import { lastAppliedPath } from "../../shared/apply/lastApplied.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
-import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList, isMap } from "../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../shared/manifest/keyPaths.ts";
@@ -13,11 +13,11 @@ import type { AdvisedCommand } from "../../shared/ownership/finding.ts";
 import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { readLastAppliedObject } from "../../shared/ownership/owners.ts";
-import { type FieldConflict, withoutFields } from "../../shared/ownership/predict.ts";
+import { type FieldConflict, listOverwrittenFields, predict, withoutFields } from "../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
-import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
+import { buildLastAppliedRemoval, predictLastApplied } from "../rules/advice/lastApplied.ts";
 import { areAllAutomaticWriters } from "../rules/applyConflict.ts";
 import { replaceLiveObject } from "./simulate.ts";
 
@@ -42,6 +42,16 @@ export function mayKeepWritingField(snapshot: Snapshot, field: OwnedField): bool
   return keepsWritingField(snapshot, field) || (managers.length > 0 && arePrograms && !hasContent(snapshot, path));
 }
 
+/** The field, and its namesakes that the same managers set in other items: the `caBundle` of each webhook. */
+export function listSameFields(snapshot: Snapshot, { path, managers }: OwnedField): readonly FieldPath[] {
+  const identify = (fieldPath: FieldPath): string => printPath(fieldPath.filter(({ kind }) => kind === "field"));
+  const namesakes = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].filter(
+    (other) =>
+      identify(other.path) === identify(path) && !equalPaths(other.path, path) && other.managers.every((owner) => managers.includes(owner)),
+  );
+  return [path, ...namesakes.map((other) => other.path)];
+}
+
 function hasContent({ object, kind }: Snapshot, path: FieldPath): boolean {
   const value = valueAtPath(object.value, path, kind.type);
   return isList(value) ? value.length > 0 : isMap(value) && value.size > 0;
@@ -54,9 +64,9 @@ export function getInitialReplicas(snapshot: Snapshot, { path, managers }: Owned
   return typeof initialReplicas === "string" ? undefined : formatShortValue(initialReplicas.value);
 }
 
-export function withoutManifestField(snapshot: Snapshot, path: FieldPath): Snapshot {
+export function withoutManifestField(snapshot: Snapshot, ...paths: readonly FieldPath[]): Snapshot {
   const { object, kind } = snapshot;
-  return { ...snapshot, object: { ...object, value: withoutFields(object.value, [path], kind.type) } };
+  return { ...snapshot, object: { ...object, value: withoutFields(object.value, paths, kind.type) } };
 }
 
 /** Whether applying the snapshot leaves the live value of a field as it is. */
@@ -77,15 +87,15 @@ export interface ResetPrevention {
  * Finds the command that stops plain `kubectl apply` from deleting a field that it sent before. A deployer gets none, because it may
  * apply the old manifest again between the command and the commit.
  */
-export function findResetPrevention(snapshot: Snapshot, path: FieldPath): ResetPrevention | undefined {
+export function findResetPrevention(snapshot: Snapshot, ...paths: readonly FieldPath[]): ResetPrevention | undefined {
   const { applier, live, kind, policy } = snapshot;
   if (!applier.decided || applier.with !== "client-side" || policy !== undefined || live.state !== "live") return undefined;
   const lastApplied = readLastAppliedObject(live.live);
   const annotationKeys = toKeyPath(live.live.object, lastAppliedPath, kind.type);
-  if (lastApplied === undefined || annotationKeys === undefined || valueAtPath(lastApplied, path, kind.type) === undefined)
-    return undefined;
-  const annotation = `${printJson(withoutFields(lastApplied, [path], kind.type))}\n`;
+  if (annotationKeys === undefined || paths.some((path) => valueAtPath(lastApplied, path, kind.type) === undefined)) return undefined;
+  const annotation = `${printJson(predictLastApplied(snapshot, paths))}\n`;
   const snapshotAfter = replaceLiveObject(snapshot, { object: withValueAtKeyPath(live.live.object, annotationKeys, annotation) });
-  const command = buildLastAppliedRemoval(snapshot, path);
-  return command && keepsLiveValue(withoutManifestField(snapshotAfter, path), path) ? { command, snapshot: snapshotAfter } : undefined;
+  const command = buildLastAppliedRemoval(snapshot, ...paths);
+  const fixed = withoutManifestField(snapshotAfter, ...paths);
+  return command && paths.every((path) => keepsLiveValue(fixed, path)) ? { command, snapshot: snapshotAfter } : undefined;
 }

@@ -65,8 +65,11 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const removal = await session.getUnownedFields(uri, { offset: range.start, skipsRendering: true, skipsCommands });
     const fieldsInRange = removal?.fields.filter((field) => field.state !== "locked" && rangesTouch(field.range, range)) ?? [];
     if (!removal?.isExportedLiveObject && fieldsInRange.length === 0) return fixes;
-    const unownedActions = toRemoveUnownedActions(document, removal, CodeActionKind.QuickFix, { uri, position: params.range.start });
-    return [...fixes, ...unownedActions];
+    if (!removal?.isExportedLiveObject)
+      return [...fixes, ...toRemoveUnownedActions(document, removal, CodeActionKind.QuickFix, { uri, position: params.range.start })];
+    // An export is cleaned as a whole. The extension computes that edit only when its diff opens.
+    const fileRemoval = skipsCommands ? await session.getUnownedFields(uri, { skipsRendering: true, skipsCommands }) : removal;
+    return [...fixes, ...toRemoveUnownedActions(document, fileRemoval, CodeActionKind.QuickFix, { uri })];
   }
 
   async function findSourceActions(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
@@ -127,12 +130,11 @@ function explainNothingToRemove({ fields, problems: [problem] }: UnownedFieldRem
 }
 
 function toUnownedFieldsPreview(document: TextDocument, removal: UnownedFieldRemoval): UnownedFieldsPreview {
-  const { version, fields, problems, furtherFiles = [] } = removal;
-  const commandLines = fields.flatMap(({ state, command }) => (state === "ticked" && command !== undefined ? [command.line] : []));
+  const { version, fields, problems, furtherFiles = [], copies } = removal;
   const notes = [
     describeWhatNewClusterLacks(fields),
     ...(furtherFiles.length > 0 ? [`This edits ${formatList(furtherFiles.map(({ path }) => basename(path)))}`] : []),
-    ...(commandLines.length > 0 ? ["A command is copied, which you must run before the next apply"] : []),
+    ...(copies !== undefined ? ["A command is copied, which you must run before the next apply"] : []),
     ...problems.slice(0, 1),
   ];
   return {
@@ -144,7 +146,7 @@ function toUnownedFieldsPreview(document: TextDocument, removal: UnownedFieldRem
       const furtherDocument = toEditedDocument(file);
       return { uri: furtherDocument.uri, text: file.text, edits: toProtocolEdits(furtherDocument, file) };
     }),
-    ...(commandLines.length > 0 && { copies: commandLines.join(" && ") }),
+    ...(copies !== undefined && { copies }),
     summary: toSanitizedLine(`${notes.join(". ")}.`),
     fields: fields.map(({ id, cause, state, object, name, reason }) => ({
       id,

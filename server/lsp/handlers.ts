@@ -291,7 +291,9 @@ export function registerHandlers(
       if (fix.refusal !== undefined) return toSanitizedLine(fix.refusal);
       const { edit = {} } = toCodeAction(document, fix, [], client.supportsVersionedEdits);
       const { applied, failureReason } = await connection.workspace.applyEdit({ label: title, edit });
-      return applied ? null : (failureReason ?? fixOutdatedMessage);
+      if (!applied) return failureReason ?? fixOutdatedMessage;
+      // A link cannot copy a command.
+      return fix.copies === undefined ? null : "Before you apply, run the command that the remaining finding's first quick fix copies";
     }),
   );
   connection.onNotification(approvedClustersNotification, ({ identities }: ApprovedClustersParams) =>

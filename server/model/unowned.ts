@@ -11,6 +11,8 @@ export interface RemoveUnownedFieldsOptions {
   readonly skipsRendering?: boolean;
   /** Leaves the fields unticked that need a command, for an editor that cannot copy one. */
   readonly skipsCommands?: boolean;
+  /** Leaves the fields unticked that a person added in the cluster, for an edit that is made without a review. */
+  readonly keepsManualEdits?: boolean;
 }
 
 /** The edits of one file. `uri` is set if the file is open. */
@@ -30,6 +32,8 @@ export interface UnownedFieldRemoval {
   readonly edits: readonly TextEdit[];
   /** The edits of other files that belong to them. */
   readonly furtherFiles?: readonly FileEdits[];
+  /** The command to run before the next apply, if a ticked field needs one. It includes those that earlier edits still need. */
+  readonly copies?: string;
   /** Why the owners of some objects are not known, one sentence each. */
   readonly problems: readonly string[];
   readonly version: number;

@@ -9,9 +9,10 @@ import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../units/fixes/sourceFixes.ts";
 import type { QueryContext } from "./context.ts";
+import { addExportFix } from "./exportFix.ts";
 import { addLeaveFixes } from "./leaveFields.ts";
 import { addSettleFixes } from "./settleFixes.ts";
-import { listShownFindings } from "./shownFindings.ts";
+import { listAppliedFindings, listShownFindings } from "./shownFindings.ts";
 
 export type FixQueries = Pick<Session, "fixesAt" | "getFixAll">;
 
@@ -34,7 +35,9 @@ export function createFixQueries(context: QueryContext): FixQueries {
             ? listFixesInRange(analysis, file, range, sourceArguments)
             : listFixesForUnitSource(context, build, file, range, isSaved);
         const fixes = [...(await addRenderedFixes(context, file, build, range, ownFixes)), ...otherBuildFixes];
-        return addCopyCommandFixes(fixes, listShownFindings(context, file), file, range);
+        const findings = listShownFindings(context, file);
+        const menu = await addExportFix(context, file, range, findings, mergeEqualFixes(fixes));
+        return addCopyCommandFixes(menu, findings, () => listAppliedFindings(context, file), file, range);
       }),
     // On save or "Fix all", typing counts as finished, so the word last typed is checked too.
     getFixAll: (uri, isExplicit) =>
@@ -50,6 +53,17 @@ export function createFixQueries(context: QueryContext): FixQueries {
         true,
       ),
   };
+}
+
+/** One line of a template may cause several findings, which then have the same fixes. */
+function mergeEqualFixes(fixes: readonly LocatedFix[]): readonly LocatedFix[] {
+  const fixesByKey = new Map<string, LocatedFix>();
+  for (const fix of fixes) {
+    const key = JSON.stringify([fix.title, fix.otherFile?.path, fix.edits, fix.copies, fix.refusal]);
+    const earlierFix = fixesByKey.get(key);
+    fixesByKey.set(key, earlierFix === undefined ? fix : { ...earlierFix, findings: [...earlierFix.findings, ...fix.findings] });
+  }
+  return [...fixesByKey.values()];
 }
 
 /** Adds the fixes that are tried by rendering the unit. */

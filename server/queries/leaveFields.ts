@@ -22,6 +22,7 @@ import type { PlannedFinding, PlannedFix, PlannedObject } from "../model/plan.ts
 import type { LocatedFinding, LocatedFix } from "../model/session.ts";
 import type { FileEdits } from "../model/unowned.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
+import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import type { TextsByPath } from "../units/fixes/leave/candidate.ts";
 import { type LeavingResult, leaveFieldToOwner } from "../units/fixes/leave/leaveField.ts";
@@ -185,8 +186,9 @@ function findLeavableField(
   { code, path }: { readonly code: string; readonly path: FieldPath },
 ): LeavableField | undefined {
   const conflict = snapshot && dropField.findingCodes.includes(code) ? findContestedField(snapshot, path)?.conflict : undefined;
-  if (snapshot === undefined || conflict === undefined || !mayKeepWritingField(snapshot, conflict)) return undefined;
-  return { snapshot, conflict, isCertain: keepsWritingField(snapshot, conflict) };
+  if (snapshot === undefined || conflict === undefined) return undefined;
+  const isCertain = keepsWritingField(snapshot, conflict) || isTightenedAfterInstall(snapshot, conflict);
+  return isCertain || mayKeepWritingField(snapshot, conflict) ? { snapshot, conflict, isCertain } : undefined;
 }
 
 /** Whether a fix that needs no rendering removes the field for this unit alone. A release may need an ignore rule as well. */

@@ -47,3 +47,9 @@ export function listShownFindings(
       : listBuildFindings(build);
   return [...ownFindings, ...listBuilds(builds.listUnits(file), "candidate", "configures").flatMap(listBuildFindings)];
 }
+
+/** Lists the findings of all objects that are applied together with a file, wherever they are shown. */
+export function listAppliedFindings({ analysis, builds }: QueryContext, file: OpenFile): readonly LocatedFinding[] {
+  const otherFiles = listBuilds(builds.listUnits(file), "candidate", "configures").map((build) => build.file);
+  return [builds.getBuild(file)?.file ?? file, ...otherFiles].flatMap((appliedFile) => listObjectFindings(analysis, appliedFile));
+}

@@ -8,6 +8,7 @@ import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey, formatShortFieldPath } from "../../shared/ownership/words.ts";
+import { joinCommandsToRunFirst } from "../analysis/commandFixes.ts";
 import { shiftRange } from "../analysis/locations.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
 import { keepsWritingField, mayKeepWritingField } from "../fixes/leaveField.ts";
@@ -16,6 +17,7 @@ import { findUnownedFields, type UnownedField } from "../fixes/unowned/unownedFi
 import type { Session } from "../model/session.ts";
 import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../model/unowned.ts";
 import { findFieldSource } from "../render/model.ts";
+import { isManualEdit } from "../rules/applyConflict.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { findUnitProblem, listBuilds } from "../units/fileUnits.ts";
 import { removeFieldsFromSourceFile } from "../units/fixes/removals.ts";
@@ -23,6 +25,7 @@ import { listOtherUnitsUsing } from "../units/fixes/sourceFixes.ts";
 import { listDocumentsFromFile } from "../units/sourceLocations.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
 import { leavePendingFields, type PendingField } from "./leaveUnowned.ts";
+import { listAppliedFindings } from "./shownFindings.ts";
 
 export type UnownedFieldQueries = Pick<Session, "getUnownedFields">;
 
@@ -38,7 +41,7 @@ export function createUnownedFieldQueries(context: QueryContext): UnownedFieldQu
   };
 }
 
-async function planRemovalInOpenFile(
+export async function planRemovalInOpenFile(
   context: QueryContext,
   file: OpenFile,
   options: RemoveUnownedFieldsOptions,
@@ -52,7 +55,9 @@ async function planRemovalInOpenFile(
   const pendingFields = options.skipsRendering ? [] : removals.flatMap(({ pending }) => pending);
   const { rowsById, files } = await leavePendingFields(context, pendingFields, [{ path, uri, text, edits: lineEdits }], options);
   const fields = removals.flatMap((removal) => removal.fields).map((row) => rowsById.get(row.id) ?? row);
+  const commandLines = fields.flatMap(({ state, command }) => (state === "ticked" && command !== undefined ? [command.line] : []));
   return {
+    ...(commandLines.length > 0 && { copies: joinCommandsToRunFirst(commandLines, listAppliedFindings(context, file)) }),
     isExportedLiveObject: removals.some(({ isExportedLiveObject }) => isExportedLiveObject),
     fields,
     edits: files.find((edited) => edited.path === path)?.edits ?? [],
@@ -71,7 +76,7 @@ function listBuildsOfFile({ builds }: QueryContext, file: OpenFile): readonly (U
 }
 
 /** Reads the objects that are still pending: an editor session reads only the first objects of a long file eagerly. */
-async function fetchPendingLiveObjects(context: QueryContext, file: OpenFile): Promise<void> {
+export async function fetchPendingLiveObjects(context: QueryContext, file: OpenFile): Promise<void> {
   const { analysis, sources } = context;
   const objects = listBuildsOfFile(context, file).flatMap((build) =>
     (build === undefined ? file.parts : listDocumentsFromFile(build, file)).flatMap((yamlDocument) =>
@@ -201,7 +206,7 @@ function planObjectFieldRemoval(
   target: RemovalTarget,
   fieldEditor: ObjectFieldEditor,
   selectedIds: ReadonlySet<string> | undefined,
-  { idPrefix = "", skipsCommands }: LineRemovalOptions,
+  { idPrefix = "", skipsCommands, keepsManualEdits }: LineRemovalOptions,
 ): LineRemoval {
   const { object, snapshot } = target;
   const pending: PendingField[] = [];
@@ -229,8 +234,8 @@ function planObjectFieldRemoval(
         ? `the file also serves ${formatList(fieldEditor.overlaysSharingFile)}`
         : undefined;
     const reason = [field.reason, refusalReasonByPath.get(path) ?? sharedFileReason].filter(Boolean).join("; ");
-    const isTicked =
-      selectedIds?.has(id) ?? (field.state === "ticked" && sharedFileReason === undefined && !(field.command && skipsCommands));
+    const isKept = (field.command && skipsCommands) || (keepsManualEdits && field.lack !== undefined && isManualEdit(field.owners));
+    const isTicked = selectedIds?.has(id) ?? (field.state === "ticked" && sharedFileReason === undefined && !isKept);
     return [{ ...row, reason, state: refusalReasonByPath.has(path) ? "locked" : isTicked ? "ticked" : "unticked" }];
   });
   const { edits } = fieldEditor.removeFields(fields.flatMap(({ path, state }) => (state === "ticked" ? [path] : [])));

@@ -10,7 +10,7 @@ import { type Advice, adviseFieldRemoval } from "../../shared/ownership/finding.
 import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
 import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
-import { attributeCollectionChanges } from "../../shared/ownership/mergeBase.ts";
+import { attributeCollectionChanges, isEditedByUser } from "../../shared/ownership/mergeBase.ts";
 import { computeAppliedLeafFields, isAppliersSecondaryEntry, isApplyEntryOf, isSelfConflict } from "../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -20,9 +20,11 @@ import {
   formatShortFieldPath,
   formatShortValue,
   getServerSideFailureVerdict,
+  pluralize,
 } from "../../shared/ownership/words.ts";
 import { describeForceDamage, isInjectedValue } from "./advice/force.ts";
 import { adviseMergingEntries } from "./advice/formerEntries.ts";
+import { adviseInstallOnly } from "./advice/installOnly.ts";
 import { advisePlatformOptOut } from "./advice/platforms.ts";
 import { getForceOption } from "./advice/tool.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
@@ -144,6 +146,8 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
   if (isAtOrBelow(path, [field("status")])) return adviseFieldRemoval(": controllers write it", "status from the file");
   const optOutAdvice = advisePlatformOptOut(snapshot, managers);
   if (optOutAdvice !== undefined) return { advice: optOutAdvice };
+  const installOnlyAdvice = adviseInstallOnly(snapshot, conflict);
+  if (installOnlyAdvice !== undefined) return installOnlyAdvice;
   if (managers.some((owner) => isAppliersSecondaryEntry(snapshot, owner)))
     return { advice: `An older managedFields entry of this file owns it too. ${adviseAcceptOrForce(snapshot, conflict)}` };
   if (isInjectedValue(snapshot, conflict)) return adviseFieldRemoval();
@@ -178,10 +182,16 @@ function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): strin
   const forceOption = getForceOptionUnlessAutoscaled(snapshot, conflict);
   const itemDiff = attributeCollectionChanges(snapshot, conflict);
   // Copying the live items into the manifest does not resolve the conflict if the user changed it too.
-  if (forceOption !== undefined && itemDiff !== undefined && itemDiff.addedNames.length + itemDiff.removedNames.length > 0)
-    return itemDiff.lacks.length === 0
-      ? `To keep your change, apply once with ${forceOption}`
-      : `Add the missing ${itemDiff.noun}s that you want to keep, then apply once with ${forceOption}`;
+  if (
+    itemDiff !== undefined &&
+    (itemDiff.addedNames.length + itemDiff.removedNames.length > 0 || isEditedByUser(snapshot, conflict.path))
+  ) {
+    const forcedApply = `apply once with ${forceOption ?? "force"}`;
+    if (itemDiff.lacks.length === 0) return `To keep your change, ${forcedApply}`;
+    return itemDiff.removedNames.length > 0
+      ? `Add ${describeItemsOrKeys(itemDiff, itemDiff.lacks)} if you want to keep ${pluralize(itemDiff.lacks.length, "it", "them")}, then ${forcedApply}`
+      : `Add the missing ${itemDiff.noun}s that you want to keep, then ${forcedApply}`;
+  }
   const acceptLiveAdvice = live === undefined ? "Leave the field out" : "Use the live value";
   return forceOption === undefined ? acceptLiveAdvice : `${acceptLiveAdvice}, or overwrite it with ${forceOption}`;
 }

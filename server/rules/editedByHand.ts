@@ -7,6 +7,7 @@ import { findExclusiveFieldPairs } from "../../shared/ownership/excludedFields.t
 import { describeFieldGroup, groupByExistingAncestor, type NonEmptyArray } from "../../shared/ownership/groupByAncestor.ts";
 import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
 import { findManualEdits, type ManualEdit } from "../../shared/ownership/manualEdits.ts";
+import { hasOnlyOwnChanges } from "../../shared/ownership/mergeBase.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, formatShortFieldPath, pluralize } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
@@ -34,7 +35,8 @@ export const editedByHand: Rule = {
     const survivesApply = ({ path, live }: ManualEdit): boolean =>
       result !== undefined && equalValues(valueAtPath(result.object, path, snapshot.kind.type) ?? null, live);
     for (const edit of edits)
-      if (edit.sent !== undefined && revertsEdits && !survivesApply(edit)) report(describeRevertedManualEdit(snapshot, edit));
+      if (edit.sent !== undefined && revertsEdits && !survivesApply(edit) && !hasOnlyOwnChanges(snapshot, edit))
+        report(describeRevertedManualEdit(snapshot, edit));
     // The excluded-field rule reports a live field that can't be combined with one in the manifest, so skip such fields here.
     const excludedPaths = findExclusiveFieldPairs(snapshot).map(({ stays }) => printPath(stays));
     // An edit below a field that the apply removes is covered by the finding for that removal.

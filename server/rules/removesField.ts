@@ -7,7 +7,7 @@ import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from ".
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatShortValue, pluralize } from "../../shared/ownership/words.ts";
 import { adviseAddingField, isFromChart } from "./advice/charts.ts";
-import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./advice/lastApplied.ts";
+import { buildLastAppliedRemoval, buildOverdueRemoval, isLeftToOwner, lastAppliedRemovalInstruction } from "./advice/lastApplied.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
@@ -81,6 +81,11 @@ function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedFi
   const [{ path, live, becomes, others }] = group;
   if (!group.some(isRiskyFieldRemoval)) return {};
   const pronoun = pluralize(group.length, "it", "them");
+  const leftFields = group.filter((removedField) => isLeftToOwner(snapshot, removedField));
+  if (leftFields.length > 0) {
+    const kept = group.length > 1 ? formatFieldPaths(leftFields) : typeof becomes === "string" ? "it" : formatShortValue(live, 40);
+    return { advice: `To keep ${kept}, first ${lastAppliedRemovalInstruction}`, command: buildOverdueRemoval(snapshot) };
+  }
   const restoreAdvice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun)}`;
   if (applier.decided && applier.with === "replace")
     return { advice: `${restoreAdvice}, or deploy without ${snapshot.policy?.replaceOption ?? "replacing"}` };

@@ -4,7 +4,7 @@ import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import { adviseFieldRemoval } from "../../shared/ownership/finding.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { lastAppliedPinsResourceVersion, patchClearsResourceVersion } from "../../shared/ownership/stateRefusals.ts";
-import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./advice/lastApplied.ts";
+import { buildLastAppliedRemoval, buildOverdueRemoval, lastAppliedRemovalInstruction } from "./advice/lastApplied.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -28,7 +28,7 @@ export const staleResourceVersion: Rule = {
         verdict: "fails",
         detail: "the last apply sent a resourceVersion, so this one clears it, and this kind can't be updated without one",
         advice: `First ${lastAppliedRemovalInstruction}`,
-        command: buildLastAppliedRemoval(snapshot, path),
+        command: buildOverdueRemoval(snapshot),
       });
     }
     const manifestVersion = stringAt(object.value, "metadata", "resourceVersion") ?? "";

@@ -2,7 +2,7 @@ import { compareCollections, describeValueChange, explainEquivalentValues } from
 import { mayBeRewritten } from "../../shared/ownership/comparison/settling.ts";
 import type { FindingStatement } from "../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
-import { attributeCollectionChanges } from "../../shared/ownership/mergeBase.ts";
+import { attributeCollectionChanges, hasOnlyOwnChanges } from "../../shared/ownership/mergeBase.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
@@ -17,6 +17,8 @@ import type { Rule } from "./rule.ts";
  * Deployers that force (Flux, or Argo CD with server-side apply) undo changes made in the cluster this way, which may be what you want. An
  * autoscaler or another controller writes its value again, and both change the field back and forth.
  *
+ * A list that has the other manager's items and differs only by your own edits is not reported.
+ *
  * What to do: remove the field and leave it to the other manager, or write the live value.
  */
 export const takesOver: Rule = {
@@ -30,6 +32,8 @@ export const takesOver: Rule = {
       // Every client-side apply reverts manual edits; the edited-by-hand rule reports those.
       if ((attributeCollectionChanges(snapshot, conflict)?.lacks ?? []).length > 0 || (isClientSideApply && isManualEdit(managers)))
         continue;
+      // Another deployer restores its whole list, whatever the file has kept of it.
+      if (hasOnlyOwnChanges(snapshot, conflict) && !managers.some((owner) => findKnownManager(owner)?.kind === "deployer")) continue;
       const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
       report({
         path,

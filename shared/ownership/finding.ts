@@ -72,6 +72,8 @@ export interface AdvisedCommand {
   readonly purpose: string;
   /** The line names no context, because the live object was read from a file. */
   readonly lacksContext?: boolean;
+  /** The file as it is must not be applied before the command has run. */
+  readonly runsFirst?: true;
 }
 
 export type Advice = Pick<FindingStatement, "advice" | "removalResult" | "command">;

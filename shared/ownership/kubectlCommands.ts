@@ -79,7 +79,11 @@ function getUid({ object }: LiveObject): string | undefined {
 }
 
 /** An operation of a JSON patch (RFC 6902). `pathSegments`: the path to the value, as map keys and list indexes. */
-export function createPatchOperation(op: "test" | "replace" | "remove", pathSegments: readonly (string | number)[], value?: Value): Value {
+export function createPatchOperation(
+  op: "test" | "add" | "replace" | "remove",
+  pathSegments: readonly (string | number)[],
+  value?: Value,
+): Value {
   const path = pathSegments.map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
   return new Map<string, Value>([["op", op], ["path", path], ...(value === undefined ? [] : [["value", value] as const])]);
 }

@@ -7,6 +7,7 @@ import { isSubsetOf } from "../fieldpath/subset.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../fieldpath/value.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { type CollectionChanges, compareCollections, type FieldValueChange } from "./changeText.ts";
+import { findNotationDifferences } from "./compareValues.ts";
 import { readLastAppliedObject } from "./owners.ts";
 import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
 import { type BaseProof, mergeThreeWays, pairItems } from "./threeWayMerge.ts";
@@ -51,13 +52,14 @@ function findBase(snapshot: Snapshot, { path, live, sent }: FieldValueChange): {
     .map((base) => {
       const items = toItems(base);
       const liveCount = items.filter((item) => liveItems.some((liveItem) => isSubsetOf(item, liveItem))).length;
-      return { base, items, score: 2 * liveCount - (items.length - liveCount) };
+      // A text that equals the file proves nothing: the user's edit may be older than it.
+      const fits = !equalValues(base, sent ?? null) && pairItems(items, liveItems).size === items.length;
+      // A saved merge is closer to the live value than the applied text is, but no longer shows what the user removed.
+      const showsRemoval = fits && pairItems(items, toItems(sent)).size < items.length;
+      return { base, fits, showsRemoval, score: 2 * liveCount - (items.length - liveCount) };
     })
-    .toSorted((a, b) => b.score - a.score);
-  if (closest === undefined) return { base: null, proof: "none" };
-  // A text that equals the file proves nothing: the user's edit may be older than it.
-  const fits = !equalValues(closest.base, sent ?? null) && pairItems(closest.items, liveItems).size === closest.items.length;
-  return { base: closest.base, proof: fits ? "likely" : "none" };
+    .toSorted((a, b) => Number(b.showsRemoval) - Number(a.showsRemoval) || b.score - a.score);
+  return { base: closest?.base ?? null, proof: closest?.fits ? "likely" : "none" };
 }
 
 /** Items are paired in quadratic time. */
@@ -89,6 +91,19 @@ export function mergeWithLiveValue(snapshot: Snapshot, change: FieldValueChange)
   const { base, proof } = findBase(snapshot, change);
   const lastStep = path.at(-1);
   return mergeThreeWays({ base, file: sent, live }, proof, lastStep?.kind === "field" ? lastStep.name : "");
+}
+
+/** Whether the file's list or map has every change of the other managers, as after a merge, so that an apply makes only the user's own. */
+export function hasOnlyOwnChanges(snapshot: Snapshot, change: FieldValueChange): boolean {
+  const { path, live = null, sent = null } = change;
+  const merged = mergeWithLiveValue(snapshot, change);
+  if (merged === undefined || findNotationDifferences(snapshot, path, live, sent) !== undefined) return false;
+  if (!equalValues(merged, sent) && findNotationDifferences(snapshot, path, merged, sent) === undefined) return false;
+  const { base, proof } = findBase(snapshot, change);
+  // The file wins where both sides changed one value, so a merge that the cluster wins must give the same items.
+  const [items, reverseItems] = [toItems(merged), toItems(mergeThreeWays({ base, file: live, live: merged }, "applied", ""))];
+  const isInReverse = (item: Value): boolean => reverseItems.some((other) => equalValues(item, other));
+  return proof !== "none" && items.length === reverseItems.length && items.every(isInReverse);
 }
 
 /** Like `CollectionChanges`, but `lacks` leaves out what the user removed. */

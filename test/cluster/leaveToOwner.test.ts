@@ -371,6 +371,28 @@ test.each(setups)(
   },
 );
 
+test.each([
+  ["helm4", "web-server"],
+  ["helm3", "pilot-discovery"],
+] as const)("%s: a failurePolicy that %s sets is rendered on install only", { timeout: 180_000 }, async (helm, manager) => {
+  const namespace = `leave-policy-${helm}`;
+  await kubectl(`create namespace ${namespace}`);
+  const template = webhook("{{ .Release.Namespace }}");
+  const { root } = folderWith(withNamespace({ ...chart(template), ...release("web/**") }, namespace));
+  const server = createWebhookOwner(manager, ["failurePolicy"], () => "Fail");
+  const deploy = async (target: string): Promise<string> => {
+    await programs(root).must(helm, ["upgrade", "-i", "web", "web", "-n", target, "--create-namespace"]);
+    return server.read(target);
+  };
+  await deploy(namespace);
+  await server.write(namespace, 0);
+  expect((await runCommand("check --helm web --release web", root, namespace)).stdout).toContain("inside {{- if .Release.IsInstall }}");
+  const [fix = expect.unreachable()] = (await listFixes(root, "web/templates/web.yaml", namespace)).fixes;
+  expect(fix.title).toBe("Change the template: render failurePolicy on install only");
+  writeFix(path.join(root, "web/templates/web.yaml"), fix);
+  expect([await deploy(namespace), await deploy(namespace), await deploy(`${namespace}-new`)]).toEqual(["Fail", "Fail", "Ignore"]);
+});
+
 /** Installs a packed chart with the values of prod.yaml, and lets the owner write. */
 async function installPackedChart(namespace: string, chartFiles: Files, owner: Owner) {
   await kubectl(`create namespace ${namespace}`);

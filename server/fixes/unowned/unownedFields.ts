@@ -17,9 +17,11 @@ import { findKnownManager, isManualClient } from "../../../shared/ownership/mana
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { withoutFields } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { lastAppliedPinsResourceVersion } from "../../../shared/ownership/stateRefusals.ts";
 import { isRequiredField } from "../../../shared/ownership/withoutField.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
 import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { buildLastAppliedRemoval } from "../../rules/advice/lastApplied.ts";
 import { findResetPrevention, keepsWritingField } from "../leaveField.ts";
 import { breaksObjectCreation } from "../simulate.ts";
 import {
@@ -57,9 +59,13 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
   );
   return candidates.map((candidate) => {
     const { path, cause, owners } = candidate;
-    const needsCommand =
-      liveChangeReasons.has(path) && !isExportedFromCluster(snapshot) && keepsWritingField(snapshot, { path, managers: owners });
-    const command = needsCommand ? findResetPrevention(snapshot, path)?.command : undefined;
+    const needsCommand = liveChangeReasons.has(path) && keepsWritingField(snapshot, { path, managers: owners });
+    const isPinnedVersion = printPath(path) === ".metadata.resourceVersion" && lastAppliedPinsResourceVersion(snapshot);
+    const command = isPinnedVersion
+      ? buildLastAppliedRemoval(snapshot)
+      : needsCommand
+        ? findResetPrevention(snapshot, path)?.command
+        : undefined;
     const liveChangeReason = command === undefined ? liveChangeReasons.get(path) : undefined;
     const reasonToKeep = lockReasons.get(path) ?? liveChangeReason ?? risksByCandidate.get(candidate);
     const ownerText = owners.length === 0 ? undefined : `set by ${formatOwnerNames(snapshot, owners)}`;

@@ -1,24 +1,35 @@
+/**
+ * The command that edits kubectl's last-applied annotation, so that the next client-side apply leaves some fields alone.
+ * Invariant: a clipboard holds one command, so each command covers all that its object needs now, and can be run twice.
+ */
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import type { Value } from "../../../shared/fieldpath/value.ts";
+import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
+import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
-import { valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
+import { valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
+import { findDroppedFields, type RemovedField } from "../../../shared/ownership/droppedFields.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { createPatchOperation } from "../../../shared/ownership/kubectlCommands.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
 import { readLastAppliedObject } from "../../../shared/ownership/owners.ts";
+import { listOverwrittenFields, withoutFields } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { lastAppliedPinsResourceVersion } from "../../../shared/ownership/stateRefusals.ts";
+import { findExistingPathPrefix, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { areAllAutomaticWriters, isManualEdit } from "../applyConflict.ts";
 import { buildKubectlPipeline } from "./tool.ts";
 
 /** What `buildLastAppliedRemoval` does, for use in advice. */
 export const lastAppliedRemovalInstruction = "drop it from the last-applied annotation";
 
 /**
- * Builds the command that removes a field from the last-applied annotation, so that the next client-side apply leaves the field alone.
- * `set-last-applied -f FILE` would be shorter, but it also removes every other field that the file has dropped, and no apply would then
- * delete those.
+ * Builds the command for `paths` and for the other fields that are left to their owners. `set-last-applied -f FILE` would be shorter, but
+ * it also removes every other field that the file has dropped, and no apply would then delete those.
  */
-export function buildLastAppliedRemoval(snapshot: Snapshot, path: FieldPath): AdvisedCommand | undefined {
-  const patchArgs = buildPatchArguments(snapshot, path);
+export function buildLastAppliedRemoval(snapshot: Snapshot, ...paths: readonly FieldPath[]): AdvisedCommand | undefined {
+  const patchArgs = buildPatchArguments(snapshot, [...listFieldsForOwners(snapshot), ...paths]);
   return (
     patchArgs &&
     buildKubectlPipeline(snapshot, "edit the last-applied annotation", (resource) => [
@@ -29,20 +40,68 @@ export function buildLastAppliedRemoval(snapshot: Snapshot, path: FieldPath): Ad
   );
 }
 
-function buildPatchArguments({ live, kind }: Snapshot, path: FieldPath): readonly string[] | undefined {
-  const fieldNames = path.flatMap((element) => (element.kind === "field" ? [element.name] : []));
-  if (fieldNames.length === path.length)
-    return ["--type=merge", "-p", printJson(fieldNames.reduceRight<Value>((value, name) => new Map([[name, value]]), null))];
-  // A JSON patch addresses a list item by its index, so it first tests that the item is still there.
-  const lastApplied = live.state === "live" ? readLastAppliedObject(live.live) : undefined;
-  const keys = toKeyPath(lastApplied, path, kind.type);
-  if (keys === undefined) return undefined;
-  const tests = path.flatMap((element, depth) =>
-    (element.kind === "key" ? element.keys : []).flatMap(({ name }) => {
-      const mergeKeyPath = [...keys.slice(0, depth + 1), name];
-      const value = valueAtKeyPath(lastApplied, mergeKeyPath);
-      return value === undefined ? [] : [createPatchOperation("test", mergeKeyPath, value)];
-    }),
+/** Like `buildLastAppliedRemoval`, for an apply that does harm until the command has run. */
+export function buildOverdueRemoval(snapshot: Snapshot): AdvisedCommand | undefined {
+  const command = buildLastAppliedRemoval(snapshot);
+  return command && { ...command, runsFirst: true };
+}
+
+/** The last-applied object after the command for `paths`. */
+export function predictLastApplied(snapshot: Snapshot, paths: readonly FieldPath[]): Value {
+  return withoutFields(readLastApplied(snapshot), [...listFieldsForOwners(snapshot), ...paths], snapshot.kind.type);
+}
+
+/** Whether a client-side apply removes a field only because it once sent it, although a program has taken all of it over since. */
+export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<RemovedField, "path" | "others">): boolean {
+  const isTakenOver = (at: FieldPath, value: Value | undefined): boolean => {
+    if (isMap(value) && value.size > 0) return [...value].every(([name, child]) => isTakenOver([...at, field(name)], child));
+    return value !== undefined && !(isList(value) && value.length > 0) && others.some(({ fields }) => hasAtOrBelow(fields, at));
+  };
+  const { applier, kind } = snapshot;
+  if (!applier.decided || applier.with !== "client-side" || path.at(-1)?.kind !== "field" || isManualEdit(others)) return false;
+  return isTakenOver(path, valueAtPath(readLastApplied(snapshot), path, kind.type));
+}
+
+/** The fields that the file has left to their owners, or is advised to. It does no harm to drop a field that the file still has. */
+const listFieldsForOwners = memoize((snapshot: Snapshot): readonly FieldPath[] => {
+  const overwritten = listOverwrittenFields(snapshot).flatMap(({ path, managers }) =>
+    areAllAutomaticWriters(managers) ? [{ path, others: managers }] : [],
   );
-  return ["--type=json", "-p", printJson([...tests, createPatchOperation("remove", keys)])];
+  const fields = [...findDroppedFields(snapshot).removed, ...overwritten].filter((candidate) => isLeftToOwner(snapshot, candidate));
+  return [
+    ...fields.map(({ path }) => path),
+    ...(lastAppliedPinsResourceVersion(snapshot) ? [fieldPath("metadata", "resourceVersion")] : []),
+  ];
+});
+
+function readLastApplied({ live }: Snapshot): Value {
+  return (live.state === "live" ? readLastAppliedObject(live.live) : undefined) ?? null;
+}
+
+function buildPatchArguments(snapshot: Snapshot, fieldPaths: readonly FieldPath[]): readonly string[] | undefined {
+  const [lastApplied, { type }] = [readLastApplied(snapshot), snapshot.kind];
+  // An emptied parent goes too: if it stayed and the file lacked it, the apply would delete it with all that others have put into it.
+  const remaining = withoutFields(lastApplied, fieldPaths, type);
+  const outermostPaths = fieldPaths.map((path) => path.slice(0, findExistingPathPrefix(remaining, path, type).length + 1));
+  const paths = [...new Map(outermostPaths.map((path) => [printPath(path), path]))]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, path]) => path);
+  const keyPaths = paths.flatMap((path) => [toKeyPath(lastApplied, path, type) ?? []]);
+  if (paths.length === 0 || keyPaths.some(({ length }) => length === 0)) return undefined;
+  if (keyPaths.flat().every((key) => typeof key === "string"))
+    return ["--type=merge", "-p", printJson(keyPaths.reduce<Value>((patch, keys) => withValueAtKeyPath(patch, keys, null), new Map()))];
+  // A JSON patch addresses a list item by its index, so it first tests that the item is still there.
+  const operations = keyPaths.flatMap((keys, index) => {
+    const tests = (paths[index] ?? []).flatMap((element, depth) =>
+      (element.kind === "key" ? element.keys : []).flatMap(({ name }) => {
+        const mergeKeyPath = [...keys.slice(0, depth + 1), name];
+        const value = valueAtKeyPath(lastApplied, mergeKeyPath);
+        return value === undefined ? [] : [createPatchOperation("test", mergeKeyPath, value)];
+      }),
+    );
+    // Removing a key fails if an earlier run has removed it.
+    const addition = typeof keys.at(-1) === "string" ? [createPatchOperation("add", keys, "")] : [];
+    return [...tests, ...addition, createPatchOperation("remove", keys)];
+  });
+  return ["--type=json", "-p", printJson(operations)];
 }

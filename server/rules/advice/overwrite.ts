@@ -2,12 +2,13 @@ import { isList, isMap } from "../../../shared/fieldpath/value.ts";
 import { keepsLiveValueIfOmitted } from "../../../shared/ownership/droppedFields.ts";
 import { type Advice, adviseFieldRemoval } from "../../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../../shared/ownership/managers.ts";
-import { attributeCollectionChanges } from "../../../shared/ownership/mergeBase.ts";
+import { attributeCollectionChanges, isEditedByUser } from "../../../shared/ownership/mergeBase.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { isRequiredField } from "../../../shared/ownership/withoutField.ts";
-import { formatOwnerNames } from "../../../shared/ownership/words.ts";
+import { formatList, formatOwnerNames } from "../../../shared/ownership/words.ts";
 import { areAllAutomaticWriters } from "../applyConflict.ts";
+import { adviseInstallOnly } from "./installOnly.ts";
 import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./lastApplied.ts";
 import { advisePlatformOptOut } from "./platforms.ts";
 
@@ -18,14 +19,18 @@ export function adviseOnOverwrite(snapshot: Snapshot, conflict: FieldConflict): 
   if (optOutAdvice !== undefined) return { advice: optOutAdvice };
   if (managers.every((owner) => findKnownManager(owner)?.kind === "deployer"))
     return { advice: "Use the same value in both. To deploy it from one place only, first protect it from pruning in the other" };
-  return (
-    (areAllAutomaticWriters(managers) ? adviseLeavingToController(snapshot, conflict) : undefined) ?? {
-      // Copying a whole list would undo the user's own change of it.
-      advice: attributeCollectionChanges(snapshot, conflict)?.lacks.length
-        ? "To keep what is removed, add it to the file"
-        : "To keep the live value, copy it into the file",
-    }
-  );
+  const leavingAdvice = areAllAutomaticWriters(managers) ? adviseLeavingToController(snapshot, conflict) : undefined;
+  return adviseInstallOnly(snapshot, conflict) ?? leavingAdvice ?? { advice: adviseKeepingLiveValue(snapshot, conflict) };
+}
+
+/** Copying a whole list or map would undo the user's own changes of it. */
+function adviseKeepingLiveValue(snapshot: Snapshot, conflict: FieldConflict): string {
+  const changes = attributeCollectionChanges(snapshot, conflict);
+  if (changes?.lacks.length)
+    return `To keep ${changes.removedNames.length > 0 ? formatList(changes.lacks) : "what is removed"}, add it to the file`;
+  return changes !== undefined && (changes.removedNames.length > 0 || isEditedByUser(snapshot, conflict.path))
+    ? "Check that each of these changes is yours"
+    : "To keep the live value, copy it into the file";
 }
 
 /** Advises how to leave the field to a controller. A client-side apply deletes what it sent before, even if another manager owns it now. */

@@ -94,12 +94,31 @@ async function checkFixes(fixture: SessionFixture, text: string): Promise<void> 
   }
 }
 
+/** Takes up to three first fixes in a row, each for the last finding that has one. */
+async function checkSequence(fixture: SessionFixture, text: string): Promise<void> {
+  const texts = [text];
+  let findings = await findingsIn(fixture, text);
+  const originalErrors = errorsOf(findings);
+  while (texts.length <= 3) {
+    const menus = await Promise.all(findings.map(({ range }) => fixture.session.fixesAt(uri, range)));
+    const [fix] = menus.findLast(([first]) => first?.edits.length && first.id !== "apply-as" && first.id !== "record-partial") ?? [];
+    if (fix === undefined) return;
+    const fixed = applyEdits(texts.at(-1) ?? "", fix.edits);
+    expect(texts, `"${fix.title}" undoes an earlier fix`).not.toContain(fixed);
+    texts.push(fixed);
+    findings = await findingsIn(fixture, fixed);
+    expect(originalErrors, `"${fix.title}" in\n${fixed}`).toEqual(expect.arrayContaining(errorsOf(findings)));
+  }
+}
+
 test.each(recorded)(
-  "$name: the first fix clears its finding or says that force is still needed, and no fix causes an error",
+  "$name: the first fix clears its finding or says that force is still needed, and no fix or sequence of fixes causes an error",
   async ({ text, start }) => {
     const fixture = start();
     onTestFinished(() => fixture.session.dispose());
-    for (const variant of [text, ...variantsOf(text, text.length)]) await checkFixes(fixture, variant);
+    const variants = [text, ...variantsOf(text, text.length)];
+    for (const variant of variants) await checkFixes(fixture, variant);
+    for (const variant of variants.slice(0, 2)) await checkSequence(fixture, variant);
   },
 );
 

@@ -135,7 +135,7 @@ spec:    # @kubectl-create=Update
 `),
     ).toEqual(["ticked serviceAccount: default"]));
 
-  test("keeps the replicas that a client-side apply would reset", () =>
+  test("ticks the replicas that a command keeps from being reset", () =>
     expect(
       listInExport(
         `
@@ -148,7 +148,7 @@ spec:
 `,
         "manager=kubectl-client-side-apply with=client-side",
       ),
-    ).toEqual(["unticked replicas: set by the autoscaler; without it the next apply resets it to 1"]));
+    ).toEqual(["ticked replicas: set by the autoscaler"]));
 
   test("keeps a value without a manager that is no default", () =>
     expect(listInExport("kind: ConfigMap\ndata:\n  a: x  # @ci\n  b: x\n", "manager=ci")).toEqual([

@@ -34,6 +34,8 @@ export interface CandidateEdit {
   readonly additions?: readonly ListAddition[];
   /** Set if the field is still rendered, and the deployer ignores it. */
   readonly keepsField?: true;
+  /** Set if a new release still gets the field. */
+  readonly isKeptOnInstall?: true;
   /** The chart value that the edit sets, as "KEY: VALUE". */
   readonly chartValue?: string;
   /** Used instead of `texts` if the release has no values file to write to. */

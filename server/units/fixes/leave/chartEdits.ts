@@ -70,21 +70,47 @@ function setChartValue(
  * condition that only this release switches off.
  */
 export function listTemplateEdits(field: RenderedField, release: Release): readonly CandidateEdit[] {
-  const { unit, object, source, name } = field;
-  const line = source?.writtenBy ?? source;
-  const text = line && unit.rendering.files.get(line.file);
-  if (line?.key === undefined || text === undefined || release.remote !== undefined || object.sources.get("")?.isDeclaration) return [];
-  if (!isWithin(line.file, release.chart) || text.slice(line.key.start, line.key.end) !== name) return [];
-  const lines = locateEntryLines(text, line.key.start);
-  const [titles, templateName] = [listLeaveTitles(field, "edit the template"), path.basename(line.file)];
-  const removal = { titles, instruction: `remove it from ${templateName}`, texts: new Map([[line.file, removeLines(text, lines)]]) };
+  const { unit, name } = field;
+  const entry = findTemplateEntry(field, release);
+  if (entry === undefined) return [];
+  const { file, text, lines } = entry;
+  const [titles, templateName] = [listLeaveTitles(field, "edit the template"), path.basename(file)];
+  const removal = { titles, instruction: `remove it from ${templateName}`, texts: new Map([[file, removeLines(text, lines)]]) };
 
   const location = locateReleaseValues(unit, release);
   if (location === undefined || location.file === path.join(release.chart, "values.yaml") || !/^\w+$/.test(name)) return [removal];
   const key = `omit${name.charAt(0).toUpperCase()}${name.slice(1)}`;
-  const texts = setChartValue(field, new Map([[line.file, addCondition(text, lines, `not $.Values.${key}`)]]), location, [key], true);
+  const texts = setChartValue(field, new Map([[file, addCondition(text, lines, `not $.Values.${key}`)]]), location, [key], true);
   const instruction = `print it in ${templateName} only without ${key}, and set that in ${path.basename(location.file)}`;
-  return [...(texts === undefined ? [] : [{ titles, instruction, texts, neutralFile: line.file }]), removal];
+  return [...(texts === undefined ? [] : [{ titles, instruction, texts, neutralFile: file }]), removal];
+}
+
+/** Edits the template of a local chart so that upgrades leave the field out. */
+export function listInstallOnlyEdits(field: RenderedField, release: Release): readonly CandidateEdit[] {
+  const entry = findTemplateEntry(field, release);
+  if (entry === undefined) return [];
+  const { file, text, lines } = entry;
+  return [
+    {
+      titles: [`Change the template: render ${field.name} on install only`, `Render ${field.name} on install only`],
+      instruction: `put it inside {{- if .Release.IsInstall }} in ${path.basename(file)}`,
+      texts: new Map([[file, addCondition(text, lines, "$.Release.IsInstall")]]),
+      isKeptOnInstall: true,
+    },
+  ];
+}
+
+/** The lines that print the field, if they are in a template that the user can edit. */
+function findTemplateEntry(
+  { unit, object, source, name }: RenderedField,
+  release: Release,
+): { readonly file: string; readonly text: string; readonly lines: Range } | undefined {
+  const line = source?.writtenBy ?? source;
+  const text = line && unit.rendering.files.get(line.file);
+  if (line?.key === undefined || text === undefined || release.remote !== undefined || object.sources.get("")?.isDeclaration)
+    return undefined;
+  if (!isWithin(line.file, release.chart) || text.slice(line.key.start, line.key.end) !== name) return undefined;
+  return { file: line.file, text, lines: locateEntryLines(text, line.key.start) };
 }
 
 /** The lines of a key and its value, with the last line break. */

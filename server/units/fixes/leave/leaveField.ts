@@ -1,8 +1,10 @@
 /** "Leave it to its owner" for a field of a rendered unit. Quick fixes, the preview and the removal of unowned fields all use this. */
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { compareLiveValueWithDefault } from "../../../../shared/ownership/defaults.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
 import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/injectedFields.ts";
 import { memoize } from "../../../../shared/ownership/memoize.ts";
+import { findContestedField } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { isRequiredField } from "../../../../shared/ownership/withoutField.ts";
 import { formatCount, formatOwnerNames } from "../../../../shared/ownership/words.ts";
@@ -12,12 +14,14 @@ import {
   findResetPrevention,
   getInitialReplicas,
   keepsLiveValue,
+  listSameFields,
   type OwnedField,
   withoutManifestField,
 } from "../../../fixes/leaveField.ts";
 import { breaksObjectCreation } from "../../../fixes/simulate.ts";
 import { fitTextIntoTitle, maxTitleLength } from "../../../fixes/titles.ts";
 import type { Rendering } from "../../../render/model.ts";
+import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../rules/advice/installOnly.ts";
 import type { TextsByPath } from "./candidate.ts";
 import { type FoundEdit, type SearchResult, searchLeavingEdit } from "./search.ts";
 
@@ -47,7 +51,10 @@ export async function leaveFieldToOwner(
 ): Promise<LeavingResult> {
   const { path, managers } = field;
   const { command, resetValue, reasonToKeep } = predictRemoval(snapshot, field);
-  const request = { snapshot, path, reasonToKeep, isOutdated, ownerNames: formatOwnerNames(snapshot, managers) };
+  const samePaths = listSameFields(snapshot, field).filter(
+    (other) => command === undefined && predictRemoval(snapshot, { path: other, managers }).reasonToKeep === undefined,
+  );
+  const request = { snapshot, path, samePaths, reasonToKeep, isOutdated, ownerNames: formatOwnerNames(snapshot, managers) };
   const { kind, namespace, name } = snapshot.object;
   const search = (): Promise<SearchResult> => searchLeavingEdit(unit, request, earlierTexts);
   const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep, request.ownerNames]);
@@ -59,10 +66,25 @@ export async function leaveFieldToOwner(
   const { otherUnitNames, keepsField } = edit;
   const otherUnits = otherUnitNames.length > 1 ? formatCount(otherUnitNames.length, "other") : otherUnitNames[0];
   const resetsOnce = resetValue !== undefined && !keepsField;
-  const remarks = [otherUnits && `, also for ${otherUnits}`, resetsOnce && ` (${resetValue} at first)`].filter(Boolean).join("");
+  const conflict = findContestedField(snapshot, path)?.conflict;
+  const installsStrictly = conflict !== undefined && isTightenedAfterInstall(snapshot, conflict) && !edit.isKeptOnInstall && !keepsField;
+  const remarks = [
+    otherUnits && `, also for ${otherUnits}`,
+    resetsOnce && ` (${resetValue} at first)`,
+    installsStrictly && " (Fail on install)",
+  ]
+    .filter(Boolean)
+    .join("");
   const suffixes = command ? [" and copy the command to run first", " and copy a command"].map((text) => text + remarks) : [remarks];
-  const drawback = resetsOnce ? `Helm 3 resets it to ${resetValue} once` : otherUnits && `the edit also changes ${otherUnits}`;
-  const isRestoredOnNewCluster = isFilledByClusterIfOmitted(snapshot, path, managers) || getInitialReplicas(snapshot, field) !== undefined;
+  const drawback = [
+    resetsOnce && `Helm 3 resets it to ${resetValue} once`,
+    installsStrictly && "a new install starts with Fail, before the webhook's server runs",
+    otherUnits && `the edit also changes ${otherUnits}`,
+  ].find((text) => typeof text === "string");
+  const isRestoredOnNewCluster =
+    edit.isKeptOnInstall === true ||
+    isFilledByClusterIfOmitted(snapshot, path, managers) ||
+    getInitialReplicas(snapshot, field) !== undefined;
   return {
     ...edit,
     title: chooseTitle(edit.titles, suffixes),
@@ -85,6 +107,8 @@ function predictRemoval(snapshot: Snapshot, field: OwnedField): RemovalPredictio
   if (isRequiredField(object, field.path) || breaksObjectCreation(snapshot, withoutField))
     return { reasonToKeep: "the object cannot be created without it" };
   if (applier.decided && applier.with === "helm3") {
+    // Helm 3 deletes the policy, and the API server's default puts the same value back.
+    if (compareLiveValueWithDefault(snapshot, field.path) === "default" && isWebhookFailurePolicy(snapshot, field.path)) return {};
     const resetValue = getInitialReplicas(snapshot, field);
     return resetValue === undefined ? { reasonToKeep: "Helm 3 would delete it from the cluster" } : { resetValue };
   }

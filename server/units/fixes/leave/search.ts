@@ -3,6 +3,7 @@
  * Invariant: an edit is returned only if the unit then renders all objects as before, except for that field.
  */
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
@@ -14,14 +15,17 @@ import type { RenderedUnit } from "../../../catalog/renderings.ts";
 import { resolveApplyPolicy } from "../../../deployers/policy.ts";
 import { keepsLiveValue } from "../../../fixes/leaveField.ts";
 import { findFieldSource, type RenderedObject } from "../../../render/model.ts";
+import { isWebhookFailurePolicy } from "../../../rules/advice/installOnly.ts";
 import type { CandidateEdit, RenderedField, TextsByPath } from "./candidate.ts";
-import { listTemplateEdits, listValueEdits } from "./chartEdits.ts";
+import { listInstallOnlyEdits, listTemplateEdits, listValueEdits } from "./chartEdits.ts";
 import { addToController, findFieldHandover, hasAdditions, listControllerEdits } from "./controllerEdits.ts";
 import { listOverlayEdits } from "./overlayEdits.ts";
 
 export interface SearchRequest extends Pick<RenderedField, "snapshot" | "path" | "ownerNames"> {
   /** Why the field must stay in the rendering, if it must. Only an ignore rule can then leave it. */
   readonly reasonToKeep: string | undefined;
+  /** The field and its namesakes that may go with it, because one line in a loop prints them all. */
+  readonly samePaths: readonly FieldPath[];
   /** Stops the search once the user has typed on. */
   readonly isOutdated: () => boolean;
 }
@@ -45,8 +49,11 @@ export async function searchLeavingEdit(knownUnit: RenderedUnit, request: Search
   const unit = { ...knownUnit, ...(await knownUnit.renderEdited({ texts: earlierTexts, trace: "fields" })), name: knownUnit.name };
   const field = findRenderedField(unit, request);
   if (field === undefined) return { reason: unit.rendering.refusal?.message ?? textChangedReason };
-  const rankByReach = ({ otherUnitNames, texts }: FoundEdit): number =>
-    otherUnitNames.length > 0 ? 2 : Number([...texts.keys()].some((file) => knownUnit.isUsedByUndeployedOverlay(file)));
+  const rankByReach = ({ otherUnitNames, texts, isKeptOnInstall }: FoundEdit): number => {
+    // Any other edit changes what a new cluster gets.
+    if (isKeptOnInstall) return -1;
+    return otherUnitNames.length > 0 ? 2 : Number([...texts.keys()].some((file) => knownUnit.isUsedByUndeployedOverlay(file)));
+  };
   const candidates = listCandidates(field, request)
     .map((candidate): FoundEdit => {
       const sharedFiles = [...candidate.texts.keys()].filter((file) => file !== candidate.neutralFile);
@@ -61,13 +68,14 @@ export async function searchLeavingEdit(knownUnit: RenderedUnit, request: Search
     const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, ...texts]), trace: "objects", helmFlag });
     if (hasNewProblem(unit, edited) || !hasAdditions(unit, edited, additions)) continue;
     if (keepsField ? !isIgnoredByDeployer(field, edited) : !lacksField(field, edited)) continue;
-    const changedObject = findOtherChange(field, edited, keepsField === true);
+    const changedObject = findOtherChange(field, edited, keepsField === true, request.samePaths);
     if (changedObject === undefined) return candidate;
     if (chartValue !== undefined) sideEffectReason ??= `the chart value ${chartValue} removes it, but also changes ${changedObject}`;
   }
   const isChart = unit.release !== undefined;
   const defaultReason = isChart ? "no value of the chart is known to remove it" : "no edit was found that removes it and nothing else";
-  return { reason: request.reasonToKeep ?? sideEffectReason ?? defaultReason };
+  const chartReason = isChart && isWebhookFailurePolicy(field.snapshot, field.path) ? ", so the chart must render it on install only" : "";
+  return { reason: request.reasonToKeep ?? sideEffectReason ?? defaultReason + chartReason };
 }
 
 function findRenderedField(unit: RenderedUnit, { snapshot, path, ownerNames }: SearchRequest): RenderedField | undefined {
@@ -88,10 +96,11 @@ function listCandidates(field: RenderedField, { reasonToKeep }: SearchRequest): 
   }));
   if (reasonToKeep !== undefined) return ignoreEdits;
   const patchEdits = patch ? listControllerEdits(field, patch.name, patch.additions) : [];
+  const installOnlyEdits = release && isWebhookFailurePolicy(field.snapshot, field.path) ? listInstallOnlyEdits(field, release) : [];
   const removals =
     release === undefined
       ? [...listOverlayEdits(field), ...patchEdits]
-      : [...listValueEdits(field, release), ...patchEdits, ...listTemplateEdits(field, release)];
+      : [...installOnlyEdits, ...listValueEdits(field, release), ...patchEdits, ...listTemplateEdits(field, release)];
   return [...removals.flatMap((removal) => addToController(field.unit, removal, "an ignore rule", withRemoval)), ...ignoreEdits];
 }
 
@@ -127,12 +136,16 @@ function findOtherChange(
   { unit, object, snapshot, path, keys }: RenderedField,
   edited: RenderedUnit,
   keepsField: boolean,
+  samePaths: SearchRequest["samePaths"],
 ): string | undefined {
   const parent = valueAtKeyPath(object.value, keys.slice(0, -1));
   const emptiedParent = isMap(parent) ? new Map([...parent].filter(([key]) => key !== keys.at(-1))) : null;
   const expectedValues = keepsField
     ? [object.value]
-    : [withoutFields(object.value, [path], snapshot.kind.type), withValueAtKeyPath(object.value, keys.slice(0, -1), emptiedParent)];
+    : [
+        ...[[path], samePaths].map((paths) => withoutFields(object.value, paths, snapshot.kind.type)),
+        withValueAtKeyPath(object.value, keys.slice(0, -1), emptiedParent),
+      ];
   const [before, after] = [indexObjects(unit), indexObjects(edited)];
   const changedId = [...new Set([...before.keys(), ...after.keys()])].find((id) => {
     const [oldObject, newObject] = [before.get(id), after.get(id)];
