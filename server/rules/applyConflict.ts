@@ -26,6 +26,7 @@ import { describeForceDamage, isInjectedValue } from "./advice/force.ts";
 import { adviseMergingEntries } from "./advice/formerEntries.ts";
 import { adviseInstallOnly } from "./advice/installOnly.ts";
 import { advisePlatformOptOut } from "./advice/platforms.ts";
+import { isSecretData } from "./advice/secrets.ts";
 import { getForceOption } from "./advice/tool.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
@@ -140,7 +141,9 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
   const { applier } = snapshot;
   if (!applier.decided) return undefined;
   if (findInvalidFields(snapshot).some((invalidField) => isAtOrBelow(invalidField.path, path)))
-    return { advice: "Use the live value: the server rejects the file's value even with force" };
+    return {
+      advice: `${isSecretData(snapshot, path) ? "Leave the field out" : "Use the live value"}: the server rejects the file's value even with force`,
+    };
   if (findExclusiveFieldPairs(snapshot).some((exclusion) => isAtOrBelow(exclusion.path, path)))
     return { advice: "Make this change with kubectl edit first: force would leave a field that it excludes" };
   if (isAtOrBelow(path, [field("status")])) return adviseFieldRemoval(": controllers write it", "status from the file");
@@ -192,7 +195,7 @@ function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): strin
       ? `Add ${describeItemsOrKeys(itemDiff, itemDiff.lacks)} if you want to keep ${pluralize(itemDiff.lacks.length, "it", "them")}, then ${forcedApply}`
       : `Add the missing ${itemDiff.noun}s that you want to keep, then ${forcedApply}`;
   }
-  const acceptLiveAdvice = live === undefined ? "Leave the field out" : "Use the live value";
+  const acceptLiveAdvice = live === undefined || isSecretData(snapshot, conflict.path) ? "Leave the field out" : "Use the live value";
   return forceOption === undefined ? acceptLiveAdvice : `${acceptLiveAdvice}, or overwrite it with ${forceOption}`;
 }
 

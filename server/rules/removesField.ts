@@ -86,7 +86,7 @@ function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedFi
     const kept = group.length > 1 ? formatFieldPaths(leftFields) : typeof becomes === "string" ? "it" : formatShortValue(live, 40);
     return { advice: `To keep ${kept}, first ${lastAppliedRemovalInstruction}`, command: buildOverdueRemoval(snapshot) };
   }
-  const restoreAdvice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun)}`;
+  const restoreAdvice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun, path)}`;
   if (applier.decided && applier.with === "replace")
     return { advice: `${restoreAdvice}, or deploy without ${snapshot.policy?.replaceOption ?? "replacing"}` };
   if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1)

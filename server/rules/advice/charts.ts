@@ -8,7 +8,7 @@ export function isFromChart({ rendered, policy }: Snapshot): boolean {
 }
 
 /** How to keep a field that the apply does not send, such as "add it to the file". */
-export function adviseAddingField(snapshot: Snapshot, pronoun: string, path: FieldPath = []): string {
+export function adviseAddingField(snapshot: Snapshot, pronoun: string, path: FieldPath): string {
   if (isSecretData(snapshot, path)) return separateSecretInstruction;
   return isFromChart(snapshot) ? `set ${pronoun} in your values if the chart allows` : `add ${pronoun} to the file`;
 }

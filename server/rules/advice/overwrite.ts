@@ -11,12 +11,15 @@ import { areAllAutomaticWriters } from "../applyConflict.ts";
 import { adviseInstallOnly } from "./installOnly.ts";
 import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./lastApplied.ts";
 import { advisePlatformOptOut } from "./platforms.ts";
+import { isSecretData, separateSecretInstruction } from "./secrets.ts";
 
 /** Advice for an apply that overwrites another manager's field without a conflict. */
 export function adviseOnOverwrite(snapshot: Snapshot, conflict: FieldConflict): Advice {
   const { managers } = conflict;
   const optOutAdvice = advisePlatformOptOut(snapshot, managers);
   if (optOutAdvice !== undefined) return { advice: optOutAdvice };
+  if (isSecretData(snapshot, conflict.path))
+    return adviseLeavingToController(snapshot, conflict) ?? { advice: `To keep it, first ${separateSecretInstruction}` };
   if (managers.every((owner) => findKnownManager(owner)?.kind === "deployer"))
     return { advice: "Use the same value in both. To deploy it from one place only, first protect it from pruning in the other" };
   const leavingAdvice = areAllAutomaticWriters(managers) ? adviseLeavingToController(snapshot, conflict) : undefined;
