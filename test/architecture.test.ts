@@ -11,7 +11,7 @@ const foundation = [
 /** The server's layers, lowest first: each may import those before it. */
 const layers = [
   ...["sources", "render", "deployers", "catalog", "model", "documents", "live"],
-  ...["analysis", "units", "plan", "views", "explain", "queries", "service", "migrate"],
+  ...["analysis", "units", "plan", "commit", "views", "explain", "queries", "service", "migrate"],
 ].map((name) => `server/${name}/`);
 
 /**

@@ -11,6 +11,7 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
 import type { DryRunReport, Gap, HelmReleaseStatus, Plan, PlanAction, PlanFinding } from "../model/plan.ts";
+import { isDeferred, isUncertain } from "../plan/fate.ts";
 import { type ActionCounts, countActions, listFindings, listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "./model.ts";
 
@@ -165,8 +166,8 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
       object: toJsonKey(plannedObject.object),
       action: plannedObject.action,
       ...(plannedObject.hook && { hook: true }),
-      ...(plannedObject.isDeferred && { deferred: true }),
-      ...(plannedObject.isUncertain && { uncertain: true }),
+      ...(isDeferred(plannedObject) && { deferred: true }),
+      ...(isUncertain(plannedObject) && { uncertain: true }),
       ...(plannedObject.isDeletedFirst && { deletedFirst: true }),
       ...toJsonLocation(run, plan, plannedObject),
       ...plannedObject.notChecked,

@@ -7,6 +7,7 @@ import { composeFindingHeadline, describeAdvisedCommand } from "../../shared/own
 import { findMostCommonString, formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../model/plan.ts";
+import { isDeferred } from "../plan/fate.ts";
 import { describeOutOfScope } from "../plan/scope.ts";
 import {
   describeDeferredChanges,
@@ -118,7 +119,7 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
   const { counts, isConclusive } = summarize(run.plans);
   const objectCount = run.plans.reduce((sum, { objects }) => sum + objects.length, 0);
   const hookCount = run.plans.flatMap(({ objects }) =>
-    objects.filter(({ hook, isDeferred, action }) => hook?.isCounted === false && !isDeferred && action !== "unchanged"),
+    objects.filter((object) => object.hook?.isCounted === false && !isDeferred(object) && object.action !== "unchanged"),
   ).length;
   const outcome = [
     formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }) + formatNotCheckedReasons(run.plans),

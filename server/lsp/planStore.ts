@@ -1,13 +1,15 @@
 /** Stores the plans that the editor's views display: those of open files, and those of the last Check Workspace run. */
+
 import { setImmediate } from "node:timers/promises";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import type { PreviewTarget } from "../../shared/protocol/preview.ts";
-import { type ApplyUnit, createFilesUnit } from "../deployers/applyUnit.ts";
+import { createFilesUnit } from "../deployers/applyUnit.ts";
 import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
-import type { InputFileText, Plan, PlanOptions } from "../model/plan.ts";
+import type { InputFileText, OwnershipService, Plan, PlanOptions, PredictionCache } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan } from "../plan/fragment.ts";
+import { createPredictionCache } from "../service/predictionCache.ts";
 import { getViewObjectId } from "../views/identity.ts";
 import { mergeWorkspaceAndOpenFilePlans, type PlanWithOrigin, planIncludesManifestFile, type UnitWithPlans } from "../views/unitResults.ts";
 import { toFilePath } from "./editorSettings.ts";
@@ -39,11 +41,24 @@ export interface PlanStore {
   readText(file: string): Promise<string>;
 }
 
+/** The last Check Workspace run. */
+interface WorkspaceCheck {
+  files: readonly string[];
+  cache: PredictionCache;
+  plansByUnit: Map<string, Plan>;
+  isOutdated: boolean;
+}
+
+type Reuse = Parameters<OwnershipService["analyze"]>[2];
+
+function createCheck(files: readonly string[]): WorkspaceCheck {
+  return { files, cache: createPredictionCache(), plansByUnit: new Map(), isOutdated: false };
+}
+
 const maxFileBytes = 64 * 1024 * 1024;
 
 export function createPlanStore(session: Session, { documents, subscribeToLiveChanges }: LspHandlerContext): PlanStore {
-  let workspacePlansByUnit = new Map<string, Plan>();
-  const outdatedUnitIds = new Set<string>();
+  let check = createCheck([]);
   const detailedPlanCache = new WeakMap<Plan, Map<string | undefined, readonly Plan[]>>();
   let pendingRefresh: Promise<unknown> = Promise.resolve();
 
@@ -53,56 +68,51 @@ export function createPlanStore(session: Session, { documents, subscribeToLiveCh
     openDocuments.get(file)?.getText() ?? decodeText(await readRegularFile(file, maxFileBytes));
 
   /** Plans the units of these files. An existing file that cannot be read yields a plan that reports it as not checked. */
-  async function* analyzeFiles(files: readonly string[], onlyUnit: ApplyUnit | undefined, options: PlanOptions): AsyncIterable<Plan> {
+  async function* planFiles(files: readonly string[], options: PlanOptions, reuse?: Reuse): AsyncIterable<Plan> {
     const [openDocuments, inputs] = [mapOpenDocumentsByPath(), [] as InputFileText[]];
     for (const file of files) {
       if (options.signal?.aborted) return;
       try {
         inputs.push({ name: file, path: file, text: await readText(file, openDocuments) });
       } catch (error) {
-        const unit = onlyUnit ?? createFilesUnit([file], file);
+        const unit = createFilesUnit([file], file);
         const reason = `${file} cannot be read (${getErrorCode(error)})`;
-        if (getErrorCode(error) !== "ENOENT")
+        if (getErrorCode(error) !== "ENOENT" && (reuse?.onlyUnitId ?? unit.id) === unit.id)
           yield assemblePlan(unit, [{ gaps: [{ cause: "invalid-input", reason, ...unit.declaredAt }] }]);
       }
     }
+    if (inputs.length === 0) return;
     const service = session.createService();
     try {
-      const units = await service.findUnits(inputs, { only: onlyUnit, whole: true });
-      for await (const plan of service.analyze(units, options)) yield service.applyScope(plan);
+      for await (const plan of service.analyze(await service.findUnits(inputs, { whole: true }), options, reuse)) {
+        yield service.applyScope(plan);
+        // Yield to the event loop, so that cancellation and the editor's other requests are handled.
+        await setImmediate();
+      }
     } finally {
       service.dispose();
     }
   }
 
-  async function* planFiles(files: readonly string[], options: PlanOptions): AsyncIterable<Plan> {
-    for await (const plan of files.length === 0 ? [] : analyzeFiles(files, undefined, options)) {
-      yield plan;
-      // Yield to the event loop, so that cancellation and the editor's other requests are handled.
-      await setImmediate();
-    }
-  }
-
-  async function replan({ unit, texts }: Plan, options: PlanOptions): Promise<readonly Plan[]> {
-    const openDocuments = mapOpenDocumentsByPath();
-    const files = unit.source.kind === "files" ? unit.source.files : texts.files.filter((file) => openDocuments.has(file));
-    // Only the first plan is this unit's; later ones belong to the units that it declares.
-    for await (const plan of analyzeFiles(files, unit, options)) return [plan];
+  /** Plans one unit of the last check with details, as part of the same commit. */
+  async function replan({ unit }: Plan, options: PlanOptions): Promise<readonly Plan[]> {
+    for await (const plan of planFiles(check.files, options, { cache: check.cache, onlyUnitId: unit.id })) return [plan];
     return [];
   }
 
-  async function replanOutdatedUnits(): Promise<void> {
-    const plansByUnit = workspacePlansByUnit;
-    for (const unitId of outdatedUnitIds) {
-      outdatedUnitIds.delete(unitId);
-      const oldPlan = plansByUnit.get(unitId);
-      for (const plan of oldPlan === undefined ? [] : await replan(oldPlan, {})) plansByUnit.set(unitId, plan);
-    }
+  /** Runs the whole commit again, since an edit of one unit can change what happens to others. Only outdated units are rendered. */
+  async function refreshCheck(): Promise<void> {
+    const refreshed = check;
+    if (!refreshed.isOutdated) return;
+    refreshed.isOutdated = false;
+    const plansByUnit = new Map<string, Plan>();
+    for await (const plan of planFiles(refreshed.files, {}, { cache: refreshed.cache })) plansByUnit.set(plan.unit.id, plan);
+    refreshed.plansByUnit = plansByUnit;
   }
 
   async function planOpenFile({ uri, unit, object }: PreviewTarget, options: PlanOptions): Promise<readonly Plan[]> {
     subscribeToLiveChanges(uri);
-    const checkedPlan = object === undefined ? undefined : workspacePlansByUnit.get(unit ?? "");
+    const checkedPlan = object === undefined ? undefined : check.plansByUnit.get(unit ?? "");
     const plans = await session.getPlans(uri, options);
     return plans.filter(
       (plan) => unit === undefined || plan.unit.id === unit || (checkedPlan !== undefined && planIncludesManifestFile(checkedPlan, plan)),
@@ -114,40 +124,47 @@ export function createPlanStore(session: Session, { documents, subscribeToLiveCh
     readText,
     findOpenDocument: (file) => mapOpenDocumentsByPath().get(file),
     async planAndStoreFiles(files, options) {
-      const plansByUnit = new Map<string, Plan>();
-      workspacePlansByUnit = plansByUnit;
-      for await (const plan of planFiles(files, options)) plansByUnit.set(plan.unit.id, plan);
-      return [...plansByUnit.values()];
+      const started = createCheck(files);
+      check = started;
+      for await (const plan of planFiles(files, options, { cache: started.cache })) started.plansByUnit.set(plan.unit.id, plan);
+      const plans = [...started.plansByUnit.values()];
+      if (options.signal?.aborted) {
+        // A refresh must neither finish the cancelled check, nor reuse a prediction that was cut short.
+        const plannedFiles = new Set(plans.flatMap(({ texts }) => texts.files));
+        started.files = files.filter((file) => plannedFiles.has(file));
+        started.cache = createPredictionCache();
+      }
+      return plans;
     },
     async listUnitResults(uris) {
-      pendingRefresh = pendingRefresh.then(replanOutdatedUnits, replanOutdatedUnits);
+      pendingRefresh = pendingRefresh.then(refreshCheck, refreshCheck);
       await pendingRefresh;
       const plans: PlanWithOrigin[] = [];
       for (const uri of new Set(uris)) plans.push(...(await planOpenFile({ uri }, {})).map((plan) => ({ plan, uri })));
       const openDocuments = [...mapOpenDocumentsByPath()];
       const isCurrent = ({ texts }: Plan): boolean =>
         openDocuments.every(([file, document]) => !texts.files.includes(file) || texts.isCurrent(file, document.getText()));
-      return mergeWorkspaceAndOpenFilePlans([...workspacePlansByUnit.values()], plans, isCurrent);
+      return mergeWorkspaceAndOpenFilePlans([...check.plansByUnit.values()], plans, isCurrent);
     },
     async planTarget(target, chooseOptions) {
       const plansWithoutDetails = await planOpenFile(target, {});
-      const checkedPlan = workspacePlansByUnit.get(target.unit ?? "");
+      const checkedPlan = check.plansByUnit.get(target.unit ?? "");
       if (checkedPlan === undefined || containsTargetObjects(plansWithoutDetails, target, checkedPlan))
         return planOpenFile(target, chooseOptions(plansWithoutDetails));
       return replan(checkedPlan, chooseOptions(target.object === undefined ? await replan(checkedPlan, {}) : [checkedPlan]));
     },
     async planTargetCached(target, options) {
       const openFilePlans = await planOpenFile(target, options);
-      const checkedPlan = workspacePlansByUnit.get(target.unit ?? "");
+      const checkedPlan = check.plansByUnit.get(target.unit ?? "");
       if (checkedPlan === undefined || containsTargetObjects(openFilePlans, target, checkedPlan)) return openFilePlans;
       const plans = detailedPlanCache.get(checkedPlan)?.get(target.object) ?? (await replan(checkedPlan, options));
       detailedPlanCache.set(checkedPlan, (detailedPlanCache.get(checkedPlan) ?? new Map()).set(target.object, plans));
       return plans;
     },
     invalidate(files) {
-      const changedFiles = new Set(files);
-      for (const [id, { texts }] of workspacePlansByUnit) if (texts.files.some((file) => changedFiles.has(file))) outdatedUnitIds.add(id);
-      return outdatedUnitIds.size > 0;
+      const isRead = ({ texts }: Plan): boolean => texts.files.some((file) => files.includes(file));
+      if (check.cache.invalidate(files) || [...check.plansByUnit.values()].some(isRead)) check.isOutdated = true;
+      return check.isOutdated;
     },
   };
 }

@@ -65,6 +65,17 @@ export interface Plan {
   readonly release?: NonNullable<RenderedUnit["release"]>;
 }
 
+/**
+ * A unit before `toPlan` has worded it: its findings are those of the predictions, whatever becomes of their objects. Running it, alone or
+ * in a commit, records that as each object's `fate`.
+ */
+export interface PredictedUnit extends Plan {
+  /** Set if the objects were predicted for one deployer. `liveSpec` is the spec that its object has in the cluster. */
+  readonly deployment?: { readonly settings: RuleSettings; readonly liveSpec: Value | undefined };
+}
+
+export type RuleSettings = Pick<Snapshot, "levels" | "ignores">;
+
 /** Something that cannot be known about an apply. A failure that is certain is a finding instead. */
 export interface Gap extends NotCheckedReason, SourceLocation {
   /** Stands for `reason` in the summary line, if that quotes a tool's error: "helm fails". */
@@ -135,7 +146,7 @@ export interface ObjectOutcome {
   readonly comparison?: ComparisonFacts | undefined;
   /** The other unit that tracks the live object, such as "Application shop". */
   readonly sharedWith?: string;
-  /** For an object that declares a unit which compares before it applies: its `spec` in the cluster now, and after this apply. */
+  /** For an object that declares a unit: the `spec` that the unit runs with if this apply does not happen, and if it does. */
   readonly specs?: { readonly before: Value | undefined; readonly after: Value | undefined };
   /** A key of this Secret that the live Secret lacks. Without that key the chart may refuse to upgrade. */
   readonly missingKey?: string;
@@ -186,16 +197,33 @@ export interface DryRunReport {
   readonly object?: Value;
 }
 
+/** What becomes of an object's predicted action. */
+export type Fate =
+  /** A deployer that compares first sends the object. */
+  | { readonly when: "now"; readonly cause: "sync" }
+  /** It sees nothing to do, or does not get that far. No change is left over. */
+  | { readonly when: "never"; readonly cause: "in-sync" | "sync-stopped" }
+  /** The same with a change left over; or the unit does not start; or a failure stops it first. */
+  | { readonly when: "later"; readonly cause: "in-sync" | "sync-stopped" | "not-started" | "suspended" | "failure" }
+  /** `condition` says what decides, unless the findings do. */
+  | { readonly when: "maybe"; readonly cause: "race"; readonly condition?: string }
+  /** The release is upgraded with other templates than the predicted ones. */
+  | { readonly when: "unknown"; readonly cause: "unpackaged" }
+  /** The apply fails unless the unit `by` has deleted the live object by then. */
+  | { readonly when: "unknown"; readonly cause: "fails-while-live"; readonly by: string };
+
+/** An object's part in a move between two units of one commit. `renamed`: it declares a unit whose objects another one takes over. */
+export type Handover =
+  | { readonly role: "arrives" | "renamed" }
+  | { readonly role: "leaves"; readonly unit: string; readonly isRecreated: boolean };
+
 /** One object's entry in a plan. For an object that the unit no longer sends, `action` is the only `ObjectOutcome` field that is set. */
 export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   readonly object: ObjectKey;
   readonly action: PlanAction;
-  /** Set if only a later apply takes this action: the deployer starts nothing now, or a failure stops it first. */
-  readonly isDeferred?: true;
-  /** What a deployer that compares first does with the object now. `skipped`: it sees nothing to do. `stopped`: it does not get that far. */
-  readonly deployerStep?: "applied" | "skipped" | "stopped";
-  /** Set if a race decides whether the object is deleted or replaced. */
-  readonly isUncertain?: true;
+  /** When the action happens, and why. Absent if it simply happens now. */
+  readonly fate?: Fate | undefined;
+  readonly handover?: Handover;
   /** Set for an object that the unit no longer has. `owner`: the object whose deletion takes it along. */
   readonly removal?: {
     readonly owner: ObjectKey | undefined;
@@ -350,6 +378,17 @@ export interface UnitFilter {
   readonly shard?: { readonly index: number; readonly count: number } | undefined;
 }
 
+export interface PredictionCache {
+  /** `view` is the data that the prediction takes from the rest of the commit. */
+  getOrPredict<Result extends { readonly plan: PredictedUnit }>(
+    unitId: string,
+    view: unknown,
+    predict: () => Promise<Result>,
+  ): Promise<Result>;
+  /** Forgets the units that these files reach. Returns whether there are any. */
+  invalidate(files: readonly string[]): boolean;
+}
+
 /** Plans whole units, whether their files are open or not. */
 export interface OwnershipService {
   /**
@@ -360,8 +399,15 @@ export interface OwnershipService {
     files: readonly InputFileText[],
     options?: UnitFilter & { readonly only?: ApplyUnit | undefined; readonly whole?: boolean },
   ): Promise<readonly ApplyUnit[]>;
-  /** Plans the units on all cores, and the units that they declare in turn. */
-  analyze(units: readonly ApplyUnit[], options?: PlanOptions): AsyncIterable<Plan>;
+  /**
+   * Plans the units on all cores, and the units that they declare in turn. `cache` supplies and keeps their predictions. With `onlyUnitId`,
+   * the options and the result are those of that unit, and the others are its commit.
+   */
+  analyze(
+    units: readonly ApplyUnit[],
+    options?: PlanOptions,
+    reuse?: { readonly cache?: PredictionCache; readonly onlyUnitId?: string },
+  ): AsyncIterable<Plan>;
   /** Puts out of scope what `.field-ownership.yaml` accepts, and these further causes and kinds. */
   applyScope(plan: Plan, accepted?: readonly string[]): Plan;
   dispose(): void;

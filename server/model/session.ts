@@ -37,6 +37,7 @@ import type {
   PlannedFix,
   PlannedObject,
   PlanOptions,
+  PredictedUnit,
   ReadableHelmRelease,
 } from "./plan.ts";
 import type { RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "./unowned.ts";
@@ -240,8 +241,8 @@ export interface UnitPlanner {
   readonly listLiveObjects: ListLiveObjects;
   /** Holds back the search of all kinds for a release's objects, until the returned function is called. `readRelease` makes it needless. */
   pauseReleaseSearches(): () => void;
-  /** The plan of a unit that consists of these open files and renderings. */
-  planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<Plan>;
+  /** Predicts a unit that consists of these open files and renderings. */
+  planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<PredictedUnit>;
   /**
    * Plans the deletion of objects that a generator, such as an ApplicationSet, no longer generates; undefined if there are none. `planned`
    * is the generator's own plan entry. If that is a deletion, all its objects go, apart from `listedNames`. The cluster is listed once

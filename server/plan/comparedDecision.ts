@@ -1,6 +1,4 @@
 /** Adds the decision of a deployer that compares all objects first, and marks the objects that it leaves alone or does not reach. */
-import type { Finding, FindingVerdict } from "../../shared/ownership/finding.ts";
-import { rewordFinding } from "../../shared/ownership/finding.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ComparedStep, ComparedUnit, StepFinding } from "../deployers/comparedUnit.ts";
@@ -10,11 +8,10 @@ import { findDeployer } from "../deployers/registry.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { getObjectId } from "../documents/targets.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
-import type { Plan, PlannedObject } from "../model/plan.ts";
+import type { PlannedObject, PredictedUnit } from "../model/plan.ts";
 import { deferredApply } from "../rules/deferredApply.ts";
-import { ignoredEdit } from "../rules/ignoredEdit.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
-import { deferChange, downgradeError, markUncertain } from "./decision.ts";
+import { isChange, isDeferred, isUncertain, markUncertain } from "./fate.ts";
 import { willUnitFail } from "./summary.ts";
 
 /** Whether one deployer applies the file, and decides by its comparison. */
@@ -22,28 +19,15 @@ export function isDecidedByComparison({ deployers }: OpenFile): boolean {
   return deployers.length === 1 && findDeployer({ controller: deployers[0] })?.decideAfterComparison !== undefined;
 }
 
-/** Adds the decision for a unit that could not be rendered. */
-export function withDecisionOnFailedBuild(plan: Plan): Plan {
-  const { deployer: controller } = plan.unit;
-  // A syntax error that stops the build is reported as such, without a finding.
-  const hasSyntaxError = plan.leftOut.some(({ broken, file }) => broken && plan.gaps.some((gap) => gap.file === file));
-  if (!(willUnitFail(plan) || hasSyntaxError) || plan.decision !== undefined) return plan;
-  const unit = { steps: [], hasAllObjects: false, hasGaps: true, failsToBuild: true, isFromChart: false, now: 0 };
-  const decision = findDeployer({ controller })?.decideAfterComparison?.({ controller }, unit).decision;
-  return decision === undefined ? plan : { ...plan, decision, objects: plan.objects.map(deferUnlessFailing) };
-}
-
 /** What the plan does not show of its unit. `hasAllObjects`: whether it has every object that the unit sends. */
 export type UnitFacts = Pick<ComparedUnit, "hasAllObjects" | "assumesHelmEnabled">;
 
 export function withComparedDecision(
-  plan: Plan,
+  plan: PredictedUnit,
   { live, clock }: Pick<SnapshotDependencies, "live" | "clock">,
-  file: OpenFile | undefined,
+  file: OpenFile,
   unitFacts: UnitFacts,
-): Plan {
-  if (file === undefined) return withDecisionOnFailedBuild(plan);
-  if (!isDecidedByComparison(file)) return plan;
+): PredictedUnit {
   const config = readDeployerConfig(live, file, file.deployers[0]);
   const stepsByObject = new Map(
     plan.objects.flatMap((object) => (object.removal?.owner === undefined ? [[object, toStep(object, live, file)] as const] : [])),
@@ -73,7 +57,7 @@ export function withComparedDecision(
     const plannedObject = step?.role === "hook" ? toHook(object, hookActions.get(step), decision?.action === "sync" && !isSpared) : object;
     if (step !== undefined && skippedSteps.has(step) && object.removal === undefined) return leaveAlone(plannedObject);
     if (isSpared) return stop(plannedObject);
-    return decision?.action === "sync" ? reviseFindings({ ...plannedObject, deployerStep: "applied" }) : plannedObject;
+    return decision?.action === "sync" ? { fate: { when: "now", cause: "sync" }, ...plannedObject } : plannedObject;
   });
   const name = config.controller?.name ?? plan.unit.name;
   const objectsByStep = new Map([...stepsByObject].map(([object, step]) => [step, object]));
@@ -92,7 +76,7 @@ function toStep(planned: PlannedObject, live: LiveObjectStore, { target }: OpenF
     object,
     action,
     role: removal !== undefined ? "removal" : isHook ? "hook" : "member",
-    isUncertain: planned.isUncertain === true || planned.isFailureWaived === true,
+    isUncertain: isUncertain(planned) || planned.isFailureWaived === true,
     isKindMissing: planned.live?.state === "noSuchKind",
     sharedWith: planned.sharedWith,
     facts: comparison,
@@ -110,48 +94,18 @@ function toHook(object: PlannedObject, action: PlannedObject["action"] | undefin
 
 /** An object that the deployer does not send is unchanged, unless it holds an edit or a failure for a later apply. */
 function leaveAlone(object: PlannedObject): PlannedObject {
-  const revisedObject = reviseFindings({
-    ...object,
-    deployerStep: "skipped",
-    ...(object.hook && object.action !== "fail" && { action: "unchanged" }),
-  });
-  if (object.action === "fail") return { ...revisedObject, isDeferred: true, isFailureWaived: true };
-  if (object.comparison?.hasIgnoredEdit) return { ...revisedObject, isDeferred: true };
-  const { restartsPods: _, ...rest } = revisedObject;
+  const fate = { when: "later", cause: "in-sync" } as const;
+  if (object.action === "fail") return { ...object, fate, isFailureWaived: true };
+  if (object.comparison?.hasIgnoredEdit) return { ...object, fate, ...(object.hook && { action: "unchanged" }) };
+  const { restartsPods: _, ...rest } = object;
   const states = rest.states?.before && { states: { ...rest.states, after: rest.states.before } };
-  return { ...rest, ...states, action: "unchanged", verdict: "unchanged", extent: { conflicts: 0, errors: 0, fields: 0 } };
+  const extent = { conflicts: 0, errors: 0, fields: 0 };
+  return { ...rest, ...states, fate: { ...fate, when: "never" }, action: "unchanged", verdict: "unchanged", extent };
 }
 
 function stop(object: PlannedObject): PlannedObject {
-  return reviseFindings({ ...deferChange(object), deployerStep: "stopped", ...(object.action === "fail" && { isFailureWaived: true }) });
-}
-
-function deferUnlessFailing(object: PlannedObject): PlannedObject {
-  return object.action === "fail" ? object : deferChange(object);
-}
-
-function reviseFindings(object: PlannedObject): PlannedObject {
-  return { ...object, findings: object.findings.flatMap((finding) => reviseFinding(object, finding) ?? []) };
-}
-
-const verdictsOfChanges: readonly FindingVerdict[] = [
-  "changes",
-  "changesRepeatedly",
-  "possiblyChanges",
-  "losesData",
-  "mayLoseData",
-  "reverted",
-];
-
-/** Adapts a finding to whether the deployer sends its object now. Undefined if it no longer holds. */
-export function reviseFinding<F extends Finding>(object: PlannedObject, finding: F): F | undefined {
-  const { deployerStep, comparison, isDeferred, hook, action } = object;
-  // A hook is checked like a new object, and the notes about a first apply would come back at every sync.
-  if (hook !== undefined && action !== "create" && finding.severity === "information") return undefined;
-  if (deployerStep === "stopped") return isDeferred ? downgradeError(rewordFinding(finding, { isDeferred })) : finding;
-  if (deployerStep !== "skipped") return deployerStep === "applied" && finding.code === ignoredEdit.code ? undefined : finding;
-  if (!verdictsOfChanges.includes(finding.verdict)) return downgradeError(finding);
-  return comparison?.hasIgnoredEdit ? rewordFinding(finding, { isDeferred: true }) : undefined;
+  const fate = { when: isChange(object) ? "later" : "never", cause: "sync-stopped" } as const;
+  return { ...object, fate, ...(object.action === "fail" && { isFailureWaived: true }) };
 }
 
 /** Says why changes wait. It is a warning if no error says so, and somebody must act. */
@@ -160,7 +114,7 @@ function explainDeferredChanges(
   decision: UnitDecision | undefined,
   objects: readonly PlannedObject[],
 ): readonly StepFinding[] {
-  const hasStoppedChange = objects.some(({ isDeferred, deployerStep }) => isDeferred && deployerStep !== "skipped");
+  const hasStoppedChange = objects.some((object) => isDeferred(object) && object.fate?.cause !== "in-sync");
   if (decision === undefined || (!hasStoppedChange && decision.nextStep === undefined)) return [];
   const subject =
     decision.action === "sync"
@@ -171,3 +125,5 @@ function explainDeferredChanges(
   const { reason, nextStep: advice } = decision;
   return [{ rule: deferredApply, verdict: "note", detail: `${subject}: ${reason}`, advice, ...(advice && { severity: "warning" }) }];
 }
+
+export { wordFinding as reviseFinding } from "./toPlan.ts";

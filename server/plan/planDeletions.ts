@@ -60,7 +60,7 @@ export function planRemovedObjects(
     return {
       object: key,
       action: isKept ? "unchanged" : "delete",
-      ...(!isKept && removal.race !== undefined && { isUncertain: true }),
+      ...(!isKept && removal.race !== undefined && { fate: { when: "maybe", cause: "race" } }),
       removal: { owner: removal.owner, sparedBy: removal.sparedBy, successor, cascades: removal.cascades === true },
       file,
       range: findings[0]?.range ?? removal.range ?? { start: 0, end: 0 },

@@ -1,5 +1,7 @@
 /** Summaries, counts and lists over plans. Every report and view uses these functions, so that they all give the same answer. */
+
 import type { ApplyExtent, Gap, ObjectOutcome, Plan, PlanAction, PlanFinding, PlannedObject, UnitFinding } from "../model/plan.ts";
+import { isDeferred } from "./fate.ts";
 
 export type ActionCounts = Readonly<Record<PlanAction, number>>;
 
@@ -68,7 +70,7 @@ export function formatActionCounts(counts: ActionCounts): string {
 
 /** Says how many of the counted changes only a later apply makes; empty if none. */
 export function describeDeferredChanges(plans: readonly Plan[]): string {
-  const count = plans.reduce((sum, { objects }) => sum + objects.filter(({ isDeferred }) => isDeferred).length, 0);
+  const count = plans.reduce((sum, { objects }) => sum + objects.filter(isDeferred).length, 0);
   return count === 0 ? "" : `${count === 1 ? "1 change waits" : `${count} changes wait`} for a later apply`;
 }
 

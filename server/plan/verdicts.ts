@@ -1,6 +1,8 @@
 /** The sentences that state a plan's result in the status bar, the lenses, the hovers and the preview. */
+
 import { formatCount, formatList } from "../../shared/ownership/words.ts";
 import type { ApplyExtent, Plan, PlannedObject } from "../model/plan.ts";
+import { isDeferred } from "./fate.ts";
 import { formatActionCounts, rankByUrgency, type Summary, summarize } from "./summary.ts";
 
 /** States a summary in a few words, such as "2 apply conflicts", "1 to create, 1 not checked" or "no change". */
@@ -77,7 +79,7 @@ export function prefixUnitName(unitName: string | undefined, text: string): stri
  */
 export function describeObjectVerdict(planned: PlannedObject, plans: readonly Plan[], unitName?: string): string {
   const { action, extent } = planned;
-  const apply = planned.isDeferred ? "A later apply" : "Apply";
+  const apply = isDeferred(planned) ? "A later apply" : "Apply";
   const subject = unitName === undefined ? apply : `${apply} of ${unitName}`;
   switch (action) {
     case "fail": {

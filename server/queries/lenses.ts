@@ -9,6 +9,7 @@ import { startsNothing } from "../deployers/deployer.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import type { LocatedLens } from "../model/session.ts";
+import { isDeferred } from "../plan/fate.ts";
 import { formatActionCounts, rankByUrgency, summarize } from "../plan/summary.ts";
 import { appendVerdict, describeObjectVerdict, describeSummary, getUnitName } from "../plan/verdicts.ts";
 import { isOwnUnit } from "../units/fileUnits.ts";
@@ -68,7 +69,7 @@ function formatReleaseTitle(plan: Plan, name: string): string {
   const isFirstInstall = counts.create > 0 && counts.create === plan.objects.length;
   const helmOperation = plan.decision?.action === "reinstall" ? "Reinstall" : isFirstInstall ? "Install" : "Upgrade";
   const operation = plan.unit.tool === "argo" ? "Sync" : helmOperation;
-  const isLater = startsNothing(plan.decision) && plan.objects.some(({ isDeferred }) => isDeferred);
+  const isLater = startsNothing(plan.decision) && plan.objects.some(isDeferred);
   const subject = `${isLater ? `A later ${operation.toLowerCase()}` : operation} of ${name}`;
   if (outcome === "unchanged" || outcome === "notChecked") return `${subject}: ${describeSummary(summary)}`;
   if (outcome !== "fail") return `${subject}: ${formatActionCounts({ ...counts, unchanged: 0 })}`;

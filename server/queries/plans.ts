@@ -3,22 +3,25 @@
  * document.
  */
 
+import { valueAt } from "../../shared/fieldpath/value.ts";
 import { listFixesInRange } from "../analysis/fileFixes.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
+import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
-import type { DryRunReport, Gap, Plan, PlanOptions } from "../model/plan.ts";
+import type { DryRunReport, Gap, Plan, PlanOptions, PredictedUnit } from "../model/plan.ts";
 import type { EditorQueries, UnitPlanner } from "../model/session.ts";
-import { type UnitFacts, withComparedDecision } from "../plan/comparedDecision.ts";
-import { withDecisionForFile } from "../plan/decision.ts";
+import { isDecidedByComparison, type UnitFacts, withComparedDecision } from "../plan/comparedDecision.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { setAside } from "../plan/otherCluster.ts";
 import { createUnrenderedGap, listOmittedObjectGaps, planUnitRendering } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
 import { planRenderProblems } from "../plan/planRenderProblems.ts";
+import { runUnit } from "../plan/runUnit.ts";
 import { applyScope } from "../plan/scope.ts";
 import { summarize } from "../plan/summary.ts";
+import { toPlan } from "../plan/toPlan.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../units/fileUnits.ts";
 import type { QueryContext } from "./context.ts";
@@ -77,11 +80,15 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
 }
 
 /** Adds the results of the target and decide stages. `appliedFile` is the build or manifest whose deployer applies the plan's unit. */
-function placeAndDecide({ sources }: QueryContext, plan: Plan, appliedFile: OpenFile | undefined, unitFacts: UnitFacts): Plan {
+function placeAndDecide({ sources }: QueryContext, plan: Plan, appliedFile: OpenFile | undefined, unitFacts: UnitFacts): PredictedUnit {
   const placement = appliedFile && sources.placements.getPlacement(appliedFile);
   if (placement?.runsHere === false) return setAside(plan, placement, true);
-  const decidedPlan = withDecisionForFile(placement ? { ...plan, placement } : plan, sources.live, appliedFile);
-  return withComparedDecision(decidedPlan, sources, appliedFile, unitFacts);
+  const placedPlan = placement ? { ...plan, placement } : plan;
+  if (appliedFile?.deployers.length !== 1) return placedPlan;
+  const { decision, liveController } = readDeployerConfig(sources.live, appliedFile, appliedFile.deployers[0]);
+  const deployment = { settings: { levels: appliedFile.levels, ignores: appliedFile.ignores }, liveSpec: valueAt(liveController, "spec") };
+  const unit = { ...placedPlan, deployment, ...(decision && { decision }) };
+  return isDecidedByComparison(appliedFile) ? withComparedDecision(unit, sources, appliedFile, unitFacts) : unit;
 }
 
 /** One of an open file's units, with its plan. */
@@ -140,10 +147,11 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
     const assembledPlan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
     const isExcerpt = build !== undefined && builds.isPartial(build.file) && build.omittedObjectCount !== 0;
     const hasAllObjects = build !== undefined && !isExcerpt && build.rendering.leftOut === undefined && !build.rendering.mayBeIncomplete;
-    const decidedPlan = placeAndDecide(context, assembledPlan, build?.file ?? (fileUnit === plainManifest ? file : undefined), {
+    const prediction = placeAndDecide(context, assembledPlan, build?.file ?? (fileUnit === plainManifest ? file : undefined), {
       hasAllObjects,
       assumesHelmEnabled: build?.rendering.assumesHelmEnabled === true,
     });
+    const decidedPlan = toPlan(runUnit(prediction));
     const accepted = [...file.outOfScope, ...(build?.file.outOfScope ?? [])];
     const plan = accepted.length === 0 ? decidedPlan : applyScope(decidedPlan, () => accepted);
     return { ...fileUnit, plan: build === undefined ? plan : { ...plan, isPartial: builds.isPartial(build.file) } };

@@ -93,7 +93,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Generator
             ownedObjects,
             await context.files.index.getRepository(file),
             liveSource && getUpToDateLiveObject(live.answer(target, generatorKey)),
-            planned.deployerStep === "applied",
+            planned.fate?.cause === "sync",
           );
       const fetchLiveObjects = (keys: readonly ObjectKey[]): Promise<unknown> => Promise.all(keys.map((key) => live.fetch(target, key)));
       const { certainlyDropped, possible } = noLongerGeneratedObjects;

@@ -1,36 +1,36 @@
 import { setMaxListeners } from "node:events";
 import path from "node:path";
 import type { Cluster } from "../cluster/ports.ts";
+import type { CommitUnit, CommitView } from "../commit/model.ts";
+import { runCommit } from "../commit/runCommit.ts";
+import { createStoredControllers } from "../commit/storedControllers.ts";
+import { getUnitOrdering } from "../commit/unitOrder.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Revision } from "../files/revision.ts";
-import { readObjectKey } from "../live/liveStore.ts";
-import type { BaseOfChange, OwnershipService, Plan, PlanOptions } from "../model/plan.ts";
+import type { BaseOfChange, OwnershipService, Plan, PlanOptions, PredictedUnit } from "../model/plan.ts";
 import type { PlanningSession } from "../model/session.ts";
-import { getUnitOrdering } from "../plan/commit/unitOrder.ts";
-import { withDecisionOnFailedBuild } from "../plan/comparedDecision.ts";
 import { isForOtherCluster } from "../plan/otherCluster.ts";
+import { runUnit } from "../plan/runUnit.ts";
 import { applyScope } from "../plan/scope.ts";
 import { createDuplicateCreationCheck } from "../plan/sharedCreations.ts";
+import { toPlan } from "../plan/toPlan.ts";
 import { findAffectedUnits } from "./changes/affectedUnits.ts";
+import { createCommitContext } from "./commitContext.ts";
 import { maxUnitsAtOnce } from "./concurrency.ts";
 import { confirmInnerOverlays } from "./confirmInnerOverlays.ts";
 import { areAllInputsEmpty, withEmptyInputGap } from "./emptyInputs.ts";
-import { findLiveController } from "./liveController.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
 import { listEntryFiles, openUnitTree, type ServiceOptions } from "./openUnitTree.ts";
 import { createUnitPlacer, type PlanInCluster } from "./placeUnits.ts";
-import { type CommitContext, type CommitUnit, planCommit } from "./planCommit.ts";
 import { planGeneratorDeletions } from "./planGenerators.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import { selectReleasesUsingInputs } from "./selectConfigured.ts";
 import type { UnitSelection, Workspace } from "./selectUnits.ts";
-import { discoverChildUnits, isInShard } from "./shards.ts";
+import { discoverChildUnits, isInShard, listShardContext } from "./shards.ts";
 import { type FindClusterView, simulateBase } from "./simulation/simulateBase.ts";
 import { withSimulatedCluster } from "./simulation/simulatedCluster.ts";
-import { createStoredControllers } from "./storedControllers.ts";
 import { type FormerTexts, readCommittedVersions, readFormerTexts } from "./unitEvidence.ts";
-import { createUnitHistories } from "./unitHistories.ts";
 import type { UnitTree } from "./unitTree.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
 
@@ -48,6 +48,8 @@ export function createOwnershipService(
   let planInCluster: PlanInCluster | undefined;
   /** The units that the change affects, if there is a base to compare with. */
   let affectedIds: ReadonlySet<string> | undefined;
+  /** The units that are predicted only because those of the run may depend on them. */
+  let contextUnits: readonly ApplyUnit[] = [];
   let findClusterView: FindClusterView | undefined;
 
   const loadSharedCluster =
@@ -63,31 +65,15 @@ export function createOwnershipService(
     findClusterView === undefined ? planner : withSimulatedCluster(planner, selection, findClusterView(selection.unit));
 
   const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined));
-  const commitContext: Omit<CommitContext, "findStoredSpecs" | "getHistory"> = {
-    getSettings: planner.getRuleConfig,
-    fetchLiveController: async ({ unit: { deployer, declaredAt } }) =>
-      deployer && findLiveController(getSession(), deployer, declaredAt.file),
-    async isMissing(file, { apiVersion, kind, namespace = "", name }) {
-      // The commit may add it through a unit that is not part of this run.
-      if ((await files.index.getRepository(file)).findObjects(kind, name).length > 0) return false;
-      const resource = { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace };
-      const keys = (await getSession().listLiveObjects(file, resource)).map(readObjectKey).filter((key) => key.namespace === namespace);
-      return keys.length > 0 && !keys.some((key) => key.name === name);
-    },
-  };
 
-  function bindPlanAgain(selection: UnitSelection, planOptions: PlanOptions): CommitUnit["planAgain"] {
-    return async (earlierResults, changesFolder, stored) => {
-      const deployer = selection.unit.deployer && {
-        ...selection.unit.deployer,
-        ...(changesFolder && { changesFolder }),
-        ...(stored && { stored }),
-      };
-      const unit = deployer && (changesFolder || stored) ? { ...selection.unit, deployer } : selection.unit;
-      return (
-        await planSelectedUnit(getPlanner(selection), { ...selection, unit }, { ...planOptions, ...(earlierResults && { earlierResults }) })
-      ).plan;
-    };
+  /** Renders and predicts a unit again, for what the rest of the commit does. */
+  async function predictInCommit(selection: UnitSelection, view: CommitView, { onDryRun, ...planOptions }: PlanOptions) {
+    const { earlierResults, changesFolder, stored, isProbe } = view;
+    const { deployer } = selection.unit;
+    const changes = { ...(changesFolder && { changesFolder }), ...(stored && { stored }) };
+    const unit = deployer && (changesFolder || stored) ? { ...selection.unit, deployer: { ...deployer, ...changes } } : selection.unit;
+    const viewOptions = { ...(earlierResults && { earlierResults }), ...(onDryRun && !isProbe && { onDryRun }) };
+    return planSelectedUnit(getPlanner(selection), { ...selection, unit }, { ...planOptions, ...viewOptions });
   }
 
   const loadFormerTexts = (): Promise<FormerTexts> =>
@@ -132,61 +118,78 @@ export function createOwnershipService(
       }
       const keptIds = base?.keepsUnaffected ? undefined : affectedIds;
       if (shard !== undefined && keptIds === undefined) await discoverChildUnits(planner);
-      return [...selectionsByUnitId.values()].flatMap(({ unit }) =>
-        (keptIds?.has(unit.id) ?? true) && isInShard(unit, shard) ? unit : [],
-      );
+      const keptSelections = [...selectionsByUnitId.values()].filter(({ unit }) => keptIds?.has(unit.id) ?? true);
+      const units = keptSelections.flatMap(({ unit }) => (isInShard(unit, shard) ? unit : []));
+      contextUnits = listShardContext(keptSelections, units).filter(({ id }) => affectedIds?.has(id) ?? true);
+      return units;
     },
-    async *analyze(units, planOptions = {}) {
+    async *analyze(units, planOptions = {}, { cache, onlyUnitId } = {}) {
       const { signal, onProgress } = planOptions;
       if (signal !== undefined) setMaxListeners(0, signal);
       // Mark all discovered units as seen: one that was not passed in `units` belongs to another shard, even if a unit of this shard
       // declares it.
       const seenUnitIds = new Set([...selectionsByUnitId.keys(), ...units.map(({ id }) => id)]);
+      const contextIds = new Set(contextUnits.map(({ id }) => id));
+      const isReported = (unitId: string): boolean => !contextIds.has(unitId);
       const checkSharedCreations = createDuplicateCreationCheck(planner.getRuleConfig);
       const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
-      /** The units whose result depends on others. They are yielded last, once all are planned. */
+      function* finish(run: PredictedUnit): Iterable<Plan> {
+        const plan = checkSharedCreations(toPlan(run));
+        if (isReported(plan.unit.id) && (onlyUnitId ?? plan.unit.id) === plan.unit.id)
+          yield hasOnlyEmptyInputs ? withEmptyInputGap(plan) : plan;
+      }
+      /** A unit that only gives context needs no details. The details that one unit is asked for are not worth keeping. */
+      function predict<Result extends { readonly plan: PredictedUnit }>(
+        { id }: ApplyUnit,
+        view: CommitView,
+        predictWith: (options: PlanOptions) => Promise<Result>,
+      ): Promise<Result> {
+        // The plan of what a generator deletes is made with that of its parent.
+        if (onlyUnitId === id || onlyUnitId?.endsWith(`@${id}`)) return predictWith(planOptions);
+        const options = isReported(id) && onlyUnitId === undefined ? planOptions : { ...(signal && { signal }) };
+        return cache === undefined ? predictWith(options) : cache.getOrPredict(id, view, () => predictWith(options));
+      }
+      /** The units whose result depends on others. They are yielded last, once all are predicted. */
       const commitUnits: CommitUnit[] = [];
-      const storedControllers = createStoredControllers();
-      const finishPlan = (plan: Plan): Plan => {
-        const checkedPlan = checkSharedCreations(withDecisionOnFailedBuild(plan));
-        return hasOnlyEmptyInputs ? withEmptyInputGap(checkedPlan) : checkedPlan;
-      };
-      let [doneCount, totalCount] = [0, units.length];
-      for (let currentLevel = units; currentLevel.length > 0; ) {
+      const { record, findStoredSpecs } = createStoredControllers();
+      // Every shard takes the units in the same order, since the second one to create an object gets the warning.
+      const positionsById = new Map([...seenUnitIds].map((id, position) => [id, position]));
+      const firstLevel = [...units, ...contextUnits].sort((a, b) => (positionsById.get(a.id) ?? 0) - (positionsById.get(b.id) ?? 0));
+      let [doneCount, totalCount] = [0, firstLevel.length];
+      for (let currentLevel = firstLevel; currentLevel.length > 0; ) {
         await planner.index(currentLevel);
         const nextLevel: ApplyUnit[] = [];
         const levelSelections = currentLevel.map((unit) => selectionsByUnitId.get(unit.id) ?? { unit, inputs: [], isWhole: true });
-        for await (const { plan, childUnits, generated, selection, prerequisites = [] } of mapConcurrently(
+        for await (const { plan: prediction, childUnits, generated, selection, prerequisites = [] } of mapConcurrently(
           levelSelections,
           maxUnitsAtOnce,
-          (selection) => planWithGenerators(selection, planOptions),
+          (selection) => predict(selection.unit, {}, (options) => planWithGenerators(selection, options)),
         )) {
           if (signal?.aborted) return;
-          for (const child of childUnits) {
-            if (seenUnitIds.has(child.id)) continue;
-            seenUnitIds.add(child.id);
-            nextLevel.push(child);
-            totalCount++;
-          }
+          const { unit } = selection;
+          const newChildren = childUnits.filter(({ id }) => !seenUnitIds.has(id) && seenUnitIds.add(id));
+          nextLevel.push(...newChildren);
+          if (!isReported(unit.id)) for (const { id } of [...newChildren, ...generated.map((plan) => plan.unit)]) contextIds.add(id);
+          totalCount += newChildren.length;
           onProgress?.(++doneCount, totalCount);
-          if (findClusterView !== undefined && !affectedIds?.has(selection.unit.id)) {
-            yield { ...plan, isUnaffected: true };
+          const ownRun = runUnit(prediction);
+          if (findClusterView !== undefined && !affectedIds?.has(unit.id)) {
+            if (isReported(unit.id)) yield { ...toPlan(ownRun), isUnaffected: true };
             continue;
           }
-          storedControllers.record(plan);
-          if (getUnitOrdering(plan.unit) === undefined || isForOtherCluster(plan)) yield finishPlan(plan);
-          else commitUnits.push({ plan, prerequisites, planAgain: bindPlanAgain(selection, planOptions) });
+          record(ownRun);
+          const predictAgain: CommitUnit["predictAgain"] = async (view) =>
+            (await predict(unit, view, (options) => predictInCommit(selection, view, options))).plan;
+          if (getUnitOrdering(prediction.unit) === undefined || isForOtherCluster(prediction)) yield* finish(ownRun);
+          else commitUnits.push({ prediction, prerequisites, predictAgain });
           // A generated unit of another name may take over what these delete.
-          for (const deletions of generated) commitUnits.push({ plan: deletions, prerequisites: [], planAgain: async () => deletions });
+          for (const deletions of generated)
+            commitUnits.push({ prediction: deletions, prerequisites: [], predictAgain: async () => deletions });
         }
         currentLevel = nextLevel;
       }
-      for (const plan of await planCommit(commitUnits, {
-        ...commitContext,
-        ...storedControllers,
-        getHistory: createUnitHistories(files, getSession),
-      }))
-        if (!signal?.aborted) yield finishPlan(plan);
+      for (const run of await runCommit(commitUnits, { ...createCommitContext(planner, getSession), findStoredSpecs }, maxUnitsAtOnce))
+        if (!signal?.aborted) yield* finish(run);
     },
     applyScope(plan, accepted = []) {
       const { source } = plan.unit;

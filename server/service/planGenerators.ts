@@ -2,6 +2,7 @@
  * Creates a separate plan for each generator (such as an ApplicationSet) among a unit's objects, if applying or deleting it deletes
  * something.
  */
+
 import { fromPlainJson, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import { type DeployerObjectInFile, listDeployerObjects } from "../catalog/deployerObjects.ts";
@@ -10,6 +11,7 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { findObjectGenerator } from "../deployers/registry.ts";
 import type { Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { PlanningSession } from "../model/session.ts";
+import { isDeferred } from "../plan/fate.ts";
 import type { Planner } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
@@ -26,7 +28,9 @@ export async function planGeneratorDeletions(
 ): Promise<readonly Plan[]> {
   const generators = plan.objects.filter(({ object }) => findObjectGenerator(toStub(object)) !== undefined);
   const plannedGenerators = generators.filter(({ removal }) => removal === undefined);
-  const deletedGenerators = generators.filter(({ action, removal, isDeferred }) => action === "delete" && removal?.cascades && !isDeferred);
+  const deletedGenerators = generators.filter(
+    (planned) => planned.action === "delete" && planned.removal?.cascades && !isDeferred(planned),
+  );
   if (plannedGenerators.length + deletedGenerators.length === 0) return [];
   const renderedParent = parent.source.kind === "files" ? undefined : await render(parent, { trace: "objects" });
   const plans: Plan[] = [];
@@ -61,14 +65,4 @@ export async function planGeneratorDeletions(
 
 function toStub({ apiVersion, kind, name }: ObjectKey): Value {
   return fromPlainJson({ apiVersion, kind, metadata: { name } });
-}
-
-/** Drops the gap about the objects of deleted generators, if the plans of those generators have listed them. */
-export function withoutAnsweredGaps(plans: readonly Plan[]): readonly Plan[] {
-  const isListed = (name: string): boolean =>
-    plans.some(({ unit, gaps, objects }) => unit.name === name && unit.deployer === undefined && gaps.length === 0 && objects[0]?.removal);
-  return plans.map((plan) => {
-    const gaps = plan.gaps.filter(({ unlistedGenerators }) => !unlistedGenerators?.every(isListed));
-    return gaps.length === plan.gaps.length ? plan : { ...plan, gaps };
-  });
 }

@@ -6,15 +6,15 @@ import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { Cluster } from "../cluster/ports.ts";
+import { listPrerequisites, type Prerequisite } from "../commit/prerequisites.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import { readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../live/chartTargets.ts";
-import type { InputFileText, Plan, PlanOptions } from "../model/plan.ts";
+import type { InputFileText, Plan, PlanOptions, PredictedUnit } from "../model/plan.ts";
 import type { PlanningSession } from "../model/session.ts";
-import { listPrerequisites, type Prerequisite } from "../plan/commit/prerequisites.ts";
 import { planRenderProblems } from "../plan/planRenderProblems.ts";
 import { createSourceTexts } from "../plan/sourceTexts.ts";
 import { listFindings } from "../plan/summary.ts";
@@ -36,7 +36,7 @@ export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher
 }
 
 export interface PlannedSelection {
-  readonly plan: Plan;
+  readonly plan: PredictedUnit;
   /** The units that the planned unit's objects declare. */
   readonly childUnits: readonly ApplyUnit[];
   readonly prerequisites?: readonly Prerequisite[];

@@ -1,8 +1,11 @@
 /** The little that is kept of each plan to decide which cluster its unit is for. */
+
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Placement } from "../deployers/destination.ts";
 import type { PlannedObject } from "../model/plan.ts";
+import { runUnit } from "../plan/runUnit.ts";
 import { listFindings } from "../plan/summary.ts";
+import { toPlan } from "../plan/toPlan.ts";
 import type { PlannedSelection } from "./planSelection.ts";
 
 export interface UnitOutline {
@@ -29,7 +32,7 @@ export function outlineUnit({ plan, childUnits }: PlannedSelection): UnitOutline
     objects: sentObjects
       .filter(({ object }) => object.kind !== "Namespace")
       .map(({ object, file, live }) => ({ object, file, isLive: live?.state === "live" || live?.state === "ownersUnknown" })),
-    errorCodes: new Set(listFindings([plan]).flatMap(({ severity, code }) => (severity === "error" ? code : []))),
+    errorCodes: new Set(listFindings([toPlan(runUnit(plan))]).flatMap(({ severity, code }) => (severity === "error" ? code : []))),
     differs: sentObjects.some(({ action, live }) => action !== "unchanged" && ["live", "absent", "noSuchKind"].includes(live?.state ?? "")),
     childUnits,
   };

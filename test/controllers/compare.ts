@@ -1,6 +1,8 @@
 /** Compares our plan of a commit with what the real tool did. */
+
 import { exitCodes } from "../../server/cli/model.ts";
 import type { Plan, PlannedObject } from "../../server/model/plan.ts";
+import { isDeferred, isUncertain } from "../../server/plan/fate.ts";
 import { willUnitFail } from "../../server/plan/summary.ts";
 import { type ApplicationComparison, compareApplications } from "./compareApplications.ts";
 import { compareFields, hasChanged } from "./compareFields.ts";
@@ -94,7 +96,7 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
     else if (!comparesAll || own.some(({ isOpen }) => isOpen) || (own.length === 0 && hasUnplannedUnit)) continue;
     else if (!expected.includes(effect)) differences.push({ kind: "object", text });
     else {
-      const [entry, ...others] = own.filter(({ planned }) => !planned.isDeferred && planned.action !== "delete");
+      const [entry, ...others] = own.filter(({ planned }) => !isDeferred(planned) && planned.action !== "delete");
       const states = entry?.planned.states;
       if (states?.after === undefined || others.length > 0 || real === undefined || (isLost && states.before !== undefined)) continue;
       // Argo CD normalizes the spec of its own objects after each apply.
@@ -134,15 +136,15 @@ function indexEntries(plans: readonly Plan[], { namespace: defaultNamespace, rep
       const name = identify(kind, { ...planned.object, namespace });
       // Of a failing sync, the plan says which objects are applied all the same.
       const isOpen =
-        !planned.isDeferred && ((plan.unit.tool === "argo" ? planned.action === "fail" : fails) || planned.action === "notChecked");
+        !isDeferred(planned) && ((plan.unit.tool === "argo" ? planned.action === "fail" : fails) || planned.action === "notChecked");
       entries.set(name, [...(entries.get(name) ?? []), { planned, isOpen }]);
     }
   }
   return entries;
 }
 
-function describeEntry({ planned: { action, isDeferred, isUncertain } }: Entry): string {
-  return `${isUncertain ? "maybe " : ""}${action}${isDeferred ? " later" : ""}`;
+function describeEntry({ planned }: Entry): string {
+  return `${isUncertain(planned) ? "maybe " : ""}${planned.action}${isDeferred(planned) ? " later" : ""}`;
 }
 
 function findEffect(before: Manifest | undefined, after: Manifest | undefined): Effect {
@@ -152,7 +154,7 @@ function findEffect(before: Manifest | undefined, after: Manifest | undefined): 
 }
 
 function announcesLoss({ planned }: Entry): boolean {
-  return !planned.isDeferred && (planned.action === "delete" || planned.action === "replace" || planned.isDeletedFirst === true);
+  return !isDeferred(planned) && (planned.action === "delete" || planned.action === "replace" || planned.isDeletedFirst === true);
 }
 
 /** The Namespace and the CRD whose deletion takes an object along. */
@@ -163,10 +165,10 @@ function listContainers({ kind, metadata }: Manifest, objects: ReadonlyMap<strin
 
 /** The effects that agree with all that the plans say of one object. Whether an update changes anything is left to its values. */
 function listExpectedEffects(entries: readonly Entry[], exists: boolean): readonly Effect[] {
-  const acting = entries.filter(({ planned }) => !planned.isDeferred);
+  const acting = entries.filter(({ planned }) => !isDeferred(planned));
   const actions = new Set(acting.map(({ planned }) => planned.action));
   if (acting.length === 0) return ["untouched"];
-  if (acting.some(({ planned }) => planned.isUncertain)) return ["replaced", "deleted", "changed", "untouched"];
+  if (acting.some(({ planned }) => isUncertain(planned))) return ["replaced", "deleted", "changed", "untouched"];
   // If one unit deletes what another applies, the object is lost either way, and only their timing decides whether it comes back.
   if (actions.has("delete")) return actions.size > 1 ? ["replaced", "deleted"] : [exists ? "deleted" : "untouched"];
   if (actions.has("replace")) return acting[0]?.planned.object.kind === "Namespace" ? ["replaced", "deleted"] : ["replaced"];

@@ -94,8 +94,8 @@ function losesData({ verdict, severity }: PlanFinding): boolean {
 
 function describeRestarts(plans: readonly Plan[]): readonly string[] {
   const names = plans.flatMap(({ objects }) =>
-    objects.flatMap(({ object, action, restartsPods, isDeferred }) =>
-      restartsPods && action === "update" && !isDeferred ? formatObjectKey(object) : [],
+    objects.flatMap(({ object, action, restartsPods, fate }) =>
+      restartsPods && action === "update" && fate?.when !== "later" ? formatObjectKey(object) : [],
     ),
   );
   return names.length === 0 ? [] : [`The pods of ${listFirst(names)} will restart.\n`];

@@ -1,9 +1,11 @@
 /** The unified diff of each object that a plan changes, with the field managers who lose a field. */
+
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { listFieldOwners } from "../../features/fieldOwners.ts";
 import { type PrintedObjectYaml, printBeforeAndAfter } from "../../features/stateDiff.ts";
 import type { BeforeAfterStates, Plan, PlanAction, PlannedObject } from "../../model/plan.ts";
+import { isDeferred, isUncertain } from "../../plan/fate.ts";
 import type { PlanRequest } from "../planInputs.ts";
 import { sanitizeLine } from "../printable.ts";
 import { listDiffLines, printUnifiedDiff } from "../unifiedDiff.ts";
@@ -55,7 +57,7 @@ function printObjectDiff({ unit }: Plan, plannedObject: PlannedObject, format: D
   const { action, states, object, applier } = plannedObject;
   if (action === "unchanged" || states === undefined || (states.after === undefined && action !== "delete")) return undefined;
   const title = sanitizeLine(unit.source.kind === "files" ? formatObjectKey(object) : `${formatObjectKey(object)} of ${unit.name}`);
-  const qualifier = plannedObject.isDeferred ? ", later" : plannedObject.isUncertain ? ", possibly" : "";
+  const qualifier = isDeferred(plannedObject) ? ", later" : isUncertain(plannedObject) ? ", possibly" : "";
   const label = labelByAction[action] + qualifier;
   const printedStates = printBeforeAndAfter(states);
   if (printedStates === undefined) return { action, title, qualifier, text: `# ${title} (${label}) is too large to show\n`, blocks: [] };

@@ -1,12 +1,13 @@
 /** Finds the units that never start, because one that they wait for fails or is suspended. */
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import type { ObjectKey } from "../../cluster/ports.ts";
-import type { UnitDecision } from "../../deployers/deployer.ts";
-import { startsNothing } from "../../deployers/deployer.ts";
-import type { Plan } from "../../model/plan.ts";
-import { isCertainFailure } from "../decision.ts";
-import { willUnitFail } from "../summary.ts";
-import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
+import { formatObjectKey } from "../../shared/ownership/words.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
+import type { UnitDecision } from "../deployers/deployer.ts";
+import { startsNothing } from "../deployers/deployer.ts";
+import type { Plan } from "../model/plan.ts";
+import { isCertainFailure, isDeferred } from "../plan/fate.ts";
+import { willUnitFail } from "../plan/summary.ts";
+import type { CommitContext } from "./model.ts";
+import { createUnitOrder, describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 /**
  * `missingDependencies` holds a dependency that is neither in the commit nor in the cluster, for each unit that has one. The units of
@@ -38,7 +39,7 @@ export function findBlockedUnits(
       return { action: "blocked", cause: "waiting", reason };
     };
     const trigger = liveSpecUnitIds.has(plan.unit.id) ? undefined : order.findTrigger(plan);
-    if (trigger && (trigger.object.isDeferred || isCertainFailure(trigger.object) || decisions.has(trigger.parent))) {
+    if (trigger && (isDeferred(trigger.object) || isCertainFailure(trigger.object) || decisions.has(trigger.parent))) {
       const reason = `${describeUnit(trigger.parent)} does not apply ${describeUnit(plan)} now`;
       const exists = trigger.object.live?.state !== "absent";
       // A release rests with its suspended parent. A Kustomization would still apply the new revision of its folder.
@@ -63,4 +64,18 @@ export function findBlockedUnits(
     if (decision !== undefined) decisions.set(plan, { ...decision, ...(uninstall && { uninstall }) });
   }
   return decisions;
+}
+
+/** Finds, by unit ID, a dependency that will never exist. */
+export async function findMissingDependencies(
+  plans: readonly Plan[],
+  isMissing: CommitContext["isMissing"],
+): Promise<ReadonlyMap<string, ObjectKey>> {
+  const order = createUnitOrder(plans);
+  const missingByUnitId = new Map<string, ObjectKey>();
+  for (const plan of plans) {
+    for (const key of order.listUnplannedDependencies(plan))
+      if (await isMissing(plan.unit.declaredAt.file, key)) missingByUnitId.set(plan.unit.id, key);
+  }
+  return missingByUnitId;
 }

@@ -1,16 +1,16 @@
 /** The order in which controllers apply the units of one commit, as far as their objects guarantee it. */
 
 import path from "node:path";
-import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
-import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
-import type { ObjectKey } from "../../cluster/ports.ts";
-import { groupBy } from "../../common/groupBy.ts";
-import type { ApplyUnit } from "../../deployers/applyUnit.ts";
-import { describeController, type UnitOrdering } from "../../deployers/deployer.ts";
-import { findDeployer } from "../../deployers/registry.ts";
-import { isWithin } from "../../files/findFiles.ts";
-import type { Plan, PlannedObject } from "../../model/plan.ts";
+import { stringAt } from "../../shared/fieldpath/value.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
+import { listUnitAndAncestors } from "../catalog/unitFinder.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
+import { groupBy } from "../common/groupBy.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { describeController, type UnitOrdering } from "../deployers/deployer.ts";
+import { findDeployer } from "../deployers/registry.ts";
+import { isWithin } from "../files/findFiles.ts";
+import type { Plan, PlannedObject } from "../model/plan.ts";
 
 /** Units are passed as the plans from which the order was created. */
 export interface UnitOrder {

@@ -35,8 +35,8 @@ export function createStoredControllers(): StoredControllers {
 
   return {
     record({ unit, objects }) {
-      for (const { object, file, specs, isDeferred, action } of objects) {
-        const isChanged = !isDeferred && action !== "fail" && action !== "unchanged";
+      for (const { object, file, specs, fate, action } of objects) {
+        const isChanged = fate?.when !== "later" && action !== "fail" && action !== "unchanged";
         const spec = isChanged ? specs?.after : specs?.before;
         if (spec !== undefined)
           getOrCompute(objectsByName, `${object.kind} ${object.name}`, () => []).push({ parentId: unit.id, file, spec, isChanged });
@@ -58,7 +58,7 @@ export function createStoredControllers(): StoredControllers {
 }
 
 /** A controller writes its object back without zero values, which is no reason to plan it again. */
-function isSameSpec(a: Value, b: Value): boolean {
+export function isSameSpec(a: Value, b: Value): boolean {
   return equalValues(withoutZeroValues(a), withoutZeroValues(b));
 }
 

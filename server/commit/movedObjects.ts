@@ -1,22 +1,20 @@
 /** Decides what happens to an object that one unit no longer has and another now applies. The order of the two decides. */
 
-import { rewordFinding } from "../../../shared/ownership/finding.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
-import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import type { ObjectKey } from "../../cluster/ports.ts";
-import { groupBy } from "../../common/groupBy.ts";
-import { startsNothing } from "../../deployers/deployer.ts";
-import { getGroupKind } from "../../deployers/inventory.ts";
-import { findDeployer } from "../../deployers/registry.ts";
-import type { Gap, Plan, PlannedObject } from "../../model/plan.ts";
-import { sharedObject } from "../../rules/sharedObject.ts";
-import { isCertainFailure, markUncertain } from "../decision.ts";
-import { willUnitFail } from "../summary.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
+import { formatObjectKey } from "../../shared/ownership/words.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
+import { groupBy } from "../common/groupBy.ts";
+import { startsNothing } from "../deployers/deployer.ts";
+import { getGroupKind } from "../deployers/inventory.ts";
+import { findDeployer } from "../deployers/registry.ts";
+import type { Gap, Plan, PlannedObject, PredictedUnit } from "../model/plan.ts";
+import { isCertainFailure, isDeferred, isUncertain, markUncertain } from "../plan/fate.ts";
+import { willUnitFail } from "../plan/summary.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 interface Move {
   /** `kept`: the old unit leaves the object alone. `recreated`: it deletes it before the new unit creates it. */
-  readonly fate: "kept" | "recreated" | "deleted" | "raced";
+  readonly outcome: "kept" | "recreated" | "deleted" | "raced";
   readonly destination: Plan;
 }
 
@@ -31,30 +29,30 @@ const indexArrivals = memoize((plans: readonly Plan[]) =>
 export function listAdoptedObjects(origin: Plan, plans: readonly Plan[], order: UnitOrder): readonly ObjectKey[] {
   if (origin.decision?.verdict === undefined) return [];
   const isAdopter = ({ plan, object }: { readonly plan: Plan; readonly object: PlannedObject }): boolean =>
-    plan !== origin && order.sharesCluster(plan, origin) && object.deployerStep === "applied" && object.action !== "fail";
+    plan !== origin && order.sharesCluster(plan, origin) && object.fate?.cause === "sync" && object.action !== "fail";
   return origin.objects.flatMap(({ object, removal, action }) =>
     removal !== undefined && action !== "delete" && indexArrivals(plans).get(getObjectId(object))?.some(isAdopter) ? object : [],
   );
 }
 
-export function resolveMovedObjects(plans: readonly Plan[], order: UnitOrder): readonly Plan[] {
+export function resolveMovedObjects(plans: readonly PredictedUnit[], order: UnitOrder): readonly PredictedUnit[] {
   const arrivalsById = indexArrivals(plans);
   /** The new entry of each changed object; undefined if it leaves its plan. */
   const replacements = new Map<PlannedObject, PlannedObject | undefined>();
 
   for (const origin of plans) {
     const movesById = new Map<string, Move>();
-    const removals = origin.objects.filter(({ removal, isDeferred }) => removal !== undefined && !isDeferred);
+    const removals = origin.objects.filter((object) => object.removal !== undefined && !isDeferred(object));
     const removalsById = new Map(removals.map((removed) => [getObjectId(removed.object), removed]));
     /** An object that goes with its owner shares the owner's fate, unless the owner is deleted for good. */
     const findMove = (removed: PlannedObject): Move | undefined => {
       const owner = removed.removal?.owner && removalsById.get(getObjectId(removed.removal.owner));
       const ownerMove = owner && findMove(owner);
-      if (ownerMove?.fate === "kept" || ownerMove?.fate === "raced") return ownerMove;
+      if (ownerMove?.outcome === "kept" || ownerMove?.outcome === "raced") return ownerMove;
       const id = getObjectId(removed.object);
       const arrival = arrivalsById.get(id)?.find(({ plan }) => plan !== origin && order.sharesCluster(plan, origin));
       if (movesById.has(id) || arrival === undefined) return movesById.get(id);
-      const move = { fate: decideFate(order, origin, removed, arrival.plan, arrival.object), destination: arrival.plan };
+      const move = { outcome: decideOutcome(order, origin, removed, arrival.plan, arrival.object), destination: arrival.plan };
       replacements.set(arrival.object, planArrival(arrival.object, move));
       movesById.set(id, move);
       return move;
@@ -65,14 +63,18 @@ export function resolveMovedObjects(plans: readonly Plan[], order: UnitOrder): r
     }
   }
   return plans.map((plan) => ({
-    ...(plan.objects.some((object) => object.removal === undefined && replacements.get(object)?.isUncertain) ? doubtSettling(plan) : plan),
+    ...(plan.objects.some(
+      (object) => object.removal === undefined && isUncertain(replacements.get(object) ?? object) && replacements.has(object),
+    )
+      ? doubtSettling(plan)
+      : plan),
     objects: plan.objects.flatMap((object) => (replacements.has(object) ? (replacements.get(object) ?? []) : object)),
     gaps: [...plan.gaps, ...plan.objects.flatMap((object) => findTerminationGap(plan, replacements.get(object)) ?? [])],
   }));
 }
 
 /** The old unit may delete the object just after this one has applied it, and then it is missing. */
-function doubtSettling(plan: Plan): Plan {
+function doubtSettling(plan: PredictedUnit): PredictedUnit {
   if (plan.decision?.verdict !== "syncs") return plan;
   const reason = "another unit may delete an object that this one takes over";
   return { ...plan, decision: { ...plan.decision, verdict: "may-stay-out-of-sync", reason } };
@@ -91,13 +93,13 @@ function findTerminationGap(plan: Plan, arrival: PlannedObject | undefined): Gap
   };
 }
 
-function decideFate(
+function decideOutcome(
   order: UnitOrder,
   origin: Plan,
   { action, removal }: PlannedObject,
   destination: Plan,
   arrival: PlannedObject,
-): Move["fate"] {
+): Move["outcome"] {
   if (action !== "delete") return "kept";
   if (startsNothing(destination.decision) || willUnitFail(destination) || destination.objects.some(isCertainFailure)) return "deleted";
   // A unit cannot take over an object that it fails to apply.
@@ -107,21 +109,20 @@ function decideFate(
   return order.isCertainlyAfter(origin, destination) ? "kept" : "raced";
 }
 
-function planDeparture(removed: PlannedObject, { fate, destination }: Move): PlannedObject | undefined {
+function planDeparture(removed: PlannedObject, { outcome, destination }: Move): PlannedObject | undefined {
   const name = describeUnit(destination);
-  if (fate === "kept") return undefined;
+  if (outcome === "kept") return undefined;
   const guarantee = getUnitOrdering(destination.unit)?.isIndependent ? "nothing" : "no dependsOn in the cluster";
-  if (fate === "raced") return markUncertain(removed, `It stays only if ${name} is applied first, which ${guarantee} ensures`);
-  const note = fate === "recreated" ? `${name} then creates a new one` : `That ${name} now applies it does not protect it`;
-  return { ...removed, findings: removed.findings.map((finding) => rewordFinding(finding, { detail: `${finding.detail}. ${note}` })) };
+  if (outcome === "raced") return markUncertain(removed, `It stays only if ${name} is applied first, which ${guarantee} ensures`);
+  return { ...removed, handover: { role: "leaves", unit: name, isRecreated: outcome === "recreated" } };
 }
 
-function planArrival(object: PlannedObject, { fate }: Move): PlannedObject {
-  // The other unit gives the object up in this commit, so the two do not compete for it.
-  const findings = object.findings.filter(({ code }) => code !== sharedObject.code);
-  if (fate === "deleted" || (object.action !== "update" && object.action !== "unchanged")) return { ...object, findings };
+function planArrival(object: PlannedObject, { outcome }: Move): PlannedObject {
+  const arrival = { ...object, handover: { role: "arrives" } } as const;
+  if (outcome === "deleted" || (object.action !== "update" && object.action !== "unchanged")) return arrival;
+  const isRaced = outcome === "raced" && !isDeferred(object);
   // Even an object that is kept changes, since its tracking labels do.
-  return { ...object, findings, action: fate === "kept" ? "update" : "replace", ...(fate === "raced" && { isUncertain: true }) };
+  return { ...arrival, action: outcome === "kept" ? "update" : "replace", ...(isRaced && { fate: { when: "maybe", cause: "race" } }) };
 }
 
 /** A chart's object may lack the namespace that an inventory names. */

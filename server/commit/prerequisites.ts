@@ -1,14 +1,14 @@
 /** The CRDs and Namespaces that one unit of a commit creates or changes, and that the objects of another need. */
-import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
-import type { RenderedUnit } from "../../catalog/renderings.ts";
-import type { EarlierResults, Plan, PlannedObject } from "../../model/plan.ts";
-import { createFindingUnlessSuppressed } from "../../rules/check.ts";
-import { namespaceMissing } from "../../rules/namespaces.ts";
-import { unknownKind } from "../../rules/unknownKind.ts";
-import { parseChartCrds } from "../../units/chartCrds.ts";
-import { deferChangesAfterFailure, type RuleSettings } from "../decision.ts";
+import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
+import type { RenderedUnit } from "../catalog/renderings.ts";
+import type { EarlierResults, Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
+import { runUnit } from "../plan/runUnit.ts";
+import { createFindingUnlessSuppressed } from "../rules/check.ts";
+import { namespaceMissing } from "../rules/namespaces.ts";
+import { unknownKind } from "../rules/unknownKind.ts";
+import { parseChartCrds } from "../units/chartCrds.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 export interface Prerequisite {
@@ -27,10 +27,11 @@ export interface ProvidedPrerequisite extends Prerequisite {
 }
 
 /** Lists the CRDs and Namespaces that a unit creates or changes. */
-export function listPrerequisites(plan: Plan, { rendering, release }: RenderedUnit): readonly Prerequisite[] {
+export function listPrerequisites(plan: PredictedUnit, { rendering, release }: RenderedUnit): readonly Prerequisite[] {
   const createdNamespace = getUnitOrdering(plan.unit)?.createdNamespace;
   const isInstalledByHelm = release !== undefined && release.operation !== "template";
-  const planned = plan.objects.flatMap(({ object: { kind, name }, action, isDeferred = false }): Prerequisite | readonly never[] => {
+  const planned = runUnit(plan).objects.flatMap(({ object: { kind, name }, action, fate }): Prerequisite | readonly never[] => {
+    const isDeferred = fate?.when === "later";
     const [isNew, isChanged] = [action === "create", action === "update" || action === "replace"];
     if (kind === "Namespace" && isNew) return { crd: undefined, name, isNew, isDeferred, servesOwnUnit: true };
     if (kind !== "CustomResourceDefinition" || !(isNew || isChanged)) return [];
@@ -94,7 +95,11 @@ export function isPointedAtOtherFolder(plan: Plan, order: UnitOrder): boolean {
 }
 
 /** Reports the objects that are sent before their new CRD or Namespace exists, or may be. */
-export function reportLatePrerequisites(plan: Plan, needs: readonly Need[], getSettings: (file: string) => RuleSettings): Plan {
+export function reportLatePrerequisites(
+  plan: PredictedUnit,
+  needs: readonly Need[],
+  getSettings: (file: string) => RuleSettings,
+): PredictedUnit {
   const lateNeeds = needs.filter(({ timing, isNew }) => timing !== "before" && isNew);
   if (lateNeeds.length === 0) return plan;
   const objects = plan.objects.map((plannedObject): PlannedObject => {
@@ -124,7 +129,7 @@ export function reportLatePrerequisites(plan: Plan, needs: readonly Need[], getS
       ...(finding?.severity !== "error" && { isFailureWaived: true }),
     };
   });
-  return deferChangesAfterFailure({ ...plan, objects });
+  return { ...plan, objects };
 }
 
 function describeLateNeed(plan: Plan, { crd, name, provider, timing }: Need) {

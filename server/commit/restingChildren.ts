@@ -1,13 +1,10 @@
 /** Argo CD removes empty values from a child Application when it syncs that. Its parent is therefore Synced for as long as the child rests. */
-import type { UnitDecision } from "../../deployers/deployer.ts";
-import type { Plan } from "../../model/plan.ts";
-import { withDecisionOnFailedBuild } from "../comparedDecision.ts";
+import type { UnitDecision } from "../deployers/deployer.ts";
+import type { PredictedUnit } from "../model/plan.ts";
 
-export function settleParentsOfRestingUnits(plans: readonly Plan[]): readonly Plan[] {
+export function settleParentsOfRestingUnits(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {
   if (!plans.some(({ decision }) => decision?.ifChildrenRest)) return plans;
-  const restingNames = new Set(
-    plans.flatMap((plan) => (rests(withDecisionOnFailedBuild(plan).decision) ? (plan.unit.deployer?.name ?? []) : [])),
-  );
+  const restingNames = new Set(plans.flatMap((plan) => (rests(plan.decision) ? (plan.unit.deployer?.name ?? []) : [])));
   return plans.map((plan) => {
     const { children, ...alternative } = plan.decision?.ifChildrenRest ?? {};
     if (plan.decision === undefined || !children?.every(({ name }) => restingNames.has(name))) return plan;

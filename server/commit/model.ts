@@ -1,0 +1,37 @@
+/** What running a commit needs from its caller, who owns the rendering and the cluster. */
+import type { Value } from "../../shared/fieldpath/value.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
+import type { UnitHistory } from "../deployers/deployer.ts";
+import type { StoredSpecs } from "../files/gitOps.ts";
+import type { EarlierResults, Plan, PredictedUnit, RuleSettings } from "../model/plan.ts";
+import type { Prerequisite } from "./prerequisites.ts";
+import type { StoredControllers } from "./storedControllers.ts";
+
+/** A unit that was predicted by itself, against the cluster as it is. */
+export interface CommitUnit {
+  readonly prediction: PredictedUnit;
+  readonly prerequisites: readonly Prerequisite[];
+  predictAgain(view: CommitView): Promise<PredictedUnit>;
+}
+
+/** What the rest of the commit has done when a unit starts, as far as that changes its prediction. */
+export interface CommitView {
+  readonly earlierResults?: EarlierResults | undefined;
+  readonly stored?: StoredSpecs | undefined;
+  /** See `DeployerObject.changesFolder`. */
+  readonly changesFolder?: boolean;
+  /** Set if the prediction only answers a question, and is not the unit's plan. Nothing is sent as a dry run for it. */
+  readonly isProbe?: true;
+}
+
+export interface CommitContext extends Pick<StoredControllers, "findStoredSpecs"> {
+  getSettings(file: string): RuleSettings;
+  getHistory(plan: Plan): Promise<UnitHistory>;
+  /** Reads the spec that the unit's object has in the cluster. */
+  fetchLiveSpec(unit: PredictedUnit): Promise<Value | undefined>;
+  /** Whether it is certain that neither the file's repository nor its cluster has the object. */
+  isMissing(file: string, key: ObjectKey): Promise<boolean>;
+}
+
+/** Predicts a unit with the spec that its object has in the cluster; undefined if that is not known. */
+export type PredictWithLiveSpec = (unit: PredictedUnit, options?: Pick<CommitView, "isProbe">) => Promise<PredictedUnit | undefined>;

@@ -1,0 +1,47 @@
+/** A failure that only the live object causes does not happen if another unit of the commit deletes that object first. */
+import { groupBy } from "../common/groupBy.ts";
+import { startsNothing } from "../deployers/deployer.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../model/plan.ts";
+import { isCertainFailure, isDeferred, markUnknown } from "../plan/fate.ts";
+import { deferredApply } from "../rules/deferredApply.ts";
+import { getObjectId, getObjectIdInPlan } from "./movedObjects.ts";
+import { createUnitOrder, describeUnit } from "./unitOrder.ts";
+
+/** Withdraws the predictions of such failures. `runs` hold the deletions that really happen. Undefined if there is no such failure. */
+export function markTransientFailures(predictions: readonly PredictedUnit[], runs: readonly Plan[]): readonly PredictedUnit[] | undefined {
+  const isCandidate = (object: PlannedObject): boolean => isCertainFailure(object) && object.failsOnlyWhileLive === true;
+  if (!runs.some(({ objects }) => objects.some(isCandidate))) return undefined;
+  const order = createUnitOrder(runs);
+  const deletionsById = groupBy(
+    runs.flatMap((run) => run.objects.flatMap((planned) => (planned.action === "delete" && !isDeferred(planned) ? { run, planned } : []))),
+    ({ planned }) => getObjectId(planned.object),
+  );
+  const marked = predictions.map((prediction, index) => {
+    const run = runs[index];
+    if (run === undefined || startsNothing(run.decision)) return prediction;
+    const objects = prediction.objects.map((object) => {
+      const deletions = isCandidate(object) ? deletionsById.get(getObjectIdInPlan(run, object)) : undefined;
+      const origin = deletions?.find(({ run: other }) => other !== run && order.sharesCluster(other, run))?.run;
+      if (origin === undefined) return object;
+      const by = describeUnit(origin);
+      const [reason, nextStep] = [
+        `it fails unless ${by} has deleted the old object by then`,
+        "Move it and correct the failure in separate commits",
+      ];
+      return markUnknown(object, { when: "unknown", cause: "fails-while-live", by }, reason, nextStep);
+    });
+    if (objects.every((object, position) => object === prediction.objects[position])) return prediction;
+    const isUnblocked = prediction.decision?.cause === "apply-error" && !objects.some(isCertainFailure);
+    return isUnblocked ? withoutStop({ ...prediction, objects }) : { ...prediction, objects };
+  });
+  return marked.some((prediction, index) => prediction !== predictions[index]) ? marked : undefined;
+}
+
+/** Whether the sync gets past the object is not known, so the unit has no verdict. */
+function withoutStop({ decision: _, ...unit }: PredictedUnit): PredictedUnit {
+  return {
+    ...unit,
+    objects: unit.objects.map((object) => (object.fate?.cause === "sync-stopped" ? { ...object, fate: undefined } : object)),
+    findings: unit.findings.filter(({ code }) => code !== deferredApply.code),
+  };
+}

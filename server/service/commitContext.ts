@@ -1,0 +1,29 @@
+/** Answers what running a commit asks of the cluster and the repository. */
+import { valueAt } from "../../shared/fieldpath/value.ts";
+import type { CommitContext } from "../commit/model.ts";
+import { readObjectKey } from "../live/liveStore.ts";
+import type { PlanningSession } from "../model/session.ts";
+import { findLiveController } from "./liveController.ts";
+import type { Planner } from "./planSelection.ts";
+import { createUnitHistories } from "./unitHistories.ts";
+
+/** `getSession` returns a session that all units share, so that each kind is listed only once. */
+export function createCommitContext(
+  { files, getRuleConfig }: Planner,
+  getSession: () => PlanningSession,
+): Omit<CommitContext, "findStoredSpecs"> {
+  return {
+    getSettings: getRuleConfig,
+    getHistory: createUnitHistories(files, getSession),
+    // A unit that does not render has had no session to read its object.
+    fetchLiveSpec: async ({ deployment, unit: { deployer, declaredAt } }) =>
+      deployment?.liveSpec ?? valueAt(deployer && (await findLiveController(getSession(), deployer, declaredAt.file)), "spec"),
+    async isMissing(file, { apiVersion, kind, namespace = "", name }) {
+      // The commit may add it through a unit that is not part of this run.
+      if ((await files.index.getRepository(file)).findObjects(kind, name).length > 0) return false;
+      const resource = { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace };
+      const keys = (await getSession().listLiveObjects(file, resource)).map(readObjectKey).filter((key) => key.namespace === namespace);
+      return keys.length > 0 && !keys.some((key) => key.name === name);
+    },
+  };
+}
