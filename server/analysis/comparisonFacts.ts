@@ -1,7 +1,8 @@
 /** Collects what a deployer that compares before it applies needs to know of one object. */
 
 import { fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
-import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
+import { hasAtOrBelow } from "../../shared/fieldpath/set.ts";
+import { isMap, stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { findMetadataTypeError } from "../../shared/manifest/kubectlValues.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { compareAsDeployer } from "../../shared/ownership/comparison/compareAsDeployer.ts";
@@ -58,14 +59,26 @@ function findSettlingRisk(snapshot: Snapshot): string | undefined {
   return usesNewField ? "the deployer's cache may miss a field that its CRD gains in the same sync" : undefined;
 }
 
-/** Returns the `specs` of an object that declares such a unit, or is its project. A masked value must not reach a renderer. */
+/** Returns the `specs` of an object that declares a unit, or is its project. A masked value must not reach a renderer. */
 export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, "specs"> {
   const { object, live } = snapshot;
-  const isRead = deployers.some(
-    ({ decideAfterComparison, kind, projectKind }) => decideAfterComparison && [kind, projectKind].includes(object.kind),
-  );
-  if (!isRead || object.hasMaskedValues || containsPlaceholder(object)) return {};
-  return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after: valueAt(predict(snapshot).result?.object, "spec") } };
+  const deployer = deployers.find(({ kind, projectKind }) => [kind, projectKind].includes(object.kind));
+  if (deployer === undefined || object.hasMaskedValues || containsPlaceholder(object)) return {};
+  const after = valueAt(predict(snapshot).result?.object, "spec");
+  if (deployer.decideAfterComparison) return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after } };
+  // The plan of any other unit is that of its written spec, even if that is applied later. Only what others keep in it is added.
+  const written = valueAt(object.value, "spec");
+  const isKept = (key: string): boolean =>
+    // The decide stage tells a suspension in the cluster from a written one.
+    key !== "suspend" &&
+    predict(snapshot).result?.managedFields.some(
+      ({ manager, fields }) =>
+        snapshot.applier.decided && manager !== snapshot.applier.manager && hasAtOrBelow(fields, fieldPath("spec", key)),
+    ) === true;
+  const keptFields = isMap(after) ? [...after].filter(([key]) => isKept(key)) : [];
+  if (keptFields.length === 0 || !isMap(written)) return {};
+  const spec = new Map([...written, ...keptFields]);
+  return { specs: { before: spec, after: spec } };
 }
 
 /** Combines the comparison with the predicted apply, which also accounts for unknown template inputs and for validation. */
