@@ -43,7 +43,7 @@ export function printGitDirectory({ url, tags = {}, parent, submodules }: GitRep
   for (const [tag, tagged] of Object.entries(tags)) store[`refs/tags/${tag}`] = `${storeCommit(store, tagged)}\n`;
   const parentHash = parent && storeCommit(store, parent, undefined, submodules);
   store["refs/heads/main"] = `${storeCommit(store, files, parentHash, submodules)}\n`;
-  if (role === "bare") return store;
+  if (role === "bare" || url === undefined) return store;
   return {
     ...store,
     config: `${store.config}[remote "origin"]\n\turl = ${url}\n\tfetch = +refs/heads/*:refs/remotes/origin/*\n`,

@@ -38,7 +38,8 @@ export interface Commit {
 }
 
 export interface GitRepository {
-  readonly url: string;
+  /** Absent if the clone has no remote. */
+  readonly url?: string;
   /** The files of the commit before. */
   readonly parent?: Files;
   readonly tags?: Readonly<Record<string, Files>>;

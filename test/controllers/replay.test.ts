@@ -1,8 +1,10 @@
 /**
  * Our plans, compared with what the real Helm, Flux and Argo CD did to recorded commits. A difference fails unless
- * data/knownDifferences.json lists it, and so does a listed one that is gone.
+ * data/knownDifferences.json lists it, and so does a listed one that is gone. Every other front end must give the answers of the whole run.
  */
+
 import { describe, expect, test } from "vitest";
+import { frontEnds } from "./replay/parity.ts";
 import { readKnownDifferences, readRecordings, toRecordingFile } from "./replay/recordings.ts";
 import { replayWithRenderings } from "./replay/replay.ts";
 import { listDeviations, nameCase } from "./report.ts";
@@ -14,9 +16,16 @@ const recordings = tools.flatMap(({ name }) => readRecordings(toRecordingFile(na
 describe.concurrent("recorded commits", () => {
   for (const recording of recordings) {
     test(`${nameCase(recording)}: ${recording.recipe.steps.join(", ")}`, async () => {
-      const { comparison } = await replayWithRenderings(recording, recording.renderings ?? {});
+      const { comparison, answers, answersByFrontEnd } = await replayWithRenderings(recording, recording.renderings ?? {});
       expect(listDeviations(comparison)).toEqual(known[nameCase(recording)] ?? []);
       expect(comparison.applications.unexplained).toEqual([]);
+      for (const { name, selects } of frontEnds)
+        for (const other of answersByFrontEnd.get(name) ?? []) {
+          const expected = Object.entries(answers).filter(([id]) => !selects || id in other);
+          // A selection may add a unit that the change leaves without files, which a whole run no longer finds.
+          const given = Object.entries(other).filter(([id]) => !selects || id in answers);
+          expect.soft(Object.fromEntries(given), name).toEqual(Object.fromEntries(expected));
+        }
     });
   }
 });

@@ -1,10 +1,12 @@
 /** Plans a recorded commit again and compares it with the recorded outcome. */
+
 import { chmodSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Comparison, compareOutcome } from "../compare.ts";
 import { withFiles, writeFiles } from "../folders.ts";
 import type { Files, Outcome } from "../model.ts";
 import { type PlanningContext, predict } from "../predict.ts";
+import { type Answers, frontEnds, toAnswers, type WithContext } from "./parity.ts";
 import { withRecordedCluster } from "./recordedCluster.ts";
 
 export type Renderers = Pick<PlanningContext, "helm" | "kubectl">;
@@ -39,21 +41,33 @@ exit "$code"
 `;
 }
 
+interface Replay {
+  readonly comparison: Comparison;
+  /** The whole run's answers, and those of each other front end by its name. Commands such as `helm upgrade` have no commit to share. */
+  readonly answers: Answers;
+  readonly answersByFrontEnd: ReadonlyMap<string, readonly Answers[]>;
+  readonly renderings: Files;
+}
+
 /** Replays with recorded renderings, or records them if the real programs are given. */
-export function replayWithRenderings(
-  outcome: Outcome,
-  recorded: Files,
-  real?: Renderers,
-): Promise<{ readonly comparison: Comparison; readonly renderings: Files }> {
-  return withFiles(recorded, async (store) => {
-    writeFiles(store, { helm: printStandIn(store, real?.helm), kubectl: printStandIn(store, real?.kubectl) });
-    const standIns = { helm: join(store, "helm"), kubectl: join(store, "kubectl") };
-    for (const file of Object.values(standIns)) chmodSync(file, 0o755);
-    const comparison = await replay(outcome, standIns);
-    const names = readdirSync(store).sort();
-    if (names.includes("missing"))
-      throw new Error("Helm or kustomize now gets other input than was recorded. Run: npm run test:controllers -- --replay --record");
-    const outputs = names.filter((name) => /\.(?:out|err|code)$/.test(name));
-    return { comparison, renderings: Object.fromEntries(outputs.map((name) => [name, readFileSync(join(store, name), "utf8")])) };
-  });
+export async function replayWithRenderings(outcome: Outcome, recorded: Files, real?: Renderers): Promise<Replay> {
+  let renderings = recorded;
+  const withContext: WithContext = (work) =>
+    withFiles(renderings, async (store) => {
+      writeFiles(store, { helm: printStandIn(store, real?.helm), kubectl: printStandIn(store, real?.kubectl) });
+      const standIns = { helm: join(store, "helm"), kubectl: join(store, "kubectl") };
+      for (const file of Object.values(standIns)) chmodSync(file, 0o755);
+      const result = await withRecordedCluster(outcome.before, (context) => work({ ...context, ...standIns }));
+      const names = readdirSync(store).sort();
+      if (names.includes("missing"))
+        throw new Error("Helm or kustomize now gets other input than was recorded. Run: npm run test:controllers -- --replay --record");
+      const outputs = real === undefined ? [] : names.filter((name) => /\.(?:out|err|code)$/.test(name));
+      renderings = { ...renderings, ...Object.fromEntries(outputs.map((name) => [name, readFileSync(join(store, name), "utf8")])) };
+      return result;
+    });
+  const prediction = await withContext((context) => predict(outcome.commit, context));
+  const answersByFrontEnd = new Map<string, readonly Answers[]>();
+  for (const { name, plan } of outcome.commit.command === undefined ? frontEnds : [])
+    answersByFrontEnd.set(name, await plan(outcome, withContext));
+  return { comparison: compareOutcome(outcome, prediction), answers: toAnswers(prediction.plans), answersByFrontEnd, renderings };
 }

@@ -161,7 +161,7 @@ function isSame(one: Manifest, other: Manifest): boolean {
 function push({ gitFolder }: Batch, { files, repository, otherRepositories = {} }: Commit): void {
   const others = Object.entries(otherRepositories).map(([url, otherFiles]) => [{ url }, otherFiles] as const);
   for (const [target, content] of [...(repository ? [[repository, files] as const] : []), ...others])
-    writeFiles(join(gitFolder, new URL(target.url).pathname), printGitDirectory(target, content, "bare"));
+    writeFiles(join(gitFolder, new URL(target.url ?? "").pathname), printGitDirectory(target, content, "bare"));
 }
 
 function toPath(kind: string): string {

@@ -1,0 +1,100 @@
+/** Plans a recorded commit in each way that the product offers, since all of them must give the answer of the whole run. */
+import { join } from "node:path";
+import { manifestExtensions } from "../../../server/cli/inputs.ts";
+import type { LspHandlerContext } from "../../../server/lsp/feature.ts";
+import { createPlanStore } from "../../../server/lsp/planStore.ts";
+import type { Plan } from "../../../server/model/plan.ts";
+import { listFindings } from "../../../server/plan/summary.ts";
+import { openSession } from "../../../server/service/factory.ts";
+import { defaultSettings } from "../../../shared/settings.ts";
+import { buildScenario } from "../generate/scenario.ts";
+import type { Commit, Outcome } from "../model.ts";
+import { type PlanningContext, predict, withCheckout } from "../predict.ts";
+import { findTool } from "../tools/index.ts";
+
+/** The verdict, errors and data losses of each unit, by its ID. */
+export type Answers = Readonly<Record<string, readonly string[]>>;
+
+export function toAnswers(plans: readonly Plan[]): Answers {
+  const toAnswer = (plan: Plan): readonly string[] => [
+    [plan.decision?.action ?? "applies", plan.decision?.verdict ?? []].flat().join(" "),
+    ...listFindings([plan])
+      .filter(({ severity, dataLoss }) => severity === "error" || dataLoss)
+      .map(({ severity, code, verdict, object }) => [severity, code, verdict, object?.kind, object?.name].join(" "))
+      .sort(),
+  ];
+  const ids = plans.map(({ unit }) => unit.id);
+  if (new Set(ids).size < ids.length) throw new Error(`A unit was planned twice: ${ids.join(", ")}`);
+  return Object.fromEntries(plans.map((plan) => [plan.unit.id, toAnswer(plan)]));
+}
+
+/** A way to plan a commit. It gives one set of answers for each time that it reports. `selects`: it leaves units out on purpose. */
+interface FrontEnd {
+  readonly name: string;
+  readonly selects?: true;
+  /** Each function runs with renderers of its own, as a separate process would. */
+  plan(outcome: Outcome, withContext: WithContext): Promise<readonly Answers[]>;
+}
+
+export type WithContext = <T>(work: (context: PlanningContext) => Promise<T>) => Promise<T>;
+
+async function planWithFlags(commit: Commit, flags: readonly string[], withContext: WithContext): Promise<readonly Plan[]> {
+  const checkArguments = [...commit.checkArguments, ...flags];
+  return (await withContext((context) => predict({ ...commit, checkArguments }, context))).plans;
+}
+
+export const frontEnds: readonly FrontEnd[] = [
+  {
+    name: "the union of its shards",
+    async plan({ commit }, withContext) {
+      const first = await planWithFlags(commit, ["--shard", "1/2"], withContext);
+      return [toAnswers([...first, ...(await planWithFlags(commit, ["--shard", "2/2"], withContext))])];
+    },
+  },
+  {
+    name: "--changed-since",
+    selects: true,
+    plan: async (outcome, withContext) => [
+      toAnswers(await planWithFlags(withHistory(outcome), ["--changed-since", "HEAD~1"], withContext)),
+    ],
+  },
+  {
+    name: "Check Workspace, before and after a refresh",
+    plan: ({ commit }, withContext) => withContext((context) => checkWorkspace(commit, context)),
+  },
+];
+
+/** Gives a commit that was not played from Git its parent. */
+function withHistory({ tool, recipe, commit, previousFiles }: Outcome): Commit {
+  if (commit.repository !== undefined) return commit;
+  const formerNames = new Set(Object.keys(buildScenario(findTool(tool), recipe, `s${recipe.seed}`).before.files));
+  const keptFiles = Object.entries(commit.files).filter(([name]) => formerNames.has(name));
+  return { ...commit, repository: { parent: { ...Object.fromEntries(keptFiles), ...previousFiles } } };
+}
+
+function checkWorkspace(commit: Commit, context: PlanningContext): Promise<readonly Answers[]> {
+  return withCheckout(commit, context, console.log, async ({ cwd, variables, cluster, now }) => {
+    const session = openSession({
+      settings: { ...defaultSettings, "cluster.connect": "auto", "cluster.kubeconfig": context.kubeconfig },
+      disk: { roots: [cwd], liveGlobs: [] },
+      catalog: { env: { ...process.env, ...variables } },
+      trusted: true,
+      cluster: () => cluster(undefined, undefined),
+      now,
+    });
+    const store = createPlanStore(session, { documents: new Map() } as Partial<LspHandlerContext> as LspHandlerContext);
+    const files = Object.keys(commit.files).flatMap((name) =>
+      manifestExtensions.some((end) => name.endsWith(end)) ? join(cwd, name) : [],
+    );
+    try {
+      const plans = await store.planAndStoreFiles(files.sort(), {});
+      // A unit that is planned again must still see the others, so the one with the most to lose is refreshed.
+      const refreshed = plans.find(({ objects }) => objects.some(({ action }) => action !== "unchanged")) ?? plans[0];
+      if (!store.invalidate(refreshed?.texts.files.slice(-1) ?? [])) throw new Error("Nothing is outdated");
+      const results = await store.listUnitResults([]);
+      return [toAnswers(plans), toAnswers(results.flatMap(({ sourcedPlans }) => sourcedPlans.map(({ plan }) => plan)))];
+    } finally {
+      session.dispose();
+    }
+  });
+}
