@@ -171,3 +171,20 @@ test.each(["prune: false", "prune: true\n  suspend: true"])(
     expect(report.findings.filter(({ dataLoss }) => dataLoss)).toMatchObject([{ message: expect.stringContaining("may delete") }]);
   },
 );
+
+describe("the shards together report what the whole run does", () => {
+  test.each<[string, Edits]>([
+    ["a claim that moves", {}],
+    ["a cycle of dependencies", { "clusters/prod/units.yaml": ["  path: ./storage\n", "$&  dependsOn: [{name: apps}]\n"] }],
+  ])("for %s", async (_, edits) => {
+    const { report, run } = await checkFleet(
+      "ordered-move",
+      { ...edits, "live.yaml": readCase("ordered-move/live/objects.yaml"), "live/objects.yaml": null },
+      { isFleet: false },
+    );
+    const shards = await Promise.all([1, 2, 3].map(async (index) => JSON.parse((await run(`check -o json --shard ${index}/3`)).stdout)));
+    const sortUnits = (units: typeof report.units) => units.toSorted((a, b) => a.name.localeCompare(b.name));
+    expect(shards.filter(({ units }) => units.length > 0).length).toBeGreaterThan(1);
+    expect(sortUnits(shards.flatMap(({ units }) => units))).toEqual(sortUnits(report.units));
+  });
+});

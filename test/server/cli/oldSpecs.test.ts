@@ -1,0 +1,62 @@
+/** A controller may deploy a commit's files before its parent has given it the commit's spec. */
+import { describe, expect, test } from "vitest";
+import { check, claim, config, createApplication, type Manifest, print } from "../../support/argoCommit.ts";
+import { checkFleet, type Edits } from "../../support/fleet.ts";
+
+describe("a claim that moves into a component which the same commit adds to the Kustomization", () => {
+  const run = (edits: Edits = {}) => checkFleet("old-spec-prunes-claim", edits, { isFleet: false });
+  const dependsOnParent: Edits = {
+    "clusters/prod/apps.yaml": [/$/, "  dependsOn: [{name: flux-system}]\n"],
+    "live.yaml": [/"path":"\.\/apps\/prod"/, '"dependsOn":[{"name":"flux-system"}],$&'],
+  };
+
+  test("may be pruned", async () => {
+    const { code, changes, findings, run: runAgain } = await run();
+    expect([code, changes]).toEqual([0, ["apps: replace PersistentVolumeClaim data (uncertain)"]]);
+    expect(findings).toEqual([
+      expect.stringMatching(
+        /^warning removes-object: Data loss: Apply of apps may delete PersistentVolumeClaim shop\/data: .*Use two commits/,
+      ),
+    ]);
+    expect((await runAgain("check --fail-on data-loss")).code).toBe(1);
+  });
+
+  test("is not protected by a dependsOn that comes with the same commit", async () => {
+    const { changes } = await run({ "clusters/prod/apps.yaml": [/$/, "  dependsOn: [{name: flux-system}]\n"] });
+    expect(changes).toEqual(["apps: replace PersistentVolumeClaim data (uncertain)"]);
+  });
+
+  test.each<[string, Edits]>([
+    ["the old spec waits for its parent", dependsOnParent],
+    ["the old spec does not prune", { "live.yaml": [/("path":"\.\/apps\/prod","prune":)true/, "$1false"] }],
+    ["the new spec is in the cluster already", { "live.yaml": [/"path":"\.\/apps\/prod"/, '"components":["../volume"],$&'] }],
+    ["the old folder is gone, so that the old spec builds nothing", { "live.yaml": ['"path":"./apps/prod"', '"path":"./apps/old"'] }],
+  ])("stays if %s", async (_, edits) => {
+    const { changes, findings } = await run(edits);
+    expect([changes, findings]).toEqual([[], []]);
+  });
+});
+
+describe("an Application that gets another folder", () => {
+  const newSpec = { source: { ...(createApplication().spec as { source: object }).source, path: "next" } };
+  const move = (objects: readonly Manifest[], spec = {}) =>
+    check({
+      before: [config("settings"), ...objects],
+      after: [config("settings")],
+      spec,
+      newSpec,
+      files: { "next/all.yaml": print(config("settings"), ...objects) },
+    });
+
+  test("may prune a claim that its old folder no longer has", async () => {
+    expect(await move([claim()])).toEqual(["no-sync unchanged", "maybe replace data", "warning removes-object"]);
+  });
+
+  test.each([
+    ["what it may prune holds no data", [config("other")], {}],
+    ["it does not prune", [claim()], { syncPolicy: { automated: {} } }],
+    ["it is synced by hand", [claim()], { syncPolicy: {} }],
+  ])("gets no warning if %s", async (_, objects, spec) => {
+    expect((await move(objects, spec)).join("\n")).not.toMatch(/maybe|warning removes-object/);
+  });
+});
