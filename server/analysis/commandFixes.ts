@@ -7,13 +7,13 @@ import { rangesTouch } from "./locations.ts";
 
 /**
  * Adds a copy action for each command of the findings in `range`, unless one of `fixes` copies that command already. A command that must
- * run before the apply comes first, and fixes with a drawback stay last. `appliedFindings`: those of all objects that are applied with
- * the file.
+ * run before the apply comes first, and fixes with a drawback stay last. `listAllFindings` covers the other open files too, since all
+ * share one clipboard.
  */
 export function addCopyCommandFixes(
   fixes: readonly LocatedFix[],
   findings: readonly LocatedFinding[],
-  appliedFindings: () => readonly LocatedFinding[],
+  listAllFindings: () => readonly LocatedFinding[],
   { parts, version }: OpenFile,
   range: Range,
 ): readonly LocatedFix[] {
@@ -31,7 +31,7 @@ export function addCopyCommandFixes(
   const menu = [...fixes, ...copyFixes].sort((a, b) => Number(runsFirst(b)) - Number(runsFirst(a)) || compareByDrawback(a, b));
   return menu.map((fix) =>
     fix.copies !== undefined && (fix.edits.length > 0 || runsFirst(fix))
-      ? { ...fix, copies: joinCommandsToRunFirst([fix.copies], appliedFindings()) }
+      ? { ...fix, copies: joinCommandsToRunFirst([fix.copies], listAllFindings()) }
       : fix,
   );
 }

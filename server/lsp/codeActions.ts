@@ -13,6 +13,7 @@ import { rangesTouch } from "../analysis/locations.ts";
 import { describeWhatNewClusterLacks } from "../fixes/unowned/summary.ts";
 import type { Session } from "../model/session.ts";
 import type { UnownedFieldRemoval } from "../model/unowned.ts";
+import { maxExportLength } from "../queries/exportFix.ts";
 import { handleRequest, type LspHandlerContext } from "./feature.ts";
 import {
   fromProtocolRange,
@@ -69,7 +70,10 @@ export function handleCodeActions(context: LspHandlerContext): void {
       return [...fixes, ...toRemoveUnownedActions(document, removal, CodeActionKind.QuickFix, { uri, position: params.range.start })];
     // An export is cleaned as a whole. The extension computes that edit only when its diff opens.
     const fileRemoval = skipsCommands ? await session.getUnownedFields(uri, { skipsRendering: true, skipsCommands }) : removal;
-    return [...fixes, ...toRemoveUnownedActions(document, fileRemoval, CodeActionKind.QuickFix, { uri })];
+    const fileActions = toRemoveUnownedActions(document, fileRemoval, CodeActionKind.QuickFix, { uri });
+    return document.getText().length > maxExportLength
+      ? [...fileActions, ...fixes.map((fix) => ({ ...fix, isPreferred: false }))]
+      : [...fixes, ...fileActions];
   }
 
   async function findSourceActions(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {

@@ -4,6 +4,7 @@ import { TextDocument } from "vscode-languageserver-textdocument";
 import type { LiveObjectUnavailable } from "../../shared/messages.ts";
 import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { ApplyPreview, ChooseResolutionParams, ChooseResolutionResult, PreviewApplyParams } from "../../shared/protocol/preview.ts";
+import { joinCommandsToRunFirst } from "../analysis/commandFixes.ts";
 import type { Plan } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { getViewFindingId, getViewObjectId, toUri } from "../views/identity.ts";
@@ -38,9 +39,11 @@ export function createPreviewHandlers(session: Session, store: PlanStore, { conn
       const finding = selectedObject?.planned.findings.find((candidate) => getViewFindingId(candidate) === problem);
       const fix = finding?.fixes?.find((candidate) => toSanitizedLine(candidate.title) === title);
       if (selectedObject === undefined || fix === undefined) return { problem: choiceOutdatedMessage };
-      const { copies, refusal, furtherFiles = [] } = fix;
+      const { refusal, furtherFiles = [] } = fix;
       if (refusal !== undefined) return { problem: toSanitizedLine(refusal) };
-      if (copies !== undefined && fix.edits.length === 0) return { copies };
+      if (fix.copies !== undefined && fix.edits.length === 0) return { copies: fix.copies };
+      const unitFindings = selectedObject.plan.objects.flatMap(({ findings }) => findings);
+      const copies = fix.copies && joinCommandsToRunFirst([fix.copies], unitFindings);
 
       const documentChanges: TextDocumentEdit[] = [];
       for (const { path, text, edits } of [{ path: fix.file, text: fix.text, edits: fix.edits }, ...furtherFiles]) {

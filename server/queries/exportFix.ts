@@ -10,8 +10,8 @@ import type { UnownedFieldRemoval } from "../model/unowned.ts";
 import type { QueryContext } from "./context.ts";
 import { fetchPendingLiveObjects, planRemovalInOpenFile } from "./unowned.ts";
 
-/** Editors ask for fixes whenever the cursor moves. A longer export is cleaned by the command that opens a diff. */
-const maxExportLength = 300_000;
+/** Editors ask for fixes whenever the cursor moves. For a longer export, the command that opens a diff comes first. */
+export const maxExportLength = 300_000;
 
 /** Puts the fix before the `fixes` of a range, if it resolves one of the range's `findings` and does more than they do. */
 export async function addExportFix(
@@ -23,7 +23,8 @@ export async function addExportFix(
 ): Promise<readonly LocatedFix[]> {
   const isInRange = (finding: LocatedFinding): boolean => rangesTouch(finding.range, range);
   if (file.text.length > maxExportLength || !findings.some(isInRange)) return fixes;
-  if (!findings.some(({ code }) => removeServerSetFields.findingCodes.includes(code))) return fixes;
+  // A timestamp in a pod template comes from a generator, not from an export.
+  if (!findings.some(({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2)) return fixes;
   await fetchPendingLiveObjects(context, file);
   const removal = await planRemovalInOpenFile(context, file, { keepsManualEdits: true });
   const { isExportedLiveObject, edits, furtherFiles = [], copies, version } = removal;

@@ -12,7 +12,7 @@ import type { QueryContext } from "./context.ts";
 import { addExportFix } from "./exportFix.ts";
 import { addLeaveFixes } from "./leaveFields.ts";
 import { addSettleFixes } from "./settleFixes.ts";
-import { listAppliedFindings, listShownFindings } from "./shownFindings.ts";
+import { listFindingsInSameCluster, listShownFindings } from "./shownFindings.ts";
 
 export type FixQueries = Pick<Session, "fixesAt" | "getFixAll">;
 
@@ -37,7 +37,7 @@ export function createFixQueries(context: QueryContext): FixQueries {
         const fixes = [...(await addRenderedFixes(context, file, build, range, ownFixes)), ...otherBuildFixes];
         const findings = listShownFindings(context, file);
         const menu = await addExportFix(context, file, range, findings, mergeEqualFixes(fixes));
-        return addCopyCommandFixes(menu, findings, () => listAppliedFindings(context, file), file, range);
+        return addCopyCommandFixes(menu, findings, () => listFindingsInSameCluster(context, file), file, range);
       }),
     // On save or "Fix all", typing counts as finished, so the word last typed is checked too.
     getFixAll: (uri, isExplicit) =>

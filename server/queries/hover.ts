@@ -10,6 +10,7 @@ import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFil
 import { hasUnparsedRanges, mapOffsetToLastParse, mapRangeToCurrentText } from "../documents/unfinished.ts";
 import { buildHover, buildLiveObjectHover, type Hover, type HoverRequest } from "../features/hover.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
+import { exportFixLink } from "../fixes/cleanExport.ts";
 import { listHoverLinkFixes } from "../fixes/fixes.ts";
 import { usesEmbeddedManagedFields } from "../live/dumps.ts";
 import type { DryRunReport, LocatedFix, LocatedHover, Session } from "../model/session.ts";
@@ -163,9 +164,9 @@ function buildObjectHover(
     : { markdown: formatNotChecked(escapeMarkdown(reason)), range: undefined, actions: [], fixes: [], fixLinksOffset: offset };
 }
 
-/** Selects the fixes that a hover offers as links. */
+/** Selects the fixes that a hover offers as links. An export's link is found by its text, since a hover computes no fix for a whole file. */
 function selectHoverLinkFixes(fixes: readonly LocatedFix[]): LocatedHover["fixes"] {
-  return fixes.flatMap(({ title, link }) => (link === undefined ? [] : [{ title, link }]));
+  return fixes.flatMap(({ title, link }) => (link === undefined ? [] : [{ title: link === exportFixLink ? link : title, link }]));
 }
 
 /** Prepends the dry-run result, if any, to a hover on the whole object. */

@@ -48,8 +48,12 @@ export function listShownFindings(
   return [...ownFindings, ...listBuilds(builds.listUnits(file), "candidate", "configures").flatMap(listBuildFindings)];
 }
 
-/** Lists the findings of all objects that are applied together with a file, wherever they are shown. */
-export function listAppliedFindings({ analysis, builds }: QueryContext, file: OpenFile): readonly LocatedFinding[] {
-  const otherFiles = listBuilds(builds.listUnits(file), "candidate", "configures").map((build) => build.file);
-  return [builds.getBuild(file)?.file ?? file, ...otherFiles].flatMap((appliedFile) => listObjectFindings(analysis, appliedFile));
+/** Lists the findings of all open files and their builds that are applied to the same cluster as `file`. */
+export function listFindingsInSameCluster({ analysis, builds, openFiles }: QueryContext, file: OpenFile): readonly LocatedFinding[] {
+  const identifyCluster = ({ target }: OpenFile): string => JSON.stringify([target.kubeconfig, target.context]);
+  const clusters = [file, ...listBuilds(builds.listUnits(file)).map((build) => build.file)].map(identifyCluster);
+  return openFiles
+    .listAll()
+    .filter((other) => clusters.includes(identifyCluster(other)) && builds.getBuild(other) === undefined)
+    .flatMap((other) => listObjectFindings(analysis, other));
 }

@@ -25,7 +25,7 @@ import { listOtherUnitsUsing } from "../units/fixes/sourceFixes.ts";
 import { listDocumentsFromFile } from "../units/sourceLocations.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
 import { leavePendingFields, type PendingField } from "./leaveUnowned.ts";
-import { listAppliedFindings } from "./shownFindings.ts";
+import { listFindingsInSameCluster } from "./shownFindings.ts";
 
 export type UnownedFieldQueries = Pick<Session, "getUnownedFields">;
 
@@ -57,7 +57,7 @@ export async function planRemovalInOpenFile(
   const fields = removals.flatMap((removal) => removal.fields).map((row) => rowsById.get(row.id) ?? row);
   const commandLines = fields.flatMap(({ state, command }) => (state === "ticked" && command !== undefined ? [command.line] : []));
   return {
-    ...(commandLines.length > 0 && { copies: joinCommandsToRunFirst(commandLines, listAppliedFindings(context, file)) }),
+    ...(commandLines.length > 0 && { copies: joinCommandsToRunFirst(commandLines, listFindingsInSameCluster(context, file)) }),
     isExportedLiveObject: removals.some(({ isExportedLiveObject }) => isExportedLiveObject),
     fields,
     edits: files.find((edited) => edited.path === path)?.edits ?? [],

@@ -123,6 +123,12 @@ export class ModelCluster {
         editor.clipboard = copies ?? editor.clipboard;
         editor.save(applyEdits(editor.text, edits));
       },
+      async openBeside(otherText) {
+        open("other.yaml", otherText);
+        session.setVisible([uri, "other.yaml"]);
+        await session.getDiagnostics("other.yaml");
+        await session.waitForLiveReads("other.yaml");
+      },
       close: () => session.dispose(),
     };
     return editor;
@@ -139,6 +145,7 @@ export interface ModelEditor {
   fixAll(isExplicit: boolean): Promise<LocatedFix | undefined>;
   save(text: string): void;
   take(fix: LocatedFix): void;
+  openBeside(text: string): Promise<void>;
   close(): void;
 }
 

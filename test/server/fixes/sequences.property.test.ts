@@ -229,6 +229,20 @@ describe("a command that must run first", () => {
     expect(await cluster.open(editor.text).findings()).toEqual([]);
   });
 
+  test("includes the one that another open file still needs", async () => {
+    const { cluster, objects } = deploy(["scaled", "injected"], appliers.clientSide);
+    delete objects[0].spec.replicas;
+    const editor = cluster.open(printDocuments(objects.slice(1)));
+    await editor.openBeside(printDocuments(objects.slice(0, 1)));
+    editor.take((await listFirstEdits(editor))[0] ?? expect.unreachable());
+    cluster.run(editor.clipboard ?? "");
+    cluster.apply(printDocuments([objects[0], ...parseObjects(editor.text)]), appliers.clientSide);
+    expect([cluster.read("scaled-0").spec.replicas, atob(cluster.read("injected-1").webhooks[1].clientConfig.caBundle)]).toEqual([
+      7,
+      "authority 0",
+    ]);
+  });
+
   test("drops an emptied map whole, and leaves the user's other removals to the apply", async () => {
     const { cluster, objects } = deploy(["scaled"], appliers.clientSide);
     const [object] = objects;

@@ -2,8 +2,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { type CodeAction, CodeActionRequest, CodeActionTriggerKind } from "vscode-languageserver";
+import { ApplyWorkspaceEditRequest, type CodeAction, CodeActionRequest, CodeActionTriggerKind } from "vscode-languageserver";
 import { parse } from "yaml";
+import { applyFixRequest } from "../../../shared/messages.ts";
 import {
   removeUnownedFieldsCommand,
   type UnownedFieldsParams,
@@ -73,6 +74,23 @@ test("an export becomes a manifest, and keeps its comments and what the user add
   const shown = await preview(editor);
   expect(shown.title).toBe("Turn into a manifest");
   await expect(textAfter(editor, shown)).toMatchFileSnapshot(path.join(data, "fixes/editedArgs/fromExport.yaml"));
+});
+
+test("the first quick fix, the diff and the hover link of an export cover the whole file", async () => {
+  const text = `${exported}---\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: other\n  uid: u1\n`;
+  const editor = await open(text, { connected: [] });
+  const line = text.split("\n").findIndex((content) => content.startsWith("  creationTimestamp"));
+  const actions = await actionsAt(editor, line, "quickfix");
+  const cleaned = editor.edited(uri, actions[0] ?? expect.unreachable());
+  expect(cleaned).not.toMatch(/uid:|replicas:/);
+  expect(actions.at(-1)?.command?.arguments).toEqual([{ uri }]);
+
+  const position = { line, character: 3 };
+  const [, argument = ""] = /Clean up the export\]\(command:[^?]*\?([^ )]*)/.exec(JSON.stringify(await editor.hover(uri, position))) ?? [];
+  editor.connection.onRequest(ApplyWorkspaceEditRequest.type, ({ edit }) => ({
+    applied: editor.edited(uri, { title: "", edit }) === cleaned,
+  }));
+  expect(await editor.connection.sendRequest(applyFixRequest, [JSON.parse(decodeURIComponent(argument))].flat()[0])).toBeNull();
 });
 
 test("a position limits it to one object", async () => {
