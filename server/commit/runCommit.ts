@@ -5,6 +5,7 @@ import { findDeployer } from "../deployers/registry.ts";
 import type { Plan, PredictedUnit } from "../model/plan.ts";
 import { runUnit } from "../plan/runUnit.ts";
 import { findBlockedUnits, findMissingDependencies } from "./blockedUnits.ts";
+import { reportDeletedPrerequisites } from "./deletedPrerequisites.ts";
 import { withoutAnsweredGaps } from "./generatorGaps.ts";
 import type { CommitContext, CommitUnit, CommitView, PredictWithLiveSpec } from "./model.ts";
 import { listAdoptedObjects, resolveMovedObjects } from "./movedObjects.ts";
@@ -71,6 +72,7 @@ export async function runCommit(
   order = createUnitOrder(runs);
   runs = await mapUnits(runs, (run) => addLossesOfOldSpec(run, { runs, order, predictWithLiveSpec, getSettings: context.getSettings }));
 
+  runs = reportDeletedPrerequisites(runs, createUnitOrder(runs), context.getSettings);
   for (const relate of [withoutAnsweredGaps, addUninstalledObjects, markRenamedUnits, settleParentsOfRestingUnits]) runs = relate(runs);
   return runs;
 }

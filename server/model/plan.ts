@@ -231,6 +231,8 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
     /** The new object that takes its place. */
     readonly successor: ObjectKey | undefined;
     readonly cascades: boolean;
+    /** For a CRD, as in "example.com/Widget". */
+    readonly definedKind?: string;
   };
   /** Set for a hook. Every upgrade or sync runs it, so its action counts as a change only if it fails or loses data. */
   readonly hook?: { readonly isCounted: boolean };

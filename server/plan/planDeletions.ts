@@ -1,3 +1,4 @@
+import { stringAt } from "../../shared/fieldpath/value.ts";
 import { decodeLiveObject } from "../../shared/ownership/snapshot.ts";
 import type { Removals } from "../analysis/pruning.ts";
 import { createRemovalFinding } from "../analysis/removalFindings.ts";
@@ -61,7 +62,15 @@ export function planRemovedObjects(
       object: key,
       action: isKept ? "unchanged" : "delete",
       ...(!isKept && removal.race !== undefined && { fate: { when: "maybe", cause: "race" } }),
-      removal: { owner: removal.owner, sparedBy: removal.sparedBy, successor, cascades: removal.cascades === true },
+      removal: {
+        owner: removal.owner,
+        sparedBy: removal.sparedBy,
+        successor,
+        cascades: removal.cascades === true,
+        ...(key.kind === "CustomResourceDefinition" && {
+          definedKind: `${stringAt(live, "spec", "group")}/${stringAt(live, "spec", "names", "kind")}`,
+        }),
+      },
       file,
       range: findings[0]?.range ?? removal.range ?? { start: 0, end: 0 },
       findings,

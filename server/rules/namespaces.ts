@@ -51,6 +51,8 @@ export const namespaceRequired: Rule = {
  * The cluster has no namespace of this name, so the API server answers 404 and creates nothing in it. Not reported offline, where you may
  * not read namespaces, or where the Namespace is in the same file, workspace or check.
  *
+ * Also reported if a Flux or Argo CD commit deletes the Namespace and keeps objects in it.
+ *
  * A warning if plain kubectl reaches the Namespace only after the object, later in the file or in a later file of the command. The first
  * apply then fails, and a second one succeeds.
  *

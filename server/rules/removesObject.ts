@@ -19,6 +19,9 @@ import type { Rule } from "./rule.ts";
  * The finding appears at the chart value that turns the object off, or at the name of the object that takes its place. Otherwise it appears
  * at the chart's version, name or dependency, at the kustomization's `resources` or at the folder's first object, and in the file from which you have just removed it.
  *
+ * If one commit changes both the files and the spec of a `Kustomization`, `HelmRelease` or `Application`, its controller can deploy the new
+ * files with the old spec. What that would delete with its data is reported as "may", at that object.
+ *
  * What was applied is read from the `Kustomization` or `Application` in the cluster, or from Helm's last release. Without that release, it is
  * the live objects with its annotations. If none of these is available, the plan says that deletions were not checked. A generated ConfigMap
  * or Secret that only gets another hash is listed in the plan, without a finding, unless the old one keeps an Application OutOfSync.

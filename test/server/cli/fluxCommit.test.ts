@@ -188,3 +188,27 @@ describe("the shards together report what the whole run does", () => {
     expect(sortUnits(shards.flatMap(({ units }) => units))).toEqual(sortUnits(report.units));
   });
 });
+
+describe("a unit that keeps objects whose", () => {
+  const listErrors = async (edits: Edits) =>
+    (await checkFleet("crd-and-field-together", edits)).findings.filter((finding) => finding.startsWith("error"));
+  const keepOnly = (file: string): Edits => ({ "infrastructure/kustomization.yaml": `resources: [${file}]\n` });
+
+  test("Namespace is deleted will fail", async () => {
+    expect(await listErrors(keepOnly("crd.yaml"))).toEqual([
+      expect.stringMatching(/^error namespace-missing: Apply of apps will fail once Kustomization infra has deleted Namespace shop/),
+    ]);
+  });
+
+  test("CRD is deleted will fail", async () => {
+    expect(await listErrors({ ...keepOnly("namespaces.yaml"), "apps/base/web/cr.yaml": ["  colour: red\n", ""] })).toContainEqual(
+      expect.stringMatching(
+        /^error unknown-kind: Apply of apps will fail once .* deleted CustomResourceDefinition widgets.*Widget.* needs/,
+      ),
+    );
+  });
+
+  test("Namespace is not pruned is fine", async () => {
+    expect(await listErrors({ ...keepOnly("crd.yaml"), "clusters/prod/infra.yaml": ["prune: true", "prune: false"] })).toEqual([]);
+  });
+});
