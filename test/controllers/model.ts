@@ -31,6 +31,8 @@ export interface Commit {
   readonly checkArguments: readonly string[];
   /** The command that deploys the commit, unless a controller does. */
   readonly command?: readonly string[];
+  /** The unit that acts on the commit last, which decides a race. */
+  readonly heldUnit?: string;
   /** Set if the tool reads the commit from Git. */
   readonly repository?: GitRepository;
   /** The files of the other repositories that the tool can reach, by URL. */

@@ -40,6 +40,8 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "rename-role",
     "merge-deployment,env-added-by-hand,config-created-once,config-patched,job-forced,bump-job,replicas-ignored,autoscaled,change-port",
     "extras-after-apps,port-edited-by-hand,move-application",
+    "move-claim-to-component,files-before-spec",
+    "move-claim-to-component,spec-before-files",
   ],
   "helm-controller": [
     "claim,move-release",

@@ -22,6 +22,8 @@ export interface Draft {
   home: keyof Draft["units"];
   /** The HelmRelease that deploys the application as a chart. */
   release?: Manifest | undefined;
+  /** Further texts of a Flux repository, and the Kustomization that is kept from acting on the commit until the others have. */
+  readonly flux: { readonly files: Record<string, string>; heldUnit?: string };
   readonly argo: ArgoLayout;
   readonly disturbances: ((cluster: ClusterClient) => Promise<void>)[];
   /** The disturbances that their author repeats after each deployment. */
@@ -95,6 +97,7 @@ export function createDraft(id: string): Draft {
       extras: { ...createUnit("extras", ["infra"], "objects"), isAbsent: true },
     },
     home: "apps",
+    flux: { files: {} },
     argo: {
       ...{ sourceType: "directory", valuesIn: "valuesObject", otherSources: [], metadata: {}, declarations: [] },
       ...{ files: {}, tags: {}, submodules: {}, otherRepositories: {} },

@@ -3,6 +3,7 @@ import { type Json, type Manifest, merge } from "../manifest.ts";
 import { patchAs } from "./applicationSteps.ts";
 import { type Draft, defineChange, defineDisturbance, defineSetup, findObject, type Step, takeObject } from "./draft.ts";
 import { createClaim, createConfigMap, createManifest } from "./objects.ts";
+import { printObjects, printYaml } from "./print.ts";
 
 const group = "kustomize.toolkit.fluxcd.io";
 
@@ -98,6 +99,26 @@ export const kustomizationSteps: readonly Step[] = [
     { patches: [{ target: { kind: "Deployment" }, patch: "- {op: replace, path: /spec/replicas, value: 6}" }] },
     { patches: [{ target: { kind: "Deployment" }, patch: "- {op: remove, path: /spec/replica}" }] },
   ),
+  defineChange("move-claim-to-component", { weight: 0, needs: ["claim"], isAlone: true }, (draft) => {
+    const component = {
+      apiVersion: "kustomize.config.k8s.io/v1alpha1",
+      kind: "Component",
+      namespace: draft.namespace,
+      resources: ["claim.yaml"],
+    };
+    const [claim = ""] = Object.values(
+      printObjects("", takeObject(draft, "PersistentVolumeClaim"), (name) => String(draft.defaults[name])),
+    );
+    Object.assign(draft.flux.files, { "volume/kustomization.yaml": printYaml(component), "volume/claim.yaml": claim });
+    merge(draft.units.apps.spec, { components: ["../volume"] });
+  }),
+  // Either decides the race between a Kustomization and the parent that updates its spec.
+  defineChange("files-before-spec", { weight: 0 }, ({ flux }) => {
+    flux.heldUnit = "flux-system";
+  }),
+  defineChange("spec-before-files", { weight: 0 }, ({ flux, units }) => {
+    flux.heldUnit = units.apps.name;
+  }),
   changeApps("misspell-path", { path: "./aps" }),
   moveObject("move-claim", "PersistentVolumeClaim", "claim"),
   moveObject("move-service", "Service", "service"),

@@ -79,6 +79,12 @@ async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmP
       if (commit === "before") await mapConcurrently(scenarios, ({ before }) => bootstrap(cluster, before.files));
       // A commit may change a chart and its HelmRelease. Paused, helm-controller sees both at once, not in either order.
       flux.helm?.signal("SIGSTOP");
+      const held = scenarios.flatMap(({ id, [commit]: { heldUnit } }) => (heldUnit === undefined ? [] : { id, heldUnit }));
+      if (held.length > 0) {
+        await mapConcurrently(held, ({ id, heldUnit }) => setSuspended(cluster, id, heldUnit, true));
+        await reconcileKustomizations(flux, new Map([...heads].filter(([id]) => held.some((one) => one.id === id))));
+        await mapConcurrently(held, ({ id, heldUnit }) => setSuspended(cluster, id, heldUnit, null));
+      }
       const unready = await reconcileKustomizations(flux, heads);
       if (flux.helm !== undefined) unready.push(...(await reconcileReleases(flux, flux.helm, heads, commit)));
       return new Map(
@@ -96,6 +102,11 @@ async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmP
       flux.sources.stop();
     },
   };
+}
+
+function setSuspended(cluster: ClusterClient, id: string, name: string, suspend: true | null): Promise<unknown> {
+  const path = `/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/${id}-flux/kustomizations/${name}`;
+  return cluster.must({ method: "PATCH", path, body: { spec: { suspend } }, manager: "flux", contentType: "application/merge-patch+json" });
 }
 
 function describeError(object: Manifest): string {

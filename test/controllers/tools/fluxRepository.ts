@@ -32,7 +32,13 @@ export function printFluxRepository(draft: Draft): Commit {
     const objects = [...standing[role], ...units[role].objects, ...(role === draft.home ? application : [])];
     if (!units[role].isAbsent) Object.assign(files, printUnit(draft, units[role], objects));
   }
-  return { files, namespace: draft.namespace, checkArguments: ["-R", "-f", "."] };
+  const { heldUnit } = draft.flux;
+  return {
+    files: { ...files, ...draft.flux.files },
+    namespace: draft.namespace,
+    checkArguments: ["-R", "-f", "."],
+    ...(heldUnit && { heldUnit }),
+  };
 }
 
 function createKustomization(id: string, name: string, spec: Json): Manifest {
