@@ -125,5 +125,3 @@ function explainDeferredChanges(
   const { reason, nextStep: advice } = decision;
   return [{ rule: deferredApply, verdict: "note", detail: `${subject}: ${reason}`, advice, ...(advice && { severity: "warning" }) }];
 }
-
-export { wordFinding as reviseFinding } from "./toPlan.ts";

@@ -4,7 +4,7 @@ import type { OpenFile } from "../documents/openFile.ts";
 import { getObjectId } from "../documents/targets.ts";
 import type { Plan } from "../model/plan.ts";
 import type { LocatedFinding } from "../model/session.ts";
-import { reviseFinding } from "../plan/comparedDecision.ts";
+import { wordFinding } from "../plan/toPlan.ts";
 import { advisesForce, createForceAdviceFilter } from "../rules/advice/force.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
@@ -36,7 +36,7 @@ export function listShownFindings(
     const objectsById = new Map(plan.objects.map((planned) => [getObjectId(planned.object), planned]));
     return findings.flatMap((finding) => {
       const planned = objectsById.get(getObjectId(finding.object));
-      return planned === undefined ? finding : (reviseFinding(planned, finding) ?? []);
+      return planned === undefined ? finding : (wordFinding(planned, finding) ?? []);
     });
   }
 
