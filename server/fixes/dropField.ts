@@ -24,7 +24,7 @@ import { fitFieldIntoTitle } from "./titles.ts";
  */
 export const dropField: Fix = {
   id: "drop-field",
-  findingCodes: ["apply-conflict", "takes-over", "loses-secret", "replaces-list"],
+  findingCodes: ["apply-conflict", "takes-over", "replaces-list"],
   propose({ snapshot, code, path }) {
     const contestedField = findContestedField(snapshot, path);
     if (contestedField === undefined) return [];

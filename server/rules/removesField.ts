@@ -8,6 +8,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatShortValue, pluralize } from "../../shared/ownership/words.ts";
 import { adviseAddingField, isFromChart } from "./advice/charts.ts";
 import { buildLastAppliedRemoval, buildOverdueRemoval, isLeftToOwner, lastAppliedRemovalInstruction } from "./advice/lastApplied.ts";
+import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 
 /**
@@ -26,13 +27,17 @@ import type { Rule, RuleFinding } from "./rule.ts";
  *
  * With the sync option `Replace=true` Argo CD writes the file over the whole object, which removes everything that other managers added.
  *
- * What to do: write the field into the file again to keep it.
+ * The message starts with "Data loss" for a key that a program or a person wrote into a Secret, unless it is known to be written again, as
+ * by cert-manager. The same holds if such a Secret is pruned or recreated.
+ *
+ * What to do: write the field into the file again to keep it, unless it is a secret.
  */
 export const removesField: Rule = {
   code: "removes-field",
   severity: "information",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
+    for (const finding of describeDeletedSecretKeys(snapshot)) report(finding);
     for (const group of groupByExistingAncestor(snapshot, findDroppedExceptRekeyed(snapshot).removed))
       report(describeRemovedFields(snapshot, group));
     const conditionalRemovals = findRemovalsIfManifestComplete(snapshot);

@@ -8,6 +8,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { adviseOnOverwrite } from "./advice/overwrite.ts";
 import { isManualEdit, locateChangedItems } from "./applyConflict.ts";
+import { describeOverwrittenSecretKeys } from "./lostSecretKeys.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -19,12 +20,15 @@ import type { Rule } from "./rule.ts";
  *
  * A list that has the other manager's items and differs only by your own edits is not reported.
  *
- * What to do: remove the field and leave it to the other manager, or write the live value.
+ * The message starts with "Data loss" if the file empties or overwrites a key that a program wrote into a Secret.
+ *
+ * What to do: remove the field and leave it to the other manager, or write the live value, unless that is a secret.
  */
 export const takesOver: Rule = {
   code: "takes-over",
   severity: "warning",
   check(snapshot, _prediction, report) {
+    for (const finding of describeOverwrittenSecretKeys(snapshot)) report(finding);
     const { applier } = snapshot;
     const isClientSideApply = applier.decided && applier.with !== "server-side";
     for (const conflict of listOverwrittenFields(snapshot)) {
