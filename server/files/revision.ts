@@ -5,6 +5,8 @@
 import { createHash } from "node:crypto";
 import { lstat, readlink } from "node:fs/promises";
 import path from "node:path";
+import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
+import { isLfsPointer } from "../../shared/manifest/gitLfs.ts";
 import { findLocalGit, type GitOptions, type LocalGit, readBlobs, toGitConfigArgs } from "./git.ts";
 import { addMount, findWorkingTree, type Mount, type MountEntry } from "./mounts.ts";
 import { readRegularFile, resolveRealPath, withDiskTimeout } from "./regularFile.ts";
@@ -21,7 +23,17 @@ export interface Revision extends Omit<Mount, "entries"> {
   readonly links: readonly string[];
   /** False if the clone lacks the revision's version of a changed file. Reading that file then fails. */
   readonly isComplete: boolean;
+  /** The changed files whose content Git's objects do not show, although a deployer may get it. */
+  readonly unreadableFiles: readonly UnreadableFile[];
+  /** Opens the first parent. Undefined if there is none or it cannot be read, and "shallow" if the clone ends before it. */
+  openParent(): Promise<Revision | "shallow" | undefined>;
   close(): void;
+}
+
+export interface UnreadableFile {
+  /** The path in the working tree. */
+  readonly file: string;
+  readonly problem: "missing" | "tooLarge" | "lfsPointer" | "encrypted";
 }
 
 export interface RevisionRequest extends Pick<GitOptions, "roots" | "env"> {
@@ -76,8 +88,27 @@ export async function openRevision(
     changedFiles: [...changedNames].sort().map((name) => path.join(root, name)),
     links: [...entries].flatMap(([name, { kind }]) => (kind === "link" ? path.join(root, name) : [])),
     isComplete: ![...entries.values()].some((entry) => entry.kind === "file" && entry.content === missingBlobCode),
+    unreadableFiles: [...entries].flatMap(([name, entry]) => {
+      const problem = entry.kind === "file" ? findContentProblem(entry.content) : undefined;
+      return problem === undefined ? [] : { file: path.join(root, name), problem };
+    }),
+    async openParent() {
+      const parentId = /^tree \w+\nparent (\w+)/.exec((await readLine(git, ["cat-file", "commit", commit])) ?? "")?.[1];
+      if (parentId === undefined) return undefined;
+      const parent = await openRevision(root, parentId, { ...request, isMergeBase: false });
+      if (!("problem" in parent)) return parent;
+      return (await readLine(git, ["rev-parse", "--is-shallow-repository"])) === "true" ? "shallow" : undefined;
+    },
     close: addMount({ ...location, entries }),
   };
+}
+
+function findContentProblem(content: Buffer | string): UnreadableFile["problem"] | undefined {
+  if (typeof content === "string") return content === missingBlobCode ? "missing" : "tooLarge";
+  const start = content.toString("utf8", 0, 4096);
+  if (isLfsPointer(start)) return "lfsPointer";
+  // SOPS hides an object only if it encrypts the kind too, which is not the usual setup.
+  return isLockedByGitCrypt(start) || /^\t?"?kind"?: "?ENC\[/m.test(start) ? "encrypted" : undefined;
 }
 
 /** Lists the paths that differ between a commit and the working tree, relative to it. Undefined if the clone lacks the commit. */

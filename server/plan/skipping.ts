@@ -3,6 +3,7 @@
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../shared/manifest/gapCause.ts";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
+import { fetchLfsAdvice, isLfsPointer } from "../../shared/manifest/gitLfs.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { ManifestDocument, Range } from "../../shared/manifest/model.ts";
@@ -41,6 +42,7 @@ export function listSkippedDocuments(
     return [{ range: documentRange, reason: fileReason, broken: isMisconfigured, cause }];
   }
   const isManifest = file.role.kind === "manifest";
+  if (isManifest && isLfsPointer(yamlDocument.text)) return [describeLfsPointer(documentRange)];
   const refusedDocuments = [
     ...(isManifest && lacks !== undefined ? [describeIncompleteObject(lacks, documentRange)] : []),
     ...(isManifest && hasNestedList && !isBuiltByKustomize(file) ? [describeNestedList(documentRange)] : []),
@@ -103,6 +105,10 @@ function describeIncompleteObject(field: string, range: Range): SkippedDocument 
     broken: false,
     cause: "invalid-input",
   };
+}
+
+function describeLfsPointer(range: Range): SkippedDocument {
+  return { range, reason: "a Git LFS pointer stands in for the file", nextStep: fetchLfsAdvice, broken: false, cause: "invalid-input" };
 }
 
 function describeNestedList(range: Range): SkippedDocument {

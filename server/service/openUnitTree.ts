@@ -5,21 +5,19 @@ import type { Cluster } from "../cluster/ports.ts";
 import { createGraph } from "../common/graph.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { createTargetResolver } from "../documents/targets.ts";
+import type { Revision } from "../files/revision.ts";
 import { createChartTargets } from "../live/chartTargets.ts";
 import { createClusterAccess } from "../live/clusters.ts";
 import type { InputFileText } from "../model/plan.ts";
 import type { SessionOptions } from "../model/session.ts";
-import { selectUnits, type UnitSelection, type Workspace } from "./selectUnits.ts";
+import { selectUnits, type Workspace } from "./selectUnits.ts";
 import { createSession } from "./session.ts";
 import { createUnitFilesFactory } from "./unitFiles.ts";
 import type { UnitTree } from "./unitTree.ts";
 
-export type ServiceOptions = Omit<SessionOptions, "files" | "renderings">;
-
-export interface OpenUnitTree extends UnitTree {
-  readonly inputs: readonly InputFileText[];
-  /** Reads the inputs' context and returns their units, without adding those to the tree. `only` assigns all inputs to that unit. */
-  selectUnits(inputs: readonly InputFileText[], only: ApplyUnit | undefined): Promise<readonly UnitSelection[]>;
+export interface ServiceOptions extends Omit<SessionOptions, "files" | "renderings"> {
+  /** Gives the same workspace as another revision has it. */
+  openRevisionWorkspace(revision: Revision): Workspace;
 }
 
 /** `knowsRelease` tells whether a unit's Helm release exists, in place of the cluster. */
@@ -27,7 +25,7 @@ export function openUnitTree(
   workspace: Workspace,
   options: ServiceOptions,
   knowsRelease: (unit: ApplyUnit) => boolean | undefined = () => undefined,
-): OpenUnitTree {
+): UnitTree {
   const { files, catalog } = workspace;
   const inputs: InputFileText[] = [];
   const inputTexts = new Map<string, string>();
@@ -59,12 +57,13 @@ export function openUnitTree(
     await files.refresh([...indexedFiles]);
   }
 
-  const tree: OpenUnitTree = {
+  const tree: UnitTree = {
     ...workspace,
     inputs,
     inputTexts,
     selections: new Map(),
     indexFiles,
+    openRevision: (revision) => openUnitTree(options.openRevisionWorkspace(revision), options),
     index: (units) => indexFiles(units.flatMap(listEntryFiles)),
     getRuleConfig: createRuleConfig(workspace, options),
     render: (unit, context) => catalog.render(unit, { ...context, open: inputTexts }),

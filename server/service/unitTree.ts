@@ -3,6 +3,8 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { Revision } from "../files/revision.ts";
+import type { InputFileText } from "../model/plan.ts";
 import { maxUnitsAtOnce } from "./concurrency.ts";
 import type { Planner } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
@@ -10,12 +12,17 @@ import type { UnitSelection } from "./selectUnits.ts";
 export interface UnitTree extends Planner {
   /** The units by ID. Child units are added as rendering discovers them. */
   readonly selections: Map<string, UnitSelection>;
+  readonly inputs: readonly InputFileText[];
   /** The texts of the input files, by path. */
   readonly inputTexts: ReadonlyMap<string, string>;
   /** Loads the context of these units, which must happen before they are rendered. */
   index(units: readonly ApplyUnit[]): Promise<void>;
   /** Loads the context of these files. */
   indexFiles(files: readonly string[]): Promise<void>;
+  /** Reads the inputs' context and returns their units, without adding those to the tree. `only` assigns all inputs to that unit. */
+  selectUnits(inputs: readonly InputFileText[], only: ApplyUnit | undefined): Promise<readonly UnitSelection[]>;
+  /** Opens the same workspace as another revision has it, without any unit. */
+  openRevision(revision: Revision): UnitTree;
 }
 
 export interface BuiltUnit {

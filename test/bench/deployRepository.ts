@@ -57,7 +57,9 @@ async function buildKustomizations(root: string, folder: string, env: NodeJS.Pro
   const files = createWorkspaceFiles({ roots: [root], repositoryRoots: [root], liveGlobs: [], trusted: true, assumesUnchangingDisk: true });
   const catalog = createCatalog(files, { env });
   const settings = { ...defaultSettings, "cluster.connect": "off" } as const;
-  const tree = openUnitTree({ files, catalog }, { settings, trusted: true, now: Date.now, applySetMode: "found" });
+  const workspace = { files, catalog };
+  const options = { settings, trusted: true, now: Date.now, applySetMode: "found", openRevisionWorkspace: () => workspace } as const;
+  const tree = openUnitTree(workspace, options);
   const units = (await tree.selectUnits(inputs, undefined)).map(({ unit }) => unit);
   const context = { trace: "objects", open: new Map<string, string>() } as const;
   const fluxUnits = units.filter(({ tool, source }) => tool === "flux" && source.kind === "kustomization");

@@ -2,6 +2,7 @@
 
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
+import { fetchLfsAdvice, isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import type { Glob } from "../../../shared/manifest/glob.ts";
 import { countExpandedYamlValues } from "../../render/kustomize/inputFiles.ts";
 import { mapFieldSourcesAsWritten } from "../../render/kustomize/sources.ts";
@@ -38,6 +39,11 @@ export async function renderDirectorySource({ source, workspace }: SourceRenderR
     }
     if (isLockedByGitCrypt(text)) {
       gaps.push(createRenderProblemAt(pathField, `${name} is encrypted with git-crypt`, "Unlock it", "encrypted"));
+      return false;
+    }
+    // Argo CD gets the content if LFS is enabled for the repository, which only a Secret tells.
+    if (isLfsPointer(text)) {
+      gaps.push(createRenderProblemAt(pathField, `${name} is a Git LFS pointer`, fetchLfsAdvice));
       return false;
     }
     textsByFile.set(file, text);

@@ -24,11 +24,18 @@ import {
   usesVariable,
 } from "./compareBuilds.ts";
 import { findReach, isReferenceable, listDifferingObjects, printDeclaration } from "./reach.ts";
+import { type BaseGap, createUnreadableInputFinder } from "./unreadableInputs.ts";
 
 export interface UnitChanges {
   readonly affectedIds: ReadonlySet<string>;
   /** Returns the unit of the base that a unit of the head continues; undefined if the change adds it. */
   findFormerUnit(unit: ApplyUnit): ApplyUnit | undefined;
+  /** Returns the unit of the head that continues one of the base; undefined if the change removes it. */
+  findSuccessor(former: ApplyUnit): ApplyUnit | undefined;
+  /** Returns the unit of the head that applies this one's deployer object, if the change reaches that. */
+  findParent(unit: ApplyUnit): ApplyUnit | undefined;
+  /** Finds an input of a unit, of the base or the head, that cannot be read in the base. */
+  findUnreadableInput(unit: ApplyUnit): Promise<BaseGap | undefined>;
 }
 
 interface UnitPair {
@@ -62,6 +69,9 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   const isReconfigured = (unit: ApplyUnit): boolean =>
     configFolders.some((folder) => [unit.declaredAt.file, ...listUnitPaths(unit, revision.root)].some((file) => isWithin(file, folder)));
   const pairsById = new Map<string, UnitPair>();
+  const parentIdsById = new Map<string, string>();
+  const findUnreadableInput = createUnreadableInputFinder(sides, loadTexts);
+  const unreadableInputsById = new Map<string, BaseGap>();
   const findFormerKubectlUnit = createKubectlUnitMatcher(sides);
   const findFormerUnit = (unit: ApplyUnit): ApplyUnit | undefined =>
     pairsById.get(unit.id)?.former ?? base.selections.get(unit.id)?.unit ?? findFormerKubectlUnit(unit) ?? findFormerOfLiveUnit(base, unit);
@@ -96,6 +106,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       const isNewChild = formerChild === undefined && before !== undefined && after.rendered !== undefined && before.rendered !== undefined;
       const pair = { unit, former: formerChild ?? findFormerUnit(unit), isAsBuilt: true, isNewChild };
       pairsById.set(unit.id, pair);
+      parentIdsById.set(unit.id, after.selection.unit.id);
       return pair;
     });
   }
@@ -131,7 +142,9 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       if (!isPartlyKnown(is.rendering)) return false;
       return references.length > 0 || hasChangedSecret(is.unit) || (!is.isPinned && hasChangedInput(sides, changed, is.unit, was.unit));
     }
-    const isAffected = isKnownToDiffer || (await differs(former ?? unit, before?.children ?? []));
+    const unreadableInput = await findUnreadableInput(unit, former ?? unit, is?.rendering.files);
+    if (unreadableInput !== undefined) unreadableInputsById.set(unit.id, unreadableInput);
+    const isAffected = isKnownToDiffer || unreadableInput !== undefined || (await differs(former ?? unit, before?.children ?? []));
     return { isAffected, children, changedObjects, changedVariables };
   }
 
@@ -167,7 +180,14 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     );
     await traverseUnits(reachedRoots.map((pair) => pairsById.get(pair.unit.id) ?? pair).filter(needsComparison), indexLevel, visit);
   } while (await reach.addChangedObjects(changedObjects.splice(0)));
-  return { affectedIds, findFormerUnit };
+  const successorsById = new Map([...head.selections.values()].map(({ unit }) => [(findFormerUnit(unit) ?? unit).id, unit]));
+  return {
+    affectedIds,
+    findFormerUnit,
+    findSuccessor: ({ id }) => successorsById.get(id),
+    findParent: ({ id }) => head.selections.get(parentIdsById.get(id) ?? "")?.unit,
+    findUnreadableInput: async (unit) => unreadableInputsById.get(unit.id) ?? findUnreadableInput(unit, unit),
+  };
 }
 
 /** Adds the units that are still declared, in a file or in the cluster, but that no input selects any more because the change deletes their last file. */

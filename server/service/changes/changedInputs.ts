@@ -3,6 +3,7 @@ import path from "node:path";
 import { isList, isMap, listScalars, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
+import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
@@ -183,5 +184,7 @@ function getInputTexts({ head, base, revision }: Sides, file: string): readonly 
 
 /** A recursive search also finds workflows and other YAML that no apply sends. */
 function holdsObjects(sides: Sides, file: string): boolean {
-  return getInputTexts(sides, file).some((text) => text !== undefined && (couldBeManifest(text) || isLockedByGitCrypt(text)));
+  return getInputTexts(sides, file).some(
+    (text) => text !== undefined && [couldBeManifest, isLockedByGitCrypt, isLfsPointer].some((test) => test(text)),
+  );
 }

@@ -24,19 +24,31 @@ import {
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { hashWithProcessKey } from "../../files/processDigest.ts";
 import { readObjectKey } from "../../live/liveStore.ts";
+import { listRenderProblems } from "../../units/buildFailures.ts";
+import type { BaseGap } from "../changes/unreadableInputs.ts";
 import { planSelectedUnit } from "../planSelection.ts";
 import type { UnitSelection } from "../selectUnits.ts";
 import type { UnitTree } from "../unitTree.ts";
+import { describeUnrendered, listMissingObjects } from "./baseGaps.ts";
 import { type AppliedObject, type AppliedUnit, emptyClusterView, withSimulatedCluster } from "./simulatedCluster.ts";
 
+/** Stands in a removed unit's inventory for the objects that are not known. It cannot be read, so the cascade is reported as incomplete. */
+const unknownObjectKey: ObjectKey = { apiVersion: "v1", kind: "Unknown", namespace: undefined, name: "unknown" };
+const noValues: NonNullable<StoredRelease["values"]> = { supplied: new Map(), chartDefaults: new Map() };
+
+/** `inputGap` says why the files may differ from those that the deployer read. `isRemoved`: the change removes the unit. */
 export async function applyUnit(
   base: UnitTree,
   selection: UnitSelection,
+  inputGap: BaseGap | undefined,
+  isRemoved: boolean,
 ): Promise<{ readonly applied: AppliedUnit; readonly children: readonly ApplyUnit[] }> {
   let rendered: RenderedUnit | undefined;
+  // A simulated release has no stored values. Without this answer a chart's failure would be uncertain, as they might avert it.
+  const readLastRelease = async (): Promise<StoredRelease> => ({ manifest: "", values: noValues });
   const planner = withSimulatedCluster(base, selection, emptyClusterView);
   const { plan, childUnits } = await planSelectedUnit(
-    { ...planner, render: async (unit, context) => (rendered = await planner.render(unit, context)) },
+    { ...planner, render: async (unit, context) => (rendered = await planner.render(unit, { ...context, readLastRelease })) },
     { ...selection, isWhole: true },
     { snapshots: true, objectFindings: false },
   );
@@ -51,18 +63,27 @@ export async function applyUnit(
   const encryptedObjects = (rendering?.objects ?? []).flatMap(({ value }) =>
     isMap(valueAt(value, "sops")) ? storeMetadata(unit, value) : [],
   );
-  const objects = [...readableObjects, ...encryptedObjects];
+  const problems = rendered === undefined ? [] : listRenderProblems(rendered);
+  const hasFailure = problems.some(({ failure }) => failure !== undefined) || (rendering?.errors ?? []).length > 0;
+  const isRendered = unit.source.kind === "files" || (rendering !== undefined && rendering.refusal === undefined);
+  const isPlanned = !plan.leftOut.some(({ broken }) => broken) && !plan.gaps.some(({ cause }) => cause === "internal-error");
+  const isComplete = isRendered && isPlanned && !hasFailure;
+  const outcome = isComplete ? "built" : hasFailure && inputGap === undefined ? "fails" : "unknown";
+  const planGaps = plan.gaps.flatMap(({ cause }) => (cause === "too-large" ? describeUnrendered(unit, "tooLarge") : []));
+  const partialGaps = [...(rendered === undefined || hasFailure ? [] : listMissingObjects(rendered)), ...planGaps];
+  const gaps = inputGap ? [inputGap] : isComplete || partialGaps.length > 0 ? partialGaps : [describeUnrendered(unit)];
+  const objects = hasFailure ? [] : [...readableObjects, ...encryptedObjects];
   const chartCrds = (rendering?.crds ?? []).flatMap((text) => readDocumentsAsKubectl(text).documents).map(storeAsWritten);
-  const isComplete = unit.source.kind !== "unavailable" && rendering?.refusal === undefined && !plan.leftOut.some(({ broken }) => broken);
   const { deployer } = unit;
-  const keys = objects.map(({ key }) => key);
+  const keys = [...objects.map(({ key }) => key), ...(isRemoved && gaps.length > 0 ? [unknownObjectKey] : [])];
   const applied: AppliedUnit = {
     unit,
     objects: [...objects, ...chartCrds],
-    mayHaveMore: (kind) => !isComplete || (rendering?.leftOut ?? []).some(({ kinds }) => kinds?.includes(kind) ?? true),
+    outcome,
+    gaps,
     controller: deployer && {
       ...storeAsWritten(withMetadata(deployer.value, describeGenerated(deployer))),
-      status: isComplete ? createAppliedStatus(unit.tool, deployer, keys, release) : undefined,
+      status: isComplete || isRemoved ? createAppliedStatus(unit.tool, deployer, keys, release) : undefined,
     },
     release:
       rendered && isComplete && storesRelease(unit, release) ? { name: release.name, ...storeRelease(rendered, plan.objects) } : undefined,
@@ -120,7 +141,7 @@ function storeRelease({ rendering }: RenderedUnit, objects: readonly { readonly 
   return {
     manifest: manifests.map(({ value }) => `---\n${printJson(value)}\n`).join(""),
     ...(isServerSide && { isServerSide }),
-    values: { supplied: new Map(), chartDefaults: new Map() },
+    values: noValues,
   };
 }
 

@@ -14,17 +14,22 @@ import { findDestination, findObjectGenerator } from "../../deployers/registry.t
 import { toWorkingTreePath } from "../../files/mounts.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { Sides } from "../changes/changedInputs.ts";
+import type { BaseGap } from "../changes/unreadableInputs.ts";
 import { getOrAddSelection, traverseUnits, type UnitTree } from "../unitTree.ts";
 import { applyUnit } from "./applyBase.ts";
+import { describeUnrendered, mayHideDeclaration } from "./baseGaps.ts";
+import { applyLastBuilds } from "./lastBuilds.ts";
 import { type AppliedObject, type AppliedUnit, type ClusterView, emptyClusterView } from "./simulatedCluster.ts";
 
 export type FindClusterView = (unit: ApplyUnit) => ClusterView;
 
+/** Ends the search through parents where deployer objects apply each other. */
+const maxDepth = 8;
+
 /** Applies the former versions of the affected units, and the units that those declared and the change removes. */
-export async function simulateBase(
-  { head, base, revision }: Sides,
-  { affectedIds, findFormerUnit }: UnitChanges,
-): Promise<FindClusterView> {
+export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<FindClusterView> {
+  const { head, base, revision } = sides;
+  const { affectedIds, findFormerUnit, findSuccessor, findParent, findUnreadableInput } = changes;
   const isAffected = ({ id }: ApplyUnit): boolean => affectedIds.has(id);
   const listFormerUnits = (units: readonly ApplyUnit[]): readonly ApplyUnit[] => units.flatMap((unit) => findFormerUnit(unit) ?? []);
   const headUnits = [...head.selections.values()].map(({ unit }) => unit);
@@ -35,10 +40,35 @@ export async function simulateBase(
     [...roots.values()],
     (level) => base.index(level.map(({ unit }) => unit)),
     async (selection) => {
-      const { applied, children } = await applyUnit(base, selection);
+      const successor = findSuccessor(selection.unit);
+      const inputGap = await findUnreadableInput(successor ?? selection.unit);
+      const { applied, children } = await applyUnit(base, selection, inputGap, successor === undefined);
       appliedById.set(selection.unit.id, applied);
       return children.filter(({ id }) => !skippedIds.has(id)).map((child) => getOrAddSelection(base, child));
     },
+  );
+  await applyLastBuilds(sides, changes, appliedById);
+  const findOwn = (unit: ApplyUnit): AppliedUnit | undefined => appliedById.get((findFormerUnit(unit) ?? unit).id);
+
+  /** A unit that the base seems to lack is not new if the base's version of its file or of its parent cannot be read. */
+  async function findHiddenOrigin(unit: ApplyUnit, depth: number): Promise<BaseGap | undefined> {
+    const gap = (await findUnreadableInput(unit)) ?? ((await mayHideDeclaration(revision, unit)) ? describeUnrendered(unit) : undefined);
+    const parent = findParent(unit);
+    if (gap !== undefined || parent === undefined || parent.source.kind === "files" || depth > maxDepth) return gap;
+    const appliedParent = findOwn(parent);
+    if (appliedParent === undefined) return findHiddenOrigin(parent, depth + 1);
+    return appliedParent.outcome === "built" ? findUnreadableInput(parent) : appliedParent.gaps[0];
+  }
+  for (const unit of headUnits.filter(isAffected)) {
+    const gap = findOwn(unit) === undefined ? await findHiddenOrigin(unit, 0) : undefined;
+    if (gap !== undefined)
+      appliedById.set(unit.id, { unit, objects: [], outcome: "unknown", gaps: [gap], controller: undefined, release: undefined });
+  }
+  /** The generators that could not be expanded in the base. One that stays so has a gap of its own in the head. */
+  const unexpandedNames = new Set(
+    [...appliedById.values()].flatMap(({ unit, outcome }) =>
+      outcome !== "built" && findObjectGenerator(unit.declaration?.value ?? null) && !findSuccessor(unit) ? unit.name : [],
+    ),
   );
 
   const deployedUnits = [...appliedById].sort(([a], [b]) => (a < b ? -1 : 1)).flatMap(([, applied]) => (applied.controller ? applied : []));
@@ -52,7 +82,7 @@ export async function simulateBase(
 
   return (unit) => {
     if (!isAffected(unit)) return emptyClusterView;
-    const own = appliedById.get(findFormerUnit(unit)?.id ?? "");
+    const own = findOwn(unit);
     const ownObjects = new Map(own?.objects.map((object) => [getObjectId(object.key), object]));
     const ownRoots = new Set([...findHeadRoots(unit), ...(own ? listFormerRoots(own.unit) : [])]);
     const hasSameRoot = (other: AppliedUnit): boolean => listFormerRoots(other.unit).some((root) => ownRoots.has(root));
@@ -70,6 +100,7 @@ export async function simulateBase(
       if (controller !== undefined) return withStatus(object?.value === undefined ? controller : object, controller.status);
       const generator = object?.value === undefined ? undefined : findObjectGenerator(object.value);
       if (object?.value === undefined || generator === undefined) return object;
+      if (unexpandedNames.has(key.name)) return { key, value: undefined };
       const { value } = object;
       const generatedKeys = deployedUnits.flatMap((other) =>
         isOwnedBy(other.controller?.value, value) && hasSameRoot(other) ? (other.controller?.key ?? []) : [],
@@ -78,7 +109,7 @@ export async function simulateBase(
     }
     return {
       own,
-      hasRelease: own?.mayHaveMore("") && own.release === undefined ? undefined : own?.release !== undefined,
+      hasRelease: own?.gaps.some(({ kinds }) => kinds === undefined) && own.release === undefined ? undefined : own?.release !== undefined,
       findObject,
       listControllers,
     };

@@ -9,8 +9,11 @@ import type { RenderedUnit } from "../../catalog/renderings.ts";
 import type { Cluster, ObjectKey, StoredRelease, StoredReleaseResult } from "../../cluster/ports.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { formatKindAndName } from "../../files/indexedFile.ts";
+import { addRenderOmissions } from "../../render/refusals.ts";
+import type { BaseGap } from "../changes/unreadableInputs.ts";
 import type { Planner } from "../planSelection.ts";
 import type { UnitSelection } from "../selectUnits.ts";
+import { selectNewGaps } from "./baseGaps.ts";
 
 export interface AppliedObject {
   readonly key: ObjectKey;
@@ -22,8 +25,12 @@ export interface AppliedObject {
 export interface AppliedUnit {
   readonly unit: ApplyUnit;
   readonly objects: readonly AppliedObject[];
-  /** Whether it may apply further objects of this kind, because it could not be rendered in full. */
-  mayHaveMore(kind: string): boolean;
+  /** `fails`: its deployer cannot build it either. `unknown`: only we cannot. A unit that is `built` may still have gaps. */
+  readonly outcome: "built" | "fails" | "unknown";
+  /** Why it may have applied further objects. */
+  readonly gaps: readonly BaseGap[];
+  /** Says that an earlier commit stands in for the base. */
+  readonly note?: string;
   /** Its deployer object. `status` is undefined if its inventory is unknown. */
   readonly controller: (AppliedObject & { readonly status: Value | undefined }) | undefined;
   readonly release: (StoredRelease & { readonly name: string }) | undefined;
@@ -46,6 +53,7 @@ export const emptyClusterView: ClusterView = { own: undefined, findObject: () =>
 export function withSimulatedCluster(planner: Planner, selection: UnitSelection, view: ClusterView): Planner {
   return {
     ...planner,
+    render: async (unit, context) => addBaseGaps(await planner.render(unit, context), view.own),
     prefetchRelease: async () => undefined,
     readLastRelease: async (_unit, { name }) => view.own?.release && { name: undefined, answer: findRelease(view, name) },
     openSession: (rendered, options) =>
@@ -53,6 +61,20 @@ export function withSimulatedCluster(planner: Planner, selection: UnitSelection,
         simulate(cluster, view, listSentNames(selection, rendered)),
       ),
   };
+}
+
+/** Adds what is unknown about the unit's last apply, as omissions that leave every kind's known deletions to be predicted. */
+function addBaseGaps(rendered: RenderedUnit, own: AppliedUnit | undefined): RenderedUnit {
+  const { unit, rendering } = rendered;
+  if (own === undefined || rendering.refusal !== undefined) return rendered;
+  // kubectl deletes nothing, and each of its objects says by itself if it could not be compared.
+  const omissions = (unit.tool === "kubectl" ? [] : selectNewGaps(own.gaps, rendered)).map((gap) => ({
+    ...{ nextStep, ...gap, ...unit.declaredAt },
+    message: `deletions were not checked: ${gap.message}`,
+    kinds: [],
+  }));
+  const noted = own.note === undefined ? rendering : { ...rendering, notes: [...(rendering.notes ?? []), own.note] };
+  return noted === rendering && omissions.length === 0 ? rendered : { ...rendered, rendering: addRenderOmissions(noted, omissions) };
 }
 
 /** Lists "Deployment web" for each object that the unit sends, and for its deployer object. */
@@ -91,13 +113,14 @@ function simulate(cluster: Cluster, view: ClusterView, sentNames: ReadonlySet<st
       if (object?.value !== undefined)
         return { state: "live", object: atVersion(object.value, key.apiVersion), source, readAt: Date.now(), isMasked: true };
       if (object !== undefined) return { state: "off", message: "its version in the base is invalid", nextStep };
-      if (own?.mayHaveMore(key.kind)) return { state: "off", message: `${own.unit.name} could not be rendered in the base`, nextStep };
+      const gap = own?.gaps.find(({ kinds }) => kinds?.includes(key.kind) ?? true);
+      if (gap !== undefined) return { state: "off", message: gap.message, nextStep: gap.nextStep ?? nextStep };
       return sentNames.has(`${key.kind} ${key.name}`) ? { state: "absent", source } : { state: "off", message: "no cluster was asked" };
     },
-    async findReleaseObjects(_target, { name }) {
-      if (own?.mayHaveMore("")) return { problem: `${own.unit.name} could not be rendered in the base` };
-      return { objects: own?.release?.name === name ? own.objects.map(({ key }) => key) : [], unlistedKinds: [] };
-    },
+    findReleaseObjects: async (_target, { name }) => ({
+      objects: own?.release?.name === name ? own.objects.map(({ key }) => key) : [],
+      unlistedKinds: [],
+    }),
     listReleaseRevisions: async (_target, { name }) => (own?.release?.name === name ? [{ number: 1, status: "deployed" }] : []),
     readStoredRelease: async (_target, { name }) => findRelease(view, name),
     listObjects: async (_target, { kind }, namespace) => ({
