@@ -6,7 +6,7 @@ import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import { findKeyEntries } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { evaluateYaml } from "../../shared/yaml/evaluate.ts";
+import { evaluateYaml, type OverriddenDuplicateKey } from "../../shared/yaml/evaluate.ts";
 import { resolveAlias, YamlError, type YamlNode } from "../../shared/yaml/node.ts";
 import { type CertainFailure, RenderError } from "./model.ts";
 
@@ -19,6 +19,8 @@ export interface LocatedValue {
   readonly text: TextLocation;
   /** The children of a map or list assembled from several locations. */
   readonly children?: ReadonlyMap<string, LocatedValue> | readonly LocatedValue[];
+  /** For a whole document: the keys that are written again in the same map. */
+  readonly overriddenKeys?: readonly OverriddenDuplicateKey[];
 }
 
 /** The location of a text: a whole file, or a string inside one. */
@@ -76,7 +78,7 @@ export function attachTemplateLocations(template: LocatedValue, value: Value): L
   return value === template.value ? template : { ...template, value, text: locateGeneratedText(template) };
 }
 
-/** Parses a text's documents. Throws if kustomize would reject them or parse them differently. */
+/** Parses a text's documents. Throws if they are not valid YAML. Of two equal keys the last counts, as in kubectl and Helm. */
 export function parseLocatedDocuments(text: string, location: TextLocation): readonly LocatedValue[] {
   refuseLockedFile(location.file, text);
   return splitDocuments(text).flatMap((document) => {
@@ -89,13 +91,8 @@ export function parseLocatedDocuments(text: string, location: TextLocation): rea
     try {
       return roots.flatMap((node) => {
         const { value, overriddenKeys } = evaluateYaml(node);
-        const [duplicateKey] = overriddenKeys;
-        const key = duplicateKey?.entry.key;
-        if (key !== undefined)
-          throwAsRefusal(
-            new YamlError("bad-value", `"${duplicateKey?.name}" is written twice, which kustomize refuses`, key.start, key.end),
-          );
-        return value === null ? [] : [{ value, node, key: undefined, text: documentLocation }];
+        const document = { value, node, key: undefined, text: documentLocation };
+        return value === null ? [] : [overriddenKeys.length === 0 ? document : { ...document, overriddenKeys }];
       });
     } catch (thrownError) {
       if (thrownError instanceof YamlError) throwAsRefusal(thrownError);

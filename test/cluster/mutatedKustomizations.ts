@@ -218,7 +218,4 @@ const mutation: fc.Arbitrary<Mutation> = fc.oneof(
   ),
 );
 
-/** Annotations are never written twice: we refuse that, although kustomize merges them. */
-export const mutationLists: fc.Arbitrary<readonly Mutation[]> = fc
-  .array(mutation, { minLength: 1, maxLength: 2 })
-  .filter((mutations) => mutations.filter(([, text]) => text.includes("annotations:")).length < 2);
+export const mutationLists: fc.Arbitrary<readonly Mutation[]> = fc.array(mutation, { minLength: 1, maxLength: 2 });

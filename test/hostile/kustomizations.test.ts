@@ -92,7 +92,7 @@ const attacks: Readonly<Record<string, Attack>> = {
   "a kustomization that includes itself": { files: { "kustomization.yaml": "resources: [web.yaml, ../workspace]\n" }, says: /^broken: / },
   "a key that is written twice": {
     files: { "kustomization.yaml": `${harmless}patches: []\npatches: [{path: link.yaml}]\n` },
-    says: /^broken: .* is written twice/,
+    says: /^outside: /,
   },
   "layers that use the same two below them, and those again": {
     files: {

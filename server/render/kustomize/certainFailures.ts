@@ -1,7 +1,8 @@
 /** Recognizes the errors that every version of kustomize reports for the user's own files, and finds the line that causes them. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
+import { extractEmbeddedText, getFields, type LocatedValue, listItems, locateValue, parseLocatedDocuments } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
+import { listDuplicateKeys } from "./duplicateKeys.ts";
 import { isLayer, type KustomizeLayer, type ReferencedFile } from "./layerModel.ts";
 
 /** `problem` is kustomize's error with Secret values masked. It still has the file names of the copy. */
@@ -26,6 +27,12 @@ export function explainCertainFailure(
     return metadata && getFields(metadata).get("name");
   };
 
+  if (/mapping key .{1,300} already defined/.test(problem)) {
+    const duplicates = [...documents, ...patches.flatMap(parseInlinePatch)].flatMap(listDuplicateKeys);
+    const named = duplicates.filter((duplicate) => problem.includes(`"${duplicate.name}"`));
+    const cause = named.find(({ isRefused }) => isRefused) ?? named[0] ?? duplicates.find(({ isRefused }) => isRefused);
+    return cause && { ...cause.problem, failure: { detail: cause.problem.message } };
+  }
   if (problem.includes("already registered id") && name !== "")
     return explain(`${kind} ${name} is included twice`, "Remove or rename one of them", findName(documents));
   if (/missing (?:Resource metadata|metadata\.name|kind)/.test(problem)) {
@@ -76,6 +83,12 @@ function listPatches(layer: KustomizeLayer): readonly LocatedValue[] {
     ...[...layer.inputs.values()].flatMap(({ documents }) => documents),
     ...entries.map((entry) => getFields(entry).get("patch") ?? entry),
   ];
+}
+
+function parseInlinePatch(patch: LocatedValue): readonly LocatedValue[] {
+  if (typeof patch.value !== "string") return [patch];
+  const { text, location } = extractEmbeddedText(patch);
+  return parseLocatedDocuments(text, location);
 }
 
 function listEntries({ fields }: KustomizeLayer, names: readonly string[]): readonly LocatedValue[] {

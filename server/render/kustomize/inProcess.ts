@@ -7,7 +7,9 @@ import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
-import { appendToPointer, type FieldSource, RenderError, type RenderedObject } from "../model.ts";
+import { appendToPointer, type FieldSource, RenderError, type RenderedObject, type RenderProblem } from "../model.ts";
+import { throwRenderError } from "../refusals.ts";
+import { listDuplicateKeys } from "./duplicateKeys.ts";
 import { isKnownKustomization, isKnownManifest } from "./knownShapes.ts";
 import { isLayer, type KustomizeLayer } from "./layerModel.ts";
 import { getImageName } from "./sentinels.ts";
@@ -25,6 +27,8 @@ export interface TransformedObject {
   readonly sources: Map<string, FieldSource>;
   /** True once a kustomization has set its namespace. kustomize then rewrites the references to it. */
   isMoved?: boolean;
+  /** Why kustomize fails when it prints the object. */
+  readonly problem?: RenderProblem | undefined;
 }
 
 /** Thrown to abandon in-process rendering and fall back to running kustomize. */
@@ -80,6 +84,7 @@ function tryRender(renderObjects: () => readonly TransformedObject[]): readonly 
   try {
     const objects = renderObjects();
     assertNoDuplicateObjects(objects);
+    for (const { problem } of objects) if (problem !== undefined) throwRenderError(problem);
     if (hasReferenceToRewrite(objects)) throw needsKustomizeError;
     return objects.map(({ value, sources }) => ({ value, sources }));
   } catch (error) {
@@ -131,10 +136,12 @@ function renderLayer(layer: KustomizeLayer, parentObjects: readonly TransformedO
 }
 
 function toTransformedObject(document: LocatedValue): TransformedObject {
-  if (!isKnownManifest(document)) throw needsKustomizeError;
+  const duplicateKeys = listDuplicateKeys(document);
+  const problem = duplicateKeys.find(({ isRefused }) => isRefused)?.problem;
+  if (!isKnownManifest(document) || (duplicateKeys.length > 0 && problem === undefined)) throw needsKustomizeError;
   const sources = new Map<string, FieldSource>();
   recordFieldSources(document, "", sources);
-  return { value: dropEmptyAnnotations(document.value), sources };
+  return { value: dropEmptyAnnotations(document.value), sources, problem };
 }
 
 function dropEmptyAnnotations(object: Value): Value {

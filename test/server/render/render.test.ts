@@ -114,11 +114,6 @@ const refused: Readonly<Record<string, readonly [text: string, message: string, 
   "a chart": ["helmCharts: [{name: a}]", "helm: the chart a is not in charts/ and has no repo", "{name: a}"],
   "an unknown key": ["resource: [web.yaml]", 'broken: "resource" is not a key of a kustomization', "[web.yaml]"],
   "a path in other letters": ["patches: [{Path: ../secret}]", 'broken: "Path" is not a key of patches', "../secret"],
-  "a key that is written twice": [
-    "namespace: a\nnamespace: b",
-    'broken: "namespace" is written twice, which kustomize refuses',
-    "namespace",
-  ],
   "build metadata": [
     "buildMetadata: [originAnnotations]",
     "broken: its buildMetadata would write into each object where it comes from",

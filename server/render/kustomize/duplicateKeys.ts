@@ -1,0 +1,35 @@
+/**
+ * kustomize keeps both of two equal keys of an object, and fails when it prints them. So a duplicate does no harm if it never reaches the
+ * output: kustomize rewrites annotations, and a patch or a generator may merge the map or delete the object.
+ */
+import { getFields, type LocatedValue } from "../locatedValues.ts";
+import type { RenderProblem } from "../model.ts";
+
+interface DuplicateKey {
+  readonly name: string;
+  /** Whether kustomize fails on it in a build that has no patch and no generator. */
+  readonly isRefused: boolean;
+  readonly problem: RenderProblem;
+}
+
+export function listDuplicateKeys(document: LocatedValue): readonly DuplicateKey[] {
+  const { overriddenKeys = [], text } = document;
+  if (overriddenKeys.length === 0) return [];
+  const metadata = getFields(document).get("metadata");
+  const annotations = metadata && getFields(metadata).get("annotations")?.node;
+  return overriddenKeys.map(({ name, entry }) => {
+    const key = entry.key ?? entry.value;
+    const isAnnotation =
+      name === "annotations" || (annotations !== undefined && annotations.start <= key.start && key.end <= annotations.end);
+    const problem = {
+      code: "failed",
+      message: `"${name}" is written twice, which kustomize refuses`,
+      nextStep: "Remove one of the two",
+      failure: {},
+      file: text.file,
+      range: text.toFileRange(key),
+    } as const;
+    // kustomize compares keys as they are written, so that `y` and `yes` differ.
+    return { name, isRefused: !isAnnotation && !/^(?:true|false|[-\d.]+)$/.test(name), problem };
+  });
+}
