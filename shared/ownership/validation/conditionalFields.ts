@@ -41,6 +41,13 @@ function validateItems(key: string, validator: StructValidator): StructValidator
     listItemsOfListField(node, value, key).flatMap((item) => (isMap(item.value) ? [...validator(item, item.value)] : []));
 }
 
+// An empty profile name passes for seccomp.
+const requireLocalhostProfile = requireField(
+  ["localhostProfile"],
+  (profile) => profile.get("type") === "Localhost" && profile.get("localhostProfile") !== "",
+);
+const requireSelectorTerms = validateChild("selector", requireAnyOf(["matchLabels", "matchExpressions"], ""));
+
 const metricSources = ["ContainerResource", "External", "Object", "Pods", "Resource"];
 
 /** Validators by unversioned type name. */
@@ -48,6 +55,13 @@ export const conditionalValidatorsByStruct: ReadonlyMap<string, readonly StructV
   Object.entries({
     "api.core.ServiceSpec": [requireField(["externalName"], (spec) => spec.get("type") === "ExternalName")],
     "api.core.PodSpec": [requireField(["dnsConfig"], (spec) => spec.get("dnsPolicy") === "None")],
+    "api.core.HTTPHeader": [requireField(["name"])],
+    "api.core.SeccompProfile": [requireLocalhostProfile],
+    "api.core.AppArmorProfile": [requireLocalhostProfile],
+    "api.core.Toleration": [
+      requireField(["key"], (toleration) => toleration.get("operator") !== "Exists"),
+      requireField(["effect"], (toleration) => !isUnset(toleration.get("tolerationSeconds"))),
+    ],
     "api.core.PodDNSConfigOption": [requireField(["name"])],
     "api.core.ContainerResizePolicy": [requireField(["resourceName"]), requireField(["restartPolicy"])],
     "api.core.DownwardAPIVolumeFile": [
@@ -63,8 +77,11 @@ export const conditionalValidatorsByStruct: ReadonlyMap<string, readonly StructV
       requireField(["lun"], (source) => !isEmpty(source.get("targetWWNs"))),
     ],
     "api.core.GCEPersistentDiskVolumeSource": [requireField(["pdName"])],
+    "api.apps.DeploymentSpec": [requireSelectorTerms],
+    "api.apps.DaemonSetSpec": [requireSelectorTerms],
     // A claim silently drops a dataSource without a kind, but a claim template does not.
     "api.apps.StatefulSetSpec": [
+      requireSelectorTerms,
       validateItems("volumeClaimTemplates", requireField(["metadata", "name"])),
       validateItems("volumeClaimTemplates", validateChild("spec", validateChild("dataSource", requireField(["kind"])))),
     ],
@@ -76,6 +93,8 @@ export const conditionalValidatorsByStruct: ReadonlyMap<string, readonly StructV
       ),
       requireField(["selector"], (spec) => spec.get("manualSelector") === true),
     ],
+    "api.networking.HTTPIngressPath": [requireField(["path"], (path) => ["Exact", "Prefix"].includes(String(path.get("pathType"))))],
+    "api.networking.NetworkPolicyPort": [requireField(["port"], (port) => !isUnset(port.get("endPort")))],
     "api.networking.IngressBackend": [validateChild("resource", requireField(["kind"]))],
     "api.autoscaling.MetricSpec": metricSources.map((type) =>
       requireField([`${type.charAt(0).toLowerCase()}${type.slice(1)}`], (metric) => stringAt(metric, "type") === type),

@@ -6,6 +6,7 @@ import { createMissingFieldError, type FieldUnderValidation, getUnversionedGoStr
 
 /** The alternative fields of union structs, by unversioned type name. */
 export const unionFieldsByStruct: Readonly<Record<string, readonly string[]>> = {
+  "api.core.EnvFromSource": ["configMapRef", "secretRef"],
   "api.core.EnvVarSource": ["configMapKeyRef", "fieldRef", "fileKeyRef", "resourceFieldRef", "secretKeyRef"],
   "api.core.Probe": ["exec", "grpc", "httpGet", "tcpSocket"],
   "api.core.LifecycleHandler": ["exec", "httpGet", "sleep", "tcpSocket"],
