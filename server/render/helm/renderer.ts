@@ -111,7 +111,8 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         files = collectSourceFileTexts(loadedInputs);
         for (const template of templates.values()) refuseLockedFile(template.file, getChartFileText(template));
         hasGuessedInputs = (mayBeInstall && hasRelease === undefined) || chart.leftOut.length > 0;
-        mayReuseValues = storedValuesFacts.storedValues === "unread";
+        // helmfile passes --reset-values.
+        mayReuseValues = storedValuesFacts.storedValues === "unread" && options.isHelmCommand !== false;
         const { file, range } = chart.declaredAt;
         if (!options.trusted) throw new RenderError("kubectl", "a chart needs helm, which runs in trusted workspaces only", file, range);
         const capabilities = await resolveCapabilities(loadedInputs, options.capabilities);

@@ -32,7 +32,8 @@ export async function addStoredValues(
     !layer.unknown &&
     layer.documents().every(({ value }) => isMap(value) && !value.size) &&
     parseDocumentTrees(layer.content).error === undefined;
-  if (release.operation === "install" || policy === "reset") return { layers };
+  // Argo CD and kustomize have no release, and Flux resets its values.
+  if ((release.operation ?? "upgrade") !== "upgrade" || release.deployer !== undefined || policy === "reset") return { layers };
 
   const lastRelease = await readLastRelease?.(release);
   if (policy === undefined && (flags.length > 0 || !userLayers.every(isEmpty))) {

@@ -86,10 +86,8 @@ describe("chart deletions", () => {
 
   test("are not inferred from a source that fails to render, and the other source is checked", async () => {
     const { root, plans, gaps } = await openDeployer(application("shop", "extra"), byArgo("web") + byArgo("extra"), invalidValues);
-    expect(gaps.map(({ reason }) => reason)).toEqual([
-      expect.stringContaining("no such dns"),
-      "shop also applies 1 object from other files",
-    ]);
+    expect(plans.flatMap(({ findings }) => findings.map(({ message }) => message))).toContainEqual(expect.stringContaining("no such dns"));
+    expect(gaps.map(({ reason }) => reason)).toEqual(["shop also applies 1 object from other files"]);
     const { units } = await check(root);
     expect(namesOf([...plans, ...units], "delete")).toEqual([]);
     expect(namesOf(units, "unchanged")).toContain("extra");
