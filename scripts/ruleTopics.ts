@@ -16,7 +16,16 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
     "being-deleted",
   ],
   "What the API server refuses": [
-    ...["invalid-field", "immutable-field", "excluded-field", "unknown-field", "wrong-type", "unknown-kind", "namespace-missing"],
+    ...[
+      "invalid-field",
+      "immutable-field",
+      "claim-cannot-grow",
+      "excluded-field",
+      "unknown-field",
+      "wrong-type",
+      "unknown-kind",
+      "namespace-missing",
+    ],
     ...["namespace-terminating", "namespace-mismatch", "namespace-required", "stale-resource-version", "unreadable-owners", "apply-fails"],
   ],
   "Helm, kustomize, Flux and Argo CD": [

@@ -33,6 +33,7 @@ import { withLiteralTexts } from "./literalTexts.ts";
 import type { PlacementResolver } from "./placements.ts";
 import type { PruneAnalyzer } from "./pruning.ts";
 import { findReinstall } from "./reinstalls.ts";
+import { judgeStorageClass } from "./storageClasses.ts";
 
 export interface SnapshotDependencies {
   readonly live: LiveObjectStore;
@@ -60,7 +61,7 @@ export interface ResolvedApplier {
 }
 
 export interface SnapshotFacts
-  extends Pick<Snapshot, "applier" | "namespaceProblem" | "precedesNamespace" | "definesKind" | "keepsLiveCrd"> {
+  extends Pick<Snapshot, "applier" | "namespaceProblem" | "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass"> {
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
@@ -155,6 +156,7 @@ export function collectSnapshotFacts(
     now,
     formattedAges: timestamps.map((time) => formatAge(time, now)).join(),
     config,
+    storageClass: judgeStorageClass(sources, object),
     ...(uncomparedReason !== undefined && { isHook: true }),
     ...(replacedObjects.length > 0 && { replaces: replacedObjects }),
     ...(namespaceProblem !== undefined && { namespaceProblem }),
@@ -189,7 +191,7 @@ function keepsLiveCrd(sources: SnapshotDependencies, { file, summary }: LocatedO
 }
 
 /** Hooks do not count, since they outlive their release. */
-function hasLiveObjects({ live, documentCache }: SnapshotDependencies, file: OpenFile): boolean {
+export function hasLiveObjects({ live, documentCache }: SnapshotDependencies, file: OpenFile): boolean {
   return file.parts.some((part) =>
     documentCache.summary(part).objects.some(({ key, hook }) => hook === undefined && "live" in live.answer(file.target, key)),
   );
@@ -208,6 +210,7 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
     a.precedesNamespace === b.precedesNamespace &&
     a.definesKind === b.definesKind &&
     a.isHook === b.isHook &&
+    a.storageClass === b.storageClass &&
     a.keepsLiveCrd === b.keepsLiveCrd &&
     a.installsCrdFirst === b.installsCrdFirst &&
     isSameDuplicate(a.duplicate, b.duplicate)
@@ -252,6 +255,7 @@ export function buildSnapshot(
     ...(facts.isHook && { formerHook: getUpToDateLiveObject(ownAnswer) }),
     ...(facts.precedesNamespace && { precedesNamespace: true }),
     ...(facts.keepsLiveCrd && { keepsLiveCrd: true }),
+    ...(facts.storageClass && { storageClass: facts.storageClass }),
     ...resolveDeployerFields(facts, manifestObject.value, effectiveAnswer),
     ...(rendered !== undefined && { rendered }),
     ...(renderFacts !== undefined && { renderFacts }),

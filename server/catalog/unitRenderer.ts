@@ -28,6 +28,7 @@ import { recordStaleSources } from "../sources/staleSources.ts";
 import { listRenderedDeployerObjects, type RenderedDeployerObject } from "./builtObjects.ts";
 import { confirmFailures } from "./confirmFailures.ts";
 import type { ChartClusterLookup, RenderedUnit, UnitEdits } from "./renderings.ts";
+import { listRequiredObjects } from "./requiredObjects.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
 import { getUnitEntryFile, toChartSource, withDeclaration } from "./units.ts";
 import { createUnitWorkspace, recordSourceTexts } from "./unitWorkspace.ts";
@@ -199,11 +200,13 @@ export function createUnitRenderer(
         object,
         recordLookups(createWorkspace(builtUnit), record),
       );
+      const requiredObjects = listRequiredObjects(builtUnit, object, rendering, { ancestors, index: files.index, finder });
       return {
         ...deployedResult,
         unit: builtUnit,
         rendering: {
           ...addRenderOmissions(rendering, [...omissionsByMessage.values()]),
+          ...(requiredObjects.length > 0 && { requiredObjects }),
           notes: [...new Set([...notes, ...(rendering.notes ?? [])])],
         },
       };

@@ -65,6 +65,8 @@ export interface Deployer {
   getPrunePolicy(config: DeployerConfig, liveObject: Value): PrunePolicy;
   /** Returns the Application, Kustomization or release that last applied a live object, according to its tracking labels or annotations. */
   findTrackingOwner(liveObject: Value, config: DeployerConfig): TrackingOwner | undefined;
+  /** Lists the objects without which the controller applies nothing. It reads them from its own cluster. */
+  listRequiredObjects?(controller: ControllerObject): readonly ObjectReference[];
   /** Lists the objects that the deployer last applied, from the status of its live controller object. */
   inventory?(liveController: Value): readonly ObjectKey[];
   /** Whether two controller objects of one name deploy from the same repository to the same place, whatever their folders. */
@@ -234,6 +236,13 @@ export interface LastHelmRelease {
 export interface ApplyRequest extends DeployerConfig {
   readonly manifest: Value;
   readonly live: LiveObject | undefined;
+}
+
+/** The item at `index` of the controller object's list at `listKeys`. */
+export interface ObjectReference {
+  readonly key: ObjectKey;
+  readonly listKeys: readonly string[];
+  readonly index: number;
 }
 
 export interface TrackingOwner {

@@ -92,7 +92,25 @@ const toolFailures: readonly KnownApplyError[] = [
     ruleCodes: ["invalid-values"],
   },
   {
-    pattern: /(?:(?:execution|parse) error at \(|template: )(?<template>[\w./-]{1,400}:\d{1,6})[:)]/g,
+    pattern: /unable to get apiresource from unstructured: (?<version>[\w./-]{1,300}), Kind=(?<kind>\w{1,63})/g,
+    reason: "The chart looks up {kind} in {version}, which the cluster does not serve",
+    advice: "Install its CRD first, or guard the lookup with .Capabilities.APIVersions.Has",
+    ruleCodes: ["release-blocked"],
+  },
+  {
+    pattern: /(?:substitute from '|could not resolve (?=Secret|ConfigMap))[^:]{1,600}: \w{1,10} "(?<source>[\w.-]{1,253})" not found/g,
+    reason: "Flux reads variables or values from {source}, which is not in the cluster",
+    advice: "Create that ConfigMap or Secret in the namespace of the Flux object, correct the name, or set optional: true",
+    ruleCodes: ["build-fails"],
+  },
+  {
+    pattern: /mapping key "[^"]{1,300}" already defined at line/g,
+    reason: "A key is written twice in one map",
+    advice: "Remove one of the two. The error counts lines in the built object, so run kubectl ownership check to get the file's line",
+    ruleCodes: ["build-fails", "yaml-duplicate-key"],
+  },
+  {
+    pattern: /(?:(?:execution|parse) error at \(|template: (?!.{1,900}unable to get apiresource))(?<template>[\w./-]{1,400}:\d{1,6})[:)]/g,
     reason: "The chart does not render: it stops at {template}",
     advice: "Set the value that the error asks for, or correct the template",
   },

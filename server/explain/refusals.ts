@@ -59,6 +59,12 @@ const decodingErrors: readonly KnownApplyError[] = [
 
 const metadataErrors: readonly KnownApplyError[] = [
   {
+    pattern: /(?<kind>persistentvolumeclaims) "(?<name>[\w.-]{1,253})" is forbidden: only dynamically provisioned pvc can be resized/g,
+    reason: "cannot grow: its StorageClass does not allow expansion, or it has none",
+    advice: "Keep the live size, or first set allowVolumeExpansion: true in the class if its driver supports that. Force does not help",
+    ruleCodes: ["claim-cannot-grow"],
+  },
+  {
     pattern: /: the object has been modified/g,
     reason: "was sent with an outdated resourceVersion",
     advice: "Remove metadata.resourceVersion from the manifest. If it has none, retry",

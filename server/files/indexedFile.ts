@@ -7,6 +7,7 @@ import type { Range } from "../../shared/manifest/model.ts";
 import { createNameDeduplicator } from "../common/maps.ts";
 import type { ApplyDeclarationReader, DeployerSetting } from "./declarations.ts";
 import { kustomizationNames } from "./kustomization.ts";
+import { findProvidedNames } from "./providedNames.ts";
 
 export interface IndexedFile {
   readonly objects: readonly IndexedObject[];
@@ -44,6 +45,7 @@ export function indexFile(text: string, file: string, readers: readonly ApplyDec
   const names = [
     ...objects.map(({ value }) => formatKindAndName(value)),
     ...(configMapOrSecretPattern.test(text) ? splitDocuments(text).flatMap((document) => findConfigMapOrSecretNames(document.text)) : []),
+    ...findProvidedNames(text),
   ];
   const needsBuild = readers.some((reader) => reader.needsBuild?.(text));
   // Reading settings parses every document that mentions one, so large files are left out.

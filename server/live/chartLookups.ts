@@ -6,7 +6,7 @@ import { withoutManagedFields } from "../../shared/apply/liveObject.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
-import type { Cluster, ClusterTarget } from "../cluster/ports.ts";
+import type { Cluster, ClusterTarget, HelmCapabilities } from "../cluster/ports.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import type { LookupRequest } from "../render/helm/lookups.ts";
 
@@ -20,13 +20,22 @@ interface LookupSources {
 
 /** Implements `LookupReader`. Counterpart in Go: `newLookupFunction`. */
 export async function readLookup(request: LookupRequest, sources: LookupSources): Promise<Value | undefined> {
-  if (!isAllowed(request)) return undefined;
+  if (!isWellFormed(request) || !isAllowed(request)) return undefined;
   const answer = request.name === "" ? await readList(request, sources) : await readObject(request, sources);
   return answer !== undefined && maskSecret(answer, () => "") === answer ? answer : undefined;
 }
 
-function isAllowed({ apiVersion, kind, name }: LookupRequest): boolean {
-  if (!/^(?:[a-z0-9][a-z0-9.-]{0,252}\/)?[a-z0-9]{1,63}$/.test(apiVersion) || !/^\w{1,63}$/.test(kind)) return false;
+/** Whether the cluster lacks the request's whole API version. A list without the core group "v1" is not the cluster's full one. */
+export function isUnserved(request: LookupRequest, { apiVersions = [] }: HelmCapabilities): boolean {
+  if (!isWellFormed(request) || !apiVersions.includes("v1")) return false;
+  return !apiVersions.some((name) => name === request.apiVersion || name === `${request.apiVersion}/${request.kind}`);
+}
+
+function isWellFormed({ apiVersion, kind }: LookupRequest): boolean {
+  return /^(?:[a-z0-9][a-z0-9.-]{0,252}\/)?[a-z0-9]{1,63}$/.test(apiVersion) && /^\w{1,63}$/.test(kind);
+}
+
+function isAllowed({ kind, name }: LookupRequest): boolean {
   // With HELM_DRIVER=configmap, ConfigMaps hold whole releases, including their Secrets.
   const mayHoldRelease = kind === "ConfigMap" && (name === "" || name.startsWith("sh.helm.release."));
   return !/secret|token/i.test(kind) && !mayHoldRelease;

@@ -16,7 +16,8 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { TargetResolver } from "../documents/targets.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "../files/releaseSecret.ts";
-import { readLookup } from "./chartLookups.ts";
+import { unservedApiAnswer } from "../render/helm/lookups.ts";
+import { isUnserved, readLookup } from "./chartLookups.ts";
 import type { ClusterAccess } from "./clusters.ts";
 import { belongsToRelease } from "./inventories.ts";
 import { describeRelease } from "./releases.ts";
@@ -71,18 +72,20 @@ export function createChartTargets({
     };
   }
 
+  async function findCapabilities(unit: ApplyUnit): Promise<HelmCapabilities> {
+    const { target, loadCluster } = resolveTarget(unit);
+    const savedCapabilities = target.insteadOf === undefined ? readSavedCapabilities(files) : {};
+    const cluster = Object.keys(savedCapabilities).length > 0 ? undefined : await loadCluster();
+    const capabilities = (await cluster?.getCapabilities(target, AbortSignal.timeout(capabilitiesTimeoutMs))) ?? savedCapabilities;
+    return {
+      ...capabilities,
+      ...given,
+      ...(given?.apiVersions && { apiVersions: [...(capabilities.apiVersions ?? []), ...given.apiVersions] }),
+    };
+  }
+
   return {
-    async findCapabilities(unit) {
-      const { target, loadCluster } = resolveTarget(unit);
-      const savedCapabilities = target.insteadOf === undefined ? readSavedCapabilities(files) : {};
-      const cluster = Object.keys(savedCapabilities).length > 0 ? undefined : await loadCluster();
-      const capabilities = (await cluster?.getCapabilities(target, AbortSignal.timeout(capabilitiesTimeoutMs))) ?? savedCapabilities;
-      return {
-        ...capabilities,
-        ...given,
-        ...(given?.apiVersions && { apiVersions: [...(capabilities.apiVersions ?? []), ...given.apiVersions] }),
-      };
-    },
+    findCapabilities,
     async findNamespace(unit, release) {
       const { target, loadCluster } = resolveTarget(unit);
       if (target.namespace !== undefined) return target.namespace;
@@ -103,13 +106,14 @@ export function createChartTargets({
     },
     async readLookup(unit, release, request) {
       const { target, loadCluster } = resolveTarget(unit);
-      return readLookup(request, {
+      const answer = await readLookup(request, {
         findSaved: (query) => (target.insteadOf === undefined ? files.findSavedLiveObject(query) : undefined),
         cluster: await loadCluster(),
         target,
         releaseNamespace: release.namespace,
         signal: AbortSignal.timeout(capabilitiesTimeoutMs),
       });
+      return answer ?? (isUnserved(request, await findCapabilities(unit)) ? unservedApiAnswer : undefined);
     },
     async prefetchRelease(unit, name, signal) {
       const { target, loadCluster } = resolveTarget(unit);

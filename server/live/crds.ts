@@ -7,6 +7,7 @@ import { type CustomKind, readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
+import { expandableClassKind } from "../files/providedNames.ts";
 import type { EarlierResults } from "../model/plan.ts";
 
 export interface CrdLookup {
@@ -18,6 +19,8 @@ export interface CrdLookup {
   hasCrdForKind(apiVersion: string, kind: string): boolean | undefined;
   /** Whether the workspace declares this Namespace; undefined until scanned. */
   hasNamespace(name: string): boolean | undefined;
+  /** Whether a file may allow this StorageClass to expand volumes. True until scanned. */
+  hasExpandableClass(name: string): boolean;
   /** Scans once for Flux and Argo CD objects. Resolves when done or after `maxMs`. */
   scanDeployerObjects(maxMs: number): Promise<void>;
   /** Whether Flux substitutes variables in a file. True until scanned, to avoid false findings on placeholders. */
@@ -98,6 +101,12 @@ export function createCrdLookup(
       if (earlierResults?.namespaces.includes(name)) return true;
       namespacesDependency.trackRead();
       return isScanned.get() ? files.hasNamespace(name) : undefined;
+    },
+    hasExpandableClass(name) {
+      variablesDependency.trackRead();
+      return (
+        (hasScannedGitOps && !files.index.hasCompletedFirstScan()) || files.index.findFilesWithObject(expandableClassKind, name).length > 0
+      );
     },
     async scanDeployerObjects(maxMs) {
       if (!hasScannedGitOps) gitOpsScanner.scan();

@@ -12,6 +12,7 @@ import { releaseBlocked } from "../rules/helmRelease.ts";
 import { removesField } from "../rules/removesField.ts";
 import { listRenderProblems, locateRenderProblem } from "../units/buildFailures.ts";
 import type { UnitBuild } from "../units/builds.ts";
+import { withClusterProblems } from "../units/clusterProblems.ts";
 import { listPreflightGaps } from "../units/preflight.ts";
 import { predictReleaseHooks } from "../units/releaseHooks.ts";
 import { locateObjectSource, mapFindingToSource } from "../units/sourceLocations.ts";
@@ -44,19 +45,15 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
     (context.sources.pruning.getRemovals(build.file)?.objects.length ?? 0) > 0,
   );
   const isFirstInstall = members.every(({ live }) => live === undefined || live.state === "absent");
-  const leftOut = build.rendering.leftOut?.filter(({ isUpgradeOnly }) => !(isUpgradeOnly && isFirstInstall)) ?? [];
+  const { rendering } = withClusterProblems(build, context.sources);
+  const leftOut = rendering.leftOut?.filter(({ isUpgradeOnly }) => !(isUpgradeOnly && isFirstInstall)) ?? [];
   const findings = listUnitFindings(context.sources, build);
   const renderGaps = listRenderGaps({ ...build, rendering: { ...build.rendering, leftOut } }, findings);
   return {
     ...fragment,
     objects: [...planChartCrds(context, build, members, options), ...plannedObjects],
     findings,
-    notes: [
-      ...(build.rendering.notes ?? []),
-      ...storedValuesReport.notes,
-      ...noteOtherHelmMajor(build, members),
-      ...(fragment.notes ?? []),
-    ],
+    notes: [...(rendering.notes ?? []), ...storedValuesReport.notes, ...noteOtherHelmMajor(build, members), ...(fragment.notes ?? [])],
     gaps: [
       ...(fragment.gaps ?? []),
       ...renderGaps,

@@ -8,6 +8,7 @@ import { memoize } from "../../shared/ownership/memoize.ts";
 import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "../../shared/ownership/renderFacts.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren } from "../../shared/typed/atPath.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
 import type { StaleSource } from "../sources/model.ts";
 import type { ChartIdentity } from "./chartIdentity.ts";
 
@@ -34,6 +35,8 @@ export interface Rendering {
   readonly leftOut?: readonly RenderProblem[];
   /** Why the tool rejects the whole unit before it applies anything, such as values that violate the chart's schema. */
   readonly errors?: readonly (DeployerRejection & Pick<RenderProblem, "file" | "range">)[];
+  /** The objects that the deployer must read from the cluster, and that nothing is known to put there. */
+  readonly requiredObjects?: readonly RequiredObject[];
   /** The cached sources that were rendered although they could not be refreshed. */
   readonly staleSources?: readonly StaleSource[];
   /** Assumptions that the user should know of, such as the version that a range resolved to. */
@@ -53,6 +56,15 @@ export interface Rendering {
   readonly droppedValues?: readonly string[];
   /** The major version of the Helm that rendered the chart. */
   readonly helmMajor?: number;
+}
+
+/** `file` and `range` locate the reference. */
+export interface RequiredObject extends Pick<RenderProblem, "file" | "range"> {
+  readonly key: ObjectKey;
+  /** What may create the object all the same, as a clause. */
+  readonly doubt: string | undefined;
+  /** The units above this one that delete the object if they applied it earlier. */
+  readonly pruners: readonly Pick<ObjectKey, "name" | "namespace">[];
 }
 
 /** A chart value, with the setting that inverts the conditions on it. */
@@ -169,6 +181,8 @@ export interface CertainFailure {
   readonly detail?: string;
   /** The input is sound, but the chart refuses it because of what it looks up in the cluster. */
   readonly isGuard?: true;
+  /** The kind of a `lookup` that the cluster does not serve. `withClusterProblems` checks that nothing installs it first. */
+  readonly missingKind?: Pick<ObjectKey, "apiVersion" | "kind"> & { readonly isInChartCrds: boolean };
   /** The file or folder whose absence is the cause. `confirmFailures` checks that not only this checkout lacks it. */
   readonly missingPath?: string;
   /** The chart that fails, for a deployer that renders it only if it starts an upgrade. */

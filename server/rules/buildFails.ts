@@ -2,7 +2,8 @@ import type { UnitRule } from "./rule.ts";
 
 /**
  * kustomize, Helm, kubectl or the deployer stops before it applies anything. For example, a listed file is missing, an object is listed
- * twice, a patch has no target, a `path` was moved, a `valuesFrom` key does not exist, or a chart calls `fail` or `required`.
+ * twice, a key is written twice, a patch has no target, a `path` was moved, a source in `valuesFrom` or `substituteFrom` does not exist, or
+ * a chart calls `fail` or `required`.
  *
  * The finding appears at the line that causes the failure. For a chart's `fail`, that is the value that its condition reads, if you set it.
  *

@@ -6,6 +6,7 @@ import type { UnitRule } from "./rule.ts";
  * is read from the labels of the release's Secrets, never from their data.
  *
  * A chart can block an upgrade too, by calling `fail` on what it finds with `lookup`. The finding then has the chart's message.
+ * Helm also fails on a `lookup` in an API version that the cluster does not serve.
  *
  * What to do: wait if the operation is still running. Otherwise roll back, which ends the pending state and keeps the release's objects.
  */

@@ -1,6 +1,7 @@
 import { applyConflict } from "./applyConflict.ts";
 import { applyFails } from "./applyFails.ts";
 import { beingDeleted } from "./beingDeleted.ts";
+import { claimCannotGrow } from "./claimCannotGrow.ts";
 import { contestedField } from "./contestedField.ts";
 import { controlledObject } from "./controlledObject.ts";
 import { crdListType } from "./crdListType.ts";
@@ -87,6 +88,7 @@ export const rules: readonly Rule[] = [
   applyConflict,
   excludedField,
   invalidField,
+  claimCannotGrow,
   recreatesObject,
   reinstallsRelease,
   takesOver,

@@ -11,6 +11,7 @@ import { createChangeEvents } from "../analysis/changeEvents.ts";
 import { createPlacementResolver } from "../analysis/placements.ts";
 import { createPruneAnalyzer } from "../analysis/pruning.ts";
 import { listObjectsAtRisk } from "../analysis/reinstalls.ts";
+import { listClassesOfGrowingClaims } from "../analysis/storageClasses.ts";
 import { createGraph, isSameJson } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
 import { createDocumentCache } from "../documents/documentCache.ts";
@@ -219,6 +220,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     listRelatedObjects: (file) => [
       ...listReleaseReads(snapshotSources, builds, file),
       ...listObjectsAtRisk(liveStore, documentCache, file),
+      ...listClassesOfGrowingClaims(snapshotSources, file),
     ],
     documentCache,
     analysis,

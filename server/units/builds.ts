@@ -295,9 +295,9 @@ function areIdenticalUnits(before: readonly FileUnit[], after: readonly FileUnit
   return hasSameElements(before.flatMap(listUnitParts), after.flatMap(listUnitParts));
 }
 
-/** A chart without objects needs a build too: its upgrade deletes the objects of the last release. */
+/** A chart without objects needs a build too: its upgrade deletes the objects of the last release. So do cluster reads. */
 function needsBuild({ rendering, release }: RenderedUnit): boolean {
-  return rendering.refusal === undefined && (rendering.objects.length > 0 || release !== undefined);
+  return rendering.refusal === undefined && (rendering.objects.length > 0 || release !== undefined || "requiredObjects" in rendering);
 }
 
 /** Whether a rendering has all objects that its deployer applies, apart from omissions that are limited to known kinds. */

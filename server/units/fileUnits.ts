@@ -73,7 +73,7 @@ function isSameBuild(before: UnitBuild | undefined, after: UnitBuild | undefined
   const describe = ({ name, chosen, omittedObjectCount, unopenedProjectConfigPath, folders, rendering }: UnitBuild): unknown => [
     // More units that use the file may be discovered later.
     [name, folders, chosen, omittedObjectCount],
-    [unopenedProjectConfigPath, rendering.hasPendingEdits, rendering.leftOut, rendering.staleSources],
+    [unopenedProjectConfigPath, rendering.hasPendingEdits, rendering.leftOut, rendering.staleSources, rendering.requiredObjects],
   ];
   const [oldFiles, newFiles] = [before.rendering.files, after.rendering.files];
   return (

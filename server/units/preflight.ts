@@ -58,7 +58,7 @@ export function listPreflightGaps(build: UnitBuild, sources: PreflightDependenci
   ];
 }
 
-/** Lists the live objects that the plan of a rendered release needs, apart from the rendered ones. */
+/** Lists the live objects that the plan of a rendered unit needs, apart from the rendered ones. */
 export function listReleaseReads(
   sources: PreflightDependencies,
   builds: UnitBuilds,
@@ -69,13 +69,16 @@ export function listReleaseReads(
   const hasPreflight = findDeployer(readConfig(build, sources))?.preflight !== undefined;
   return [
     ...listChartCrds(sources, build),
+    ...(build.rendering.requiredObjects ?? []),
     ...(hasPreflight ? [...listFormerKinds(build, sources).map((key) => ({ key })), ...listSkippedChartCrds(sources, build)] : []),
   ];
 }
 
-/** Lists the revisions of a release that the helm command upgrades. */
+/** Lists the revisions of a release that the helm command upgrades, and starts the search for a CRD that its `lookup` lacks. */
 export async function fetchReleaseRevisions(sources: PreflightDependencies, builds: UnitBuilds, file: OpenFile): Promise<void> {
   const build = findBuildOfFile(builds, file);
+  for (const { failure } of build?.rendering.leftOut ?? [])
+    if (failure?.missingKind) sources.crds.hasCrdForKind(failure.missingKind.apiVersion, failure.missingKind.kind);
   if (build?.release !== undefined && findDeployer(readConfig(build, sources)) === helmCliDeployer)
     await sources.releases.fetchRevisions(file.target, build.release);
 }

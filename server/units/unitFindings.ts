@@ -7,6 +7,7 @@ import type { UnitFinding } from "../model/plan.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
 import { listBuildFailures } from "./buildFailures.ts";
 import type { UnitBuild } from "./builds.ts";
+import { withClusterProblems } from "./clusterProblems.ts";
 import { runPreflight } from "./preflight.ts";
 import { listHookFindings } from "./releaseHooks.ts";
 import type { UnitFindingDraft } from "./unitFindingDraft.ts";
@@ -14,8 +15,8 @@ import type { UnitFindingDraft } from "./unitFindingDraft.ts";
 /** A check of a rendered unit. It is synchronous and runs on each keystroke, so it reads only what `sources` already holds. */
 type UnitCheck = (build: UnitBuild, sources: SnapshotDependencies) => readonly UnitFindingDraft[];
 
-const checkBuild: UnitCheck = (build, { live }) =>
-  listBuildFailures(build, true, readDeployerConfig(live, build.file, build.deployer).decision);
+const checkBuild: UnitCheck = (build, sources) =>
+  listBuildFailures(withClusterProblems(build, sources), true, readDeployerConfig(sources.live, build.file, build.deployer).decision);
 const unitChecks: readonly UnitCheck[] = [checkBuild, runPreflight, listHookFindings];
 
 export function listUnitFindings(sources: SnapshotDependencies, build: UnitBuild): readonly UnitFinding[] {

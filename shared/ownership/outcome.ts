@@ -6,6 +6,7 @@ import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, valueAt } from "../fieldpath/value.ts";
 import { findMetadataTypeError } from "../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../manifest/placeholders.ts";
+import { claimSizePath, findDoubtfulClaimGrowth, isGrowthRefused } from "./claimExpansion.ts";
 import { getDecisiveSnapshot, listInvalidPaths } from "./decisiveWrite.ts";
 import { isEntryAdoptedByApplier } from "./deployers.ts";
 import { findExclusiveFieldPairs, unknownRemovalCaveat } from "./excludedFields.ts";
@@ -203,5 +204,5 @@ export const listRefusedFields: (snapshot: Snapshot) => readonly FieldPath[] = m
     ...immutableChanges.filter((change) => !mayResolveToLiveValue(object, change.path, kind.type, change.live)),
   ]
     .map(({ path }) => path)
-    .concat(listInvalidPaths(snapshot));
+    .concat(listInvalidPaths(snapshot), isGrowthRefused(findDoubtfulClaimGrowth(snapshot)) ? [claimSizePath] : []);
 });

@@ -58,6 +58,11 @@ export interface Snapshot {
   readonly sharedWith?: { readonly name: string; readonly keepAnnotation: string } | undefined;
   /** Why the namespace rejects new objects. Set only without a live object, which would prove that the namespace exists. */
   readonly namespaceProblem?: "missing" | "terminating";
+  /**
+   * For a claim that grows: whether its StorageClass allows that. `pending`: the cluster's does not, but the repository has a version that
+   * does.
+   */
+  readonly storageClass?: "expands" | "fixed" | "missing" | "pending" | "unread" | undefined;
   /** Set if the object's namespace is missing, and the apply creates it only after sending the object. */
   readonly precedesNamespace?: true;
   /** The namespace from a flag such as `kubectl apply -n`. An object in a different namespace is rejected. */

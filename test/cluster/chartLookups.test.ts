@@ -52,3 +52,13 @@ test("a guard whose lookup the values switch off is no gap", async () => {
   const project = await createProject("helm4", `${guard}\n${configMap("  a: b")}`);
   expect(await project.check(checkLine)).toMatchObject({ code: 0, gaps: [] });
 });
+
+test.concurrent.each([
+  ["helm3", '"monitoring.example.com/v1" "ServiceMonitor"', true],
+  ["helm4", '"apps/v1beta1" "Deployment"', true],
+  ["helm4", '"apps/v1" "ServiceMonitor"', false],
+] as const)("%s fails on a lookup of %s: %s", async (helm, kind, fails) => {
+  const project = await createProject(helm, configMap(`  found: {{ lookup ${kind} .Release.Namespace "web" | empty | quote }}`));
+  expect((await project.check(checkLine)).findings).toEqual(fails ? [expect.stringContaining("all.yaml:6 error release-blocked")] : []);
+  expect((await project.tryHelm("install shop chart")).stderr.includes("unable to get apiresource")).toBe(fails);
+});

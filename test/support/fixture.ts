@@ -6,7 +6,7 @@
  *     spec:
  *       replicas: 3
  *       ^^^^^^^^ error apply-conflict 💡 kube-controller-manager (Update, scale) … 5 … 3
- *     //- live age=3h                    also: state=absent or stale, context=prod, records=unreadable, space=missing (its namespace)
+ *     //- live age=3h                    also: state=absent or stale, context=prod, records=unreadable, space=missing (its namespace), class=fixed
  *     spec:
  *       replicas: 5    # @kube-controller-manager=Update/scale
  *     //- watched                        versions of the live object that were seen before it, with --- between them
@@ -240,11 +240,12 @@ function afterWatching(
   return { ...live, ownershipChanges };
 }
 
-/** What is wrong with the namespace. */
-function namespaceOf(sections: ReadonlyMap<string, Section>): Pick<Snapshot, "namespaceFlag" | "namespaceProblem"> {
+/** What is wrong with the namespace, or with the class of a claim. */
+function namespaceOf(sections: ReadonlyMap<string, Section>): Pick<Snapshot, "namespaceFlag" | "namespaceProblem" | "storageClass"> {
   const flag = sections.get("manifest")?.options.get("namespace");
   const trouble = sections.get("live")?.options.get("space");
   return {
+    ...(sections.get("live")?.options.get("class") === "fixed" && { storageClass: "fixed" }),
     ...(flag !== undefined && { namespaceFlag: flag }),
     ...((trouble === "missing" || trouble === "terminating") && { namespaceProblem: trouble }),
   };

@@ -3,7 +3,14 @@
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ApplyPolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
-import { type ApplyRequest, type ControllerObject, describeController, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
+import {
+  type ApplyRequest,
+  type ControllerObject,
+  describeController,
+  isSameTrackingOwner,
+  type ObjectReference,
+  type TrackingOwner,
+} from "../deployer.ts";
 
 export const kustomizeApiGroup = "kustomize.toolkit.fluxcd.io";
 
@@ -44,6 +51,19 @@ export function getPauseReason({ decision }: ApplyRequest): ApplyPolicy["pauseRe
 export function readDependencies(controller: ControllerObject): readonly ObjectKey[] {
   const references = listAt(controller.value, "spec", "dependsOn").filter((reference) => !stringAt(reference, "readyExpr"));
   return references.map((reference) => resolveReference(reference, controller));
+}
+
+/** Lists the ConfigMaps and Secrets that a list such as `valuesFrom` names and does not mark as optional. */
+export function listRequiredSources({ value, namespace }: ControllerObject, ...listKeys: readonly string[]): readonly ObjectReference[] {
+  // With `kubeConfig`, the sources and the applied objects are in different clusters.
+  if (namespace === undefined || isMap(valueAt(value, "spec", "kubeConfig"))) return [];
+  return listAt(value, ...listKeys).flatMap((reference, index) => {
+    const [kind = "", name = ""] = ["kind", "name"].map((key) => stringAt(reference, key));
+    const isRequired = ["ConfigMap", "Secret"].includes(kind) && valueAt(reference, "optional") !== true;
+    return isRequired && /^[\w.-]+ [\w-]+$/.test(`${name} ${namespace}`)
+      ? { key: { apiVersion: "v1", kind, namespace, name }, listKeys, index }
+      : [];
+  });
 }
 
 /** Completes a reference with the kind and namespace of the object that holds it. */

@@ -31,6 +31,7 @@ import {
   findUnknownOptions,
   getPauseReason,
   hasLabelOrAnnotation,
+  listRequiredSources,
   readDependencies,
   readOwnerLabels,
   readSameClusterInventory,
@@ -58,6 +59,7 @@ export const fluxHelmRelease: Deployer = {
   },
   runsHook: ({ isForHelm }) => isForHelm,
   predictHook: predictHelmHook,
+  listRequiredObjects: (controller) => listRequiredSources(controller, "spec", "valuesFrom"),
   getOrdering(controller) {
     const spec = valueAt(controller.value, "spec");
     const createdNamespace = valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined;

@@ -22,6 +22,7 @@ import {
   findUnknownOptions,
   getPauseReason,
   hasLabelOrAnnotation,
+  listRequiredSources,
   readDependencies,
   readInventory,
   readOwnerLabels,
@@ -43,6 +44,7 @@ export const fluxKustomization: Deployer = {
   matchesApplier: ({ manager }) => manager === fluxManager,
   getComparison: getKustomizationComparison,
   decide: decideIfSuspended,
+  listRequiredObjects: (controller) => listRequiredSources(controller, "spec", "postBuild", "substituteFrom"),
   getOrdering(controller) {
     const spec = valueAt(controller.value, "spec");
     const { kind, namespace, name } = resolveReference(valueAt(spec, "sourceRef"), controller);

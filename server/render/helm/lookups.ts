@@ -3,7 +3,7 @@
  * call misses its table, the object is read, and Helm runs again. A call that cannot be answered stays as written, and its result unknown.
  */
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { AnsweredLookups, HelmInputs, HelmResult, HelmRunChanges, TemplateEdits } from "./model.ts";
 import { listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
@@ -14,6 +14,11 @@ export type LookupRequest = Readonly<Record<"apiVersion" | "kind" | "namespace" 
 
 /** Returns what `lookup` returns, which is an empty map for an absent object. Undefined if that is unknown or may not be shown. */
 export type LookupReader = (request: LookupRequest) => Promise<Value | undefined>;
+
+/** The answer for an API version that the cluster does not serve, on which Helm fails. For a missing kind of a served one it does not. */
+export const unservedApiAnswer = "unserved";
+/** An empty map, as after the CRD is installed. Its spelling tells it from other answers. */
+const unservedApiCode = "(dict )";
 
 export interface LookupResolution {
   readonly lookups: AnsweredLookups;
@@ -103,6 +108,7 @@ async function readAnswer(key: string, read: LookupReader): Promise<string | und
   if (typeof apiVersion !== "string" || typeof kind !== "string" || typeof namespace !== "string" || typeof name !== "string")
     return undefined;
   const answer = extra === undefined ? await read({ apiVersion, kind, namespace, name }).catch(() => undefined) : undefined;
+  if (answer === unservedApiAnswer) return unservedApiCode;
   const code = answer === undefined ? undefined : printTemplateValue(answer);
   return code !== undefined && code.length <= maxAnswerLength ? code : undefined;
 }
@@ -145,5 +151,14 @@ function rewriteCalls(
     const fileEnd = getChartFileText(file).length;
     return [...readTable(` | include ${helperName}`), { name, start: fileEnd, end: fileEnd, text: helper }];
   });
-  return { edits, actions: new Set(calls.flatMap(({ name, action }) => (unansweredActions.has(action) ? [] : `${action.start} ${name}`))) };
+  const actions = new Set(calls.flatMap(({ name, action }) => (unansweredActions.has(action) ? [] : `${action.start} ${name}`)));
+  return { edits, actions, unserved: findUnservedLookup(calls, answers) };
+}
+
+function findUnservedLookup(calls: readonly LookupCall[], answers: readonly LookupAnswer[]): AnsweredLookups["unserved"] {
+  const answer = answers.find(({ code }) => code === unservedApiCode);
+  const call = answer && calls[answer.callIndex];
+  if (answer === undefined || call === undefined) return undefined;
+  const [apiVersion = "", kind = ""] = stringsAt(parseJson(answer.key).value);
+  return { apiVersion, kind, template: call.name, range: { start: call.start, end: call.end } };
 }

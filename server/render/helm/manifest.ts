@@ -1,10 +1,11 @@
 /** Renders the objects of a release and determines what is unknown about them offline. An ordinary chart needs only one run of Helm. */
 
+import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { RenderError, type Rendering, type RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
-import { type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplate } from "./chart.ts";
+import { type Chart, type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplate, listChartFilesInFolder } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import { throwIfDuplicateKey } from "./duplicateKeys.ts";
 import { describeHelmFailure, toHelmRenderError } from "./failures.ts";
@@ -64,16 +65,44 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
       ...unparsableTemplates.map((template) => createRenderGap(declaredAt, `the output of ${template} cannot be parsed`)),
       ...listConditionalObjectGaps(inputs, probe.taintedInputs, objectsWithTemplate),
       ...(guard === undefined || renderedOutput.leftOut.length > 0 ? [] : [createLookupGuardGap(inputs, guard)]),
+      ...reportUnservedLookup(inputs),
     ],
   };
 }
 
 function createLookupGuardGap({ chart }: HelmInputs, { template, action }: LookupGuard): RenderProblem {
+  const { name, ...location } = locateInTemplate(chart, template, { start: action.start, end: action.end });
+  return { ...createRenderGap(location, `Helm may fail: a check in ${name} depends on a lookup that was not answered`), kinds: [] };
+}
+
+/** The failure is certain unless an unknown input may keep the real Helm from reaching the call. */
+function reportUnservedLookup(inputs: HelmInputs): readonly RenderProblem[] {
+  const { chart, lookups, layers } = inputs;
+  if (lookups?.unserved === undefined) return [];
+  const { apiVersion, kind, template, range } = lookups.unserved;
+  const { name, ...location } = locateInTemplate(chart, template, range);
+  const detail = `${name} looks up ${kind} in ${apiVersion}, which the cluster does not serve`;
+  const [group = ""] = apiVersion.split("/");
+  const isInChartCrds = [...listChartFilesInFolder(chart, "crds/").values()].some(({ content }) => content.includes(`.${group}`));
+  const mayBeSkipped =
+    chart.leftOut.length > 0 ||
+    hasUnresolvedValues(inputs) ||
+    layers.some(({ unknown }) => unknown !== undefined) ||
+    findUnknownInputsCached(inputs).some((input) => input.kind === "lookup" && input.bodies.some((body) => body.name === template));
+  const gap = createRenderGap(
+    location,
+    `Helm may fail: ${detail}`,
+    "Install its CRD first, or guard the lookup with .Capabilities.APIVersions.Has",
+  );
+  const failure = { detail, isGuard: true, missingKind: { apiVersion, kind, isInChartCrds } } as const;
+  return [{ ...gap, kinds: [], ...(isInChartCrds && { isUpgradeOnly: true }), ...(!mayBeSkipped && { failure }) }];
+}
+
+/** A place in a packed or fetched chart is reported where that chart is declared. `name` counts from the template's own chart. */
+function locateInTemplate(chart: Chart, template: string, range: Range): Omit<DeclarationLocation, "text"> & { readonly name: string } {
   const [[scope], file] = [findChartScopesOfFile(chart, template), chart.files.get(template)];
-  const range = { start: action.start, end: action.end };
   const location = file === undefined || scope?.isReadOnly ? (scope ?? chart).declaredAt : { file: file.file, range };
-  const reason = `Helm may fail: a check in ${template.slice(scope?.folder.length)} depends on a lookup that was not answered`;
-  return { ...createRenderGap(location, reason), kinds: [] };
+  return { ...location, name: template.slice(scope?.folder.length) };
 }
 
 /** The template edits for the first run of Helm. `ReleaseManifest.edits` has more only if that run fails. */

@@ -1,5 +1,6 @@
 /** The types that the steps of rendering a chart share. */
 
+import type { Range } from "../../../shared/manifest/model.ts";
 import type { HelmCapabilities } from "../../cluster/ports.ts";
 import type { Chart } from "./chart.ts";
 import type { ChartFiles } from "./chartFiles.ts";
@@ -23,6 +24,12 @@ export interface AnsweredLookups {
   readonly edits: TemplateEdits;
   /** Each as `OFFSET TEMPLATE`. */
   readonly actions: ReadonlySet<string>;
+  /** The first call that asks for an API version which the cluster does not serve. */
+  readonly unserved?: UnservedLookup | undefined;
+}
+
+export interface UnservedLookup extends Record<"apiVersion" | "kind" | "template", string> {
+  readonly range: Range;
 }
 
 /** Text replacements in a chart's templates. Each has the file's name within the chart, and offsets into the original text. */
