@@ -1,20 +1,18 @@
 /** Collects what a deployer that compares before it applies needs to know of one object. */
 
-import { fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
+import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../shared/fieldpath/set.ts";
 import { isMap, stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { findMetadataTypeError } from "../../shared/manifest/kubectlValues.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { compareAsDeployer } from "../../shared/ownership/comparison/compareAsDeployer.ts";
 import { findComparisonError } from "../../shared/ownership/comparison/comparisonError.ts";
-import { isDiscardedField, listRemainingDifferences, mayBeRewritten } from "../../shared/ownership/comparison/settling.ts";
+import { isDiscardedField, listRemainingDifferences } from "../../shared/ownership/comparison/settling.ts";
+import { findSettlingRisk, listComparedRandomFields } from "../../shared/ownership/comparison/settlingRisk.ts";
 import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
-import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
 import { lacksRequiredNamespace } from "../../shared/ownership/outcome.ts";
-import { listOverwrittenFields, predict } from "../../shared/ownership/predict.ts";
-import { findValidationErrors } from "../../shared/ownership/schemaProblems.ts";
+import { predict } from "../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import { listRandomFields } from "../../shared/ownership/unknownInputs.ts";
 import type { ComparisonFacts } from "../deployers/comparedUnit.ts";
 import { deployers } from "../deployers/registry.ts";
 import type { ObjectOutcome, PlanAction } from "../model/plan.ts";
@@ -35,9 +33,9 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
   return {
     state: isUnsendable || isUnnamed || hasRejectedValues ? "differs" : error !== undefined ? "fails" : chooseState(snapshot, action),
     ...(error && { error }),
-    differsAfterApply: action !== "fail" && (isUnnamed || differences.length > 0 || comparesRandomValue(snapshot)),
+    differsAfterApply: action !== "fail" && (isUnnamed || differences.length > 0),
     differsAfterOwnSync: action === "update" && differences.length > 0 && differences.every(({ path }) => isDiscardedField(snapshot, path)),
-    settlingRisk: action === "fail" ? undefined : findSettlingRisk(snapshot),
+    settlingRisk: action === "fail" ? undefined : findSettlingRisk(snapshot)?.reason,
     hasHookAnnotation,
     hasIgnoredEdit: listIgnoredEdits(snapshot).length > 0 || (action === "update" && isStillHook(snapshot)),
     ...(isUnsendable && { isUnsendable }),
@@ -46,17 +44,6 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
     annotations: valueAt(object.value, "metadata", "annotations"),
     ...(object.kind === "CustomResourceDefinition" && { definedKind: `${group}/${definedKind}` }),
   };
-}
-
-function findSettlingRisk(snapshot: Snapshot): string | undefined {
-  if (listOverwrittenFields(snapshot).some((conflict) => mayBeRewritten(snapshot, conflict)))
-    return "another program may write to it again";
-  // For some seconds after a CRD changes, the server's open watches still drop the fields that the old schema lacks.
-  const { kind, live } = snapshot;
-  if (kind.typeBeforeApply === undefined || live.state !== "live") return undefined;
-  const countUnknownFields = (state: Snapshot): number => findValidationErrors(state).filter((error) => error.kind === "undeclared").length;
-  const usesNewField = countUnknownFields({ ...snapshot, kind: { ...kind, type: kind.typeBeforeApply } }) > countUnknownFields(snapshot);
-  return usesNewField ? "the deployer's cache may miss a field that its CRD gains in the same sync" : undefined;
 }
 
 /** Returns the `specs` of an object that declares a unit, or is its project. A masked value must not reach a renderer. */
@@ -93,21 +80,10 @@ function chooseState(snapshot: Snapshot, action: PlanAction): ComparisonFacts["s
   if (state === "same" || listRemainingDifferences(snapshot).length > 0) return state;
   if (action === "unchanged")
     return renderFacts?.unknownInputs !== undefined || policy?.comparison?.reportedState === "same" ? "same" : state;
-  return comparesRandomValue(snapshot) ? "differs" : state;
+  return listComparedRandomFields(snapshot).length > 0 ? "differs" : state;
 }
 
 /** The deployer leaves hooks out of its comparison, and asks the live object. So removing the annotation is no difference. */
 function isStillHook({ live }: Snapshot): boolean {
   return live.state === "live" && describeHelmOrArgoHook(live.live.object) !== undefined;
-}
-
-/** A value that the chart generates at random differs again as soon as the deployer renders the chart anew. */
-function comparesRandomValue(snapshot: Snapshot): boolean {
-  const selectors = snapshot.policy?.comparison?.ignoredFields ?? [];
-  return listRandomFields(snapshot).some(({ livePath }) =>
-    // Without a live object, the ignore rules are not resolved, so any rule for the same top-level field counts.
-    snapshot.live.state === "live"
-      ? findIgnoredField(snapshot, livePath) === undefined
-      : !selectors.some(([key]) => typeof key !== "string" || isAtOrBelow(livePath, fieldPath(key))),
-  );
 }

@@ -8,6 +8,8 @@ import {
   listUnsettledFields,
   type UnsettledField,
 } from "../../shared/ownership/comparison/settling.ts";
+import { findSettlingRisk } from "../../shared/ownership/comparison/settlingRisk.ts";
+import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
 import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
 import { adviseFieldRemoval, type FindingStatement } from "../../shared/ownership/finding.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
@@ -27,7 +29,7 @@ import type { Rule } from "./rule.ts";
  * server fills in, such as `clusterIP: ""`.
  *
  * If the field has another warning, such as `takes-over` for a field that a controller keeps rewriting, that warning says so instead.
- * Nothing is reported for a difference that already exists while the live Application calls the object Synced.
+ * A value that only may differ again, such as a random one, is information. Nothing is reported for a difference that already exists while the live Application calls the object Synced.
  *
  * What to do: write the default, or remove the value. If you cannot edit the manifest, turn on server-side diff or ignore the field in the
  * Application.
@@ -50,6 +52,12 @@ export const staysOutOfSync: Rule = {
         consequence,
       });
     }
+    // Most risks have a warning of another rule at the same field, which then takes precedence.
+    const isCompared = snapshot.policy?.comparison?.decidesApply && describeHelmOrArgoHook(snapshot.object.value) === undefined;
+    const risk = isCompared && ["live", "absent"].includes(snapshot.live.state) ? findSettlingRisk(snapshot) : undefined;
+    if (risk === undefined) return;
+    const detail = `${snapshot.object.kind} ${snapshot.object.name} may become OutOfSync again: ${risk.reason}`;
+    report({ path: risk.path, severity: "information", verdict: "unsettled", detail, isAboutUnknownInput: true });
   },
 };
 

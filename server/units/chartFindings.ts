@@ -10,6 +10,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findUnknownInputAffecting } from "../../shared/ownership/unknownInputs.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import type { FieldSource, RenderedObject } from "../render/model.ts";
+import { adviseOnIgnoreRule } from "../rules/advice/ignoreRule.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 import { adviseSafeResolution, applyConflict, describeConflict, getForceOptionUnlessAutoscaled } from "../rules/applyConflict.ts";
@@ -87,14 +88,15 @@ function adviseOnOthersAdditions(
   build: UnitBuild,
   object: RenderedObject,
   snapshot: Snapshot,
-  { code, managers, removalResult, verdict }: ChartFinding,
+  { code, path, managers, removalResult, verdict }: ChartFinding,
   conflict: FieldConflict | undefined,
 ): Advice | undefined {
   const losesItems = code === replacesList.code && conflict !== undefined && advisesWritingLiveValue(snapshot, code, conflict);
   if (removalResult !== undefined || !(losesItems || (code === nullValue.code && verdict === "changes" && managers.length > 0)))
     return undefined;
   const method = describeHowToPatchChart(build, object);
-  if (method === undefined && snapshot.policy?.advice?.ignoreField !== undefined) return { advice: snapshot.policy.advice.ignoreField };
+  const ignoreAdvice = method === undefined ? adviseOnIgnoreRule(snapshot, path) : undefined;
+  if (ignoreAdvice !== undefined) return { advice: ignoreAdvice };
   return { advice: `To keep that, set it in your values if the chart allows it, or else ${method ?? "in a local copy of the chart"}` };
 }
 
@@ -148,12 +150,12 @@ function adviseOnHardCodedField(
   build: UnitBuild,
   object: RenderedObject,
   snapshot: Snapshot,
-  { code, removalResult, command, advice }: ChartFinding,
+  { code, path, removalResult, command, advice }: ChartFinding,
   conflict: FieldConflict | undefined,
 ): Advice {
   const patchMethod = describeHowToPatchChart(build, object);
   const method = patchMethod ?? "in a local copy of the chart";
-  const ignoreFieldAdvice = patchMethod === undefined ? snapshot.policy?.advice?.ignoreField : undefined;
+  const ignoreFieldAdvice = patchMethod === undefined ? adviseOnIgnoreRule(snapshot, path) : undefined;
   if (removalResult !== undefined) return conflict && ignoreFieldAdvice ? { advice: ignoreFieldAdvice } : {};
   // A field that the cluster's CRD lacks is cured by the chart's own `crds/`, with a command.
   if (correctionRuleCodes.has(code) && advice !== undefined && command === undefined)

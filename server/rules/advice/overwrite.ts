@@ -8,6 +8,7 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { isRequiredField } from "../../../shared/ownership/withoutField.ts";
 import { formatList, formatOwnerNames } from "../../../shared/ownership/words.ts";
 import { areAllAutomaticWriters } from "../applyConflict.ts";
+import { adviseOnIgnoreRule } from "./ignoreRule.ts";
 import { adviseInstallOnly } from "./installOnly.ts";
 import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./lastApplied.ts";
 import { advisePlatformOptOut } from "./platforms.ts";
@@ -45,7 +46,7 @@ function adviseLeavingToController(snapshot: Snapshot, conflict: FieldConflict):
   const hasContent = isList(sent) ? sent.length > 0 : isMap(sent) && sent.size > 0;
   const isRemovable = !hasContent && !isRequiredField(object, path);
   if (isRemovable && keepsLiveValueIfOmitted(snapshot, conflict)) return adviseFieldRemoval(outcomeClause);
-  const ignoreFieldAdvice = snapshot.policy?.advice?.ignoreField;
+  const ignoreFieldAdvice = adviseOnIgnoreRule(snapshot, path);
   if (ignoreFieldAdvice !== undefined) return { advice: ignoreFieldAdvice };
   if (!isRemovable || !applier.decided) return undefined;
   if (applier.with === "helm3") return adviseFieldRemoval(`${outcomeClause}, after one reset to the default`);

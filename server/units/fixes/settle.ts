@@ -13,6 +13,7 @@ import type { RenderedUnit } from "../../catalog/renderings.ts";
 import { resolveApplyPolicy } from "../../deployers/policy.ts";
 import { findDeployer } from "../../deployers/registry.ts";
 import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../fixes/titles.ts";
+import { hasPendingEdit } from "../../rules/advice/ignoreRule.ts";
 import { findDryRunOption } from "../../rules/staysOutOfSync.ts";
 import type { TextsByPath } from "./leave/candidate.ts";
 import { addToController, setInController } from "./leave/controllerEdits.ts";
@@ -60,7 +61,8 @@ function listProposals(unit: RenderedUnit, snapshot: Snapshot, { path, cause, di
   if (controller === undefined || keys === undefined || !fields.every((fieldKeys) => fieldKeys !== undefined)) return [];
   const { dryRun, hide } = deployer?.listSettlingEdits?.(controller.value, object, fields) ?? {};
   // Hiding the difference is not enough for a rewritten field, which every other sync would still reset.
-  const ignore = cause === "rewritten" ? deployer?.handOverField?.(controller.value, { object, keys }).ignore : hide;
+  const handover = hasPendingEdit(snapshot, path) ? undefined : deployer?.handOverField?.(controller.value, { object, keys });
+  const ignore = cause === "rewritten" ? handover?.ignore : hide;
   const dryRunOption = cause === "rewritten" ? undefined : findDryRunOption(snapshot);
   const isGenerated = unit.unit.deployer?.generatedBy !== undefined;
   const target = isGenerated ? "all of the set" : `the ${deployer?.kind}`;

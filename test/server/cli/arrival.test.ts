@@ -1,11 +1,12 @@
 /** Edits that do not arrive and objects that stay behind, in the command line and the editor. */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
-import { type Commit, claim, config, type Manifest, run, setUp, toLive } from "../../support/argoCommit.ts";
+import { type Commit, claim, config, type Manifest, print, run, setUp, summarizeReport, toLive } from "../../support/argoCommit.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
+import { pathWithHelm } from "../../support/helm.ts";
 import { startSession } from "../../support/session.ts";
 
 type Tree = Readonly<Record<string, string>>;
@@ -51,6 +52,24 @@ test("a rule for a field manager stops an edit of another item of its list", asy
   expect(await listDiagnostics(tree, "apps/indexer/deployment.yaml")).toEqual(expected);
 });
 
+test("no ignore rule is advised or offered while it would stop an edit", async () => {
+  const tree = readTree("ignore-rule-matches-nothing");
+  const [application, manifest] = ["argo/api.yaml", "apps/api/deployment.yaml"];
+  const unedited = { ...tree, [application]: tree[application]?.replace(/ {2}ignoreDifferences:.*/s, "") ?? "" };
+  const edited = { ...unedited, [manifest]: tree[manifest]?.replace("replicas: 2", "replicas: 3") ?? "" };
+  const describeAdvice = async (files: Tree): Promise<string> => {
+    const { session, open } = startSession(files);
+    open(manifest, files[manifest] ?? "");
+    await session.waitForLiveReads(manifest);
+    const [finding = expect.unreachable()] = await session.getDiagnostics(manifest);
+    const fixes = await session.fixesAt(manifest, finding.range);
+    session.dispose();
+    return `${finding.advice} [${fixes.map(({ title }) => title).filter((title) => /ignore/i.test(title)).length > 0}]`;
+  };
+  expect(await describeAdvice(unedited)).toMatch(/^To keep the live value, add it to ignoreDifferences .*\[true\]$/);
+  expect(await describeAdvice(edited)).toBe("Let your edit be applied first: an ignore rule would stop your edit too [false]");
+});
+
 describe("an object that is not pruned", () => {
   const [oldConfig, newConfig] = ["conf-h29d89cmmt", "conf-6gtghh96k8"];
   const spec = { syncPolicy: { automated: {} } };
@@ -87,4 +106,26 @@ describe("an object that was never in Git", () => {
   test("is left alone if its copied annotation names another object", async () => {
     expect(await checkCommit(withClaim({ annotations: toLive(a, "shop").metadata.annotations }, "annotation"))).toEqual([]);
   });
+});
+
+/** Puts a Helm on the PATH that prints one manifest, in which RANDOM differs at each run. */
+function stubHelm(template: string, manifest: Manifest): string {
+  const output = JSON.stringify(`---\n# Source: shop/templates/${template}\n${print(manifest)}`);
+  const folder = pathWithHelm(`console.log(${output}.replace("RANDOM", require("node:crypto").randomUUID()));`);
+  vi.stubEnv("PATH", folder);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  return folder;
+}
+
+test.each([
+  ["a value", config("a", "RANDOM"), "warning random-value"],
+  ["an annotation", config("a", "info", { roll: "RANDOM" }), "information stays-out-of-sync"],
+])("an Application whose chart makes %s at random may stay OutOfSync, and one finding says why", async (_, manifest, finding) => {
+  const variables = { PATH: stubHelm("a.yaml", manifest) };
+  const template = print(manifest).replace("RANDOM", "{{ randAlphaNum 8 }}");
+  const files = { "app/all.yaml": "", "app/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n", "app/templates/a.yaml": template };
+  const { tree, cluster } = setUp({ before: [config("a", "old")], files });
+  const { stdout } = await cli("check -f argo -o json", { cwd: folderWith(tree).root, client: cluster, variables });
+  expect(summarizeReport(JSON.parse(stdout))).toEqual(["may-stay-out-of-sync changed", "update a", finding]);
+  expect(await listDiagnostics(tree, "app/templates/a.yaml", { cluster })).toEqual([expect.stringContaining(finding)]);
 });

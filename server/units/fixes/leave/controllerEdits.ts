@@ -7,10 +7,13 @@ import { type KeyPath, parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath }
 import type { RenderedUnit } from "../../../catalog/renderings.ts";
 import type { FieldHandover, ListAddition } from "../../../deployers/fieldHandover.ts";
 import { findDeployer } from "../../../deployers/registry.ts";
+import { hasPendingEdit } from "../../../rules/advice/ignoreRule.ts";
 import { type CandidateEdit, editFile, listLeaveTitles, type RenderedField, type TextsByPath } from "./candidate.ts";
 
-export function findFieldHandover({ unit: { deployer }, object, keys }: RenderedField): FieldHandover {
-  return (deployer && findDeployer({ controller: deployer })?.handOverField?.(deployer.value, { object: object.value, keys })) ?? {};
+export function findFieldHandover({ unit: { deployer }, object, keys, snapshot, path: fieldPath }: RenderedField): FieldHandover {
+  const { ignore, ...removals } =
+    (deployer && findDeployer({ controller: deployer })?.handOverField?.(deployer.value, { object: object.value, keys })) ?? {};
+  return ignore === undefined || hasPendingEdit(snapshot, fieldPath) ? removals : { ...removals, ignore };
 }
 
 /** Lists the edits that make the additions, one for each file that declares or patches the deployer's object. */
