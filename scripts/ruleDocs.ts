@@ -123,6 +123,8 @@ function sectionParts(name: string, options: readonly string[], lines: readonly 
       return ["The live object, with who set each field:", yaml(lines)];
     case "random":
       return [`The chart generates \`${lines.join("")}\` with \`randAlphaNum\`.`];
+    case "undeployed":
+      return ["The file is `apps/costs/settings.yaml`, and the Application `root` has the path `apps`."];
     case "watched":
       return ["Earlier states of the live object, in order:", yaml(lines)];
     case "deployer":

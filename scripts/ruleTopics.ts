@@ -32,6 +32,7 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
     ...[
       "build-fails",
       "unused-file",
+      "undeployed-file",
       "deferred-apply",
       "invalid-values",
       "random-value",
@@ -40,6 +41,7 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
       "unset-variable",
       "ignored-field",
       "ignored-edit",
+      "unmatched-ignore-rule",
       "project-refuses",
       "deployer-option",
       "stays-out-of-sync",

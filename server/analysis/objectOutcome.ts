@@ -31,6 +31,7 @@ import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../live/relea
 import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { doesAnyRuleReportFailure } from "../rules/check.ts";
 import { listRefusedRedefinitions } from "../rules/sameObjectTwice.ts";
+import { findUndeployedReason } from "../rules/undeployedFile.ts";
 import { collectComparisonFacts, collectControllerSpecs } from "./comparisonFacts.ts";
 
 /** Summarizes what an apply does to one object. `isFullyParsed` is false if syntax errors made the parser skip parts of the document. */
@@ -43,7 +44,8 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
   // Without a live object to compare with, the only verdict that can be predicted is that the API server rejects the manifest.
   const isVerdictKnown = outcome.verdict === "refused" || live.state === "live" || live.state === "absent";
   const verdict = isVerdictKnown && isFullyParsed ? outcome.verdict : undefined;
-  const action = choosePlanAction(snapshot, verdict);
+  const undeployed = verdict === "refused" ? undefined : findUndeployedReason(snapshot);
+  const action = undeployed === undefined ? choosePlanAction(snapshot, verdict) : "outOfScope";
   const release = findHelm3ReleaseOfObject(snapshot);
   const readableRelease = findHelmReleaseOfObject(snapshot);
   const missingKey = findMissingRequiredSecretKey(snapshot);
@@ -53,7 +55,11 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     ...(action === "fail" && !hasError && doesAnyRuleReportFailure(snapshot) && { isFailureWaived: true }),
     verdict,
     ...(action === "fail" && isRecreatedByDeployer(snapshot) && predict(snapshot).verdict !== "refused" && { isDeletedFirst: true }),
-    ...(snapshot.reinstall && { uninstalledKeys: snapshot.reinstall.deletedObjects.flatMap(({ key, live }) => (live ? key : [])) }),
+    // After a move to another namespace, only the chart shows what is deleted.
+    ...(snapshot.reinstall &&
+      snapshot.reinstall.newNamespace === undefined && {
+        uninstalledKeys: snapshot.reinstall.deletedObjects.flatMap(({ key, live }) => (live ? key : [])),
+      }),
     ...((action === "update" ? hasCorrectedDrift(snapshot) : action === "fail" && failsDriftCheck(snapshot)) && {
       hasCorrectedDrift: true,
     }),
@@ -74,6 +80,7 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     serverMessage: outcome.serverMessage,
     notJudged: action === "notChecked" ? outcome.uncertain : [],
     ...(action === "notChecked" && { notChecked: isFullyParsed ? explainNotChecked(snapshot, outcome.uncertain) : unparsedReason }),
+    ...(undeployed && { notChecked: { cause: "undeployed", reason: undeployed.reason, nextStep: undeployed.advice } }),
     ...(release && { release: { ...release, ...(possibleReset !== undefined && { mayReset: possibleReset }) } }),
   };
 }

@@ -18,7 +18,8 @@ import type { ApplyUnit, NotCheckedReason } from "../deployers/applyUnit.ts";
 import { isTrackedBy, readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { Deployer, TrackingOwner } from "../deployers/deployer.ts";
 import { diffInventory, type InventoryDiff, type RenderedObjectKey } from "../deployers/inventory.ts";
-import { findDeployer, hasCascadingDeletion } from "../deployers/registry.ts";
+import { resolvePrunedObjects } from "../deployers/policy.ts";
+import { findDeployer } from "../deployers/registry.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { type ClusterObjectKey, getTargetId } from "../documents/targets.ts";
@@ -160,17 +161,14 @@ export function createPruneAnalyzer(
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !(inventory.ignoresTracking || isTracked(object))) return [];
       const cause = summary.findDisablingHelmValue?.(key);
       const location = { ...(cause ?? locateUntracedRemoval(summary, object)), successor: cause === undefined ? successor : undefined };
-      return [
-        {
-          ...deployer.getPrunePolicy(config, object),
-          ...location,
-          ...(isRehashed && { isRehashed }),
-          key,
-          live: object,
-          source: answer.source,
-          cascades: hasCascadingDeletion(object),
-        },
-      ];
+      const asRendered = successor && summary.objects.find(({ kind, name }) => kind === successor.kind && name === successor.name);
+      return resolvePrunedObjects(config, [object], asRendered).map((pruned) => ({
+        ...pruned,
+        ...location,
+        ...(isRehashed && { isRehashed }),
+        key,
+        source: answer.source,
+      }));
     });
     const isPruningEnabled = deployer.getPrunePolicy(config, null).notPrunedReason === undefined;
     // All gaps are listed, so that putting one out of scope hides no other.

@@ -262,6 +262,7 @@ export function buildSnapshot(
     ...(duplicate !== undefined && { duplicates: findDuplicates(documentCache, file, duplicate) }),
     ...(namespaceFlag !== undefined && { namespaceFlag }),
     ...findInLastRelease(facts.config, summary.key, manifestObject.value),
+    ...(file.role.kind === "manifest" && file.role.undeployed && { undeployed: file.role.undeployed }),
     reinstall: findReinstall(live, target, summary.key, manifestObject.value),
     sharedWith:
       "live" in effectiveAnswer
@@ -304,7 +305,9 @@ function resolveDeployerFields(
     policy,
     ...(!applier.decided &&
       applier.possible && { possiblePolicies: applier.possible.map((possibleApplier) => resolveApplyPolicy(possibleApplier, request)) }),
-    ...(replaces !== undefined && { replaces: resolvePrunedObjects(config, replaces) }),
+    ...(replaces !== undefined && {
+      replaces: resolvePrunedObjects(config, replaces, { namespace: stringAt(manifest, "metadata", "namespace") }),
+    }),
     ...(namespaceProblem !== undefined && !createsNamespace && { namespaceProblem }),
   };
 }

@@ -1,7 +1,7 @@
 /** The editor's view of the catalog: for each open file, the apply unit that it belongs to, and the units that it configures. */
 
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { stringAt } from "../../shared/fieldpath/value.ts";
+import { listAt, stringAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { formatList } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
@@ -9,6 +9,7 @@ import { getOrCompute, groupByEachKey } from "../common/maps.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
 import { toReleaseRequest } from "../deployers/helm/configuredRelease.ts";
 import { createReleaseUnit } from "../deployers/helm/discovery.ts";
+import { findDeployer } from "../deployers/registry.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { findReleasesConfiguredByFile, hasContentFromFile } from "./configuredUnits.ts";
 import { findInnerUnits, judgeInnerUnit } from "./innerUnits.ts";
@@ -110,13 +111,22 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
     for (const parent of parents.length > maxCandidateUnits ? [] : parents)
       units.push(...(await findReleasesConfiguredByFile(file, await render(parent, openTexts), catalog)));
     const setsFields = ({ declaration, source }: ApplyUnit): boolean => declaration?.changes === "fields" || source.kind === "remote";
+    // Only the rendered unit shows whether its ignore rules match anything.
+    const hasIgnoreRules = ({ deployer: controller }: ApplyUnit): boolean => {
+      const keys = findDeployer({ controller })?.ignoreList?.keys;
+      return keys !== undefined && listAt(controller?.value, ...keys).length > 0;
+    };
     // The file is shown as belonging to its last configured release. The earlier releases count as units that it configures.
     const releases = finder.findReleasesUsing(file).filter(({ declaration }) => declaration === undefined);
     const listedReleases = files.listRemoteReleasesIn(file).slice(0, maxListedReleases);
     const listedUnits = listedReleases.map((entry) =>
       createReleaseUnit(toReleaseRequest(entry), files.getWorkspaceScope().repositoryRoots),
     );
-    return uniqueById([...units.filter(setsFields), ...releases.slice(-maxCandidateUnits, -1), ...listedUnits]);
+    return uniqueById([
+      ...units.filter((unit) => setsFields(unit) || hasIgnoreRules(unit)),
+      ...releases.slice(-maxCandidateUnits, -1),
+      ...listedUnits,
+    ]);
   }
 
   return {

@@ -1,7 +1,8 @@
 /** Rendered units, and the editor's queries about them. */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { HelmCapabilities, HelmRelease } from "../cluster/ports.ts";
-import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
+import type { PreflightFinding } from "../deployers/preflight.ts";
 import type { FileRole } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { LookupRequest } from "../render/helm/lookups.ts";
@@ -72,6 +73,8 @@ export interface RenderedUnit {
   readonly rendering: Rendering;
   /** The objects that its deployer looked up, such as its source, by kind and name. The value is undefined if none was found. */
   readonly referencedObjects?: ReadonlyMap<string, Value | undefined>;
+  /** What is wrong with the deployer object, judged by the whole rendering. */
+  readonly deployerFindings?: readonly (PreflightFinding & SourceLocation)[];
   /** Set if a source is a tag or commit of this repository, which edits in the working tree do not change. */
   readonly isPinned?: true;
   /** How many of the unit's objects `OpenFileUnitQueries.findUnitsConfiguredBy` removed from the rendering. */

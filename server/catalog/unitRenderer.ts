@@ -12,7 +12,9 @@ import { getOrCompute } from "../common/maps.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
 import type { RenderingWithRelease, UnitWorkspace } from "../deployers/discovery.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
-import { unitDiscoveries } from "../deployers/registry.ts";
+import { checkIgnoreEntries, listEntryLines } from "../deployers/ignoreEntries.ts";
+import { fieldAt } from "../deployers/locatedFields.ts";
+import { findDeployer, unitDiscoveries } from "../deployers/registry.ts";
 import type { ApplyDeclaration } from "../files/declarations.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
@@ -50,6 +52,7 @@ interface RenderRecord {
   isSourceUncertain: boolean;
   /** The declaring object as built. It has the namespace that an overlay sets, which a unit that fails to render needs too. */
   builtDeployer?: ApplyUnit["deployer"];
+  checkDeployer?: (rendering: RenderedUnit["rendering"]) => NonNullable<RenderedUnit["deployerFindings"]>;
   isPinned: boolean;
   gitSource?: GitSource;
 }
@@ -188,13 +191,20 @@ export function createUnitRenderer(
       const discovery = declaration && unitDiscoveries.find((candidate) => candidate.canRender(declaration));
       // An overlay deletes the object, so it applies nothing.
       if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), mayBeIncomplete: true } };
+      const ignoreList = findDeployer({ controller: declaration.deployer })?.ignoreList;
+      const getName = (name: string): string => getRepositoryRelativeName(name, files.getWorkspaceScope().repositoryRoots);
+      const written = (isGenerated && fieldAt(object, "spec", "template")) || object;
+      const ignoreLines = ignoreList && !writtenDeclaration.isLive ? listEntryLines(ignoreList, written, getName) : [];
       const builtUnit = withDeclaration(unit, {
         ...writtenDeclaration,
         ...declaration,
-        ...(stored && declaration.deployer && { deployer: { ...declaration.deployer, stored } }),
+        ...(declaration.deployer && {
+          deployer: { ...declaration.deployer, ...(stored && { stored }), ...(ignoreLines.length > 0 && { ignoreLines }) },
+        }),
       });
       throwIfUnavailable(builtUnit);
       record.builtDeployer = builtUnit.deployer;
+      if (ignoreList && ignoreLines.length > 0) record.checkDeployer = (whole) => checkIgnoreEntries(ignoreList, written, builtUnit, whole);
       const { rendering, ...deployedResult } = await discovery.render(
         declaration,
         object,
@@ -294,6 +304,7 @@ export function createUnitRenderer(
       path: getUnitEntryFile(unit),
       deployer: unit.deployer,
       ...(record.isPinned && { isPinned: true }),
+      ...(record.checkDeployer && !record.isSourceUncertain && { deployerFindings: record.checkDeployer(rendering) }),
       referencedObjects: record.referencedObjects,
       ...(release && { release }),
       rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },

@@ -77,6 +77,7 @@ export interface Deployer {
   getSettingsObjectKeys?(controller: ControllerObject): SettingsObjectKeys;
   /** Returns the key path at which a controller object takes Helm values; undefined if it has no single such place. */
   findHelmValuesKeyPath?(controller: Value): KeyPath | undefined;
+  readonly ignoreList?: IgnoreList;
   /** Returns the edits of a controller object that leave a field of one of its objects to another manager. */
   handOverField?(controller: Value, field: FieldOfObject): FieldHandover;
   /** Returns the edits of a controller object that end its lasting differences in these fields of an object. */
@@ -190,6 +191,15 @@ export interface MigrationAdvice {
   readonly rollbackStep: string;
 }
 
+/** The list of a controller object whose entries name fields to ignore. */
+export interface IgnoreList {
+  readonly keys: readonly string[];
+  /** Where an entry names its objects. */
+  readonly targetKeys: readonly string[];
+  /** The parts of the object's identity that certainly differ from what the entry names. */
+  listMismatches(entry: Value, request: ApplyRequest): readonly (keyof ReturnType<typeof identifyObject>)[];
+}
+
 export interface CascadingDeletion {
   readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "race" | "preventPruneAdvice" | "sparedBy">;
   /** The objects that the owner manages. Undefined if it does not list them, or they are in another cluster. */
@@ -200,7 +210,7 @@ export interface CascadingDeletion {
   deletesObject(liveObject: Value): boolean | undefined;
 }
 
-export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value" | "writtenProjects" | "stored">;
+export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value" | "writtenProjects" | "stored" | "ignoreLines">;
 
 /** What is known of the deployer's configuration for a unit. It is empty where the tool is only inferred from managedFields. */
 export interface DeployerConfig {

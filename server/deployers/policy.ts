@@ -7,6 +7,7 @@ import { forcesConflicts } from "../../shared/ownership/managers.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, isSameTrackingOwner } from "./deployer.ts";
 import { helmCliDeployer } from "./helm/command.ts";
+import { predictMoveOfRelease } from "./helm/uninstall.ts";
 import { findDeployer, findDeployerOfApplier, hasCascadingDeletion } from "./registry.ts";
 
 /**
@@ -61,13 +62,18 @@ export function resolveApplyPolicy(applier: Applier, request: ApplyRequest): App
   return comparison === undefined ? policy : { ...policy, comparison };
 }
 
-/** Determines whether the deployer prunes or keeps each live object that was removed from its unit. */
-export function resolvePrunedObjects(config: DeployerConfig, objects: readonly Value[]): readonly PrunedObject[] {
-  const deployer = findDeployer(config);
+/** Determines whether the deployer prunes or keeps each live object that was removed from its unit. `successor` takes their place. */
+export function resolvePrunedObjects(
+  config: DeployerConfig,
+  objects: readonly Value[],
+  successor?: { readonly namespace: string | undefined },
+): readonly PrunedObject[] {
+  const [deployer, uninstall] = [findDeployer(config), config.decision?.uninstall];
   return deployer === undefined
     ? []
     : objects.map((liveObject) => ({
         ...deployer.getPrunePolicy(config, liveObject),
+        ...(uninstall && predictMoveOfRelease(uninstall, liveObject, successor)),
         live: liveObject,
         cascades: hasCascadingDeletion(liveObject),
       }));

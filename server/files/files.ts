@@ -2,6 +2,7 @@
 
 import path from "node:path";
 import { stringAt } from "../../shared/fieldpath/value.ts";
+import type { UndeployedFile } from "../../shared/manifest/undeployedFile.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../common/graph.ts";
 import { getOrCompute } from "../common/maps.ts";
@@ -16,12 +17,13 @@ import { limitExceededCode, readRegularFile, resolveRealPath, type UnreadableFil
 import { createRepositoryIndex, type RepositoryIndex } from "./repositoryIndex.ts";
 import { createSavedLiveObjectIndex, type SavedLiveObject, type SavedLiveObjectIndex, type SavedLiveObjectQuery } from "./savedObjects.ts";
 import { decodeText } from "./textEncoding.ts";
+import { explainUndeployedFile } from "./undeployedFiles.ts";
 import { createUnindexedPaths, type UnindexedPath, type UnindexedPaths } from "./unindexedPaths.ts";
 
 /** How a file is used, which decides whether it is compared directly with live objects. */
 export type FileRole =
   /** `listedBy`: the kustomization that lists the file without modifying it. */
-  | { readonly kind: "manifest"; readonly listedBy?: string }
+  | { readonly kind: "manifest"; readonly listedBy?: string; readonly undeployed?: UndeployedFile }
   /** `of`: the root-relative path of the kustomization, or of the Flux or Argo CD object, that consumes the file. */
   | { readonly kind: "overlayInput"; readonly consumedBy: string }
   /** The file's `.field-ownership.yaml` is invalid, so its target cluster is unknown. */
@@ -265,7 +267,10 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       // A one-off run decides this when it selects units, where it knows whether the user named the file.
       const disabler = isDiskFixed || usage !== undefined ? undefined : kustomizations.findDisablingKustomization(absolutePath);
       if (disabler !== undefined) return { kind: "disabled", disabledIn: getDisplayName(disabler, options.roots) };
-      return { kind: "manifest", ...(usage !== undefined && { listedBy: usage.kustomization }) };
+      const undeployed =
+        listDeclarations(absolutePath).length === 0 &&
+        explainUndeployedFile(absolutePath, usage !== undefined, index, kustomizations, getRepositoryRoots());
+      return { kind: "manifest", ...(usage !== undefined && { listedBy: usage.kustomization }), ...(undeployed && { undeployed }) };
     },
     async isSaved(file, text) {
       const content = readRegularFile(path.resolve(file), 4 * text.length + 3).then(decodeText);

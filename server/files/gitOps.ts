@@ -17,6 +17,8 @@ export interface DeployerObject {
   /** Set if several overlays or releases build the object, each perhaps for another cluster. */
   readonly isBuiltRepeatedly?: true;
   readonly stored?: StoredSpecs;
+  /** "FILE:LINE" of each entry of its ignore list. Known once its unit is rendered. */
+  readonly ignoreLines?: readonly string[];
   /** The repository's definitions of the project that the object belongs to; absent if it has none. */
   readonly writtenProjects?: readonly Value[];
 }

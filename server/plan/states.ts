@@ -15,13 +15,14 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findUnknownInputAffecting } from "../../shared/ownership/unknownInputs.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { BeforeAfterStates, ObjectState } from "../model/plan.ts";
+import { findUndeployedReason } from "../rules/undeployedFile.ts";
 
 export function predictBeforeAfterStates(snapshot: Snapshot, locate: BeforeAfterStates["locate"]): BeforeAfterStates {
   const { live, kind, object, names } = snapshot;
   const stateBefore = "live" in live ? live.live : undefined;
   return {
     before: stateBefore,
-    after: predictStateAfter(snapshot, stateBefore),
+    after: findUndeployedReason(snapshot) ? stateBefore : predictStateAfter(snapshot, stateBefore),
     type: kind.type,
     names,
     isUnknown: (path) =>

@@ -50,6 +50,7 @@ import { statusIgnored } from "./statusIgnored.ts";
 import { staysOutOfSync } from "./staysOutOfSync.ts";
 import { takesOver } from "./takesOver.ts";
 import { textAfterDocumentEnd, yamlDuplicateKey, yamlProblem } from "./textProblems.ts";
+import { undeployedFile } from "./undeployedFile.ts";
 import { unknownField } from "./unknownField.ts";
 import { unknownKind } from "./unknownKind.ts";
 import { unpatchedField } from "./unpatchedField.ts";
@@ -98,6 +99,7 @@ export const rules: readonly Rule[] = [
   removesObject,
   losesClaims,
   deployerOption,
+  undeployedFile,
   ignoredEdit,
   removesField,
   keepsField,

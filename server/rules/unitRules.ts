@@ -3,6 +3,7 @@ import { deferredApply } from "./deferredApply.ts";
 import { dropsValues, existingHook, releaseBlocked, removedApi, skippedCrds } from "./helmRelease.ts";
 import { projectRefuses } from "./projectRefuses.ts";
 import type { UnitRule } from "./rule.ts";
+import { unmatchedIgnoreRule } from "./unmatchedIgnoreRule.ts";
 import { unusedFile } from "./unusedFile.ts";
 
 /** The rules about a whole unit. `units/unitFindings.ts` holds the checks that report them. */
@@ -16,4 +17,5 @@ export const unitRules: readonly UnitRule[] = [
   dropsValues,
   skippedCrds,
   unusedFile,
+  unmatchedIgnoreRule,
 ];

@@ -66,7 +66,11 @@ export function createBuildFiles(graph: IncrementalGraph, openFiles: OpenFiles, 
 
 function isSameDeployer(before: DeployerObject | undefined, after: DeployerObject | undefined): boolean {
   if (before === undefined || after === undefined) return before === after;
-  return before.file === after.file && before.sameName.size === after.sameName.size && equalValues(before.value, after.value);
+  return (
+    isSameJson([before.file, before.ignoreLines], [after.file, after.ignoreLines]) &&
+    before.sameName.size === after.sameName.size &&
+    equalValues(before.value, after.value)
+  );
 }
 
 /** Serializes a rendering. Text is cached per object, since a keystroke leaves most objects unchanged. */

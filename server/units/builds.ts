@@ -296,8 +296,11 @@ function areIdenticalUnits(before: readonly FileUnit[], after: readonly FileUnit
 }
 
 /** A chart without objects needs a build too: its upgrade deletes the objects of the last release. So do cluster reads. */
-function needsBuild({ rendering, release }: RenderedUnit): boolean {
-  return rendering.refusal === undefined && (rendering.objects.length > 0 || release !== undefined || "requiredObjects" in rendering);
+function needsBuild({ rendering, release, deployerFindings = [] }: RenderedUnit): boolean {
+  return (
+    rendering.refusal === undefined &&
+    (rendering.objects.length > 0 || release !== undefined || deployerFindings.length > 0 || "requiredObjects" in rendering)
+  );
 }
 
 /** Whether a rendering has all objects that its deployer applies, apart from omissions that are limited to known kinds. */

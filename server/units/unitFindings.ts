@@ -17,11 +17,12 @@ type UnitCheck = (build: UnitBuild, sources: SnapshotDependencies) => readonly U
 
 const checkBuild: UnitCheck = (build, sources) =>
   listBuildFailures(withClusterProblems(build, sources), true, readDeployerConfig(sources.live, build.file, build.deployer).decision);
-const unitChecks: readonly UnitCheck[] = [checkBuild, runPreflight, listHookFindings];
+const checkDeployer: UnitCheck = ({ deployerFindings = [] }) => deployerFindings;
+const unitChecks: readonly UnitCheck[] = [checkBuild, checkDeployer, runPreflight, listHookFindings];
 
 export function listUnitFindings(sources: SnapshotDependencies, build: UnitBuild): readonly UnitFinding[] {
   // Of a unit for another cluster, only the build can be judged.
-  return (sources.placements.findOtherCluster(build.file) ? [checkBuild] : unitChecks)
+  return (sources.placements.findOtherCluster(build.file) ? [checkBuild, checkDeployer] : unitChecks)
     .flatMap((check) => check(build, sources))
     .flatMap((draft) => createUnitFinding(draft, build.file, build.rendering.files.get(draft.file)) ?? []);
 }

@@ -30,6 +30,8 @@ const gapCauses = [
   "invalid-input",
   /** The unit deploys to a different cluster, or from a different source. */
   "other-target",
+  /** No Application or Kustomization reads the file. */
+  "undeployed",
   /** The editor planned only the open file's share of the unit. */
   "other-files",
   /** A limit on size or nesting was reached. */

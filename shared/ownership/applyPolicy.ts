@@ -105,6 +105,8 @@ export interface ObjectRecreationPolicy {
 /** A change for which the deployer uninstalls the last release instead of upgrading it. */
 export interface ReleaseUninstall {
   readonly release: { readonly name: string; readonly namespace: string };
+  /** Set if the release moves to another namespace. The uninstall looks there for each object whose manifest names none. */
+  readonly newNamespace?: string | undefined;
   /** The key path of the changed field in the deployer's object. */
   readonly keys: readonly string[];
   /** A clause such as "the release name changes from a to b". */

@@ -233,7 +233,14 @@ export function inferApplierForFirstApply(folderMajority: MajorityApplier | unde
   if (folderMajority !== undefined) return inferFromFolderMajority(folderMajority);
   if (createdBy !== undefined)
     return createDecidedApplier(kubectlClientSideManager, "client-side", `it was made with ${createdBy}, and nothing has applied it yet`);
-  return { ...createDecidedApplier("kubectl", "server-side", ""), evidence: "because the object is new, and nothing says otherwise" };
+  return { ...createDecidedApplier("kubectl", "server-side", ""), evidence: defaultEvidence };
+}
+
+const defaultEvidence = "because the object is new, and nothing says otherwise";
+
+/** Whether neither the object nor its neighbours show who applies it. */
+export function isDefaultApplier({ evidence }: Applier): boolean {
+  return evidence === defaultEvidence;
 }
 
 function createUndecidedApplier(evidence: string, facts?: ApplierEvidence, shouldAskUser = false): Applier {

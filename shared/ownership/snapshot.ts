@@ -4,6 +4,7 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { FieldSet } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { ManifestDocument, ManifestObject } from "../manifest/model.ts";
+import type { UndeployedFile } from "../manifest/undeployedFile.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";
 import type { Severity } from "./finding.ts";
@@ -56,6 +57,7 @@ export interface Snapshot {
   readonly isInLastRelease?: boolean | undefined;
   /** Another unit that applies the same object: "Application shop", with the annotation that stops it from deleting the object. */
   readonly sharedWith?: { readonly name: string; readonly keepAnnotation: string } | undefined;
+  readonly undeployed?: UndeployedFile | undefined;
   /** Why the namespace rejects new objects. Set only without a live object, which would prove that the namespace exists. */
   readonly namespaceProblem?: "missing" | "terminating";
   /**

@@ -26,8 +26,12 @@ describe("a reinstall", () => {
     expect(report.findings.filter(({ dataLoss }) => dataLoss).map(({ object }) => object?.name)).toContain("data");
   });
 
-  test("into another namespace deletes the old objects", async () => {
-    const { changes, findings } = await check("release-reinstall", { [releaseFile]: [storageOption, "  targetNamespace: flux-system\n"] });
+  test("into another namespace deletes only the old objects that name theirs", async () => {
+    const { changes, findings } = await check("release-reinstall", {
+      [releaseFile]: [storageOption, "  targetNamespace: flux-system\n"],
+      "charts/shop/templates/pvc.yaml": ["  name: data\n", "  name: data\n  namespace: {{ .Release.Namespace }}\n"],
+    });
+    expect(changes.filter((change) => change.includes("delete"))).toHaveLength(1);
     expect(changes).toEqual(expect.arrayContaining(["shop: create PersistentVolumeClaim data", "shop: delete PersistentVolumeClaim data"]));
     expect(findings).toContainEqual(
       expect.stringMatching(/Data loss: .*delete PersistentVolumeClaim shop\/data.*Flux uninstalls release shop/),

@@ -10,6 +10,7 @@
  *     spec:
  *       replicas: 5    # @kube-controller-manager=Update/scale
  *     //- watched                        versions of the live object that were seen before it, with --- between them
+ *     //- undeployed                     why nothing deploys the file, and after a period the advice
  *     //- unset                          a variable without a value, and the keys of its field
  *     //- random                         the JSON pointer of a field that the chart generates
  *     //- rejected                       why Helm rejects the values of the manifest's release
@@ -92,6 +93,7 @@ export function readFixture(source: string): Fixture {
     const deployer = sections.get("deployer");
     const [unset, ...keys] = sections.get("unset")?.text.trim().split(" ") ?? [];
     const randomField = sections.get("random")?.text.trim();
+    const [reason, advice = ""] = sections.get("undeployed")?.text.trim().split(". ") ?? [];
     const rejected = sections.get("rejected");
     const replaced = sections.get("replaced");
     const levels = levelsOf(manifest.options.get("levels"));
@@ -112,6 +114,7 @@ export function readFixture(source: string): Fixture {
       ),
       sharedWith: "live" in live ? findOtherTrackingUnit(config, live.live) : undefined,
       ...(unset !== undefined && { renderFacts: { unsetVariables: [{ names: [unset], keys }] } }),
+      ...(reason && { undeployed: { reason, advice, isInSource: true } }),
       ...(randomField && { renderFacts: { unknownInputs: [{ name: randomInputName, fields: [randomField], incomplete: [] }] } }),
       ...(rejected && { renderFacts: { rejections: [{ keys: [], message: rejected.text.trim() }] } }),
       ...(replaced && { replaces: resolvePrunedObjects(config, [objectOf(replaced.text)]) }),

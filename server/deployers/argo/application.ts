@@ -21,7 +21,7 @@ import { getArgoComparison } from "./comparison.ts";
 import { applicationDiscovery } from "./discovery.ts";
 import { handOverFromApplication } from "./fieldHandover.ts";
 import { checkHookType, isIdleHook } from "./hooks.ts";
-import { readIgnoreDifferences } from "./ignoreDifferences.ts";
+import { adviseOnIgnoring, ignoreDifferences, readIgnoreDifferences } from "./ignoreDifferences.ts";
 import { compareWithLastSync } from "./lastSync.ts";
 import { getProjectName } from "./project.ts";
 import { getArgoPrunePolicy, hasAutomatedSync } from "./pruneOptions.ts";
@@ -61,6 +61,7 @@ export const argoApplicationDeployer: Deployer = {
   inventory: readInventory,
   findCascadingDeletion: findArgoCascadingDeletion,
   findHelmValuesKeyPath,
+  ignoreList: ignoreDifferences,
   handOverField: handOverFromApplication,
   listSettlingEdits: listApplicationSettlingEdits,
   migrationAdvice: {
@@ -129,7 +130,7 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
     replaceOption: "Replace=true",
     replaceManager: argoDefaultManager,
     advice: {
-      ignoreField: "To keep the live value, add it to ignoreDifferences of the Application, with RespectIgnoreDifferences=true",
+      ignoreField: adviseOnIgnoring(request),
       keepGeneratedValue: "use ignoreDifferences with RespectIgnoreDifferences=true. Under Argo CD, lookup finds nothing",
       recreate: isCrdOrNamespace(request) ? undefined : recreateAdvice,
       setNamespace: "destination.namespace in the Application",

@@ -1,9 +1,10 @@
 /** `ignoreDifferences` of an Application and of argocd-cm. Counterpart in Go: Argo CD's `normalizeTargetResources`. */
 import { listAt, stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { IgnoredFieldsPolicy, IgnoredFieldsRule } from "../../../shared/ownership/applyPolicy.ts";
-import { type ApplyRequest, describeController, identifyObject } from "../deployer.ts";
+import { type ApplyRequest, describeController, type IgnoreList, identifyObject } from "../deployer.ts";
 import { maxFieldSelectors, parseJqPath, parseJsonPointer } from "../fieldSelectors.ts";
 import { matchesArgoGlob } from "../globs.ts";
+import { describeEntrySource, findCorrection } from "../ignoreEntries.ts";
 import { readResourceSettings } from "./settings.ts";
 import { readAppSyncOptions } from "./syncOptions.ts";
 
@@ -38,8 +39,10 @@ interface IgnoreRuleSet extends Pick<IgnoredFieldsRule, "selectors" | "managers"
 
 export function listIgnoreRuleSets(request: ApplyRequest): readonly IgnoreRuleSet[] {
   const { controller, settings } = request;
+  const entries = listAt(controller?.value, ...ignoreDifferences.keys);
+  const source = describeEntrySource(controller, entries, (entry) => ruleMatchesObject(entry, request));
   return [
-    parseIgnoreRules(describeController(controller), listAt(controller?.value, "spec", "ignoreDifferences"), request),
+    parseIgnoreRules(source, entries, request),
     parseIgnoreRules("argocd-cm", readResourceSettings(settings).ignoreDifferences, request),
   ];
 }
@@ -57,13 +60,30 @@ function parseIgnoreRules(sourceLabel: string, rules: readonly Value[], request:
   return { source: sourceLabel, selectors, managers: collectStrings("managedFieldsManagers"), isComplete };
 }
 
-/** Whether an ignoreDifferences rule applies to the object. Group and kind are globs; name and namespace must match exactly, if set. */
 function ruleMatchesObject(rule: Value, request: ApplyRequest): boolean {
-  const identity = identifyObject(request);
-  // A new object gets the destination's namespace.
-  if (request.live === undefined) identity.namespace ||= stringAt(request.controller?.value, "spec", "destination", "namespace") ?? "";
-  return (
-    (["group", "kind"] as const).every((key) => matchesArgoGlob(stringAt(rule, key) ?? "", identity[key]) !== false) &&
-    (["name", "namespace"] as const).every((key) => ["", identity[key]].includes(stringAt(rule, key) ?? ""))
-  );
+  return ignoreDifferences.listMismatches(rule, request).length === 0;
+}
+
+export const ignoreDifferences: IgnoreList = {
+  keys: ["spec", "ignoreDifferences"],
+  targetKeys: [],
+  // Group and kind are globs; name and namespace must match exactly, if set.
+  listMismatches(rule, request) {
+    const identity = identifyObject(request);
+    // A new object gets the destination's namespace.
+    if (request.live === undefined) identity.namespace ||= stringAt(request.controller?.value, "spec", "destination", "namespace") ?? "";
+    return [
+      ...(["group", "kind"] as const).filter((key) => matchesArgoGlob(stringAt(rule, key) ?? "", identity[key]) === false),
+      ...(["name", "namespace"] as const).filter((key) => !["", identity[key]].includes(stringAt(rule, key) ?? "")),
+    ];
+  },
+};
+
+/** Advises to correct the entry that the user seems to have meant for the object, or else to add one. */
+export function adviseOnIgnoring(request: ApplyRequest): string {
+  const entries = listAt(request.controller?.value, ...ignoreDifferences.keys).slice(0, maxFieldSelectors);
+  const correction = entries.map((entry) => findCorrection(ignoreDifferences, entry, request)).find((found) => found?.isAlwaysWrong);
+  const option = readAppSyncOptions(request).includes("RespectIgnoreDifferences=true") ? "" : ", with RespectIgnoreDifferences=true";
+  const edit = correction ? `write ${correction.text} in its entry of ignoreDifferences` : "add it to ignoreDifferences of the Application";
+  return `To keep the live value, ${edit}${option}`;
 }

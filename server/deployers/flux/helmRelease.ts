@@ -38,7 +38,7 @@ import {
 } from "./controller.ts";
 import { handOverFromHelmRelease } from "./fieldHandover.ts";
 import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
-import { selectIgnoredFields } from "./ignoreRules.ts";
+import { createIgnoreList, selectIgnoredFields } from "./ignoreRules.ts";
 import { decideRelease } from "./releaseDecision.ts";
 
 const apiGroup = "helm.toolkit.fluxcd.io";
@@ -81,6 +81,7 @@ export const fluxHelmRelease: Deployer = {
   findCascadingDeletion,
   findHelmValuesKeyPath: () => ["spec", "values"],
   findHelmStorageNamespace: (live) => stringAt(live, "metadata", "labels", `${apiGroup}/namespace`),
+  ignoreList: createIgnoreList("spec", "driftDetection", "ignore"),
   handOverField: handOverFromHelmRelease,
   migrationAdvice: {
     automaticMigrationNote: "Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled",

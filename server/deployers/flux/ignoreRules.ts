@@ -2,8 +2,9 @@
 import { stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { FieldSelector } from "../../../shared/ownership/fieldSelector.ts";
 import { matchesGoRegexp } from "../../../shared/schema/pattern.ts";
-import { type ApplyRequest, identifyObject } from "../deployer.ts";
+import { type ApplyRequest, type IgnoreList, identifyObject } from "../deployer.ts";
 import { maxFieldSelectors, parseJsonPointer } from "../fieldSelectors.ts";
+import { describeEntrySource } from "../ignoreEntries.ts";
 
 interface IgnoredFields {
   readonly selectors: readonly FieldSelector[];
@@ -11,6 +12,23 @@ interface IgnoredFields {
   readonly ignoresWholeObject: boolean;
   /** False where a rule that may concern the object could not be evaluated. */
   readonly areAllRulesEvaluated: boolean;
+  /** Names the controller object and the lines of the matching rules. */
+  readonly source: string;
+}
+
+export function createIgnoreList(...keys: readonly string[]): IgnoreList {
+  // A chart's object may get its namespace only from the release.
+  const listMismatches: IgnoreList["listMismatches"] = (rule, request) =>
+    (["group", "version", "kind", "name", "namespace"] as const).filter((key) => {
+      const text = identifyObject(request)[key];
+      return matchesTarget(rule, key, text) === false && (key !== "namespace" || text !== "");
+    });
+  return { keys, targetKeys: ["target"], listMismatches };
+}
+
+function matchesTarget(rule: Value, key: string, text: string): boolean | undefined {
+  const pattern = stringAt(rule, "target", key) ?? "";
+  return pattern === "" || matchesGoRegexp(`^(?:${pattern})$`, text);
 }
 
 export function selectIgnoredFields(rules: readonly Value[], request: ApplyRequest): IgnoredFields {
@@ -25,15 +43,17 @@ export function selectIgnoredFields(rules: readonly Value[], request: ApplyReque
     .filter((selector) => selector !== undefined);
   const isEvaluated = rules.length <= maxFieldSelectors && candidateRules.every(({ checks }) => !checks.includes(undefined));
   const isWholeObject = candidateRules.some(({ rule, checks }) => !checks.includes(undefined) && stringsAt(rule, "paths").includes(""));
-  return { selectors, ignoresWholeObject: isWholeObject, areAllRulesEvaluated: isEvaluated && selectors.length === pointers.length };
+  return {
+    selectors,
+    ignoresWholeObject: isWholeObject,
+    areAllRulesEvaluated: isEvaluated && selectors.length === pointers.length,
+    source: describeEntrySource(request.controller, rules, (entry) => candidateRules.some(({ rule }) => rule === entry)),
+  };
 }
 
 /** Evaluates each condition of an ignore rule's `target` against the object. A condition that cannot be evaluated yields undefined. */
 function evaluateTargetConditions(rule: Value, request: ApplyRequest): readonly (boolean | undefined)[] {
-  const identityMatches = Object.entries(identifyObject(request)).map(([key, text]) => {
-    const pattern = stringAt(rule, "target", key) ?? "";
-    return pattern === "" || matchesGoRegexp(`^(?:${pattern})$`, text);
-  });
+  const identityMatches = Object.entries(identifyObject(request)).map(([key, text]) => matchesTarget(rule, key, text));
   const selectorMatches = ["label", "annotation"].flatMap((metadataKind) =>
     splitSelectorRequirements(stringAt(rule, "target", `${metadataKind}Selector`) ?? "").map((requirement) =>
       matchesSelectorRequirement(requirement.trim(), (key) => stringAt(request.manifest, "metadata", `${metadataKind}s`, key)),

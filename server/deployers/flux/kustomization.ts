@@ -30,7 +30,7 @@ import {
   resolveReference,
 } from "./controller.ts";
 import { handOverFromKustomization } from "./fieldHandover.ts";
-import { selectIgnoredFields } from "./ignoreRules.ts";
+import { createIgnoreList, selectIgnoredFields } from "./ignoreRules.ts";
 import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
 import { decideIfSuspended } from "./specAfterApply.ts";
 import { disablesSubstitution } from "./substitution.ts";
@@ -76,6 +76,7 @@ export const fluxKustomization: Deployer = {
   findTrackingOwner: (live) => readOwnerLabels(apiGroup, live),
   inventory: readInventory,
   disablesSubstitution,
+  ignoreList: createIgnoreList("spec", "ignore"),
   handOverField: handOverFromKustomization,
   migrationAdvice: {
     automaticMigrationNote: "Flux migrates its objects by itself when it next applies them",
@@ -99,7 +100,7 @@ function createApplyPolicy(request: ApplyRequest): ApplyPolicy {
   const { controller, manifest, live } = request;
   const controllerLabel = describeController(controller);
   const usesMergePolicy = hasLabelOrAnnotation(`${apiGroup}/ssa`, "merge", manifest, live?.object);
-  const { selectors, areAllRulesEvaluated } = selectIgnoredFields(listAt(controller?.value, "spec", "ignore"), request);
+  const { selectors, areAllRulesEvaluated, source } = selectIgnoredFields(listAt(controller?.value, "spec", "ignore"), request);
   return {
     tool: "Flux",
     pauseReason: getPauseReason(request),
@@ -110,7 +111,7 @@ function createApplyPolicy(request: ApplyRequest): ApplyPolicy {
     trackingLabels: createOwnerLabels(apiGroup, fluxManager, request),
     ignore: {
       liveValuePatchType: "json-patch",
-      rules: [{ selectors, managers: [], because: `Flux leaves it alone (ignore of ${controllerLabel})` }],
+      rules: [{ selectors, managers: [], because: `Flux leaves it alone (ignore of ${source})` }],
     },
     managerAdoption: usesMergePolicy ? undefined : kubectlFieldAdoption,
     recreation: findRecreationPolicy(request),

@@ -49,6 +49,7 @@ function findUninstall(manifest: Value, live: Value, renderedChartName?: string)
   // A chart in an OCI repository may have a name that differs from its address, so an unchanged address proves nothing.
   const isChartMoved = writtenChartName !== stringAt(live, "spec", "chart", "spec", "chart");
   const upgradesInPlace = stringAt(manifest, "spec", "upgrade", "chartNameChangeStrategy") === "InPlaceUpdate";
+  const newNamespace = readOption("targetNamespace") ?? ownNamespace;
   const change = [
     {
       subject: "the storage namespace",
@@ -56,7 +57,7 @@ function findUninstall(manifest: Value, live: Value, renderedChartName?: string)
       before: stringAt(live, "status", "storageNamespace"),
       after: readOption("storageNamespace") ?? ownNamespace,
     },
-    { subject: "the target namespace", keys: ["targetNamespace"], before: namespace, after: readOption("targetNamespace") ?? ownNamespace },
+    { subject: "the target namespace", keys: ["targetNamespace"], before: namespace, after: newNamespace },
     {
       subject: "the release name",
       keys: [readOption("releaseName") === undefined && readOption("targetNamespace") !== undefined ? "targetNamespace" : "releaseName"],
@@ -76,6 +77,7 @@ function findUninstall(manifest: Value, live: Value, renderedChartName?: string)
   const undoAdvice = subject === "the release name" ? `set releaseName: ${before}` : `keep ${keys[0]}: ${before}`;
   return {
     release: { name, namespace },
+    ...(newNamespace !== namespace && !newNamespace?.includes("${") && { newNamespace }),
     keys: ["spec", ...keys],
     reason: `${subject} changes from ${before} to ${after}`,
     advice: change.advice ?? `To keep the release, ${undoAdvice}`,

@@ -1,7 +1,8 @@
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
-import type { Value } from "../../../shared/fieldpath/value.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { isHelmManager } from "../../../shared/manifest/helmMetadata.ts";
+import type { PrunePolicy, ReleaseUninstall } from "../../../shared/ownership/applyPolicy.ts";
 import { decodeLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { readHelmResourcePolicy } from "./command.ts";
 
@@ -17,4 +18,28 @@ export function isDeletedByUninstall(liveObject: Value): boolean | undefined {
   const { managedFields } = decodeLiveObject(liveObject);
   if (managedFields.length === 0) return undefined;
   return !managedFields.some(({ manager, fields }) => isHelmManager(manager) && has(fields, resourcePolicyPath));
+}
+
+/**
+ * How a move to another namespace changes the fate of an old object. `successor` is what the same template renders now, and stands in for
+ * the stored manifest. Counterpart in Go: `buildRESTClientGetter` of helm-controller, which gives the uninstall the new default namespace.
+ */
+export function predictMoveOfRelease(
+  { release, newNamespace, advice }: ReleaseUninstall,
+  liveObject: Value,
+  successor: { readonly namespace: string | undefined } | undefined,
+): Partial<PrunePolicy> {
+  if (newNamespace === undefined || stringAt(liveObject, "metadata", "namespace") !== release.namespace) return {};
+  if (successor === undefined) return { race: "It stays behind if its template named no namespace" };
+  if (successor.namespace !== undefined) return {};
+  const isClaim = stringAt(liveObject, "kind") === "PersistentVolumeClaim";
+  return {
+    origin: `left over from release ${release.name}`,
+    notPrunedReason: `its template names no namespace, so the uninstall looks for it in ${newNamespace}`,
+    leftover: {
+      severity: "warning",
+      consequence: isClaim ? "The new claim starts empty" : "It stays beside the new one",
+      advice: `${advice}. Otherwise ${isClaim ? "copy its data, and " : ""}delete it by hand`,
+    },
+  };
 }

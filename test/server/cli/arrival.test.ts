@@ -3,8 +3,22 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
-import { type Commit, claim, config, type Manifest, print, run, setUp, summarizeReport, toLive } from "../../support/argoCommit.ts";
+import {
+  type Commit,
+  claim,
+  config,
+  createApplication,
+  createManifest,
+  type Json,
+  type Manifest,
+  print,
+  run,
+  setUp,
+  summarizeReport,
+  toLive,
+} from "../../support/argoCommit.ts";
 import { cli } from "../../support/cli.ts";
+import { checkFleet, createFleetCluster, writeFleet } from "../../support/fleet.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
 import { startSession } from "../../support/session.ts";
@@ -47,7 +61,9 @@ const savedInputs = "-f argo -f apps --live live/all.yaml --crds crds.yaml";
 
 test("a rule for a field manager stops an edit of another item of its list", async () => {
   const tree = readTree("ignored-list-hides-edit");
-  const expected = [expect.stringMatching(/^warning ignored-field: .*won't change containers\[main\]\.args.*covers the whole list/)];
+  const expected = [
+    expect.stringMatching(/^warning ignored-field: .*won't change containers\[main\]\.args.*argo\/indexer\.yaml:18.*covers the whole list/),
+  ];
   expect((await checkTree(tree, savedInputs)).findings.map(summarize)).toEqual(expected);
   expect(await listDiagnostics(tree, "apps/indexer/deployment.yaml")).toEqual(expected);
 });
@@ -68,6 +84,93 @@ test("no ignore rule is advised or offered while it would stop an edit", async (
   };
   expect(await describeAdvice(unedited)).toMatch(/^To keep the live value, add it to ignoreDifferences .*\[true\]$/);
   expect(await describeAdvice(edited)).toBe("Let your edit be applied first: an ignore rule would stop your edit too [false]");
+});
+
+describe("an ignore rule that matches nothing", () => {
+  test("is reported at its entry, and the advice at the field names the missing group", async () => {
+    const tree = readTree("ignore-rule-matches-nothing");
+    const warning = /^warning unmatched-ignore-rule: .*it has no group, unlike Deployment api\. Write group: apps$/;
+    const { findings } = await checkTree(tree, savedInputs);
+    expect(findings.map(summarize)).toEqual([expect.stringMatching(warning), expect.stringContaining("write group: apps in its entry")]);
+    expect(findings[0]).toMatchObject({ file: "argo/api.yaml", range: { start: { line: 18 } } });
+    expect(await listDiagnostics(tree, "argo/api.yaml")).toEqual([expect.stringMatching(warning)]);
+  });
+
+  const deployment = createManifest("apps/v1", "Deployment", "web", {});
+  const application = (entry: Json): Manifest => createApplication({ ignoreDifferences: [entry] });
+  const applicationSet = (entry: Json): Manifest =>
+    createManifest("argoproj.io/v1alpha1", "ApplicationSet", "all", {
+      spec: { generators: [{ list: { elements: [{}] } }], template: { metadata: { name: "shop" }, spec: application(entry).spec } },
+    });
+  const kustomization = (target: Json): Manifest =>
+    createManifest("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "apps", {
+      spec: { path: "./app", sourceRef: { kind: "GitRepository", name: "fleet" }, ignore: [{ paths: ["/spec/replicas"], target }] },
+    });
+
+  test.each<[string, Manifest, string | undefined]>([
+    ["a version in the group", application({ group: "apps/v1", kind: "Deployment" }), "Write group: apps"],
+    ["a resource name", application({ kind: "deployments" }), "Write group: apps and kind: Deployment"],
+    ["another name", application({ group: "apps", kind: "Deployment", name: "api" }), "it has the name api, unlike Deployment web"],
+    ["another kind", application({ group: "apps", kind: "StatefulSet" }), "Application shop deploys no StatefulSet"],
+    ["globs", application({ group: "*", kind: "*" }), undefined],
+    ["the destination's namespace", application({ group: "apps", kind: "Deployment", namespace: "shop" }), undefined],
+    ["a template's entry for another kind", applicationSet({ group: "apps", kind: "StatefulSet" }), undefined],
+    ["a template's entry for another name", applicationSet({ group: "apps", kind: "Deployment", name: "api" }), undefined],
+    ["a template's entry without the group", applicationSet({ kind: "Deployment" }), "Write group: apps"],
+    ["a Flux target without the group", kustomization({ kind: "Deployment", name: "w.*" }), undefined],
+    ["a Flux target with another name", kustomization({ kind: "Deployment", name: "we" }), "Write name: web"],
+  ])("%s", async (_, deployer, expected) => {
+    const tree = { ".git/HEAD": "", "deployer.yaml": print(deployer), "app/web.yaml": print(deployment) };
+    // The whole unit counts, even if only its declaration is checked.
+    const { findings } = await checkTree(tree, "-f deployer.yaml");
+    const messages = findings.flatMap(({ code, message }) => (code === "unmatched-ignore-rule" ? message : []));
+    expect(messages).toEqual(expected === undefined ? [] : [expect.stringContaining(expected)]);
+  });
+});
+
+describe("a file that no unit reads", () => {
+  const tree = readTree("undeployed-file");
+  const inShop = (manifest: Manifest): Manifest => ({ ...manifest, metadata: { ...manifest.metadata, namespace: "shop" } });
+  const [costs, older] = [inShop(config("costs")), inShop(config("older"))];
+  const { cluster } = setUp({ before: [], otherLiveObjects: [toLive(older)] });
+  const inTeamFolder = {
+    "apps/web.yaml": tree["apps/web.yaml"]?.replace("path: web", "path: team/web") ?? "",
+    "team/web/a.yaml": print(config("a")),
+  };
+
+  test.each<[string, string, Tree, string | undefined]>([
+    ["in a subfolder of a source", "apps/costs/new.yaml", {}, "Application root reads apps, but not its subfolders"],
+    ["beside a source", "team/costs/new.yaml", inTeamFolder, "no Application has its folder as a source"],
+    ["elsewhere", "costs/new.yaml", {}, undefined],
+    ["in a bootstrap folder", "apps/bootstrap/new.yaml", {}, undefined],
+    [
+      "with a configured manager",
+      "apps/costs/new.yaml",
+      { ".field-ownership.yaml": "paths: [{path: apps/costs/*, manager: ci}]" },
+      undefined,
+    ],
+  ])("%s", async (_, file, otherFiles, reason) => {
+    const files = { ...tree, ...otherFiles, [file]: print(costs) };
+    const { stdout } = await cli("check -R -f . -o json", { cwd: folderWith(files).root, client: cluster });
+    const { findings, units }: JsonReport = JSON.parse(stdout);
+    const expected = reason === undefined ? [] : [expect.stringContaining(`undeployed-file: Nothing deploys this file: ${reason}`)];
+    expect(findings.filter(({ code }) => code === "undeployed-file").map(summarize)).toEqual(expected);
+    expect((await listDiagnostics(files, file, { cluster })).filter((line) => line.includes("undeployed"))).toEqual(expected);
+    const planned = units.flatMap(({ objects }) => objects).find(({ object }) => object.name === "costs");
+    expect(planned?.action).toBe(reason === undefined ? "create" : "outOfScope");
+  });
+
+  test("has no diff", async () => {
+    const cwd = folderWith({ ...tree, "apps/costs/new.yaml": print(costs) }).root;
+    expect((await cli("diff -R -f apps/costs", { cwd, client: cluster })).stdout).not.toContain("+kind: ConfigMap");
+  });
+
+  test("is not reported if kubectl has applied its neighbour", async () => {
+    const files = { ...tree, "apps/costs/new.yaml": print(costs), "apps/costs/older.yaml": print(older) };
+    const { stdout } = await cli("check -R -f . -o json", { cwd: folderWith(files).root, client: cluster });
+    expect(stdout).toContain("costs");
+    expect(stdout).not.toContain("undeployed");
+  });
 });
 
 describe("an object that is not pruned", () => {
@@ -116,6 +219,21 @@ function stubHelm(template: string, manifest: Manifest): string {
   onTestFinished(() => void vi.unstubAllEnvs());
   return folder;
 }
+
+test.each([
+  [{}, /^warning removes-object: .*won't delete PersistentVolumeClaim shop\/data.*The new claim starts empty/, 0],
+  [{ namespace: "flux-system" }, /^warning removes-object: Data loss: .*will delete PersistentVolumeClaim shop\/data/, 1],
+])("a release that moves deletes its old claim only if the template names a namespace: %j", async (metadata, expected, deletions) => {
+  const helmPath = stubHelm("pvc.yaml", { ...claim(), metadata: { name: "data", ...metadata } });
+  const edits = { "apps/base/shop/release.yaml": ["storageNamespace", "targetNamespace"] } as const;
+  const { findings, changes } = await checkFleet("release-reinstall", edits, { path: helmPath });
+  expect(findings).toContainEqual(expect.stringMatching(expected));
+  expect(findings).toContainEqual(expect.stringMatching(/reinstalls-release: .*without the data of PersistentVolumeClaim shop\/data/));
+  expect(changes.filter((change) => change.includes("delete PersistentVolumeClaim"))).toHaveLength(deletions);
+  const { cwd, liveObjects } = writeFleet("release-reinstall", edits);
+  const diagnostics = await listDiagnostics(readTree(cwd), "charts/shop/templates/pvc.yaml", { cluster: createFleetCluster(liveObjects) });
+  expect(diagnostics).toContainEqual(expect.stringMatching(expected));
+});
 
 test.each([
   ["a value", config("a", "RANDOM"), "warning random-value"],

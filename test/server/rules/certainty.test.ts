@@ -49,8 +49,8 @@ const ofText = [
 const ofValues = ["being-deleted", "controlled-object", "null-value", "partial-key", "reinstalls-release", "stale-resource-version"];
 /** Rules about tracking labels and annotations. They need neither managedFields nor a schema. */
 const ofTracking = ["release-ownership", "shared-object"];
-/** Rules about the namespace of an absent object, and about an unknown kind. */
-const ofPlace = ["namespace-missing", "namespace-terminating"];
+/** Rules about the namespace or file of an absent object, and about an unknown kind. */
+const ofPlace = ["namespace-missing", "namespace-terminating", "undeployed-file"];
 
 interface Situation {
   readonly title: string;
@@ -73,7 +73,7 @@ const situations: readonly Situation[] = [
     speak: ofText.filter((code) => code !== "crd-list-type"),
   },
   { title: "the workspace is not trusted", change: () => ({ live: { state: "untrusted", message: "why" } }), speak: ofText },
-  { title: "cluster access is off", change: () => ({ live: { state: "off", message: "why" } }), speak: ofText },
+  { title: "cluster access is off", change: () => ({ live: { state: "off", message: "why" } }), speak: [...ofText, "undeployed-file"] },
   {
     title: "the live object is stale",
     change: ({ live }) => (live.state === "live" ? { live: { ...live, stale: { state: "unreachable", message: "why" } } } : undefined),
