@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import { agreeToConnect, chooseInMenu, open, row, squiggles, statusItem, workspaceFile } from "./editor.ts";
+import { firstFixSteps } from "./firstFixes.ts";
 import { leaveToOwnerSteps } from "./leaveToOwner.ts";
 import { click, picture, press, shows, textsOf, type } from "./page.ts";
 import { lens, openPreview, showsInPreview } from "./preview.ts";
@@ -72,4 +73,5 @@ export const run: () => Promise<void> = suite({
   },
 
   ...leaveToOwnerSteps,
+  ...firstFixSteps,
 });

@@ -1,0 +1,73 @@
+/** First fixes that must finish their job, as steps of a suite that is connected and has kubectl on its PATH. */
+import assert from "node:assert/strict";
+import { exec } from "node:child_process";
+import { promisify } from "node:util";
+import * as vscode from "vscode";
+import { findings, open, openQuickFixes, settle, statusItem, workspaceFile, writeFile } from "./editor.ts";
+import { picture, press, shows } from "./page.ts";
+import { eventually, type Tests } from "./suite.ts";
+
+const run = async (command: string): Promise<string> => (await promisify(exec)(command, { cwd: workspaceFile("first").fsPath })).stdout;
+
+function patch(resource: string, manager: string, path: string, value: unknown): Promise<string> {
+  return run(`kubectl patch ${resource} --field-manager=${manager} --type=json -p '${JSON.stringify([{ op: "add", path, value }])}'`);
+}
+
+const webhook = (name: string): string => `apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: ${name}
+webhooks:
+  - name: ${name}.example.test
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    clientConfig:
+      caBundle: Cg==
+      service: {name: web, namespace: default}
+`;
+
+async function takeFirstFix(document: vscode.TextDocument, text: string, title: string, name: string): Promise<void> {
+  const { version } = document;
+  await eventually("a finding", () => findings(document).length > 0);
+  await openQuickFixes(document, text, title);
+  await picture(`first-${name}-menu`);
+  await press("Enter");
+  await eventually("the edit", () => document.version > version);
+  await document.save();
+  await settle(document);
+  await picture(`first-${name}-edited`);
+  await vscode.commands.executeCommand("notifications.clearAll");
+}
+
+const expectNoFinding = (document: vscode.TextDocument): Promise<void> =>
+  eventually("no finding", () => assert.deepEqual(findings(document), []));
+
+export const firstFixSteps: Tests = {
+  "the first fix of an export cleans both objects, and the second apply keeps the autoscaler's count": async () => {
+    await writeFile("first/portal.yaml", "");
+    const autoscale = (count: number) => patch("deployment/portal --subresource=scale", "kube-controller-manager", "/spec/replicas", count);
+    await run("kubectl create deployment portal --image=example.org/portal:3 --port 8080 && kubectl expose deployment portal --port 80");
+    await autoscale(7);
+    await writeFile("first/portal.yaml", await run("kubectl get deployment,service portal -o yaml"));
+    const document = await open("first/portal.yaml");
+    // The hints come before the live objects, whose arrival would cancel the request for the menu.
+    await shows(statusItem, "no change");
+    await takeFirstFix(document, "creationTimestamp", "Turn the file into a manifest", "export");
+    await run("kubectl apply -f portal.yaml");
+    await autoscale(11);
+    assert.equal(await run("kubectl apply -f portal.yaml >&2 && kubectl get deployment/portal -o jsonpath={.spec.replicas}"), "11");
+  },
+
+  "after two fixes, the command on the clipboard keeps both certificate authorities": async () => {
+    const names = ["one", "two"];
+    await writeFile("first/hooks.yaml", names.map(webhook).join("---\n"));
+    await run("kubectl apply -f hooks.yaml");
+    for (const name of names)
+      await patch(`validatingwebhookconfiguration/${name}`, "cert-manager-cainjector", "/webhooks/0/clientConfig/caBundle", "Y2E=");
+    const document = await open("first/hooks.yaml");
+    for (const name of names) await takeFirstFix(document, "caBundle", "and copy the command to run first", `command-${name}`);
+    await run(await vscode.env.clipboard.readText());
+    await expectNoFinding(document);
+    assert.equal(await run("kubectl apply -f hooks.yaml -o 'jsonpath={.items[*].webhooks[0].clientConfig.caBundle}'"), "Y2E= Y2E=");
+  },
+};
