@@ -136,6 +136,13 @@ export interface HelmCapabilities {
   readonly kubeVersion?: string;
   /** The served group-versions and kinds, such as "apps/v1" and "apps/v1/Deployment". */
   readonly apiVersions?: readonly string[];
+  readonly helm?: DeployersHelm | undefined;
+}
+
+/** The Helm that a controller renders with. */
+export interface DeployersHelm {
+  readonly tool: string;
+  readonly major: number;
 }
 
 /** A Helm release, as named in its objects' tracking annotations. */

@@ -19,6 +19,7 @@ import { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "../fil
 import { unservedApiAnswer } from "../render/helm/lookups.ts";
 import { isUnserved, readLookup } from "./chartLookups.ts";
 import type { ClusterAccess } from "./clusters.ts";
+import { createDeployersHelmFinder } from "./deployersHelm.ts";
 import { belongsToRelease } from "./inventories.ts";
 import { describeRelease } from "./releases.ts";
 
@@ -62,6 +63,8 @@ export function createChartTargets({
   clusters,
   given,
 }: ChartTargetsOptions): ChartClusterLookup & LastReleaseReader & ReleasePrefetcher {
+  const findHelm = createDeployersHelmFinder(files);
+
   function resolveTarget(unit: ApplyUnit): { readonly target: ClusterTarget; loadCluster: ClusterAccess["loadAllowed"] } {
     const entryPath = getUnitEntryFile(unit);
     const rules = (unit.source.kind === "chart" ? unit.source.release.rules : undefined) ?? files.getRules(entryPath);
@@ -80,6 +83,7 @@ export function createChartTargets({
     return {
       ...capabilities,
       ...given,
+      ...(unit.deployer && { helm: await findHelm(unit.deployer, target, await loadCluster()) }),
       ...(given?.apiVersions && { apiVersions: [...(capabilities.apiVersions ?? []), ...given.apiVersions] }),
     };
   }

@@ -28,7 +28,7 @@ export interface RenderContext {
   readonly sources?: RemoteSourceResolver;
   /** The results of kustomize that the renderers of several revisions share. */
   readonly sharedOutputs?: SharedKustomizeOutputs;
-  /** Fetches the target cluster's version and API versions. Called only for a chart that depends on them. */
+  /** Fetches the target cluster's version and API versions. Called only for a chart that depends on them, or that a controller may render. */
   readonly capabilities?: () => Promise<HelmCapabilities>;
   /** Reads the last Helm release with its values, if the user allows that. Called only for an upgrade that reuses those values. */
   readonly readLastRelease?: (release: HelmRelease) => Promise<StoredRelease | undefined>;

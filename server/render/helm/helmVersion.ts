@@ -1,16 +1,11 @@
 /** Chooses the Helm that renders a chart, and finds out its major version. Helm 3 and 4 render some templates differently. */
 import path from "node:path";
 import type { UnknownTemplateInput } from "../../../shared/ownership/renderFacts.ts";
+import type { DeployersHelm } from "../../cluster/ports.ts";
 import { createLruCache } from "../../common/lruCache.ts";
 import { findProgramOutsideRoots } from "../../files/findProgram.ts";
 import { findTool, type Tool, toolPathEnvVariables } from "../../files/findTool.ts";
 import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
-
-/** The Helm that a controller renders with. */
-export interface DeployersHelm {
-  readonly tool: string;
-  readonly major: number;
-}
 
 /** The program that stands in for the usual one, or else the input that is unknown because none has the deployer's major version. */
 export type HelmChoice = { readonly program?: string; readonly mismatch?: Pick<UnknownTemplateInput, "name" | "nextStep"> };

@@ -14,12 +14,13 @@ import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, l
 import { type ChartFile, createChartReader, getChartFileText } from "./chartFiles.ts";
 import { readChartMetadata } from "./dependencies.ts";
 import { listFieldSwitches } from "./fieldSwitches.ts";
-import { findHelmMajor } from "./helmVersion.ts";
+import { chooseHelm, findHelmMajor } from "./helmVersion.ts";
 import { dependsOnOperation } from "./inputTexts.ts";
 import { createTemplateSourceLocator } from "./locator.ts";
 import { type LookupReader, type LookupResolution, resolveLookups } from "./lookups.ts";
 import { type ReleaseManifest, renderManifest, runAlongsideFirstHelmRun } from "./manifest.ts";
 import type { HelmInputs, HelmRunner } from "./model.ts";
+import { markNullDependentFields } from "./nullDefaults.ts";
 import type { Release } from "./release.ts";
 import { runHelm } from "./runHelm.ts";
 import { addStoredValues } from "./storedValues.ts";
@@ -65,7 +66,9 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
       .update(JSON.stringify(inputs.lookups?.edits ?? []))
       .digest("base64");
     const run: HelmRunner = (changes) => runHelm(inputs, changes, options);
-    const manifestPromise = getOrComputeByDigest(manifestCache, key, digest, () => renderManifest(inputs, run));
+    const manifestPromise = getOrComputeByDigest(manifestCache, key, digest, async () =>
+      markNullDependentFields(await renderManifest(inputs, run), inputs, options),
+    );
     const objectsPromise =
       options.trace === "objects"
         ? manifestPromise.then((manifest) => locateObjects(manifest, inputs, []))
@@ -115,10 +118,13 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         mayReuseValues = storedValuesFacts.storedValues === "unread" && options.isHelmCommand !== false;
         const { file, range } = chart.declaredAt;
         if (!options.trusted) throw new RenderError("kubectl", "a chart needs helm, which runs in trusted workspaces only", file, range);
-        const capabilities = await resolveCapabilities(loadedInputs, options.capabilities);
+        const mayBeDeployed = release.deployer !== undefined || release.operation === "template";
+        const target = mayBeDeployed ? await options.capabilities?.() : undefined;
+        const helm = target?.helm && (await chooseHelm(target.helm, options));
+        const capabilities = await resolveCapabilities(loadedInputs, target ? async () => target : options.capabilities);
         const [rendering, helmMajor] = await Promise.all([
-          renderLoadedChart({ ...loadedInputs, capabilities }, options),
-          release.operation === "template" ? undefined : findHelmMajor(options),
+          renderLoadedChart({ ...loadedInputs, capabilities, release: { ...release, ...(helm && { helm }) } }, options),
+          release.operation === "template" || helm !== undefined ? undefined : findHelmMajor(options),
         ]);
         return {
           ...rendering,

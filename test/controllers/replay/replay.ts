@@ -20,11 +20,13 @@ export async function replay(outcome: Outcome, renderers: Renderers): Promise<Co
 
 /**
  * A stand-in for helm or kubectl that prints what the real one printed for the same arguments, files and input. Equal calls are numbered,
- * because a chart with random values is rendered twice. With `real`, it records.
+ * because a chart with random values is rendered twice. With `real`, it records. A version that was not recorded is unknown.
  */
 function printStandIn(store: string, real: string | undefined): string {
   const onMissing =
-    real === undefined ? `touch "${store}/missing"; exit 1` : `"${real}" "$@" <"$input" >"$call.out" 2>"$call.err"; echo $? >"$call.code"`;
+    real === undefined
+      ? `[ "$1" = version ] || touch "${store}/missing"; exit 1`
+      : `"${real}" "$@" <"$input" >"$call.out" 2>"$call.err"; echo $? >"$call.code"`;
   return `#!/bin/sh
 PATH=/usr/bin:/bin
 input="${store}/input.$$"
