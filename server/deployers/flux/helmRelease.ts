@@ -102,7 +102,7 @@ function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
 }
 
 const preventUninstallAdvice =
-  'To keep it: undo this, set suspend: true in the HelmRelease, let Flux apply that, then remove it. "helm.sh/resource-policy: keep" helps only if the release renders it, by values or postRenderers';
+  'To keep it: undo this, set suspend: true in the HelmRelease, let Flux apply that, then remove it. The whole release stays installed, without Flux. "helm.sh/resource-policy: keep" helps only if the release renders it, by values or postRenderers';
 
 /** Helm resolves every kind before it writes. It goes on after a refused write, but then deletes nothing. */
 function getEffectOfFailure(failure: ApplyStep, step: ApplyStep): "stopped" | undefined {
