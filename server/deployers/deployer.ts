@@ -153,8 +153,8 @@ export interface UnitDecision {
   readonly isChartEditable?: boolean;
   /** Set if the release takes such a chart as it was packaged for the last one, because its version is the same. */
   readonly reusesChart?: true;
-  /** The objects whose drift the deployer corrects even though it starts nothing. */
-  readonly restoredObjects?: readonly ObjectKey[];
+  /** For a release that starts nothing: the objects that it has deployed, whether it corrects their drift, and how to make it do so. */
+  readonly drift?: { readonly deployedObjects: readonly ObjectKey[]; readonly isCorrected: boolean; readonly advice: string };
 }
 
 export interface ComparedUnitResult extends StepPredictions {

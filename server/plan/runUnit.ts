@@ -6,6 +6,7 @@ import { findDeployer } from "../deployers/registry.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings, UnitFinding } from "../model/plan.ts";
 import { deferredApply } from "../rules/deferredApply.ts";
 import { reinstallsRelease } from "../rules/reinstallsRelease.ts";
+import type { UnitFindingDraft } from "../units/unitFindingDraft.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import { deferChange, isCertainFailure, isDeferred, markUncertain } from "./fate.ts";
 import { willUnitFail } from "./summary.ts";
@@ -37,34 +38,58 @@ function rest(unit: PredictedUnit, decision: UnitDecision, settings: RuleSetting
     if (isDriftCorrected(decision, object)) return object;
     return deferChange(object, decision.cause === "suspended" ? "suspended" : "not-started");
   });
-  const isRoutine = decision.cause === "unchanged";
-  const losesEdit = listUnreleasedEdits({ decision, objects }).length > 0;
-  const finding = createUnitFinding(
-    {
-      rule: deferredApply,
-      ...unit.unit.declaredAt,
-      verdict: "note",
-      detail: `${isRoutine ? `No upgrade of ${unit.unit.name} starts` : `Nothing of ${unit.unit.name} is applied`}: ${decision.reason}`,
-      advice: decision.nextStep,
-      ...((losesEdit || (decision.action === "blocked" && decision.cause !== "waiting")) && { severity: "warning" }),
-    },
-    settings,
+  const drafts = explainRest(unit.unit.name, decision, objects);
+  const findings = drafts.flatMap(
+    (draft) => createUnitFinding({ rule: deferredApply, ...unit.unit.declaredAt, verdict: "note", ...draft }, settings) ?? [],
   );
-  const isWorthSaying = finding !== undefined && (!isRoutine || objects.some((object) => isDeferred(object) && object.hook === undefined));
   const otherFindings = unit.findings.filter(({ code }) => code !== deferredApply.code);
-  return { ...unit, decision, objects, findings: isWorthSaying ? [finding, ...otherFindings] : otherFindings };
+  return { ...unit, decision, objects, findings: [...findings, ...otherFindings] };
+}
+
+/** Says why the changes wait. It is a warning if they will not arrive until somebody acts. */
+function explainRest(
+  name: string,
+  decision: UnitDecision,
+  objects: readonly PlannedObject[],
+): readonly Pick<UnitFindingDraft, "detail" | "advice" | "severity">[] {
+  const { cause, action, reason, nextStep, drift } = decision;
+  const severityIf = (isWarning: boolean) => (isWarning ? ({ severity: "warning" } as const) : {});
+  if (cause !== "unchanged")
+    return [
+      { detail: `Nothing of ${name} is applied: ${reason}`, advice: nextStep, ...severityIf(action === "blocked" && cause !== "waiting") },
+    ];
+  const waiting = objects.filter((object) => isDeferred(object) && object.hook === undefined);
+  const missing = waiting.filter((object) => isMissing(decision, object));
+  const hasEdits = listUnreleasedEdits({ decision, objects }).length > 0;
+  const drafts = [];
+  if (hasEdits || waiting.length > missing.length) {
+    // What only other managers have changed needs no new chart version.
+    const advice = hasEdits || drift === undefined || drift.isCorrected ? nextStep : drift.advice;
+    drafts.push({ detail: `No upgrade of ${name} starts: ${reason}`, advice, ...severityIf(hasEdits) });
+  }
+  if (missing.length > 0) {
+    const names = formatList(missing.map(({ object }) => formatObjectKey(object)));
+    const detail = `${names} ${missing.length === 1 ? "is" : "are"} missing in the cluster, and no upgrade of ${name} starts to restore that`;
+    drafts.push({ detail, advice: drift?.advice, ...severityIf(true) });
+  }
+  return drafts;
 }
 
 /** The objects that wait for an upgrade, and whose difference no other field manager explains. It comes from an edit of the chart. */
 export function listUnreleasedEdits({ decision, objects }: Pick<Plan, "decision" | "objects">): readonly PlannedObject[] {
   if (decision?.cause !== "unchanged" || !decision.isChartEditable) return [];
-  return objects.filter((object) => isDeferred(object) && object.hook === undefined && object.otherWrites === undefined);
+  return objects.filter(
+    (object) => isDeferred(object) && object.hook === undefined && object.otherWrites === undefined && !isMissing(decision, object),
+  );
 }
 
-function isDriftCorrected({ restoredObjects }: UnitDecision, { action, object, hasCorrectedDrift }: PlannedObject): boolean {
-  if (restoredObjects === undefined) return false;
-  if (action === "create") return restoredObjects.some(({ kind, name }) => kind === object.kind && name === object.name);
-  return hasCorrectedDrift === true;
+/** Whether the release has deployed the object, and the cluster no longer has it. */
+function isMissing({ drift }: UnitDecision, { action, object }: PlannedObject): boolean {
+  return action === "create" && drift?.deployedObjects.some(({ kind, name }) => kind === object.kind && name === object.name) === true;
+}
+
+function isDriftCorrected(decision: UnitDecision, object: PlannedObject): boolean {
+  return decision.drift?.isCorrected === true && (isMissing(decision, object) || object.hasCorrectedDrift === true);
 }
 
 function decideOnFailedBuild(unit: PredictedUnit): PredictedUnit {

@@ -131,3 +131,30 @@ describe("a changed CRD in crds/", () => {
     expect(changes).toContain("shop: fail Widget one");
   });
 });
+
+describe("a release's own commit", () => {
+  const checkCase = (name: string, edits: Edits = {}) => checkFleet(name, edits, { path: tools, isFleet: false });
+
+  test("may lose a claim if the chart arrives before the value that keeps it", async () => {
+    const { changes, findings } = await checkCase("chart-before-values");
+    expect(changes).toContain("shop: replace PersistentVolumeClaim data (uncertain)");
+    expect(findings).toEqual([
+      expect.stringMatching(/Data loss: .* may delete PersistentVolumeClaim shop\/data: .*first add the new values/),
+    ]);
+  });
+
+  test("keeps a value that somebody set in the cluster", async () => {
+    const { stdout } = await (await checkCase("live-values-ignored")).run("diff");
+    expect(stdout.match(/^[-+] .*/gm)?.map((line) => line.replace(/ +/, ""))).toEqual([
+      ...["-tag: 1.0.1", "+tag: 1.1.0"],
+      ...["-image: registry.example.com/web:1.0.1", "+image: registry.example.com/web:1.1.0"],
+    ]);
+  });
+
+  test("does not restore an object that was deleted by hand", async () => {
+    const { findings } = await checkCase("deleted-by-hand");
+    expect(findings.filter((finding) => finding.includes("deferred-apply"))).toEqual([
+      expect.stringMatching(/^warning deferred-apply: Deployment .*scaler is missing in the cluster.*Set driftDetection.mode: enabled/),
+    ]);
+  });
+});

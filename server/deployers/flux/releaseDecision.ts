@@ -125,7 +125,11 @@ function decideUpgrade(manifest: Value, live: Value, chart: DecisionRequest["cha
       ? "To release changed templates, raise the version in Chart.yaml, or set reconcileStrategy: Revision"
       : "To upgrade now, run flux reconcile helmrelease with --force",
     isChartEditable: chart.isLocal,
-    ...(stringAt(manifest, "spec", "driftDetection", "mode") === "enabled" && { restoredObjects: readInventory(live) }),
+    drift: {
+      deployedObjects: readInventory(live),
+      isCorrected: stringAt(manifest, "spec", "driftDetection", "mode") === "enabled",
+      advice: "Set driftDetection.mode: enabled, or run flux reconcile helmrelease with --force",
+    },
   };
 }
 
