@@ -1,8 +1,10 @@
 /** Parses YAML into documents, fields and items that carry their source locations. */
+
 import path from "node:path";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { parseDocumentTrees, splitDocuments } from "../../shared/manifest/documents.ts";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
+import { fetchLfsAdvice, isLfsPointer } from "../../shared/manifest/gitLfs.ts";
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import { findKeyEntries } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
@@ -101,8 +103,9 @@ export function parseLocatedDocuments(text: string, location: TextLocation): rea
   });
 }
 
-/** The deployment unlocks such a file, so what it renders cannot be known. */
+/** The deployment may unlock or download such a file, so what it renders cannot be known. */
 export function refuseLockedFile(file: string, text: string): void {
+  if (isLfsPointer(text)) throw new RenderError("broken", `${path.basename(file)} is a Git LFS pointer`, file, undefined, fetchLfsAdvice);
   if (isLockedByGitCrypt(text)) throw new RenderError("encrypted", `${path.basename(file)} is encrypted with git-crypt`, file);
 }
 
