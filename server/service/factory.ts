@@ -63,7 +63,7 @@ export function openOwnershipService(options: WorkspaceOptions): OwnershipServic
       catalog: { ...catalog, env: { ...env, PATH: removeWorkspaceFromPath(repositoryRoots, env) } },
     });
   }
-  return createOwnershipService(openWorkspace({ ...options, disk, catalog }), { ...options, openRevisionWorkspace }, openRevisionWorkspace);
+  return createOwnershipService(openWorkspace({ ...options, disk, catalog }), { ...options, openRevisionWorkspace });
 }
 
 function openWorkspace({ disk, catalog, settings, trusted }: WorkspaceOptions) {

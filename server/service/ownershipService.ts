@@ -7,7 +7,6 @@ import { createStoredControllers } from "../commit/storedControllers.ts";
 import { getUnitOrdering } from "../commit/unitOrder.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import type { Revision } from "../files/revision.ts";
 import type { BaseOfChange, OwnershipService, Plan, PlanOptions, PredictedUnit } from "../model/plan.ts";
 import type { PlanningSession } from "../model/session.ts";
 import { isForOtherCluster } from "../plan/otherCluster.ts";
@@ -34,12 +33,7 @@ import { type FormerTexts, readCommittedVersions, readFormerTexts } from "./unit
 import type { UnitTree } from "./unitTree.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
 
-/** `openRevisionWorkspace` gives the same workspace as another revision has it. */
-export function createOwnershipService(
-  workspace: Workspace,
-  serviceOptions: ServiceOptions,
-  openRevisionWorkspace: (revision: Revision) => Workspace,
-): OwnershipService {
+export function createOwnershipService(workspace: Workspace, serviceOptions: ServiceOptions): OwnershipService {
   const { files } = workspace;
   const { cluster: loadCluster, trusted, flags = false } = serviceOptions;
   let clusterPromise: Promise<Cluster> | undefined;
@@ -96,7 +90,7 @@ export function createOwnershipService(
   }
 
   async function openBaseTree({ revision, inputs: baseInputs, only }: BaseOfChange, whole: boolean): Promise<UnitTree> {
-    const tree = openUnitTree(openRevisionWorkspace(revision), options);
+    const tree = planner.openRevision(revision);
     await addSelections(tree, await tree.selectUnits(baseInputs, only), whole);
     return tree;
   }
