@@ -6,29 +6,14 @@
 
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { createFileAnalyzer } from "../analysis/analysis.ts";
-import { createApplierResolver } from "../analysis/appliers.ts";
 import { createChangeEvents } from "../analysis/changeEvents.ts";
-import { createPlacementResolver } from "../analysis/placements.ts";
-import { createPruneAnalyzer } from "../analysis/pruning.ts";
 import { listObjectsAtRisk } from "../analysis/reinstalls.ts";
 import { listClassesOfGrowingClaims } from "../analysis/storageClasses.ts";
 import { createGraph, isSameJson } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
-import { createDocumentCache } from "../documents/documentCache.ts";
-import { createObjectHistory } from "../documents/history.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import { createOpenFiles } from "../documents/openFiles.ts";
-import { createTargetResolver, getClusterObjectId, getTargetId, type SessionConfig } from "../documents/targets.ts";
-import { readCommittedTexts } from "../files/gitHistory.ts";
-import { createChartTargets } from "../live/chartTargets.ts";
-import { createClusterAccess } from "../live/clusters.ts";
-import { createCrdLookup } from "../live/crds.ts";
-import { createInventoryLookup } from "../live/inventories.ts";
-import { createKindSchemaResolver } from "../live/kinds.ts";
-import { createLiveObjectStore } from "../live/liveStore.ts";
-import { createNamespaceChecker } from "../live/namespaces.ts";
+import type { SessionConfig } from "../documents/targets.ts";
 import { createLiveObjectListCache } from "../live/objectLists.ts";
-import { createHelmReleaseStore } from "../live/releases.ts";
 import type { Session, SessionOptions, UnitPlanner } from "../model/session.ts";
 import { createQueries } from "../queries/queries.ts";
 import { createDryRuns } from "../queries/verifications.ts";
@@ -36,8 +21,10 @@ import { createBuilds, extendAnalysisWithBuilds } from "../units/builds.ts";
 import { listChartCrds } from "../units/chartCrds.ts";
 import { fetchReleaseRevisions, listReleaseReads } from "../units/preflight.ts";
 import { listUnitFindings } from "../units/unitFindings.ts";
+import { discardClusterData, evictUnusedObjects, revalidateSchemas } from "./clusterData.ts";
 import { createOpenUnitPlacer } from "./placeOpenUnits.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
+import { createSessionState } from "./sessionState.ts";
 
 /** The interval at which the schemas of visible kinds are revalidated. */
 const schemaRevalidateIntervalMs = 30_000;
@@ -50,7 +37,6 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
   const {
     files: disk,
     now,
-    flags = false,
     applySetMode,
     debounceMs = 300,
     diskTimeoutMs = 1_000,
@@ -75,69 +61,15 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
   });
   const getConfig = (): SessionConfig => configInput.get();
 
-  const documentCache = createDocumentCache(graph, { recoversFromSyntaxErrors: keepsFresh, isBatch });
-  const crds = createCrdLookup(graph, disk, () => diskScanner.scan([]), options.earlierResults);
-  // A kind that was missing may have been installed, so reread live objects when schemas change.
-  const kinds = createKindSchemaResolver(graph, {
-    findWorkspaceCrdKind: crds.findCustomKind,
-    findKindAppliedEarlier: crds.findKindAppliedEarlier,
-    log,
-    isBatch,
+  const state = createSessionState(graph, options, {
+    getConfig,
+    clock,
+    scanDisk: () => diskScanner.scan([]),
     onSchemaChange: () => scheduleAllLiveReads(maxLiveAgeMs.view),
-  });
-  const targets = createTargetResolver(graph, { getSessionConfig: getConfig, isFromCliFlags: flags, clock });
-  const openFiles = createOpenFiles(graph, disk, targets);
-  const clusters = createClusterAccess(options);
-  options.renderings?.setChartClusterLookup?.(createChartTargets({ files: disk, targets, clusters, given: options.capabilities }));
-  const liveStore = createLiveObjectStore(graph, {
-    files: disk,
-    kinds,
-    loadCluster: clusters.loadClient,
-    getSessionConfig: getConfig,
-    now,
-    clock,
-    log,
-  });
-  const namespaces = createNamespaceChecker(graph, {
-    live: liveStore,
-    cluster: () => clusters.loadClient?.(),
-    now,
-    clock,
-    log,
-    scanWorkspace: crds.scanWorkspace,
-  });
-  const objectHistory = createObjectHistory(graph, documentCache, (file) => {
-    const { trusted, folders } = getConfig();
-    const roots = folders.map((folder) => folder.path);
-    return trusted ? readCommittedTexts(file, roots, process.env) : undefined;
-  });
-  // A namespace from settings or `.field-ownership.yaml` is only a default. Only the `-n` flag can conflict with an object's own namespace.
-  const namespaceFlag = flags && options.allowsAnyNamespace !== true ? options.settings["cluster.namespace"] || undefined : undefined;
-  const releases = createHelmReleaseStore(graph, {
-    given: options.released ?? "",
-    upgradeFlags: options.upgradeFlags,
-    live: liveStore,
-    cluster: clusters.loadAllowed,
-    listOpenObjects: openFiles.listObjectKeys,
-  });
-  const placements = createPlacementResolver(graph, {
-    live: liveStore,
-    documentCache,
-    files: disk,
-    listOpenFiles: openFiles.listAll,
-    cluster: clusters.loadAllowed,
-    runsHere: options.runsHere === true,
-  });
-  const applierResolver = createApplierResolver(graph, { placements, live: liveStore, kinds, releases, documentCache });
-  const inventories = createInventoryLookup(graph, { live: liveStore, releases, cluster: clusters.loadAllowed, now });
-  const pruning = createPruneAnalyzer(graph, {
-    live: liveStore,
-    inventories,
-    documentCache,
-    placements,
     renderUnit: (file, deployer) => builds.appliedBy(file, deployer),
   });
-  const snapshotSources = {
+  const { snapshotSources, targets, openFiles, clusters, inventories } = state;
+  const {
     live: liveStore,
     kinds,
     documentCache,
@@ -146,11 +78,8 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     namespaces,
     pruning,
     crds,
-    history: objectHistory,
     releases,
-    namespaceFlag,
-    clock,
-  };
+  } = snapshotSources;
   // Memoized, because thousands of files may filter the same list.
   const withoutPartialBuilds = memoize((files: readonly OpenFile[]) => files.filter((file) => !builds.isPartial(file)));
   const analysis = createFileAnalyzer(graph, {
@@ -266,7 +195,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
   /** Handles a settings or file change that points an open file at another cluster. */
   function handleClusterTargetChange(): void {
     if (!openFiles.haveTargetsChanged()) return;
-    evictUnusedObjects();
+    evictUnusedObjects(state);
     scheduleChartRender();
     scheduleAllLiveReads(maxLiveAgeMs.view);
   }
@@ -276,27 +205,8 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     if (openFiles.listAll().some(({ unit }) => unit?.source.kind === "chart")) scheduleRender();
   }
 
-  /** Evicts cached objects that no open file refers to. */
-  function evictUnusedObjects(): void {
-    const objects = openFiles.listObjectKeys();
-    const usedObjectIds = new Set(
-      [...objects, ...openFiles.listAll().flatMap(pruning.listPruneCandidates)].map(({ target, key }) => getClusterObjectId(target, key)),
-    );
-    namespaces.evictAllExcept(objects);
-    releases.evictAllExcept(usedObjectIds);
-    liveStore.evictAllExcept(usedObjectIds);
-  }
-
-  /** Revalidates the schemas of visible files, since a CRD can change without any object changing. */
-  function revalidateSchemas(): void {
-    const visibleFiles = openFiles.listAll().filter(isVisible);
-    const hasKind = ({ parts }: OpenFile, kind: string): boolean =>
-      parts.some(({ summary }) => summary?.objects.some(({ key }) => key.kind === kind));
-    kinds.refetchSchemasInUse((target, kind) =>
-      visibleFiles.some((file) => getTargetId(file.target) === getTargetId(target) && hasKind(file, kind)),
-    );
-  }
-  const revalidateTimer = keepsFresh ? setInterval(revalidateSchemas, schemaRevalidateIntervalMs) : undefined;
+  const revalidateVisibleSchemas = (): void => revalidateSchemas(state, openFiles.listAll().filter(isVisible));
+  const revalidateTimer = keepsFresh ? setInterval(revalidateVisibleSchemas, schemaRevalidateIntervalMs) : undefined;
 
   /** Allows an immediate retry of failed clusters, since the user may have signed in. */
   async function resetClusterBackoff(): Promise<void> {
@@ -305,12 +215,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
 
   /** Discards all cluster data after the target changed or access was revoked. */
   function resetClusterData(): void {
-    kinds.clear();
-    applierResolver.reset();
-    namespaces.evictAllExcept([]);
-    releases.evictAllExcept(new Set());
-    inventories.clear();
-    liveStore.evictAllExcept(new Set());
+    discardClusterData(state);
     scheduleChartRender();
     scheduleAllLiveReads(maxLiveAgeMs.save);
   }
@@ -379,7 +284,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
       openFiles.remove(uri);
       applierResolver.onFileClosed(file, openFiles.listAll());
       analysis.onFileClosed();
-      evictUnusedObjects();
+      evictUnusedObjects(state);
     },
     setVisible(uris) {
       visibleUris = new Set(uris);
@@ -463,7 +368,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
       if (file !== undefined) await analysisWithBuilds.bringUpToDate(file);
     },
     refresh() {
-      void resetClusterBackoff().then(revalidateSchemas);
+      void resetClusterBackoff().then(revalidateVisibleSchemas);
       this.filesChanged();
       scheduleAllLiveReads(maxLiveAgeMs.save);
     },
