@@ -4,7 +4,7 @@
  */
 import { type DocumentCache, isComparedWithLive, toNamespaceId } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
-import { getObjectId } from "../documents/targets.ts";
+import { getVersionedId } from "../documents/targets.ts";
 
 export interface ApplySet {
   /** Duplicate objects, keyed by analyzed document and then by object index. */
@@ -153,7 +153,7 @@ function getIdInApplySet({ role, uri, target }: OpenFile, { id, key }: ObjectSum
   const applyScope = isInKustomization ? role.listedBy : areFilesAppliedTogether ? "" : uri;
   // An object without a namespace gets the namespace of its file's target.
   const namespacedId =
-    key.namespace !== undefined || target.namespace === undefined ? id : getObjectId({ ...key, namespace: target.namespace });
+    key.namespace !== undefined || target.namespace === undefined ? id : getVersionedId({ ...key, namespace: target.namespace });
   return `${applyScope}\n${namespacedId}`;
 }
 

@@ -5,7 +5,7 @@ import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { startsNothing } from "../deployers/deployer.ts";
-import { getGroupKind } from "../deployers/inventory.ts";
+import { getObjectId, type ObjectId } from "../deployers/objectId.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { Gap, Plan, PlannedObject, PredictedUnit } from "../model/plan.ts";
 import { isCertainFailure, isDeferred, isUncertain, markUncertain } from "../plan/fate.ts";
@@ -41,7 +41,7 @@ export function resolveMovedObjects(plans: readonly PredictedUnit[], order: Unit
   const replacements = new Map<PlannedObject, PlannedObject | undefined>();
 
   for (const origin of plans) {
-    const movesById = new Map<string, Move>();
+    const movesById = new Map<ObjectId, Move>();
     const removals = origin.objects.filter((object) => object.removal !== undefined && !isDeferred(object));
     const removalsById = new Map(removals.map((removed) => [getObjectId(removed.object), removed]));
     /** An object that goes with its owner shares the owner's fate, unless the owner is deleted for good. */
@@ -126,14 +126,9 @@ function planArrival(object: PlannedObject, { outcome }: Move): PlannedObject {
 }
 
 /** A chart's object may lack the namespace that an inventory names. */
-export function getObjectIdInPlan({ unit: { source } }: Plan, { object, live }: PlannedObject): string {
+export function getObjectIdInPlan({ unit: { source } }: Plan, { object, live }: PlannedObject): ObjectId {
   const readNamespace =
     live !== undefined && "source" in live && live.source.from === "cluster" ? { namespace: live.source.namespace } : undefined;
   const releaseNamespace = source.kind === "chart" ? source.release.namespace : undefined;
   return getObjectId({ ...object, ...(readNamespace ?? { namespace: object.namespace ?? releaseNamespace }) });
-}
-
-export function getObjectId(key: ObjectKey): string {
-  const isClusterScoped = key.kind === "Namespace" || key.kind === "CustomResourceDefinition" || key.kind === "PersistentVolume";
-  return [getGroupKind(key), isClusterScoped ? "" : (key.namespace ?? ""), key.name].join("\n");
 }

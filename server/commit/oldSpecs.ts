@@ -2,15 +2,17 @@
  * A controller reacts to a new revision by itself, and can do so before its parent has applied its new spec. It then deploys the new files
  * with the old spec, and deletes what that combination lacks. Only the data that this loses is reported, since the next run restores the rest.
  */
+
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { isDeferred } from "../plan/fate.ts";
 import { runUnit } from "../plan/runUnit.ts";
 import { removesObject } from "../rules/removesObject.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import type { PredictWithLiveSpec } from "./model.ts";
-import { getObjectId, getObjectIdInPlan } from "./movedObjects.ts";
+import { getObjectIdInPlan } from "./movedObjects.ts";
 import { isSameSpec } from "./storedControllers.ts";
 import { createUnitOrder, describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 

@@ -1,10 +1,12 @@
 /** A failure that only the live object causes does not happen if another unit of the commit deletes that object first. */
+
 import { groupBy } from "../common/groupBy.ts";
 import { startsNothing } from "../deployers/deployer.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../model/plan.ts";
 import { isCertainFailure, isDeferred, markUnknown } from "../plan/fate.ts";
 import { deferredApply } from "../rules/deferredApply.ts";
-import { getObjectId, getObjectIdInPlan } from "./movedObjects.ts";
+import { getObjectIdInPlan } from "./movedObjects.ts";
 import { createUnitOrder, describeUnit } from "./unitOrder.ts";
 
 /** Withdraws the predictions of such failures. `runs` hold the deletions that really happen. Undefined if there is no such failure. */

@@ -21,7 +21,7 @@ import { createWeightedLruCache, type LruCache } from "../common/lruCache.ts";
 import type { FileRole } from "../files/files.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
 import type { DocumentSummary, LastValidParse, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
-import { getObjectId } from "./targets.ts";
+import { getVersionedId } from "./targets.ts";
 import {
   findLastEditedLine,
   hasUnparsedRanges,
@@ -255,7 +255,7 @@ function summarizeObject(object: ManifestObject): ObjectSummary {
     helmEvents?.startsWith("test") === true || stringAt(value, "metadata", "annotations", "argocd.argoproj.io/hook") === "Skip";
   return {
     key,
-    id: getObjectId(key),
+    id: getVersionedId(key),
     directives,
     namelessReason: explainMissingName(placeholder, name, generateName),
     ...(hookDescription !== undefined && { hook: { description: hookDescription, isForHelm: helmEvents !== undefined, isNeverDeployed } }),

@@ -138,11 +138,11 @@ export function getTargetId({ kubeconfig, context, namespace, chosenBy, insteadO
 
 /** Identifies an object across clusters. */
 export function getClusterObjectId(target: ClusterTarget, key: ObjectKey): string {
-  return `${getTargetId(target)}\n${getObjectId(key)}`;
+  return `${getTargetId(target)}\n${getVersionedId(key)}`;
 }
 
-/** Identifies an object within one cluster. */
-export function getObjectId({ apiVersion, kind, namespace, name }: ObjectKey): string {
+/** Identifies an object in one API version. Its fields differ between versions, so what is read or cached has this ID. */
+export function getVersionedId({ apiVersion, kind, namespace, name }: ObjectKey): string {
   return [apiVersion, kind, namespace ?? "", name].join("\n");
 }
 

@@ -3,7 +3,7 @@
 import { formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { getObjectId } from "../documents/targets.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import { toolPathEnvVariables } from "../files/findTool.ts";
 import type { Gap, Plan, PlannedObject, PlanOptions, UnitFinding } from "../model/plan.ts";
 import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../render/model.ts";

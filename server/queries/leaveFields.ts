@@ -13,8 +13,8 @@ import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../
 import { listObjectFindings, listObjects } from "../analysis/fileObjects.ts";
 import { rangesTouch } from "../analysis/locations.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import { getObjectId } from "../documents/targets.ts";
 import { dropField } from "../fixes/dropField.ts";
 import { keepsWritingField, mayKeepWritingField } from "../fixes/leaveField.ts";
 import { fitTextIntoTitle } from "../fixes/titles.ts";

@@ -1,7 +1,7 @@
 /** The findings about objects that an open file shows. */
 import { listObjectFindings } from "../analysis/fileObjects.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import { getObjectId } from "../documents/targets.ts";
 import type { Plan } from "../model/plan.ts";
 import type { LocatedFinding } from "../model/session.ts";
 import { wordFinding } from "../plan/toPlan.ts";

@@ -5,8 +5,8 @@ import { hasLiveObjects, type SnapshotDependencies } from "../analysis/snapshots
 import { listUnitAndAncestors } from "../catalog/unitFinder.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import { isSameTrackingOwner } from "../deployers/deployer.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import { deployers, findDeployer } from "../deployers/registry.ts";
-import { getObjectId } from "../documents/targets.ts";
 import type { RenderProblem, RequiredObject } from "../render/model.ts";
 import { withoutCertainty } from "../render/refusals.ts";
 import type { UnitBuild } from "./builds.ts";

@@ -2,7 +2,7 @@
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { RenderFacts } from "../../shared/ownership/renderFacts.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import { getObjectId } from "../documents/targets.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import { installsCrds } from "../render/helm/release.ts";
 
 /** Returns the render facts by object id, omitting objects that have none. Errors of the whole unit are attached to its first object. */

@@ -98,7 +98,7 @@ function assertNoDuplicateObjects(objects: readonly TransformedObject[]): void {
   const filesByObjectId = new Map<string, string>();
   for (const { value, sources } of objects) {
     const { file = "" } = sources.get("") ?? {};
-    const [id, name] = [getObjectId(value), `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`];
+    const [id, name] = [getResourceId(value), `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`];
     const earlierFile = filesByObjectId.get(id);
     if (earlierFile !== undefined) {
       const locationText =
@@ -113,7 +113,7 @@ function assertNoDuplicateObjects(objects: readonly TransformedObject[]): void {
 }
 
 /** To kustomize, two versions of an object are two objects, and no namespace is the same as `default`. */
-function getObjectId(object: Value): string {
+function getResourceId(object: Value): string {
   const namespace = isClusterScoped(object) ? "" : stringAt(object, "metadata", "namespace") || "default";
   return [stringAt(object, "apiVersion"), stringAt(object, "kind"), namespace, stringAt(object, "metadata", "name")].join(" ");
 }

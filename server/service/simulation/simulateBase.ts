@@ -9,7 +9,7 @@ import { getOrCompute, groupByEachKey } from "../../common/maps.ts";
 import { createAppliedStatus } from "../../deployers/appliedState.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { isOwnedBy, toControllerObject } from "../../deployers/deployer.ts";
-import { getGroupKind } from "../../deployers/inventory.ts";
+import { getObjectId } from "../../deployers/objectId.ts";
 import { findDestination, findObjectGenerator } from "../../deployers/registry.ts";
 import { toWorkingTreePath } from "../../files/mounts.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
@@ -114,10 +114,6 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       listControllers,
     };
   };
-}
-
-function getObjectId(key: ObjectKey): string {
-  return [getGroupKind(key), key.namespace ?? "", key.name].join("\n");
 }
 
 function getDestinationId({ deployer }: ApplyUnit): string | undefined {
