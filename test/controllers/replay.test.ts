@@ -15,7 +15,7 @@ const recordings = tools.flatMap(({ name }) => readRecordings(toRecordingFile(na
 
 describe.concurrent("recorded commits", () => {
   for (const recording of recordings) {
-    test(`${nameCase(recording)}: ${recording.recipe.steps.join(", ")}`, async () => {
+    test(`${nameCase(recording)}: ${recording.recipe.steps.join(", ")}`, async ({ expect }) => {
       const { comparison, answers, answersByFrontEnd } = await replayWithRenderings(recording, recording.renderings ?? {});
       expect(listDeviations(comparison)).toEqual(known[nameCase(recording)] ?? []);
       expect(comparison.applications.unexplained).toEqual([]);
