@@ -105,7 +105,7 @@ spec:
 
   test("the command for a Secret contains no value", () => {
     const fixture = "\n//- manifest\nkind: Secret\ndata: {a: eDE=}\n//- live context=prod\ndata:\n  a: eDI=   # @ops\n";
-    expect(fixTitles(fixture).at(-1)).toMatch(/force-apply data\.a$/);
+    expect(fixTitles(fixture)).toContainEqual(expect.stringMatching(/force-apply data\.a$/));
     expect(commandsOf(fixture).force).toBe(command("--field-manager=ci "));
   });
 });

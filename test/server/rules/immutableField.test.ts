@@ -175,7 +175,7 @@ spec:
         phase: Pending
 `));
 
-  test("a bound claim that requests more storage", () =>
+  test("a bound claim that requests more storage, apart from the note about its class", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 apiVersion: v1
@@ -185,12 +185,15 @@ spec:
   resources:
     requests:
       storage: 2Gi
+      ^^^^^^^ information claim-cannot-grow
+  storageClassName: fast
 //- live
 spec:
   accessModes: [ReadWriteOnce] # @ci
   resources:
     requests:
       storage: 1Gi # @ci
+  storageClassName: fast # @ci
   volumeName: v # @kube-controller-manager=Update
 status:
   phase: Bound # @kube-controller-manager=Update/status

@@ -366,13 +366,16 @@ spec:
       status: { phase: Pending }
 `));
 
-  test.each(["5Gi", "6Gi"])("no finding for a 5Gi claim changed to %s within its larger volume", (wanted) =>
+  test.each([
+    ["5Gi", ""],
+    ["6Gi", `${" ".repeat(33)}^^^^^^^ information claim-cannot-grow\n`],
+  ])("no error for a 5Gi claim changed to %s within its larger volume", (wanted, note) =>
     checkDiagnostics(`
 //- manifest manager=ci force=on
 kind: PersistentVolumeClaim
-spec: { resources: { requests: { storage: ${wanted} } } }
-//- live
-spec: { resources: { requests: { storage: 5Gi } } }     # @ci
+spec: { resources: { requests: { storage: ${wanted} } }, storageClassName: fast }
+${note}//- live
+spec: { storageClassName: fast, resources: { requests: { storage: 5Gi } } }     # @ci
 status: { phase: Bound, capacity: { storage: 1Ti } }
 `),
   );
