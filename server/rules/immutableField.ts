@@ -1,12 +1,12 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { isList } from "../../shared/fieldpath/value.ts";
+import { isList, valueAt } from "../../shared/fieldpath/value.ts";
 import { mayResolveToLiveValue } from "../../shared/manifest/placeholders.ts";
 import { compareCollections, describeValueChange, formatLiveAndFileValues } from "../../shared/ownership/changeText.ts";
 import { findImmutableFieldChanges, type ImmutableFieldChange } from "../../shared/ownership/immutable.ts";
 import { hasUnmodelledDeployerOptions } from "../../shared/ownership/outcome.ts";
 import { getSchemaErrorCertainty } from "../../shared/ownership/schemaProblems.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { isSimulated, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount, formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
 import { describeDataLostByRecreation } from "./advice/dataLoss.ts";
 import { adviseOnImmutableChange, findNewSelectorLabel } from "./advice/immutable.ts";
@@ -22,7 +22,8 @@ import type { Rule, RuleFinding } from "./rule.ts";
  *
  * The severity is only information where an annotation tells the deployer to delete the object and create it again:
  * `kustomize.toolkit.fluxcd.io/force: enabled` for Flux, `argocd.argoproj.io/sync-options: Force=true,Replace=true` for Argo CD, which also
- * recreates a binding whose `roleRef` changes. It is a warning where that loses data, or depends on the version of the controller.
+ * recreates a binding whose `roleRef` changes. It is a warning where that loses data, or depends on the version of the controller. With `--base` it is
+ * also a warning for a Job that kubectl applies or that has a TTL, since that may be gone.
  *
  * What to do: write the live value, or recreate the object as the message says. `kubectl delete --cascade=orphan` keeps the pods of a
  * workload running. Never delete a claim, a volume or a CRD for this. After a claim template is renamed or removed, a recreated
@@ -52,6 +53,8 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
   const reason = describeImmutableChange(snapshot, change);
   if (recreation === undefined) {
     const failure = { detail: reason, ...adviseOnImmutableChange(snapshot, change) };
+    if (mayBeDeletedJob(snapshot))
+      return { ...failure, verdict: "fails", detail: `unless the Job is gone by now, ${reason}`, severity: "warning" };
     return hasUnmodelledDeployerOptions(snapshot)
       ? { ...failure, verdict: "mayFail", severity: "warning" }
       : { ...failure, verdict: "fails" };
@@ -62,6 +65,15 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
     return { verdict: "losesData", detail, severity: "warning", advice: "Keep the live value, or back up the data first" };
   if (!recreation.dependsOnDeployerVersion) return { verdict: "changes", detail, severity: "information" };
   return { verdict: "changes", detail, severity: "warning", advice: "If your version fails instead, delete the object first" };
+}
+
+/** Without a cluster, the base stands for what exists. A Job that nothing keeps in place has often been run once and deleted. */
+function mayBeDeletedJob({ live, object, policy }: Snapshot): boolean {
+  return (
+    isSimulated(live) &&
+    object.kind === "Job" &&
+    (policy === undefined || valueAt(object.value, "spec", "ttlSecondsAfterFinished") !== undefined)
+  );
 }
 
 /** Describes the change, such as "image can't change once the object exists (live a, file b)". A CRD rule may add its own message. */

@@ -1,7 +1,7 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { UndeployedFile } from "../../shared/manifest/undeployedFile.ts";
 import { isDefaultApplier } from "../../shared/ownership/inferApplier.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { isSimulated, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Rule } from "./rule.ts";
 
 /**
@@ -28,7 +28,6 @@ export const undeployedFile: Rule = {
 export function findUndeployedReason({ undeployed, live, applier }: Snapshot): UndeployedFile | undefined {
   if (undeployed === undefined || (applier.decided && !applier.inferred)) return undefined;
   // A simulated cluster has every manifest of the base, deployed or not.
-  const isSimulated = "source" in live && live.source.from === "cluster" && live.source.isSimulated === true;
-  if (undeployed.isInSource && (isSimulated || live.state === "off")) return undeployed;
+  if (undeployed.isInSource && (isSimulated(live) || live.state === "off")) return undeployed;
   return live.state === "absent" && (!applier.decided || isDefaultApplier(applier)) ? undeployed : undefined;
 }

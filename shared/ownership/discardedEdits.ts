@@ -15,7 +15,7 @@ import { findIgnoredField, findListsWithLostEdits, listIgnoredPaths } from "./ig
 import { listEarlierValues } from "./mergeBase.ts";
 import { computeAppliedLeafFields, findAtomicAncestor, isEntryOfApplier, readLastAppliedObject } from "./owners.ts";
 import type { FieldConflict } from "./predict.ts";
-import type { LiveObject, Snapshot } from "./snapshot.ts";
+import { isSimulated, type LiveObject, type Snapshot } from "./snapshot.ts";
 import { findUnknownInputAffecting } from "./unknownInputs.ts";
 
 export interface DiscardedEdit extends FieldValueChange, Pick<FieldConflict, "managers"> {
@@ -83,7 +83,7 @@ function weighEvidence(
 
 /** Whether the applier's record of the object is still that of its creation, which no ignore rule touches. */
 function isAsCreated(snapshot: Snapshot, { object, managedFields }: LiveObject): boolean {
-  if ("source" in snapshot.live && snapshot.live.source.from === "cluster" && snapshot.live.source.isSimulated) return true;
+  if (isSimulated(snapshot.live)) return true;
   const [createdAt, { applier }] = [stringAt(object, "metadata", "creationTimestamp"), snapshot];
   const ownEntries = managedFields.filter((entry) => isEntryOfApplier(snapshot, entry));
   const keepsManifest = applier.decided && applier.with === "client-side" && ownEntries.length > 0;

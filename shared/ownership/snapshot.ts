@@ -284,3 +284,8 @@ export function decodeLiveObject(object: Value): LiveObject {
   const { entries, problems } = decodeManagedFields(object);
   return { object, managedFields: entries, problems };
 }
+
+/** Whether the answer comes from the base of a change, which stands in for a cluster. */
+export function isSimulated(live: LiveLookupResult): boolean {
+  return "source" in live && live.source.from === "cluster" && live.source.isSimulated === true;
+}

@@ -50,6 +50,27 @@ async function planAfter(before: Readonly<Record<string, string>>, change: Tree,
   ].sort();
 }
 
+describe("a Job with another image", () => {
+  const job = (image: string, ttl = ""): string =>
+    manifest(
+      "Job",
+      "install",
+      `spec: {${ttl}template: {spec: {restartPolicy: Never, containers: [{name: a, image: ${image}}]}}}`,
+      "batch/v1",
+    );
+  const underFlux = { "clusters/app.yaml": flux("app") };
+
+  test.each([
+    ["may be gone if kubectl applied it", {}, "", "warning"],
+    ["may be gone after its TTL", underFlux, "ttlSecondsAfterFinished: 60, ", "warning"],
+    ["still exists under Flux", underFlux, "", "error"],
+  ])("%s", async (_, files, ttl, severity) => {
+    const [before, change] = [{ ...files, "app/job.yaml": job("old", ttl) }, { "app/job.yaml": job("new", ttl) }];
+    expect(await planAfter(before, change)).toContain(`${severity} immutable-field`);
+    expect((await runAfter(before, change, "check -R -f .")).code).toBe(severity === "error" ? 1 : 0);
+  });
+});
+
 describe("kubectl", () => {
   const tree = { "app/settings.yaml": settings("a", "\n  old: x"), "app/claim.yaml": claim("2Gi") };
 
@@ -64,7 +85,7 @@ describe("kubectl", () => {
   });
 
   test.each<[string, Tree, string[]]>([
-    ["a claim may grow", { "app/claim.yaml": claim("3Gi") }, ["app: update PersistentVolumeClaim data"]],
+    ["a claim may grow", { "app/claim.yaml": claim("3Gi") }, ["app: update PersistentVolumeClaim data", "information claim-cannot-grow"]],
     ["an immutable field", { "app/claim.yaml": claim("2Gi", "slow") }, ["app: fail PersistentVolumeClaim data", "error immutable-field"]],
     ["a unit that gets another name", { "app/claim.yaml": undefined }, []],
   ])("%s", async (_, change, lines) => expect(await planAfter(tree, change)).toEqual(lines));
@@ -124,7 +145,11 @@ describe("Flux", () => {
       "prod/claim.yaml": claim("5Gi"),
     };
     const change = { "dev/claim.yaml": claim("2Gi", "slow"), "prod/settings.yaml": settings("a") };
-    expect(await planAfter(environments, change)).toEqual(["shop: create ConfigMap settings", "shop: update PersistentVolumeClaim data"]);
+    expect(await planAfter(environments, change)).toEqual([
+      "information claim-cannot-grow",
+      "shop: create ConfigMap settings",
+      "shop: update PersistentVolumeClaim data",
+    ]);
   });
 
   test("what the base could not build is not taken for new", async () => {
