@@ -1,5 +1,7 @@
 /** Combines the last workspace check with the plans of open files, which are newer. Each object of a unit appears once. */
+
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import type { Plan } from "../model/plan.ts";
 import { getViewObjectId } from "./identity.ts";
 
@@ -26,6 +28,17 @@ export function mergeWorkspaceAndOpenFilePlans(
   const resultsByUnitId = new Map<string, UnitWithPlans>(
     workspacePlans.map((plan) => [plan.unit.id, { unit: plan.unit, sourcedPlans: [{ plan }] }]),
   );
+  const arrivingIds = new Set(
+    workspacePlans.flatMap(({ objects }) =>
+      objects.flatMap(({ object, handover }) => (handover?.role === "arrives" ? getObjectId(object) : [])),
+    ),
+  );
+  /** An open file's plan knows nothing of the other units, so it must not replace an answer that they decide. */
+  const dependsOnCommit = ({ objects, decision }: Plan, openFilePlan: Plan): boolean =>
+    decision?.cause === "waiting" ||
+    decision?.cause === "missing-dependency" ||
+    objects.some(({ handover, fate }) => handover !== undefined || fate?.when === "maybe" || fate?.when === "unknown") ||
+    openFilePlan.objects.some(({ object, removal }) => removal !== undefined && arrivingIds.has(getObjectId(object)));
   const renderedUnitPlans = openFilePlans.filter(({ plan }) => plan.unit.source.kind !== "files");
   for (const openFilePlan of openFilePlans) {
     const { plan } = openFilePlan;
@@ -35,7 +48,7 @@ export function mergeWorkspaceAndOpenFilePlans(
       workspacePlans.find((candidate) => planIncludesManifestFile(candidate, plan));
     // The editor reads only some live objects of a large or hidden file, and does not render units that a file merely declares.
     const isIncomplete = plan.objects.length === 0 || plan.objects.some(({ live }) => live?.state === "pending");
-    if (workspacePlan !== undefined && isIncomplete && isCurrent(workspacePlan)) continue;
+    if (workspacePlan !== undefined && (isIncomplete || dependsOnCommit(workspacePlan, plan)) && isCurrent(workspacePlan)) continue;
     const { unit } = workspacePlan ?? plan;
     const existingPlans = resultsByUnitId.get(unit.id)?.sourcedPlans ?? [];
     if (workspacePlan === undefined && plan.objects.length === 0 && existingPlans.length > 0) continue;

@@ -47,3 +47,14 @@ test("an edit of the unit that takes the claim over changes what the other one d
   const problems = await editor.until(listProblems, (found) => found.length > 0);
   expect(problems).toEqual([expect.stringMatching(/^Data loss: .*will delete PersistentVolumeClaim shop\/uploads/)]);
 });
+
+test("while a file of the unit that gives the claim up is open", async () => {
+  const { editor, open, request } = await checkWorkspace();
+  const uri = await open("apps/settings.yaml");
+  await editor.until(
+    async () => editor.statuses.get(uri)?.text ?? "",
+    (text) => !text.includes("not checked") && /delete|change/.test(text),
+  );
+  const units = await request(applyUnitTreeRequest, { tabs: [uri], previewed: [] });
+  expect(units.find(({ label }) => label === "apps")?.description).toBe("1 unchanged");
+});
