@@ -104,7 +104,7 @@ spec:
   });
 
   test("the command for a Secret contains no value", () => {
-    const fixture = "\n//- manifest\nkind: Secret\ndata: {a: eDE=}\n//- live context=prod\ndata:\n  a: eDI=   # @ops\n";
+    const fixture = "\n//- manifest\nkind: Secret\ndata: {a: eDE=}\n//- live context=prod\ndata:\n  a: eDI=   # @kubectl-edit=Update\n";
     expect(fixTitles(fixture)).toContainEqual(expect.stringMatching(/force-apply data\.a$/));
     expect(commandsOf(fixture).force).toBe(command("--field-manager=ci "));
   });
