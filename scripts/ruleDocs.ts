@@ -90,7 +90,7 @@ function paragraphs(code: string): readonly string[] {
 
 function comments(): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
-  for (const file of readdirSync(rulesFolder).filter((entry) => entry.endsWith(".ts"))) {
+  for (const file of readdirSync(rulesFolder, { recursive: true, encoding: "utf8" }).filter((entry) => entry.endsWith(".ts"))) {
     const text = readFileSync(path.join(rulesFolder, file), "utf8");
     for (const [, comment = "", code = ""] of text.matchAll(
       /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\nexport const \w+: (?:Unit)?Rule = \{\s+code: "([^"]+)"/g,

@@ -52,7 +52,7 @@ const mayImport: Record<string, readonly string[]> = {
     "socks",
   ],
   ...Object.fromEntries(layers.map((layer, index) => [layer, [...foundation, ...layers.slice(0, index)]])),
-  "server/sources/": [...foundation, "server/cluster/anonymousGet.ts", "semver/functions/"],
+  "server/sources/": [...foundation, "server/cluster/transport/anonymousGet.ts", "semver/functions/"],
   "server/deployers/": [...foundation, "server/sources/", "server/render/"],
   "server/lsp/": [...foundation, ...layers, "server/cluster/", "vscode-languageserver", "vscode-languageserver-textdocument"],
   "server/cli/": [...foundation, ...layers, "server/cluster/", "commander", "diff"],

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { readKubeconfig } from "../server/cluster/kubeconfig.ts";
-import { collectConsentTerms } from "../server/cluster/reach.ts";
+import { readKubeconfig } from "../server/cluster/config/kubeconfig.ts";
+import { collectConsentTerms } from "../server/cluster/transport/reach.ts";
 import { createConsent } from "../server/live/consent.ts";
 import { cli } from "./support/cli.ts";
 

@@ -18,7 +18,7 @@ import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFil
 import { isValidDespiteSyntaxErrors } from "../documents/unfinished.ts";
 import type { ObjectOutcome } from "../model/plan.ts";
 import { checkSnapshot } from "../rules/check.ts";
-import { sameObjectTwice } from "../rules/sameObjectTwice.ts";
+import { sameObjectTwice } from "../rules/deployment/sameObjectTwice.ts";
 import {
   type ApplySet,
   buildApplySet,

@@ -4,9 +4,9 @@
  */
 
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
-import { chooseApplier } from "../../shared/ownership/applier.ts";
-import { createFolderApplierTally, type MajorityApplier } from "../../shared/ownership/folderVotes.ts";
-import { inferApplier, inferApplierForFirstApply } from "../../shared/ownership/inferApplier.ts";
+import { chooseApplier } from "../../shared/ownership/appliers/applier.ts";
+import { createFolderApplierTally, type MajorityApplier } from "../../shared/ownership/appliers/folderVotes.ts";
+import { inferApplier, inferApplierForFirstApply } from "../../shared/ownership/appliers/inferApplier.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Applier, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";

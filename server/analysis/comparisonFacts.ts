@@ -16,7 +16,7 @@ import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/sna
 import type { ComparisonFacts } from "../deployers/comparedUnit.ts";
 import { deployers } from "../deployers/registry.ts";
 import type { ObjectOutcome, PlanAction } from "../model/plan.ts";
-import { listIgnoredEdits } from "../rules/ignoredEdit.ts";
+import { listIgnoredEdits } from "../rules/deployment/ignoredEdit.ts";
 
 /** Undefined for an object that has a name, and is neither a hook nor compared by its deployer before the apply. */
 export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): ComparisonFacts | undefined {

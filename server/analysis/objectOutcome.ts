@@ -3,10 +3,10 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { difference, intersection, isEmpty, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
-import { measureChangeExtent } from "../../shared/ownership/changedFields.ts";
-import { failsDriftCheck, hasCorrectedDrift } from "../../shared/ownership/driftCorrection.ts";
-import { describeRemovals, findPossibleHelm3ReplicaResets, isPartialManifest } from "../../shared/ownership/droppedFields.ts";
-import { unknownRemovalCaveat } from "../../shared/ownership/excludedFields.ts";
+import { measureChangeExtent } from "../../shared/ownership/fields/changedFields.ts";
+import { describeRemovals, findPossibleHelm3ReplicaResets, isPartialManifest } from "../../shared/ownership/fields/droppedFields.ts";
+import { unknownRemovalCaveat } from "../../shared/ownership/fields/excludedFields.ts";
+import { unknownLastReleaseCaveat } from "../../shared/ownership/fields/unpatchedFields.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
 import {
   type FinalApplyOutcome,
@@ -21,7 +21,7 @@ import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../
 import { predict } from "../../shared/ownership/predict.ts";
 import type { LiveLookupResult, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findMissingRequiredSecretKey } from "../../shared/ownership/unknownInputs.ts";
-import { unknownLastReleaseCaveat } from "../../shared/ownership/unpatchedFields.ts";
+import { failsDriftCheck, hasCorrectedDrift } from "../../shared/ownership/writes/driftCorrection.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { adviseOnOtherCluster } from "../deployers/destination.ts";
@@ -30,8 +30,8 @@ import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
 import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../live/releases.ts";
 import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { doesAnyRuleReportFailure } from "../rules/check.ts";
-import { listRefusedRedefinitions } from "../rules/sameObjectTwice.ts";
-import { findUndeployedReason } from "../rules/undeployedFile.ts";
+import { listRefusedRedefinitions } from "../rules/deployment/sameObjectTwice.ts";
+import { findUndeployedReason } from "../rules/deployment/undeployedFile.ts";
 import { collectComparisonFacts, collectControllerSpecs } from "./comparisonFacts.ts";
 
 /** Summarizes what an apply does to one object. `isFullyParsed` is false if syntax errors made the parser skip parts of the document. */

@@ -27,7 +27,7 @@ import type { DeployerObject } from "../files/gitOps.ts";
 import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
 import { belongsToRelease, type Inventory, type InventoryLookup } from "../live/inventories.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
-import { deletionLosesData } from "../rules/removesObject.ts";
+import { deletionLosesData } from "../rules/removals/removesObject.ts";
 import { type CascadedRemovals, findCascadedRemovals } from "./cascade.ts";
 import type { PlacementResolver } from "./placements.ts";
 import {

@@ -19,7 +19,7 @@ import type { LocatedFinding, LocatedHover } from "../model/session.ts";
 import { createDisablingValueFinder, type DisablingChartValue } from "../render/helm/disablingValue.ts";
 import { plansHooks } from "../render/helm/hooks.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
-import { describePrunedObjects, explainPrunedObject, removesObject } from "../rules/removesObject.ts";
+import { describePrunedObjects, explainPrunedObject, removesObject } from "../rules/removals/removesObject.ts";
 import { findChartOfLiveObject, type IncludedChart, listIncludedCharts, locateChartLine } from "./chartLines.ts";
 
 interface RemovalLocation {

@@ -5,9 +5,9 @@
 
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";
-import { getClusterLookupNamespace } from "../../shared/ownership/sentObject.ts";
 import { type Applier, getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatAge } from "../../shared/ownership/words.ts";
+import { getClusterLookupNamespace } from "../../shared/ownership/writes/sentObject.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { hasSameElements, isSameJson } from "../common/graph.ts";
 import { isSameDeployerConfig, readDeployerConfig } from "../deployers/deployedBy.ts";

@@ -1,7 +1,7 @@
 /** Finds out whether the StorageClass of a growing claim allows expansion. No class is read for a claim that keeps its size. */
 import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
-import { findClassOfGrowingClaim } from "../../shared/ownership/claimExpansion.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { findClassOfGrowingClaim } from "../../shared/ownership/validation/claimExpansion.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";

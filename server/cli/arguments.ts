@@ -2,7 +2,7 @@
 
 import type { applyMethods } from "../../shared/manifest/pathRules.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
-import type { Impersonation } from "../cluster/impersonation.ts";
+import type { Impersonation } from "../cluster/config/impersonation.ts";
 import type { HelmCapabilities } from "../cluster/ports.ts";
 import type { UnitFilter } from "../model/plan.ts";
 import type { Release, UpgradeFlags } from "../render/helm/release.ts";

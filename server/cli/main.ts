@@ -3,7 +3,7 @@
  * ownership`.
  */
 
-import type { Impersonation } from "../cluster/impersonation.ts";
+import type { Impersonation } from "../cluster/config/impersonation.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import { cleanUpOnSignals } from "../common/exitHandlers.ts";
 import { allowBlockingReads } from "../files/regularFile.ts";

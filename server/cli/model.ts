@@ -1,7 +1,7 @@
 /** Types shared by the CLI: its environment, exit codes and check results. */
 
 import type { Severity } from "../../shared/ownership/finding.ts";
-import type { Impersonation } from "../cluster/impersonation.ts";
+import type { Impersonation } from "../cluster/config/impersonation.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Plan } from "../model/plan.ts";

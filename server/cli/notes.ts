@@ -7,7 +7,7 @@ import { describeApplier } from "../features/applierText.ts";
 import type { LiveStatus, Plan } from "../model/plan.ts";
 import { describeOtherClusters, isForOtherCluster } from "../plan/otherCluster.ts";
 import { listReasonsNotChecked, listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
-import { unknownKind } from "../rules/unknownKind.ts";
+import { unknownKind } from "../rules/validity/unknownKind.ts";
 import type { PlanRun } from "./model.ts";
 import { describeWrongCluster, needsShortReport, shortenNotes } from "./wrongCluster.ts";
 

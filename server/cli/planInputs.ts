@@ -8,7 +8,7 @@ import { parseCrds } from "../files/customKinds.ts";
 import { getDisplayName } from "../files/findFiles.ts";
 import type { Plan, PlanFinding, PlanOptions } from "../model/plan.ts";
 import { countActions, listFindings, listSentObjects } from "../plan/summary.ts";
-import { buildFails } from "../rules/buildFails.ts";
+import { buildFails } from "../rules/deployment/buildFails.ts";
 import { openOwnershipService } from "../service/factory.ts";
 import { isInShard } from "../service/shards.ts";
 import type { CheckOptions } from "./arguments.ts";

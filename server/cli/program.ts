@@ -1,6 +1,6 @@
 /** Builds the commander program from the list of commands, and parses a command line with it. */
 import { Command, CommanderError, Option } from "commander";
-import { findMostSimilarName } from "../../shared/ownership/nearestName.ts";
+import { findMostSimilarName } from "../../shared/ownership/text/nearestName.ts";
 import type { CliCommand } from "./command.ts";
 import { type CliFlag, ParsedFlags, UsageError } from "./flags.ts";
 import { findPositionals, normalizeFlags } from "./kubectlSyntax.ts";

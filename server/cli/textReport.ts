@@ -18,8 +18,8 @@ import {
   willUnitFail,
 } from "../plan/summary.ts";
 import { listVerdictLines } from "../plan/verdicts.ts";
-import { namespaceMissing } from "../rules/namespaces.ts";
-import { unknownKind } from "../rules/unknownKind.ts";
+import { namespaceMissing } from "../rules/validity/namespaces.ts";
+import { unknownKind } from "../rules/validity/unknownKind.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";

@@ -8,8 +8,8 @@ import { formatCount, formatList } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
 import type { Plan } from "../model/plan.ts";
 import { listFindings, listSentObjects, type SentObject } from "../plan/summary.ts";
-import { namespaceMissing } from "../rules/namespaces.ts";
-import { unknownKind } from "../rules/unknownKind.ts";
+import { namespaceMissing } from "../rules/validity/namespaces.ts";
+import { unknownKind } from "../rules/validity/unknownKind.ts";
 import type { FindingGroup, FindingOccurrence } from "./reports/findingGroups.ts";
 
 /** With fewer objects or units, a new application is as likely as the wrong cluster. */

@@ -4,9 +4,9 @@ import { isIP } from "node:net";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { tooManyValuesMessage } from "../../shared/fieldpath/jsonReader.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { ProxyTunnelRefusedError } from "./agent.ts";
 import type { ApiAnswer, BodyParser } from "./model.ts";
-import type { ApiServerRoute } from "./route.ts";
+import { ProxyTunnelRefusedError } from "./transport/agent.ts";
+import type { ApiServerRoute } from "./transport/route.ts";
 
 /** The length limit of a message from the API server. It is enough for an error message or a list of conflicts. */
 const maxMessageLength = 4_000;

@@ -5,8 +5,8 @@
 import { listAt, stringAt, stringsAt, type Value } from "../../shared/fieldpath/value.ts";
 import { isValidPathSegment } from "./apiPaths.ts";
 import type { ApiServerConnection } from "./connection.ts";
-import type { ListableKind } from "./discovery.ts";
 import { listObjects } from "./listObjects.ts";
+import type { ListableKind } from "./schemas/discovery.ts";
 
 export interface BoundRoleReader {
   /** Whether a bound role allows the list. Undefined if the bindings cannot be read. */

@@ -4,8 +4,8 @@
  */
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { ApiServerConnection } from "./connection.ts";
-import type { DiscoveryClient } from "./discovery.ts";
 import type { HelmCapabilities } from "./ports.ts";
+import type { DiscoveryClient } from "./schemas/discovery.ts";
 import { createSingleFlightCache } from "./singleFlightCache.ts";
 
 const ttlMs = 600_000;

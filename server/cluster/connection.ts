@@ -11,12 +11,12 @@ import { createBackoff } from "../common/backoff.ts";
 import { raceAbort } from "../common/orAborted.ts";
 import { createSemaphore } from "../common/semaphore.ts";
 import { describeNetworkError, parseApiResponse, readRetryAfterMs } from "./answers.ts";
-import type { RequestCredentials } from "./credentials.ts";
-import type { ApiServerEndpoint } from "./endpoint.ts";
-import { ResponseTooLargeError, readBody, readLines, sendRequest } from "./http.ts";
+import type { RequestCredentials } from "./config/credentials.ts";
 import { type ApiAnswer, type ApiRequest, abortedFailure, type RequestFailure, type RequestLimits } from "./model.ts";
-import { findSafeRedirectUrl } from "./redirect.ts";
 import { refuseWrites } from "./refuseWrites.ts";
+import type { ApiServerEndpoint } from "./transport/endpoint.ts";
+import { ResponseTooLargeError, readBody, readLines, sendRequest } from "./transport/http.ts";
+import { findSafeRedirectUrl } from "./transport/redirect.ts";
 
 export interface ApiServerConnection {
   get(path: string, signal: AbortSignal, responseKind?: ApiRequest["answers"]): Promise<ApiAnswer>;

@@ -9,10 +9,10 @@ import type { DryRunOutcome } from "../../shared/ownership/snapshot.ts";
 import { toGroupVersionPath } from "./apiPaths.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import { type ApiAnswer, abortedFailure, type RequestFailure } from "./model.ts";
-import type { OpenApiClient } from "./openapi.ts";
 import type { DryRunAnswer, DryRunRequest } from "./ports.ts";
 import { accessReviewPath } from "./refuseWrites.ts";
 import { getObjectPath, type RestLocation } from "./restLocation.ts";
+import type { OpenApiClient } from "./schemas/openapi.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
 
 export interface DryRunClient {

@@ -6,8 +6,8 @@ import { setMaxListeners } from "node:events";
 import { createSemaphore } from "../common/semaphore.ts";
 import { type BoundRoleReader, createBoundRoleReader } from "./boundRoles.ts";
 import type { ApiServerConnection } from "./connection.ts";
-import type { ListableKind } from "./discovery.ts";
 import type { ApiAnswer } from "./model.ts";
+import type { ListableKind } from "./schemas/discovery.ts";
 
 export interface ListGate {
   /** Calls `send`, unless the list would probably be refused. Returns undefined in that case. */

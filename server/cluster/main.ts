@@ -1,9 +1,9 @@
 /** The module's entry point. It is imported at the first trusted request, so TLS and HTTP cost nothing until then. */
 import { createCluster as createWith } from "./cluster.ts";
-import type { Impersonation } from "./impersonation.ts";
+import type { Impersonation } from "./config/impersonation.ts";
 import { createCliRequestLimits } from "./model.ts";
 import type { Cluster, Log } from "./ports.ts";
-import { createSchemaDiskCache, findSchemaCacheFolder } from "./schemaFiles.ts";
+import { createSchemaDiskCache, findSchemaCacheFolder } from "./schemas/schemaFiles.ts";
 
 /** Creates the cluster client for the editor, using the on-disk schema cache from earlier runs. */
 export function createCluster(log?: Log): Cluster {

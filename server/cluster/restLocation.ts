@@ -3,9 +3,9 @@ import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/va
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
-import type { DiscoveryClient } from "./discovery.ts";
 import { type ApiAnswer, describeSecretFailure } from "./model.ts";
 import type { ObjectKey, ObjectReadResult } from "./ports.ts";
+import type { DiscoveryClient } from "./schemas/discovery.ts";
 
 /** The kubeconfig context, as reported in results. */
 export interface KubeContext {

@@ -9,7 +9,7 @@ import type { ApiServerConnection } from "./connection.ts";
 import { type LiveObjectReader, minObjectsForList } from "./liveObjects.ts";
 import type { Log, WatchListener } from "./ports.ts";
 import { groupByCollection, type RestLocation, toLiveAnswer } from "./restLocation.ts";
-import { cachedStateVersion, keepWatching, type WatchStream } from "./watchStream.ts";
+import { cachedStateVersion, keepWatching, type WatchStream } from "./transport/watchStream.ts";
 
 export interface Watcher {
   /** Watches an object until `signal` aborts. */

@@ -4,8 +4,8 @@ import { formatObjectKey } from "../../shared/ownership/words.ts";
 import { getGroupKind } from "../deployers/inventory.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { isDeferred, isUncertain } from "../plan/fate.ts";
-import { namespaceMissing } from "../rules/namespaces.ts";
-import { unknownKind } from "../rules/unknownKind.ts";
+import { namespaceMissing } from "../rules/validity/namespaces.ts";
+import { unknownKind } from "../rules/validity/unknownKind.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 

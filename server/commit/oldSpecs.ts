@@ -9,7 +9,7 @@ import { getObjectId } from "../deployers/objectId.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { isDeferred } from "../plan/fate.ts";
 import { runUnit } from "../plan/runUnit.ts";
-import { removesObject } from "../rules/removesObject.ts";
+import { removesObject } from "../rules/removals/removesObject.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import type { PredictWithLiveSpec } from "./model.ts";
 import { getObjectIdInPlan } from "./movedObjects.ts";

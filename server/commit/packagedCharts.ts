@@ -6,7 +6,7 @@ import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { markUnknown } from "../plan/fate.ts";
 import { listUnreleasedEdits, runUnit } from "../plan/runUnit.ts";
-import { deferredApply } from "../rules/deferredApply.ts";
+import { deferredApply } from "../rules/deployment/deferredApply.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import type { PredictWithLiveSpec } from "./model.ts";
 

@@ -6,8 +6,8 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { EarlierResults, Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { runUnit } from "../plan/runUnit.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
-import { namespaceMissing } from "../rules/namespaces.ts";
-import { unknownKind } from "../rules/unknownKind.ts";
+import { namespaceMissing } from "../rules/validity/namespaces.ts";
+import { unknownKind } from "../rules/validity/unknownKind.ts";
 import { parseChartCrds } from "../units/chartCrds.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 

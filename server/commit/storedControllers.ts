@@ -8,7 +8,7 @@ import { getOrCompute } from "../common/maps.ts";
 import { getSettingsObjectKeys } from "../deployers/deployedBy.ts";
 import type { StoredSpecs } from "../files/gitOps.ts";
 import type { Plan } from "../model/plan.ts";
-import { projectRefuses } from "../rules/projectRefuses.ts";
+import { projectRefuses } from "../rules/deployment/projectRefuses.ts";
 
 export interface StoredControllers {
   /** Remembers the controller objects and projects that a plan applies. */

@@ -5,7 +5,7 @@ import { startsNothing } from "../deployers/deployer.ts";
 import { getObjectId } from "../deployers/objectId.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../model/plan.ts";
 import { isCertainFailure, isDeferred, markUnknown } from "../plan/fate.ts";
-import { deferredApply } from "../rules/deferredApply.ts";
+import { deferredApply } from "../rules/deployment/deferredApply.ts";
 import { getObjectIdInPlan } from "./movedObjects.ts";
 import { createUnitOrder, describeUnit } from "./unitOrder.ts";
 

@@ -5,7 +5,7 @@ import { formatList } from "../../shared/ownership/words.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { type LocatedValue, locateValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
-import { unmatchedIgnoreRule } from "../rules/unmatchedIgnoreRule.ts";
+import { unmatchedIgnoreRule } from "../rules/deployment/unmatchedIgnoreRule.ts";
 import type { ApplyUnit, SourceLocation } from "./applyUnit.ts";
 import { type ApplyRequest, type ControllerObject, describeController, type IgnoreList, identifyObject } from "./deployer.ts";
 import { maxFieldSelectors } from "./fieldSelectors.ts";

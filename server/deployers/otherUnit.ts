@@ -1,5 +1,5 @@
 /** Finds another unit that applies the same object, by the tracking labels and annotations of all deployers. */
-import { getEntryTime } from "../../shared/ownership/applierEvidence.ts";
+import { getEntryTime } from "../../shared/ownership/appliers/applierEvidence.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { type Deployer, type DeployerConfig, isSameTrackingOwner } from "./deployer.ts";
 import { helmCliDeployer } from "./helm/command.ts";

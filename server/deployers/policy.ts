@@ -1,8 +1,8 @@
 /** Resolves who applies an object and by which policy. Precedence: the user's configuration, the unit's deployer, then managedFields. */
 
 import type { Value } from "../../shared/fieldpath/value.ts";
+import type { MajorityApplier } from "../../shared/ownership/appliers/folderVotes.ts";
 import type { ApplyPolicy, PrunedObject } from "../../shared/ownership/applyPolicy.ts";
-import type { MajorityApplier } from "../../shared/ownership/folderVotes.ts";
 import { forcesConflicts } from "../../shared/ownership/managers.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, isSameTrackingOwner } from "./deployer.ts";

@@ -7,7 +7,7 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import { copyDocumentText, findDocumentStarts } from "../../shared/manifest/documents.ts";
 import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { parseDirectiveComments } from "../../shared/manifest/parseDocument.ts";
-import type { ConfiguredApplier } from "../../shared/ownership/applier.ts";
+import type { ConfiguredApplier } from "../../shared/ownership/appliers/applier.ts";
 import type { RenderFacts } from "../../shared/ownership/renderFacts.ts";
 import type { ManagerNameSettings, RuleSuppression, SeverityByRuleCode, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";

@@ -3,7 +3,7 @@
  * folder settings. An untrusted workspace cannot choose a kubeconfig or context.
  * The kubectl equivalents are `--kubeconfig`, `--context`, `--namespace` and `--field-manager`.
  */
-import type { ConfiguredApplier } from "../../shared/ownership/applier.ts";
+import type { ConfiguredApplier } from "../../shared/ownership/appliers/applier.ts";
 import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../shared/ownership/snapshot.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";

@@ -13,12 +13,12 @@ import { recoverFromSyntaxErrors } from "../../shared/manifest/recover.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
-import { duplicateItem } from "../rules/duplicateItem.ts";
-import { invalidField } from "../rules/invalidField.ts";
-import { missingMergeKey } from "../rules/missingMergeKey.ts";
-import { yamlProblem } from "../rules/textProblems.ts";
-import { unknownField } from "../rules/unknownField.ts";
-import { wrongType } from "../rules/wrongType.ts";
+import { duplicateItem } from "../rules/lists/duplicateItem.ts";
+import { missingMergeKey } from "../rules/lists/missingMergeKey.ts";
+import { invalidField } from "../rules/validity/invalidField.ts";
+import { yamlProblem } from "../rules/validity/textProblems.ts";
+import { unknownField } from "../rules/validity/unknownField.ts";
+import { wrongType } from "../rules/validity/wrongType.ts";
 import type { LastValidParse, YamlDocument } from "./openFile.ts";
 
 /** Maps a range in the last valid parse to the current text. */

@@ -11,13 +11,12 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { difference, emptySet, type FieldSet, iteratePaths, leaves, listTopmostPaths, union } from "../../shared/fieldpath/set.ts";
 import { isList, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { compareCollections, describeItemsOrKeys } from "../../shared/ownership/changeText.ts";
-import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
-import { formatFieldPaths } from "../../shared/ownership/groupByAncestor.ts";
 import { findKnownManager, forcesConflicts, getApplyMethod, getManagerDisplayName } from "../../shared/ownership/managers.ts";
 import { findFieldOwners, readLastAppliedObject } from "../../shared/ownership/owners.ts";
-import { predictWrite, type WriteRequest } from "../../shared/ownership/predictWrite.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { compareCollections, describeItemsOrKeys } from "../../shared/ownership/text/changeText.ts";
+import { shortenDifferingValues } from "../../shared/ownership/text/differingText.ts";
+import { formatFieldPaths } from "../../shared/ownership/text/groupByAncestor.ts";
 import { serverSetMetadataPaths } from "../../shared/ownership/verification.ts";
 import {
   capitalize,
@@ -28,6 +27,7 @@ import {
   getObjectNameWithoutContext,
   pluralize,
 } from "../../shared/ownership/words.ts";
+import { predictWrite, type WriteRequest } from "../../shared/ownership/writes/predictWrite.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { compare } from "../../shared/typed/compare.ts";
 import { composeDiff } from "./diffDocuments.ts";

@@ -10,16 +10,15 @@ import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { fieldPathAtOffset, findAliasUsesAt, findFieldLocations, type PathAtOffset } from "../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
-import { describeValueChange } from "../../shared/ownership/changeText.ts";
-import { compareLiveValueWithDefault } from "../../shared/ownership/defaults.ts";
-import { keepsLiveValueIfOmitted } from "../../shared/ownership/droppedFields.ts";
+import { keepsLiveValueIfOmitted } from "../../shared/ownership/fields/droppedFields.ts";
+import { findIgnoredField } from "../../shared/ownership/fields/ignoredFields.ts";
 import { composeFindingMessage, type Finding } from "../../shared/ownership/finding.ts";
-import { findIgnoredField } from "../../shared/ownership/ignoredFields.ts";
 import { findOutdatedCrdCaveat } from "../../shared/ownership/outcome.ts";
 import { describeMergeStrategy, findAtomicAncestor, findFieldOwners } from "../../shared/ownership/owners.ts";
 import { findContestedField, predict } from "../../shared/ownership/predict.ts";
 import { mergeStringDataIntoData, renameStringDataToData } from "../../shared/ownership/secrets.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { describeValueChange } from "../../shared/ownership/text/changeText.ts";
 import {
   capitalize,
   describeLiveSource,
@@ -30,6 +29,7 @@ import {
   formatShortValue,
   ignoredStatusStatement,
 } from "../../shared/ownership/words.ts";
+import { compareLiveValueWithDefault } from "../../shared/ownership/writes/defaults.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { findExistingPathPrefix, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import { describeApplierOfObject } from "./applierText.ts";

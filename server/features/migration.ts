@@ -1,11 +1,11 @@
 /** Describes an object's migration to server-side apply, as sentences and as documents for a diff. */
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
-import { describeValueChange } from "../../shared/ownership/changeText.ts";
-import { describeRemovals } from "../../shared/ownership/droppedFields.ts";
+import { describeRemovals } from "../../shared/ownership/fields/droppedFields.ts";
 import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
 import { conflictsOnlyWithMigratedEntries, predictMigration, type ServerSideMigration } from "../../shared/ownership/migration.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { describeValueChange } from "../../shared/ownership/text/changeText.ts";
 import { describeLiveSource, formatCount, formatList, formatShortFieldPath, pluralize } from "../../shared/ownership/words.ts";
 import { composeDiff } from "./diffDocuments.ts";
 

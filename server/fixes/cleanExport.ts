@@ -1,5 +1,5 @@
 import { dropFields } from "../../shared/manifest/dropFields.ts";
-import { findServerSetFields } from "../../shared/ownership/exportLeftovers.ts";
+import { findServerSetFields } from "../../shared/ownership/fields/exportLeftovers.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import type { Fix } from "./fix.ts";
 import { keepsWritingField } from "./leaveField.ts";

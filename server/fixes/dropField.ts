@@ -1,11 +1,11 @@
 import { isList, isMap } from "../../shared/fieldpath/value.ts";
-import { keepsLiveValueIfOmitted } from "../../shared/ownership/droppedFields.ts";
-import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
+import { keepsLiveValueIfOmitted } from "../../shared/ownership/fields/droppedFields.ts";
+import { isFilledByClusterIfOmitted } from "../../shared/ownership/fields/injectedFields.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { type ContestedField, type FieldConflict, findContestedField } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { findRemainingOwners, isRequiredField } from "../../shared/ownership/withoutField.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
+import { findRemainingOwners, isRequiredField } from "../../shared/ownership/writes/withoutField.ts";
 import type { Fix, FixProposal } from "./fix.ts";
 import {
   findResetPrevention,

@@ -2,15 +2,15 @@ import { lastAppliedAnnotation, lastAppliedPath } from "../../shared/apply/lastA
 import { has } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt } from "../../shared/fieldpath/value.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
-import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
-import { findDroppedFields, isPartialManifest } from "../../shared/ownership/droppedFields.ts";
-import { composeApplyCommand, findCommonKubectlTarget } from "../../shared/ownership/kubectlCommands.ts";
+import { findDroppedFields, isPartialManifest } from "../../shared/ownership/fields/droppedFields.ts";
 import { findKnownManager, getForceConflictsOption } from "../../shared/ownership/managers.ts";
 import { attributeCollectionChanges, hasOwnChange } from "../../shared/ownership/mergeBase.ts";
 import { getFinalApplyOutcome } from "../../shared/ownership/outcome.ts";
 import { isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { assumeNoManagedFields, type FieldConflict, findContestedField, predict } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { shortenDifferingValues } from "../../shared/ownership/text/differingText.ts";
+import { composeApplyCommand, findCommonKubectlTarget } from "../../shared/ownership/text/kubectlCommands.ts";
 import { describeForceDamage } from "../rules/advice/force.ts";
 import type { Fix, FixProposal, SavedFile } from "./fix.ts";
 import { toForcedSnapshot } from "./simulate.ts";

@@ -1,13 +1,13 @@
 import { equalPaths, type FieldPath, field } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
-import { findDroppedExceptRekeyed, type RemovedField } from "../../shared/ownership/droppedFields.ts";
-import { groupByExistingAncestor } from "../../shared/ownership/groupByAncestor.ts";
-import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/leftovers.ts";
-import { findMissingIgnoredFields } from "../../shared/ownership/missingIgnoredFields.ts";
+import { findDroppedExceptRekeyed, type RemovedField } from "../../shared/ownership/fields/droppedFields.ts";
+import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/fields/leftovers.ts";
+import { findMissingIgnoredFields } from "../../shared/ownership/fields/missingIgnoredFields.ts";
+import { groupByExistingAncestor } from "../../shared/ownership/text/groupByAncestor.ts";
 import { formatCount, formatShortValue } from "../../shared/ownership/words.ts";
 import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
-import { areAllAutomaticWriters } from "../rules/applyConflict.ts";
+import { areAllAutomaticWriters } from "../rules/ownership/applyConflict.ts";
 import type { FindingToFix, Fix } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 import { useLiveValueName } from "./useLiveValue.ts";

@@ -1,7 +1,7 @@
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
 import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
-import { groupByExistingAncestor } from "../../shared/ownership/groupByAncestor.ts";
-import { findManualEdits } from "../../shared/ownership/manualEdits.ts";
+import { findManualEdits } from "../../shared/ownership/fields/manualEdits.ts";
+import { groupByExistingAncestor } from "../../shared/ownership/text/groupByAncestor.ts";
 import type { Fix } from "./fix.ts";
 import { composeAddFieldsTitle } from "./keepField.ts";
 import { composeLiveValueTitle, useLiveValueName } from "./useLiveValue.ts";

@@ -7,18 +7,18 @@ import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList, isMap } from "../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../shared/manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../shared/manifest/setValue.ts";
-import { findDefaultOfLiveField } from "../../shared/ownership/defaults.ts";
-import { predictObjectAfterApply } from "../../shared/ownership/droppedFields.ts";
+import { predictObjectAfterApply } from "../../shared/ownership/fields/droppedFields.ts";
+import { isFilledByClusterIfOmitted } from "../../shared/ownership/fields/injectedFields.ts";
 import type { AdvisedCommand } from "../../shared/ownership/finding.ts";
-import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { readLastAppliedObject } from "../../shared/ownership/owners.ts";
 import { type FieldConflict, listOverwrittenFields, predict, withoutFields } from "../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
+import { findDefaultOfLiveField } from "../../shared/ownership/writes/defaults.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { buildLastAppliedRemoval, predictLastApplied } from "../rules/advice/lastApplied.ts";
-import { areAllAutomaticWriters } from "../rules/applyConflict.ts";
+import { areAllAutomaticWriters } from "../rules/ownership/applyConflict.ts";
 import { replaceLiveObject } from "./simulate.ts";
 
 /** A field of the manifest, with the other managers that own it. */

@@ -1,7 +1,7 @@
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
-import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/leftovers.ts";
+import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/fields/leftovers.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
 import { formatCount, formatList } from "../../shared/ownership/words.ts";
 import { isOrphanedEntry, listFormerEntries, planEntryMerge } from "../rules/advice/formerEntries.ts";

@@ -1,8 +1,8 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { compareCollections } from "../../shared/ownership/changeText.ts";
 import { findNotationDifferences } from "../../shared/ownership/compareValues.ts";
 import { mergeWithLiveValue } from "../../shared/ownership/mergeBase.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
+import { compareCollections } from "../../shared/ownership/text/changeText.ts";
 import { formatCount, formatList } from "../../shared/ownership/words.ts";
 import type { Fix } from "./fix.ts";
 import { rewriteValue } from "./rewriteValue.ts";

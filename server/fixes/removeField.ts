@@ -1,4 +1,4 @@
-import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
+import { isFilledByClusterIfOmitted } from "../../shared/ownership/fields/injectedFields.ts";
 import { findFieldOwners } from "../../shared/ownership/owners.ts";
 import type { Fix } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";

@@ -1,12 +1,12 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { comparePathElements, equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { groupByExistingAncestor } from "../../shared/ownership/groupByAncestor.ts";
-import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../shared/ownership/kubectlCommands.ts";
-import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/leftovers.ts";
-import { findManualEdits } from "../../shared/ownership/manualEdits.ts";
+import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/fields/leftovers.ts";
+import { findManualEdits } from "../../shared/ownership/fields/manualEdits.ts";
 import { withoutFields } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { groupByExistingAncestor } from "../../shared/ownership/text/groupByAncestor.ts";
+import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../shared/ownership/text/kubectlCommands.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import { resolveSchemaType } from "../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";

@@ -4,11 +4,11 @@ import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
-import { findInvalidFields } from "../../shared/ownership/invalidFields.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { assumeNoManagedFields } from "../../shared/ownership/predict.ts";
 import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.ts";
 import type { Applier, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { findInvalidFields } from "../../shared/ownership/validation/invalidFields.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
 import { checkSnapshot } from "../rules/check.ts";
 

@@ -2,7 +2,7 @@
 
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
+import { shortenDifferingValues } from "../../shared/ownership/text/differingText.ts";
 import { formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
 
 export const maxTitleLength = 60;

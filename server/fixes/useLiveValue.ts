@@ -1,12 +1,12 @@
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { isList, isMap, listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { compareCollections } from "../../shared/ownership/changeText.ts";
 import { findNotationDifferences } from "../../shared/ownership/compareValues.ts";
-import { findImmutableFieldChanges } from "../../shared/ownership/immutable.ts";
-import { isFilledByClusterIfOmitted } from "../../shared/ownership/injectedFields.ts";
+import { isFilledByClusterIfOmitted } from "../../shared/ownership/fields/injectedFields.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
+import { compareCollections } from "../../shared/ownership/text/changeText.ts";
+import { findImmutableFieldChanges } from "../../shared/ownership/validation/immutable.ts";
 import { formatList } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { listClaimTemplateNames } from "../rules/advice/dataLoss.ts";

@@ -1,6 +1,6 @@
 /** Converts cluster responses and saved files into the live state of a snapshot. */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { updateOwnershipHistory } from "../../shared/ownership/ownershipChanges.ts";
+import { updateOwnershipHistory } from "../../shared/ownership/fields/ownershipChanges.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { decodeLiveObject, type LiveLookupResult, type LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { Settings } from "../../shared/settings.ts";

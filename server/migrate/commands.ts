@@ -9,6 +9,7 @@ import { kubectlManager } from "../../shared/apply/lastApplied.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import {
   composeApplyCommand,
   composeCommandLine,
@@ -17,8 +18,7 @@ import {
   findCommonKubectlTarget,
   formatResourceArgument,
   toKubectlObjectTarget,
-} from "../../shared/ownership/kubectlCommands.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+} from "../../shared/ownership/text/kubectlCommands.ts";
 import { escapeInvisibleCharacters } from "../common/invisible.ts";
 import { findMigrationAdvice } from "../deployers/registry.ts";
 import { getErrorCode, readRegularFile } from "../files/regularFile.ts";

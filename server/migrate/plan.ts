@@ -5,7 +5,6 @@
 
 import path from "node:path";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { composeCommandLine } from "../../shared/ownership/kubectlCommands.ts";
 import {
   conflictsOnlyWithMigratedEntries,
   type MigrationProblem,
@@ -14,13 +13,14 @@ import {
 } from "../../shared/ownership/migration.ts";
 import { getFinalApplyOutcome } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { composeCommandLine } from "../../shared/ownership/text/kubectlCommands.ts";
 import { formatCount, formatObjectKey, pluralize, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { describeMigrationEffects } from "../features/migration.ts";
 import type { Plan } from "../model/plan.ts";
 import { listSentObjects, type SentObject } from "../plan/summary.ts";
-import { buildFails } from "../rules/buildFails.ts";
+import { buildFails } from "../rules/deployment/buildFails.ts";
 import { composeMigrationCommands, composeUndoCommand, describeRollbackSteps, type MigrationSource, toChartSource } from "./commands.ts";
 
 /** The effects and commands of a migration to server-side apply. Holds no live objects, since there may be thousands. */

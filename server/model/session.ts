@@ -14,8 +14,8 @@ import type {
   TargetClusterResponse,
 } from "../../shared/messages.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
-import type { WriteRequest } from "../../shared/ownership/predictWrite.ts";
 import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { WriteRequest } from "../../shared/ownership/writes/predictWrite.ts";
 import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { DeployerObjectInFile } from "../catalog/deployerObjects.ts";

@@ -9,7 +9,7 @@ import { findDeployer } from "../deployers/registry.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
 import type { PlannedObject, PredictedUnit } from "../model/plan.ts";
-import { deferredApply } from "../rules/deferredApply.ts";
+import { deferredApply } from "../rules/deployment/deferredApply.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import { isChange, isDeferred, isUncertain, markUncertain } from "./fate.ts";
 import { willUnitFail } from "./summary.ts";

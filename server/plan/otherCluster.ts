@@ -4,7 +4,7 @@ import { formatList } from "../../shared/ownership/words.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { adviseOnOtherCluster, type OtherCluster } from "../deployers/destination.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
-import { buildFails } from "../rules/buildFails.ts";
+import { buildFails } from "../rules/deployment/buildFails.ts";
 
 /** Removes all that was predicted for this cluster. With `keepsValidation`, the findings that need no cluster stay. */
 export function setAside(plan: Plan, placement: OtherCluster, keepsValidation = false): Plan {

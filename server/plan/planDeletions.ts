@@ -5,7 +5,7 @@ import { createRemovalFinding } from "../analysis/removalFindings.ts";
 import type { NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { PlannedObject, PlanOptions } from "../model/plan.ts";
-import { compareByDataLoss } from "../rules/removesObject.ts";
+import { compareByDataLoss } from "../rules/removals/removesObject.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
 
 /**

@@ -6,8 +6,8 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { describeController } from "../deployers/deployer.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
-import { releaseOwnership } from "../rules/releaseOwnership.ts";
-import { describeDoublyAppliedObject, sharedObject } from "../rules/sharedObject.ts";
+import { releaseOwnership } from "../rules/deployment/releaseOwnership.ts";
+import { describeDoublyAppliedObject, sharedObject } from "../rules/deployment/sharedObject.ts";
 
 /** Returns a function to call with each plan in turn. It adds a finding to any object that an earlier plan also creates. */
 export function createDuplicateCreationCheck(getFileConfig: (file: string) => Pick<Snapshot, "levels" | "ignores">): (plan: Plan) => Plan {

@@ -5,17 +5,17 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
-import { getUpdateManager } from "../../shared/ownership/clientSideApply.ts";
-import { withDefaults } from "../../shared/ownership/defaults.ts";
-import { predictDriftCorrection } from "../../shared/ownership/driftCorrection.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import { convertMaskedStringData } from "../../shared/ownership/secrets.ts";
-import { getNormalizedSentObject } from "../../shared/ownership/sentObject.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findUnknownInputAffecting } from "../../shared/ownership/unknownInputs.ts";
+import { getUpdateManager } from "../../shared/ownership/writes/clientSideApply.ts";
+import { withDefaults } from "../../shared/ownership/writes/defaults.ts";
+import { predictDriftCorrection } from "../../shared/ownership/writes/driftCorrection.ts";
+import { getNormalizedSentObject } from "../../shared/ownership/writes/sentObject.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { BeforeAfterStates, ObjectState } from "../model/plan.ts";
-import { findUndeployedReason } from "../rules/undeployedFile.ts";
+import { findUndeployedReason } from "../rules/deployment/undeployedFile.ts";
 
 export function predictBeforeAfterStates(snapshot: Snapshot, locate: BeforeAfterStates["locate"]): BeforeAfterStates {
   const { live, kind, object, names } = snapshot;

@@ -1,9 +1,9 @@
 /** Turns a unit's run into its plan. This is the only place that words an object's findings by what becomes of the object. */
 import { type Finding, type FindingVerdict, rewordFinding } from "../../shared/ownership/finding.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
-import { ignoredEdit } from "../rules/ignoredEdit.ts";
-import { removesObject } from "../rules/removesObject.ts";
-import { sharedObject } from "../rules/sharedObject.ts";
+import { ignoredEdit } from "../rules/deployment/ignoredEdit.ts";
+import { sharedObject } from "../rules/deployment/sharedObject.ts";
+import { removesObject } from "../rules/removals/removesObject.ts";
 
 export function toPlan({ deployment, ...run }: PredictedUnit): Plan {
   function toPlannedObject(object: PlannedObject): PlannedObject {

@@ -1,8 +1,8 @@
 /** Plans the deletion of the live objects that a generator, such as an ApplicationSet, owns and no longer generates. */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { getClusterLookupNamespace } from "../../shared/ownership/sentObject.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
+import { getClusterLookupNamespace } from "../../shared/ownership/writes/sentObject.ts";
 import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade.ts";
 import { mergeCascadedRemovals } from "../analysis/pruning.ts";
 import type { RemovedObject } from "../analysis/removalFindings.ts";

@@ -17,7 +17,7 @@ import { findUnownedFields, type UnownedField } from "../fixes/unowned/unownedFi
 import type { Session } from "../model/session.ts";
 import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../model/unowned.ts";
 import { findFieldSource } from "../render/model.ts";
-import { isManualEdit } from "../rules/applyConflict.ts";
+import { isManualEdit } from "../rules/ownership/applyConflict.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { findUnitProblem, listBuilds } from "../units/fileUnits.ts";
 import { removeFieldsFromSourceFile } from "../units/fixes/removals.ts";

@@ -8,16 +8,16 @@ import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
-import { getDecisiveSnapshot } from "../../shared/ownership/decisiveWrite.ts";
-import { failsDriftCheck, hasCorrectedDrift } from "../../shared/ownership/driftCorrection.ts";
+import { listSnapshotsPerApplier } from "../../shared/ownership/appliers/possibleAppliers.ts";
 import { composeFindingMessage, type Finding, type FindingStatement, rewordFinding } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { findDeployerVersionCaveat, findPendingCrdCaveat, pendingCrdAdvice } from "../../shared/ownership/outcome.ts";
-import { listSnapshotsPerApplier } from "../../shared/ownership/possibleAppliers.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { softenFindingForUnknownInputs } from "../../shared/ownership/unknownInputs.ts";
-import { applyFails } from "./applyFails.ts";
+import { getDecisiveSnapshot } from "../../shared/ownership/writes/decisiveWrite.ts";
+import { failsDriftCheck, hasCorrectedDrift } from "../../shared/ownership/writes/driftCorrection.ts";
+import { applyFails } from "./deployment/applyFails.ts";
 import type { Rule, RuleFinding } from "./rule.ts";
 import { rules } from "./rules.ts";
 

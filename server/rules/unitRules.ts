@@ -1,10 +1,10 @@
-import { buildFails } from "./buildFails.ts";
-import { deferredApply } from "./deferredApply.ts";
-import { dropsValues, existingHook, releaseBlocked, removedApi, skippedCrds } from "./helmRelease.ts";
-import { projectRefuses } from "./projectRefuses.ts";
+import { buildFails } from "./deployment/buildFails.ts";
+import { deferredApply } from "./deployment/deferredApply.ts";
+import { dropsValues, existingHook, releaseBlocked, removedApi, skippedCrds } from "./deployment/helmRelease.ts";
+import { projectRefuses } from "./deployment/projectRefuses.ts";
+import { unmatchedIgnoreRule } from "./deployment/unmatchedIgnoreRule.ts";
+import { unusedFile } from "./deployment/unusedFile.ts";
 import type { UnitRule } from "./rule.ts";
-import { unmatchedIgnoreRule } from "./unmatchedIgnoreRule.ts";
-import { unusedFile } from "./unusedFile.ts";
 
 /** The rules about a whole unit. `units/unitFindings.ts` holds the checks that report them. */
 export const unitRules: readonly UnitRule[] = [

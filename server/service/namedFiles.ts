@@ -2,7 +2,7 @@
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { InputFileText, Plan, UnitFinding } from "../model/plan.ts";
-import { buildFails } from "../rules/buildFails.ts";
+import { buildFails } from "../rules/deployment/buildFails.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 
 export function withRefusedDocuments(

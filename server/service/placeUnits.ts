@@ -16,8 +16,8 @@ import { adviseOnOtherCluster, type OtherCluster, type Placement } from "../depl
 import { findDeployer, findDestination } from "../deployers/registry.ts";
 import type { InputFileText, Plan, PlanOptions } from "../model/plan.ts";
 import { setAside } from "../plan/otherCluster.ts";
-import { namespaceMissing } from "../rules/namespaces.ts";
-import { unknownKind } from "../rules/unknownKind.ts";
+import { namespaceMissing } from "../rules/validity/namespaces.ts";
+import { unknownKind } from "../rules/validity/unknownKind.ts";
 import { compareWithRival } from "../units/clusterEvidence.ts";
 import { type PlannedSelection, type Planner, planSelectedUnit } from "./planSelection.ts";
 import { createRivalFinder } from "./rivalUnits.ts";

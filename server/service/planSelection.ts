@@ -20,7 +20,7 @@ import { createSourceTexts } from "../plan/sourceTexts.ts";
 import { listFindings } from "../plan/summary.ts";
 import { type CertainFailure, hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
-import { buildFails } from "../rules/buildFails.ts";
+import { buildFails } from "../rules/deployment/buildFails.ts";
 import { fetchLiveController } from "./liveController.ts";
 import { withRefusedDocuments } from "./namedFiles.ts";
 import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";

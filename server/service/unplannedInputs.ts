@@ -8,7 +8,7 @@ import type { WorkspaceFiles } from "../files/files.ts";
 import type { InputFileText, Plan } from "../model/plan.ts";
 import { assemblePlan } from "../plan/fragment.ts";
 import { describeUnexpectedError } from "../render/refusals.ts";
-import { unusedFile } from "../rules/unusedFile.ts";
+import { unusedFile } from "../rules/deployment/unusedFile.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 

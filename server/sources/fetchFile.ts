@@ -34,7 +34,7 @@ export async function fetchFile({ url }: SourceAddress, context: FetchContext): 
 
 async function download(url: URL, context: FetchContext, redirectCount = 0): Promise<Buffer> {
   // Imported lazily, because loading TLS is slow and few runs download a file.
-  const { getAnonymously } = await import("../cluster/anonymousGet.ts");
+  const { getAnonymously } = await import("../cluster/transport/anonymousGet.ts");
   const response = await getAnonymously(url, context.env, context.signal);
   const { statusCode = 0, headers } = response;
   if (statusCode === 200) return readResponseBody(response, context.limits.maxFileBytes);

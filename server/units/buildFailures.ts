@@ -5,8 +5,8 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
 import type { RenderProblem } from "../render/model.ts";
-import { buildFails } from "../rules/buildFails.ts";
-import { releaseBlocked } from "../rules/helmRelease.ts";
+import { buildFails } from "../rules/deployment/buildFails.ts";
+import { releaseBlocked } from "../rules/deployment/helmRelease.ts";
 import type { UnitFindingDraft } from "./unitFindingDraft.ts";
 
 export function listRenderProblems({ rendering }: RenderedUnit): readonly RenderProblem[] {

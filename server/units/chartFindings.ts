@@ -1,24 +1,24 @@
 /** Rewords or drops the findings at the line that names a remote or packed chart, since the user has no file with their field. */
 
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { compareCollections, explainEquivalentValues } from "../../shared/ownership/changeText.ts";
-import { shortenDifferingValues } from "../../shared/ownership/differingText.ts";
 import type { Advice, Finding, FindingStatement } from "../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { type FieldConflict, findContestedField, predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { compareCollections, explainEquivalentValues } from "../../shared/ownership/text/changeText.ts";
+import { shortenDifferingValues } from "../../shared/ownership/text/differingText.ts";
 import { findUnknownInputAffecting } from "../../shared/ownership/unknownInputs.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import type { FieldSource, RenderedObject } from "../render/model.ts";
 import { adviseOnIgnoreRule } from "../rules/advice/ignoreRule.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
-import { adviseSafeResolution, applyConflict, describeConflict, getForceOptionUnlessAutoscaled } from "../rules/applyConflict.ts";
-import { editedByHand } from "../rules/editedByHand.ts";
-import { nullValue } from "../rules/nullValue.ts";
-import { removesField } from "../rules/removesField.ts";
-import { replacesList } from "../rules/replacesList.ts";
-import { takesOver } from "../rules/takesOver.ts";
+import { replacesList } from "../rules/lists/replacesList.ts";
+import { adviseSafeResolution, applyConflict, describeConflict, getForceOptionUnlessAutoscaled } from "../rules/ownership/applyConflict.ts";
+import { editedByHand } from "../rules/ownership/editedByHand.ts";
+import { takesOver } from "../rules/ownership/takesOver.ts";
+import { removesField } from "../rules/removals/removesField.ts";
+import { nullValue } from "../rules/validity/nullValue.ts";
 import type { UnitBuild } from "./builds.ts";
 
 type ChartFinding = Pick<Finding, "code" | "path" | "removalResult" | "severity" | "managers" | "command" | "advice" | "verdict">;

@@ -18,8 +18,8 @@ import { findDocumentAt, type OpenFile, type YamlDocument } from "../documents/o
 import type { PlannedFinding } from "../model/plan.ts";
 import type { LocatedFinding, LocatedLens, RelatedLocation } from "../model/session.ts";
 import { type FieldSource, findFieldSource, hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
-import { invalidValues } from "../rules/invalidValues.ts";
-import { namespaceMissing } from "../rules/namespaces.ts";
+import { invalidValues } from "../rules/deployment/invalidValues.ts";
+import { namespaceMissing } from "../rules/validity/namespaces.ts";
 import type { UnitBuild } from "./builds.ts";
 import { describeHowToPatchChart, isChartNoise, isHardCodedInChart, rewordChartFinding } from "./chartFindings.ts";
 

@@ -1,7 +1,7 @@
 /** The findings of a plan that the editor lists. They match the diagnostics that its files have when they are open. */
 import { limitInformationFindings } from "../features/foldFindings.ts";
 import type { Plan, PlanFinding } from "../model/plan.ts";
-import { namespaceMissing } from "../rules/namespaces.ts";
+import { namespaceMissing } from "../rules/validity/namespaces.ts";
 
 export function listFindingsForEditor({ unit, objects, findings: unitFindings }: Plan): readonly PlanFinding[] {
   // If none of an overlay's objects exists, it probably targets another cluster, so its missing namespace is not reported.

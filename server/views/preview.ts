@@ -11,7 +11,7 @@ import type { ObjectBeforeAndAfter } from "../features/stateDiff.ts";
 import type { Plan, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";
 import { countActions, formatActionCounts, isUnitFailure } from "../plan/summary.ts";
 import { describeObjectVerdict, getPlaceName, getUnitName } from "../plan/verdicts.ts";
-import { applyConflict } from "../rules/applyConflict.ts";
+import { applyConflict } from "../rules/ownership/applyConflict.ts";
 import { getViewFindingId, getViewObjectId, makeIdsUnique, toFileLocation } from "./identity.ts";
 
 /** The number of diffs is limited, because each opens two documents. Further objects can be previewed one by one from the tree view. */

@@ -13,8 +13,8 @@ import type { SchemaType } from "../schema/model.ts";
 import { getFieldType, getListItemType, resolveSchemaType } from "../schema/resolve.ts";
 import { typeAtPath } from "../typed/atPath.ts";
 import { groupItemsByPathElement } from "../typed/listItem.ts";
-import { type DefaultsContext, withDefaults } from "./defaults.ts";
 import { readMaskedByteLength } from "./secrets.ts";
+import { type DefaultsContext, withDefaults } from "./writes/defaults.ts";
 
 /** Explains how two equivalent values differ in notation. Returns undefined if they are identical or not equivalent. */
 export function findNotationDifferences(

@@ -8,14 +8,14 @@ import type { Value } from "../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../manifest/placeholders.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
-import { readLastSentManifest } from "./clientSideApply.ts";
-import { compareLiveValueWithDefault, wasSentEmpty } from "./defaults.ts";
 import { getTrackingLabelManager, isMetadataAddedByManager } from "./deployers.ts";
 import { findKnownManager, forcesConflicts } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "./owners.ts";
 import { renameStringDataToData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
+import { readLastSentManifest } from "./writes/clientSideApply.ts";
+import { compareLiveValueWithDefault, wasSentEmpty } from "./writes/defaults.ts";
 
 /**
  * The fields that the applier sent last time, from its managedFields entry. A client-side entry also holds defaults, so the last-applied

@@ -2,9 +2,9 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { fromPlainJson, isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
-import type { FieldValueChange } from "./changeText.ts";
-import { readLastSentManifest } from "./clientSideApply.ts";
 import type { Snapshot } from "./snapshot.ts";
+import type { FieldValueChange } from "./text/changeText.ts";
+import { readLastSentManifest } from "./writes/clientSideApply.ts";
 
 const emptyTemplate = fromPlainJson({ metadata: {}, spec: { destination: {}, project: "" } });
 

@@ -6,11 +6,11 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isSubsetOf } from "../fieldpath/subset.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../fieldpath/value.ts";
 import { valueAtPath } from "../typed/atPath.ts";
-import { type CollectionChanges, compareCollections, type FieldValueChange } from "./changeText.ts";
 import { findNotationDifferences } from "./compareValues.ts";
 import { readLastAppliedObject } from "./owners.ts";
 import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
-import { type BaseProof, mergeThreeWays, pairItems } from "./threeWayMerge.ts";
+import { type CollectionChanges, compareCollections, type FieldValueChange } from "./text/changeText.ts";
+import { type BaseProof, mergeThreeWays, pairItems } from "./writes/threeWayMerge.ts";
 
 /** The manifest of the last apply, where the deployer records it: in Helm's release, or in the last-applied annotation. */
 function readRecordedManifest({ applier, live, released, isInLastRelease }: Snapshot): Value | undefined {

@@ -20,10 +20,8 @@ import { compare } from "../typed/compare.ts";
 import { mergeValidatedValues } from "../typed/merge.ts";
 import { extractItems } from "../typed/remove.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
-import { withDefaults } from "./defaults.ts";
 import { getLiveWithAdoptedEntries } from "./deployers.ts";
-import { findDroppedFields, type RemovedField } from "./droppedFields.ts";
-import { formatFieldPaths } from "./groupByAncestor.ts";
+import { findDroppedFields, type RemovedField } from "./fields/droppedFields.ts";
 import { argoManager, fluxManager, forcesConflicts, getForceConflictsOption, kubectlClientSideManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { getFinalApplyOutcome, listRefusedFields } from "./outcome.ts";
@@ -31,7 +29,9 @@ import { computeAppliedLeafFields, readLastAppliedObject } from "./owners.ts";
 import { type FieldConflict, predict } from "./predict.ts";
 import { mergeStringDataIntoData } from "./secrets.ts";
 import type { Applier, LiveLookupResult, LiveObject, Snapshot } from "./snapshot.ts";
+import { formatFieldPaths } from "./text/groupByAncestor.ts";
 import { describeStaleness, describeUnknownApplier } from "./words.ts";
+import { withDefaults } from "./writes/defaults.ts";
 
 type DecidedApplier = Applier & { readonly decided: true };
 

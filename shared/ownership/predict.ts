@@ -20,19 +20,24 @@ import type { SchemaType } from "../schema/model.ts";
 import { findExistingPathPrefix, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { removeItems } from "../typed/remove.ts";
-import { applyClientSide, findAnnotationSizeError, getClientSideToolName } from "./clientSideApply.ts";
 import { findNotationDifferences } from "./compareValues.ts";
-import { withDefaults } from "./defaults.ts";
 import { getLiveWithAdoptedEntries } from "./deployers.ts";
 import { overwritesOnlyEmptyTemplates } from "./generatorTemplates.ts";
 import { argoDefaultManager, argoManager, getManagerDisplayName } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { isEntryOfApplier, isSelfConflict } from "./owners.ts";
-import { findFatalValidationErrors, findMistypedPlaceholders, getValidationErrorPath, isUnderPatchDirective } from "./schemaProblems.ts";
 import { convertMaskedStringData } from "./secrets.ts";
-import { getClusterLookupNamespace, getNormalizedSentObject, getSentObject } from "./sentObject.ts";
 import type { LiveObject, Snapshot } from "./snapshot.ts";
+import {
+  findFatalValidationErrors,
+  findMistypedPlaceholders,
+  getValidationErrorPath,
+  isUnderPatchDirective,
+} from "./validation/schemaProblems.ts";
 import { describeStaleness, formatShortFieldPath } from "./words.ts";
+import { applyClientSide, findAnnotationSizeError, getClientSideToolName } from "./writes/clientSideApply.ts";
+import { withDefaults } from "./writes/defaults.ts";
+import { getClusterLookupNamespace, getNormalizedSentObject, getSentObject } from "./writes/sentObject.ts";
 
 export const placeholderOnlyCaveat = "it differs from the live object only in values that are set at apply time";
 

@@ -11,15 +11,15 @@ import { mayResolveToLiveValue } from "../manifest/placeholders.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { listValueChildren, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
-import { withDefaults } from "./defaults.ts";
+import { findIgnoredField } from "./fields/ignoredFields.ts";
 import type { Finding, FindingVerdict } from "./finding.ts";
-import { findIgnoredField } from "./ignoredFields.ts";
 import { computeAppliedLeafFields } from "./owners.ts";
 import { type Prediction, placeholderOnlyCaveat, predict } from "./predict.ts";
 import { kubePatchInputName, randomInputName } from "./renderFacts.ts";
-import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 import { getUpToDateLiveObject, type SeverityOrOff, type Snapshot } from "./snapshot.ts";
+import { findValidationErrors, getValidationErrorPath } from "./validation/schemaProblems.ts";
 import { formatShortFieldPath } from "./words.ts";
+import { withDefaults } from "./writes/defaults.ts";
 
 type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
 

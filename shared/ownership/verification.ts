@@ -14,10 +14,10 @@ import type { SchemaType } from "../schema/model.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { findScalarNotationDifference } from "./compareValues.ts";
-import { withDefaults } from "./defaults.ts";
 import { type Prediction, predictWithoutDeployerSteps } from "./predict.ts";
 import { type DryRunOutcome, decodeLiveObject, type Snapshot, type StatusCause } from "./snapshot.ts";
 import { formatList, formatShortValue } from "./words.ts";
+import { withDefaults } from "./writes/defaults.ts";
 
 /** One difference between the server's response and the prediction. */
 export type DryRunDifference =

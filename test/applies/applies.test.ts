@@ -10,7 +10,7 @@ import { checkSnapshot } from "../../server/rules/check.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";
-import { inferApplier } from "../../shared/ownership/inferApplier.ts";
+import { inferApplier } from "../../shared/ownership/appliers/inferApplier.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";

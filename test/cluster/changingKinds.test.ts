@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { createCluster } from "../../server/cluster/cluster.ts";
 import type { Cluster, ClusterTarget } from "../../server/cluster/ports.ts";
-import { createSchemaDiskCache } from "../../server/cluster/schemaFiles.ts";
+import { createSchemaDiskCache } from "../../server/cluster/schemas/schemaFiles.ts";
 import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { Session } from "../../server/model/session.ts";

@@ -2,9 +2,9 @@
 import { expect, test, vi } from "vitest";
 import { toGroupVersionPath } from "../../server/cluster/apiPaths.ts";
 import type { ApiServerConnection } from "../../server/cluster/connection.ts";
-import { createDiscoveryClient } from "../../server/cluster/discovery.ts";
 import type { ApiAnswer } from "../../server/cluster/model.ts";
-import { createOpenApiClient } from "../../server/cluster/openapi.ts";
+import { createDiscoveryClient } from "../../server/cluster/schemas/discovery.ts";
+import { createOpenApiClient } from "../../server/cluster/schemas/openapi.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { findBundledKind, listBundledKinds } from "../../shared/schema/bundled.ts";

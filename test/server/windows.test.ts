@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { findHomeFolder } from "../../server/cluster/homeFolder.ts";
-import { readKubeconfig } from "../../server/cluster/kubeconfig.ts";
+import { findHomeFolder } from "../../server/cluster/config/homeFolder.ts";
+import { readKubeconfig } from "../../server/cluster/config/kubeconfig.ts";
 import { findProgram } from "../../server/files/findProgram.ts";
 import { toSpawnCommand } from "../../server/files/spawnCommand.ts";
 import { decodeText, encodeLikeOriginal } from "../../server/files/textEncoding.ts";

@@ -35,8 +35,8 @@ import { stringAt } from "../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
 import type { ManifestDocument } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { inferApplier } from "../../shared/ownership/inferApplier.ts";
-import { updateOwnershipHistory } from "../../shared/ownership/ownershipChanges.ts";
+import { inferApplier } from "../../shared/ownership/appliers/inferApplier.ts";
+import { updateOwnershipHistory } from "../../shared/ownership/fields/ownershipChanges.ts";
 import { randomInputName } from "../../shared/ownership/renderFacts.ts";
 import {
   type Applier,

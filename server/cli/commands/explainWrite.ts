@@ -1,6 +1,6 @@
 /** The `explain-write` command: predicts how a write request would change a live object and its field ownership. */
 
-import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/predictWrite.ts";
+import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
 import { parseRequestBody } from "../../queries/writes.ts";
 import type { CheckOptions, ClusterOptions } from "../arguments.ts";
 import type { CliCommand } from "../command.ts";

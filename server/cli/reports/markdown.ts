@@ -10,7 +10,7 @@ import type { Plan, PlanFinding } from "../../model/plan.ts";
 import { describeOtherClusters } from "../../plan/otherCluster.ts";
 import { countActions, describeDeferredChanges, formatActionCounts, listFindings, summarize } from "../../plan/summary.ts";
 import { groupUnitsByVerdict } from "../../plan/verdicts.ts";
-import { removesObject } from "../../rules/removesObject.ts";
+import { removesObject } from "../../rules/removals/removesObject.ts";
 import type { CheckOptions } from "../arguments.ts";
 import type { PlanRun } from "../model.ts";
 import { describeFailures } from "../textReport.ts";

@@ -20,19 +20,19 @@ import { findArgoCascadingDeletion, listStatusResources } from "./cascade.ts";
 import { getArgoComparison } from "./comparison.ts";
 import { applicationDiscovery } from "./discovery.ts";
 import { handOverFromApplication } from "./fieldHandover.ts";
-import { checkHookType, isIdleHook } from "./hooks.ts";
 import { adviseOnIgnoring, ignoreDifferences, readIgnoreDifferences } from "./ignoreDifferences.ts";
-import { compareWithLastSync } from "./lastSync.ts";
 import { getProjectName } from "./project.ts";
-import { getArgoPrunePolicy, hasAutomatedSync } from "./pruneOptions.ts";
 import { listSettingsWarnings } from "./settings.ts";
 import { listApplicationSettlingEdits } from "./settlingEdits.ts";
-import { listSources } from "./source.ts";
-import { decideSync } from "./syncDecision.ts";
-import { findUnknownSyncOptions, hasSyncOption, readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
-import { listSyncWindowWarnings } from "./syncWindows.ts";
+import { listSources } from "./sources/source.ts";
+import { findHelmValuesKeyPath } from "./sources/valuesKeys.ts";
+import { checkHookType, isIdleHook } from "./sync/hooks.ts";
+import { compareWithLastSync } from "./sync/lastSync.ts";
+import { getArgoPrunePolicy, hasAutomatedSync } from "./sync/pruneOptions.ts";
+import { decideSync } from "./sync/syncDecision.ts";
+import { findUnknownSyncOptions, hasSyncOption, readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./sync/syncOptions.ts";
+import { listSyncWindowWarnings } from "./sync/syncWindows.ts";
 import { findFirstSyncAnnotations, findTrackingApplication, findTrackingLabels } from "./tracking.ts";
-import { findHelmValuesKeyPath } from "./valuesKeys.ts";
 import { isVersionAtLeast } from "./version.ts";
 
 export const argoApplicationDeployer: Deployer = {

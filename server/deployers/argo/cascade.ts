@@ -7,7 +7,7 @@ import type { ObjectKey } from "../../cluster/ports.ts";
 import { type CascadingDeletion, isOwnedBy, isSameTrackingOwner, toControllerObject } from "../deployer.ts";
 import { readHelmResourcePolicy } from "../helm/command.ts";
 import { isKind } from "../locatedFields.ts";
-import { readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
+import { readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./sync/syncOptions.ts";
 import { findTrackingApplication } from "./tracking.ts";
 
 const cascadingDeletionPolicy = { tool: "Argo CD", keepAnnotation: `${syncOptionsKey}: Delete=false` };

@@ -8,10 +8,10 @@ import { memoize } from "../../../shared/ownership/memoize.ts";
 import { findBundledType } from "../../../shared/schema/bundled.ts";
 import { type ApplyRequest, type DeployerConfig, describeController, identifyObject, toControllerObject } from "../deployer.ts";
 import { readApplicationAnnotation } from "./annotations.ts";
-import { listDiscardedFields } from "./discardedFields.ts";
 import { listIgnoreRuleSets } from "./ignoreDifferences.ts";
+import { listDiscardedFields } from "./sets/discardedFields.ts";
 import { parseYaml } from "./settings.ts";
-import { hasSyncOption, readAppSyncOptions, splitOptions } from "./syncOptions.ts";
+import { hasSyncOption, readAppSyncOptions, splitOptions } from "./sync/syncOptions.ts";
 import { isVersionAtLeast } from "./version.ts";
 
 export const compareOptionsKey = "argocd.argoproj.io/compare-options";

@@ -1,16 +1,16 @@
 /** Why Argo CD cannot compare an Application that renders here. It then applies nothing of it. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { applyFails } from "../../rules/applyFails.ts";
-import { buildFails } from "../../rules/buildFails.ts";
+import { applyFails } from "../../rules/deployment/applyFails.ts";
+import { buildFails } from "../../rules/deployment/buildFails.ts";
 import type { ComparedStep, ComparedUnit } from "../comparedUnit.ts";
 import type { DeployerConfig } from "../deployer.ts";
 import { getGroupKind, indexObjectKeys } from "../inventory.ts";
-import { enablesHelmInCluster } from "./buildSettings.ts";
 import { listStatusResources } from "./cascade.ts";
 import { usesServerSideDiff } from "./comparison.ts";
-import { readAppSyncOptions } from "./syncOptions.ts";
-import { block, type SyncOutcome } from "./syncOutcome.ts";
+import { enablesHelmInCluster } from "./sources/buildSettings.ts";
+import { readAppSyncOptions } from "./sync/syncOptions.ts";
+import { block, type SyncOutcome } from "./sync/syncOutcome.ts";
 
 export function findComparisonError(config: DeployerConfig, unit: ComparedUnit): SyncOutcome | undefined {
   return findMissingBuildOption(config, unit) ?? findFailingObject(config, unit.steps) ?? findUnservedVersion(config, unit.steps);

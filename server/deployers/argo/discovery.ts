@@ -11,16 +11,16 @@ import { throwFailureAt } from "../../render/refusals.ts";
 import type { UnitDiscovery } from "../discovery.ts";
 import { fieldAt, hasNonZeroValue, isKind } from "../locatedFields.ts";
 import { mayBeThisRepository } from "../sourceFolders.ts";
-import { expandApplicationSet } from "./applicationSet.ts";
-import { readBuildSettings } from "./buildSettings.ts";
 import { hasInClusterDestination } from "./cascade.ts";
 import { findPathRefusal } from "./invalidSpec.ts";
 import { getProjectName } from "./project.ts";
-import { renderApplication } from "./renderApplication.ts";
-import { locateRejection } from "./setRejection.ts";
-import { detectSourceType, isRegistrySource, listSources } from "./source.ts";
-import { applicationSetGenerator } from "./ungenerated.ts";
-import { findLocalValueFiles } from "./valueFiles.ts";
+import { expandApplicationSet } from "./sets/applicationSet.ts";
+import { locateRejection } from "./sets/setRejection.ts";
+import { applicationSetGenerator } from "./sets/ungenerated.ts";
+import { readBuildSettings } from "./sources/buildSettings.ts";
+import { renderApplication } from "./sources/renderApplication.ts";
+import { detectSourceType, isRegistrySource, listSources } from "./sources/source.ts";
+import { findLocalValueFiles } from "./sources/valueFiles.ts";
 
 export const applicationDiscovery: UnitDiscovery = {
   mayDeclareApplies: (text) =>

@@ -6,7 +6,7 @@ import { maxFieldSelectors, parseJqPath, parseJsonPointer } from "../fieldSelect
 import { matchesArgoGlob } from "../globs.ts";
 import { describeEntrySource, findCorrection } from "../ignoreEntries.ts";
 import { readResourceSettings } from "./settings.ts";
-import { readAppSyncOptions } from "./syncOptions.ts";
+import { readAppSyncOptions } from "./sync/syncOptions.ts";
 
 export function readIgnoreDifferences(request: ApplyRequest): {
   readonly ignore?: IgnoredFieldsPolicy;

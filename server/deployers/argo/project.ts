@@ -4,13 +4,13 @@
  */
 import { isList, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { projectRefuses } from "../../rules/projectRefuses.ts";
+import { projectRefuses } from "../../rules/deployment/projectRefuses.ts";
 import type { ComparedStep, ComparedUnit, StepFinding } from "../comparedUnit.ts";
 import type { DeployerConfig } from "../deployer.ts";
 import { matchesArgoGlob } from "../globs.ts";
 import { hasInClusterDestination } from "./cascade.ts";
-import { listSources } from "./source.ts";
-import { findInvalidWindow } from "./syncWindows.ts";
+import { listSources } from "./sources/source.ts";
+import { findInvalidWindow } from "./sync/syncWindows.ts";
 
 export interface ProjectRefusal {
   /** A clause such as "AppProject team does not allow namespace shop". */

@@ -3,7 +3,7 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { describeDataLostByDeletion } from "../../rules/advice/dataLoss.ts";
-import { existingHook } from "../../rules/helmRelease.ts";
+import { existingHook } from "../../rules/deployment/helmRelease.ts";
 import type { HookRequest, HookRun } from "../preflight.ts";
 
 const policyAnnotation = `${hookAnnotation}-delete-policy`;

@@ -1,8 +1,8 @@
 /** What Helm checks or discards before it applies any object of a release. Counterpart in Go: `prepareUpgrade` and `performUpgrade`. */
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import { composeCommandLine } from "../../../shared/ownership/kubectlCommands.ts";
+import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../shared/ownership/words.ts";
-import { dropsValues, releaseBlocked, removedApi } from "../../rules/helmRelease.ts";
+import { dropsValues, releaseBlocked, removedApi } from "../../rules/deployment/helmRelease.ts";
 import type { PreflightFinding, PreflightRequest } from "../preflight.ts";
 import { findSkippedCrds } from "./skippedCrds.ts";
 

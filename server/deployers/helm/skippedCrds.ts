@@ -5,13 +5,13 @@ import { isSatisfiedByLive } from "../../../shared/fieldpath/subset.ts";
 import { isMap, listAt, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import { composeCommandLine, composeKubectlCommand } from "../../../shared/ownership/kubectlCommands.ts";
 import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { LiveObject } from "../../../shared/ownership/snapshot.ts";
+import { composeCommandLine, composeKubectlCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../shared/ownership/words.ts";
 import type { Release } from "../../render/helm/release.ts";
-import { skippedCrds as rule } from "../../rules/helmRelease.ts";
+import { skippedCrds as rule } from "../../rules/deployment/helmRelease.ts";
 import type { PreflightFinding, PreflightRequest, SkippedCrd } from "../preflight.ts";
 
 export function findSkippedCrds(request: PreflightRequest): readonly PreflightFinding[] {

@@ -9,12 +9,12 @@ import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/path
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow, union } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
-import { findServerDefault, withDefaults } from "../../../shared/ownership/defaults.ts";
-import { findServerSetFields } from "../../../shared/ownership/exportLeftovers.ts";
+import { findServerSetFields } from "../../../shared/ownership/fields/exportLeftovers.ts";
 import { findKnownManager, mayApplyManifests, writesWholeObjects } from "../../../shared/ownership/managers.ts";
 import { describeMergeStrategy, isEntryOfApplier, readLastAppliedObject } from "../../../shared/ownership/owners.ts";
 import { renameStringDataToData } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { findServerDefault, withDefaults } from "../../../shared/ownership/writes/defaults.ts";
 import { resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../../shared/typed/atPath.ts";
 

@@ -1,6 +1,6 @@
 import type { Advice } from "../../../shared/ownership/finding.ts";
-import { composeKubectlCommand } from "../../../shared/ownership/kubectlCommands.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { composeKubectlCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 
 /** Advice for a custom resource that the cluster rejects because its CRD is older than the chart's. */
 export function adviseApplyingChartCrds({ renderFacts, kind, live, keepsLiveCrd }: Snapshot): Advice | undefined {

@@ -1,8 +1,8 @@
 /** Finds the conflicts that force must not settle, and keeps all advice from leading there: force takes every conflict of an apply. */
 import { equalPaths, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { findInjectedPlaceholders, isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
 import { type Finding, rewordFinding } from "../../../shared/ownership/finding.ts";
-import { findInjectedPlaceholders, isFilledByClusterIfOmitted } from "../../../shared/ownership/injectedFields.ts";
 import { findKnownManager, isManualClient } from "../../../shared/ownership/managers.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";

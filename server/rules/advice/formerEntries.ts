@@ -4,13 +4,13 @@ import { encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { has, union } from "../../../shared/fieldpath/set.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { findDroppedExceptRekeyed } from "../../../shared/ownership/droppedFields.ts";
+import { findDroppedExceptRekeyed } from "../../../shared/ownership/fields/droppedFields.ts";
 import type { Advice, AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../shared/ownership/kubectlCommands.ts";
 import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { isAppliersSecondaryEntry, isApplyEntryOf } from "../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
 
 export interface EntryMerge {

@@ -1,8 +1,8 @@
 /** Advises on a change to an immutable field, by kind and tool. Invariant: deleting is never advised where it can lose data. */
 import { isMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Advice, FindingStatement } from "../../../shared/ownership/finding.ts";
-import type { ImmutableFieldChange } from "../../../shared/ownership/immutable.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { ImmutableFieldChange } from "../../../shared/ownership/validation/immutable.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deletesClaims, findAbandonedClaims, readReplicas } from "./dataLoss.ts";
 import { buildKubectlPipeline } from "./tool.ts";

@@ -9,16 +9,16 @@ import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
-import { findDroppedFields, type RemovedField } from "../../../shared/ownership/droppedFields.ts";
+import { findDroppedFields, type RemovedField } from "../../../shared/ownership/fields/droppedFields.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import { createPatchOperation } from "../../../shared/ownership/kubectlCommands.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { readLastAppliedObject } from "../../../shared/ownership/owners.ts";
 import { listOverwrittenFields, withoutFields } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { lastAppliedPinsResourceVersion } from "../../../shared/ownership/stateRefusals.ts";
+import { createPatchOperation } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { lastAppliedPinsResourceVersion } from "../../../shared/ownership/validation/stateRefusals.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../shared/typed/atPath.ts";
-import { areAllAutomaticWriters, isManualEdit } from "../applyConflict.ts";
+import { areAllAutomaticWriters, isManualEdit } from "../ownership/applyConflict.ts";
 import { buildKubectlPipeline } from "./tool.ts";
 
 /** What `buildLastAppliedRemoval` does, for use in advice. */

@@ -1,13 +1,13 @@
 import { isList, isMap } from "../../../shared/fieldpath/value.ts";
-import { keepsLiveValueIfOmitted } from "../../../shared/ownership/droppedFields.ts";
+import { keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
 import { type Advice, adviseFieldRemoval } from "../../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import { attributeCollectionChanges, isEditedByUser } from "../../../shared/ownership/mergeBase.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { isRequiredField } from "../../../shared/ownership/withoutField.ts";
 import { formatList, formatOwnerNames } from "../../../shared/ownership/words.ts";
-import { areAllAutomaticWriters } from "../applyConflict.ts";
+import { isRequiredField } from "../../../shared/ownership/writes/withoutField.ts";
+import { areAllAutomaticWriters } from "../ownership/applyConflict.ts";
 import { adviseOnIgnoreRule } from "./ignoreRule.ts";
 import { adviseInstallOnly } from "./installOnly.ts";
 import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./lastApplied.ts";

@@ -1,9 +1,9 @@
 /** Builds the flags and kubectl commands that appear in advice text. A deployer's own options are in `ApplyPolicy.advice`. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import { composeCommandLine, composeKubectlCommand, formatResourceArgument } from "../../../shared/ownership/kubectlCommands.ts";
 import { getForceConflictsOption } from "../../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { composeCommandLine, composeKubectlCommand, formatResourceArgument } from "../../../shared/ownership/text/kubectlCommands.ts";
 
 /** The flag or option that overrides conflicts, on one line; undefined where none is known. */
 export function getForceOption({ applier }: Snapshot): string | undefined {

@@ -14,7 +14,7 @@ import { resolveApplyPolicy } from "../../deployers/policy.ts";
 import { findDeployer } from "../../deployers/registry.ts";
 import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../fixes/titles.ts";
 import { hasPendingEdit } from "../../rules/advice/ignoreRule.ts";
-import { findDryRunOption } from "../../rules/staysOutOfSync.ts";
+import { findDryRunOption } from "../../rules/deployment/staysOutOfSync.ts";
 import type { TextsByPath } from "./leave/candidate.ts";
 import { addToController, setInController } from "./leave/controllerEdits.ts";
 

@@ -8,7 +8,7 @@ import { isList, isMap, type Value } from "../../fieldpath/value.ts";
 import { getGoSerializationRules } from "../../schema/goFields.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, getListItemType, resolveSchemaType } from "../../schema/resolve.ts";
-import { type DefaultsContext, withDefaults } from "../defaults.ts";
+import { type DefaultsContext, withDefaults } from "../writes/defaults.ts";
 
 /** Adds the defaults to both sides of a comparison. A default that is not known keeps its live value. */
 export function addClientDefaults(context: DefaultsContext, live: Value, expected: Value): Readonly<Record<"live" | "expected", Value>> {

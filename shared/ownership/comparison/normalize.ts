@@ -10,9 +10,9 @@ import { resolveSchemaType } from "../../schema/resolve.ts";
 import { typeAtPath } from "../../typed/atPath.ts";
 import { listValidationErrors } from "../../typed/validate.ts";
 import type { FieldSelector } from "../fieldSelector.ts";
-import { dropUndeclaredFields } from "../predictWrite.ts";
 import { convertMaskedStringData } from "../secrets.ts";
 import type { Snapshot } from "../snapshot.ts";
+import { dropUndeclaredFields } from "../writes/predictWrite.ts";
 import type { ComparisonPolicy } from "./model.ts";
 
 /** Whether client-go has a Go type for the kind. CRDs and APIServices are built in, but their types live elsewhere. */

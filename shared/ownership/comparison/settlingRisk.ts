@@ -1,10 +1,10 @@
 /** Why an object that an apply brings in line may soon differ again. */
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
-import { findIgnoredField } from "../ignoredFields.ts";
+import { findIgnoredField } from "../fields/ignoredFields.ts";
 import { listOverwrittenFields } from "../predict.ts";
-import { findValidationErrors } from "../schemaProblems.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { listRandomFields } from "../unknownInputs.ts";
+import { findValidationErrors } from "../validation/schemaProblems.ts";
 import { mayBeRewritten } from "./settling.ts";
 
 export interface SettlingRisk {

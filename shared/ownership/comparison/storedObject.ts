@@ -5,12 +5,12 @@ import { withoutNulls } from "../../clientside/jsonMerge.ts";
 import { withLastApplied } from "../../clientside/lastApplied.ts";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { findBundledKind } from "../../schema/bundled.ts";
-import { withDefaults } from "../defaults.ts";
 import { predict } from "../predict.ts";
-import { dropUndeclaredFields } from "../predictWrite.ts";
 import { convertMaskedStringData } from "../secrets.ts";
-import { getSentObject } from "../sentObject.ts";
 import type { LiveObject, Snapshot } from "../snapshot.ts";
+import { withDefaults } from "../writes/defaults.ts";
+import { dropUndeclaredFields } from "../writes/predictWrite.ts";
+import { getSentObject } from "../writes/sentObject.ts";
 import { removeSelectedFields } from "./normalize.ts";
 
 /** Undefined if the apply is not predicted to succeed. */

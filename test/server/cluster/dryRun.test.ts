@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
 import { createDryRunClient } from "../../../server/cluster/dryRun.ts";
 import type { ApiAnswer, ApiRequest } from "../../../server/cluster/model.ts";
-import type { OpenApiClient } from "../../../server/cluster/openapi.ts";
 import type { DryRunAnswer } from "../../../server/cluster/ports.ts";
 import type { RestLocation } from "../../../server/cluster/restLocation.ts";
+import type { OpenApiClient } from "../../../server/cluster/schemas/openapi.ts";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 
 const place: RestLocation = {

@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
 import { createCliRequestLimits, type RequestLimits } from "../../../server/cluster/model.ts";
-import { createOpenApiClient } from "../../../server/cluster/openapi.ts";
+import { createOpenApiClient } from "../../../server/cluster/schemas/openapi.ts";
 import { type Answer, type ApiServer, dataFile, startApiServer } from "../../support/apiServer.ts";
 import { connectTo } from "../../support/connectTo.ts";
 import { exec, plugin } from "../../support/credentialCases.ts";

@@ -2,10 +2,10 @@
 import net from "node:net";
 import { afterEach, expect, test } from "vitest";
 import { createCluster } from "../../../server/cluster/cluster.ts";
-import { createCachedFileReader } from "../../../server/cluster/fileContents.ts";
+import { createCachedFileReader } from "../../../server/cluster/config/fileContents.ts";
 import type { RequestLimits } from "../../../server/cluster/model.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../../server/cluster/ports.ts";
-import type { SchemaDiskCache } from "../../../server/cluster/schemaFiles.ts";
+import type { SchemaDiskCache } from "../../../server/cluster/schemas/schemaFiles.ts";
 import { getFieldType, resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import { type Answer, type ApiServer, kubeconfigOf, startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { expect, test } from "vitest";
 import { createCluster } from "../../../server/cluster/cluster.ts";
-import { createKubeconfigResolver } from "../../../server/cluster/kubeconfig.ts";
+import { createKubeconfigResolver } from "../../../server/cluster/config/kubeconfig.ts";
 import type { TargetDescription } from "../../../server/cluster/ports.ts";
 import { kubeconfigOf, startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";

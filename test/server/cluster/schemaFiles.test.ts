@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync, truncateSync, utimesSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createSchemaDiskCache, findSchemaCacheFolder } from "../../../server/cluster/schemaFiles.ts";
+import { createSchemaDiskCache, findSchemaCacheFolder } from "../../../server/cluster/schemas/schemaFiles.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const named = (name: string) => JSON.stringify({ components: { schemas: { [name]: { type: "object" } } } });

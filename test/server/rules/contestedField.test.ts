@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../server/rules/check.ts";
-import { updateOwnershipHistory } from "../../../shared/ownership/ownershipChanges.ts";
+import { updateOwnershipHistory } from "../../../shared/ownership/fields/ownershipChanges.ts";
 import type { LiveObject, OwnershipChange } from "../../../shared/ownership/snapshot.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";

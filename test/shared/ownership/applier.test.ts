@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type ConfiguredApplier, chooseApplier } from "../../../shared/ownership/applier.ts";
-import { createFolderApplierTally } from "../../../shared/ownership/folderVotes.ts";
+import { type ConfiguredApplier, chooseApplier } from "../../../shared/ownership/appliers/applier.ts";
+import { createFolderApplierTally } from "../../../shared/ownership/appliers/folderVotes.ts";
 import type { Applier } from "../../../shared/ownership/snapshot.ts";
 import { applier } from "../../support/snapshots.ts";
 

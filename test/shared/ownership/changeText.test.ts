@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
-import { describeValueChange } from "../../../shared/ownership/changeText.ts";
+import { describeValueChange } from "../../../shared/ownership/text/changeText.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 
 const text: SchemaType = { schema: { types: new Map() }, type: { inlined: { scalar: "string" } } };

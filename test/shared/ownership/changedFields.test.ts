@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type ChangeExtent, measureChangeExtent } from "../../../shared/ownership/changedFields.ts";
+import { type ChangeExtent, measureChangeExtent } from "../../../shared/ownership/fields/changedFields.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 const sources = (token: string): string => `      volumes:

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { fromPlainJson, valueAt } from "../../../shared/fieldpath/value.ts";
-import { describeRemovals, findPossibleHelm3ReplicaResets } from "../../../shared/ownership/droppedFields.ts";
+import { describeRemovals, findPossibleHelm3ReplicaResets } from "../../../shared/ownership/fields/droppedFields.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { readFixture } from "../../support/fixture.ts";

@@ -6,7 +6,7 @@ import { iteratePaths } from "../../../shared/fieldpath/set.ts";
 import { fromPlainJson, isMap } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { findServerDefault, withDefaults } from "../../../shared/ownership/defaults.ts";
+import { findServerDefault, withDefaults } from "../../../shared/ownership/writes/defaults.ts";
 import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";

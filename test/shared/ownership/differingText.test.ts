@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { shortenDifferingValues } from "../../../shared/ownership/differingText.ts";
+import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
 
 const long = "a".repeat(70);
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { listIgnoredPaths, withIgnoredFieldsFromLive } from "../../../shared/ownership/ignoredFields.ts";
+import { listIgnoredPaths, withIgnoredFieldsFromLive } from "../../../shared/ownership/fields/ignoredFields.ts";
 import { checkDiagnostics } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 

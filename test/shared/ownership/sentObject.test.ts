@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { getNormalizedSentObject, getSentObject } from "../../../shared/ownership/sentObject.ts";
+import { getNormalizedSentObject, getSentObject } from "../../../shared/ownership/writes/sentObject.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 /** The Deployment sent by a manager that owns its tracking labels and the fields that its library wrote. */

@@ -7,7 +7,7 @@ import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import { predictObjectAfterApply } from "../../../../shared/ownership/droppedFields.ts";
+import { predictObjectAfterApply } from "../../../../shared/ownership/fields/droppedFields.ts";
 import { withoutFields } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";

@@ -1,0 +1,52 @@
+/**
+ * Reads files named by settings or a kubeconfig, refusing devices, pipes and oversized files. Certificates and tokens are reread
+ * when they change.
+ * Counterpart in Go: client-go's CachedFileTokenSource, which polls once a minute.
+ */
+
+import { type BigIntStats, readFileSync, statSync } from "node:fs";
+import { stat } from "node:fs/promises";
+import { allowsBlocking, createErrorWithCode, readRegularFile } from "../../files/regularFile.ts";
+import { decodeText } from "../../files/textEncoding.ts";
+
+export interface CachedFileReader {
+  /** Returns a file's text, cached until the file changes. Rejects with Node's error if the file is unreadable. */
+  text(file: string): Promise<string>;
+  /** Clears the cache, which can be stale even if a file's metadata is unchanged. */
+  clear(): void;
+}
+
+/** The file size limit. For scale, a kubeconfig with a thousand clusters is about 4 MB. */
+const maxBytes = 8 * 1024 * 1024;
+
+export function createCachedFileReader(): CachedFileReader {
+  const contentsByPath = new Map<string, { readonly fingerprint: string; readonly text: string }>();
+  return {
+    async text(file) {
+      const cachedFile = contentsByPath.get(file);
+      // This runs for each request, and the thread pool costs more than the call.
+      const fingerprint = fingerprintFile(await (cachedFile && allowsBlocking() ? statSync : stat)(file, { bigint: true }));
+      if (cachedFile?.fingerprint === fingerprint) return cachedFile.text;
+      const content = await readRegularFile(file, maxBytes).catch((error: Error) => {
+        throw Object.assign(error, { path: file });
+      });
+      const text = content.toString("utf8");
+      contentsByPath.set(file, { fingerprint, text });
+      return text;
+    },
+    clear: () => contentsByPath.clear(),
+  };
+}
+
+/** Reads a kubeconfig or similar file synchronously. Throws Node's errors. */
+export function readTextSync(file: string): string {
+  const stats = statSync(file);
+  if (!stats.isFile() && !stats.isDirectory()) throw createErrorWithCode("ENOTFILE");
+  if (stats.size > maxBytes) throw createErrorWithCode("EFBIG");
+  return decodeText(readFileSync(file));
+}
+
+/** A fingerprint that changes when the file does. */
+export function fingerprintFile({ ino, size, mtimeNs, ctimeNs }: BigIntStats): string {
+  return `${ino} ${size} ${mtimeNs} ${ctimeNs}`;
+}

@@ -1,0 +1,129 @@
+/** Which objects make an Application OutOfSync, before a sync and after one that runs to its end. */
+import { stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { describeHelmOrArgoHook } from "../../../../shared/ownership/deployers.ts";
+import { memoize } from "../../../../shared/ownership/memoize.ts";
+import { formatList, formatObjectKey } from "../../../../shared/ownership/words.ts";
+import type { ObjectKey } from "../../../cluster/ports.ts";
+import { staysOutOfSync } from "../../../rules/deployment/staysOutOfSync.ts";
+import type { ComparedStep, StepFinding } from "../../comparedUnit.ts";
+import { type DeployerConfig, describeController, isSameTrackingOwner, type UnitDecision } from "../../deployer.ts";
+import { getGroupKind, indexObjectKeys } from "../../inventory.ts";
+import { awaitsDeletionConfirmation } from "../cascade.ts";
+import { compareOptionsKey } from "../comparison.ts";
+import { findTrackingApplication } from "../tracking.ts";
+import { readList } from "./hooks.ts";
+import { findReasonNotExtra, hasOwner } from "./pruneOptions.ts";
+import { readAnnotations } from "./waves.ts";
+
+export function isSynced(step: ComparedStep): boolean {
+  return step.role === "member" && step.facts?.state === "same" && !isTrackedByOther(step);
+}
+
+export function isOutOfSync(step: ComparedStep): boolean {
+  return step.role === "member" && (step.facts?.state === "differs" || isTrackedByOther(step));
+}
+
+/** Such an object differs at least in its tracking annotation or label. */
+export function isTrackedByOther({ sharedWith }: ComparedStep): boolean {
+  return sharedWith?.startsWith("Application ") === true;
+}
+
+/** The live objects that make the Application OutOfSync until they are pruned, or replaced by a hook of their name. */
+export function listExtraSteps(config: DeployerConfig, steps: readonly ComparedStep[]): readonly ComparedStep[] {
+  const wasMember = ({ getLiveObject }: ComparedStep): boolean => {
+    const live = getLiveObject();
+    const tracker = live && describeHelmOrArgoHook(live) === undefined ? findTrackingApplication(live, config) : undefined;
+    return tracker !== undefined && config.controller !== undefined && isSameTrackingOwner(tracker, config.controller);
+  };
+  return steps.filter(
+    (step) =>
+      (step.role === "removal" || (step.role === "hook" && wasMember(step))) &&
+      !hasOwner(step.getLiveObject()) &&
+      !readList(readAnnotations(step), compareOptionsKey).includes("IgnoreExtraneous"),
+  );
+}
+
+/** Whether another Application of the same commit takes this removed object over. */
+export function isAdopted({ controller }: DeployerConfig, { object }: ComparedStep): boolean {
+  const keys = controller?.stored?.adoptedObjects;
+  return keys !== undefined && indexAdoptedKeys(keys).has(object);
+}
+
+const indexAdoptedKeys = memoize((keys: readonly ObjectKey[]) => indexObjectKeys(keys));
+
+export function isSyncCertain(config: DeployerConfig, steps: readonly ComparedStep[]): boolean {
+  return steps.some(isOutOfSync) || listExtraSteps(config, steps).length > 0;
+}
+
+export function describeExtraSteps(steps: readonly ComparedStep[]): string {
+  return `it does not prune ${listNames(steps)}`;
+}
+
+export function describeFinishedSync(
+  config: DeployerConfig,
+  steps: readonly ComparedStep[],
+): { readonly decision: UnitDecision; readonly findings: readonly StepFinding[] } {
+  const sync = { action: "sync", cause: "changed" } as const;
+  const unsettledSteps = steps.filter(({ role, facts }) => role === "member" && facts?.differsAfterApply);
+  const { advice, ...settled } = describeSettledSync(config, steps);
+  const detail = `${describeController(config.controller)} will stay OutOfSync: ${settled.reason}`;
+  const findings = advice === undefined ? [] : [{ rule: staysOutOfSync, verdict: "note", detail, advice } as const];
+  if (unsettledSteps.length === 0) return { decision: { ...sync, ...settled }, findings };
+  const dependsOnChildren = unsettledSteps.every(({ facts }) => facts?.differsAfterOwnSync);
+  const decision: UnitDecision = {
+    ...sync,
+    verdict: "stays-out-of-sync",
+    reason: `${listNames(unsettledSteps)} will still differ`,
+    ...(dependsOnChildren && { ifChildrenRest: { ...settled, children: unsettledSteps.map(({ object }) => object) } }),
+  };
+  return { decision, findings };
+}
+
+/** How a sync ends after which each applied object equals its manifest. It has `advice` if no finding of an object gives the reason. */
+function describeSettledSync(
+  config: DeployerConfig,
+  steps: readonly ComparedStep[],
+): Pick<UnitDecision, "verdict" | "reason"> & { readonly advice?: string } {
+  const extraSteps = listExtraSteps(config, steps);
+  const isKept = (step: ComparedStep): boolean =>
+    step.role === "removal" && step.action !== "delete" && findReasonNotExtra(config, step.getLiveObject()) === undefined;
+  const keptSteps = extraSteps.filter((step) => isKept(step) && !isAdopted(config, step));
+  if (keptSteps.length > 0) return { verdict: "stays-out-of-sync", reason: describeExtraSteps(keptSteps) };
+  const deletions = steps.filter(({ role, action }) => role === "removal" && action === "delete");
+  const unconfirmedSteps = deletions.filter(({ getLiveObject }) => awaitsDeletionConfirmation(getLiveObject()));
+  if (unconfirmedSteps.length > 0)
+    return {
+      verdict: "stays-out-of-sync",
+      reason: `deleting ${listNames(unconfirmedSteps)} waits for a confirmation`,
+      advice: 'Confirm it in Argo CD, or with "argocd app confirm-deletion"',
+    };
+  const container = deletions.find((step) => takesMembersAlong(step, steps));
+  if (container !== undefined)
+    return {
+      verdict: "stays-out-of-sync",
+      reason: `pruning ${formatObjectKey(container.object)} deletes objects that it still has`,
+      advice: "Keep it in the files, or remove those objects too",
+    };
+  const riskyStep = steps.find(({ role, facts }) => role === "member" && facts?.settlingRisk !== undefined);
+  if (riskyStep !== undefined)
+    return {
+      verdict: "may-stay-out-of-sync",
+      reason: `${formatObjectKey(riskyStep.object)} may differ again: ${riskyStep.facts?.settlingRisk}`,
+    };
+  const outOfSyncSteps = [...steps.filter((step) => step.role === "member" && !isSynced(step)), ...extraSteps];
+  return { verdict: "syncs", reason: `${listNames(outOfSyncSteps) || "its namespace"} will be OutOfSync` };
+}
+
+/** Whether the object is the Namespace or the CRD of a member. */
+function takesMembersAlong({ object: { kind, name }, getLiveObject }: ComparedStep, steps: readonly ComparedStep[]): boolean {
+  if (kind !== "Namespace" && kind !== "CustomResourceDefinition") return false;
+  const spec = valueAt(getLiveObject(), "spec");
+  const definedKind = `${stringAt(spec, "group")}/${stringAt(spec, "names", "kind")}`;
+  return steps.some(
+    ({ role, object }) => role === "member" && (kind === "Namespace" ? object.namespace === name : getGroupKind(object) === definedKind),
+  );
+}
+
+function listNames(steps: readonly ComparedStep[]): string {
+  return formatList(steps.map(({ object }) => formatObjectKey(object)));
+}

@@ -1,0 +1,56 @@
+import type { UnitRule } from "../rule.ts";
+
+/**
+ * The last revision of the Helm release is still pending or being uninstalled, so Helm refuses to upgrade it: "another operation
+ * (install/upgrade/rollback) is in progress", or "has no deployed releases". Usually a pipeline was cancelled while Helm waited. The state
+ * is read from the labels of the release's Secrets, never from their data.
+ *
+ * A chart can block an upgrade too, by calling `fail` on what it finds with `lookup`. The finding then has the chart's message.
+ * Helm also fails on a `lookup` in an API version that the cluster does not serve.
+ *
+ * What to do: wait if the operation is still running. Otherwise roll back, which ends the pending state and keeps the release's objects.
+ */
+export const releaseBlocked: UnitRule = { code: "release-blocked", severity: "error" };
+
+/**
+ * The manifest that Helm stored for the last release has an API version that the cluster no longer serves. Helm reads that manifest before
+ * each upgrade and stops with "unable to build kubernetes objects from current release manifest", even if the chart is already corrected.
+ *
+ * This needs the last release: pass `--read-release` or `--released FILE`.
+ *
+ * What to do: rewrite the stored manifest with the `helm mapkubeapis` plugin. For a custom resource, serve the old version for one more
+ * upgrade, or give the plugin a `--mapfile`.
+ */
+export const removedApi: UnitRule = { code: "removed-api", severity: "error" };
+
+/**
+ * The last release has values that this upgrade does not pass. As soon as `helm upgrade` gets any `--values` or `--set`, it discards the
+ * stored values, and those fields return to the chart's defaults. The finding names the keys, never their values.
+ *
+ * This needs the last release: pass `--read-release`.
+ *
+ * What to do: add the values to your values file, or pass `--reset-then-reuse-values` to Helm and to the check. If the values should go,
+ * pass `--reset-values`.
+ */
+export const dropsValues: UnitRule = { code: "drops-values", severity: "warning" };
+
+/**
+ * A file in the chart's `crds/` folder is new or differs from the cluster. Helm applies that folder only on the first install, so after the
+ * upgrade the new version runs against old or missing CRDs. A CRD that another release, Flux or Argo CD applies is not reported.
+ *
+ * What to do: apply the CRDs before the upgrade, with the command of the finding.
+ */
+export const skippedCrds: UnitRule = { code: "skipped-crds", severity: "warning" };
+
+/**
+ * A hook of the chart has the name of an object that exists. By default Helm deletes that object and creates the hook again, which is
+ * reported only if data is lost, as with a PersistentVolumeClaim or a Namespace. `helm.sh/resource-policy: keep` does not prevent it.
+ *
+ * If `helm.sh/hook-delete-policy` lacks `before-hook-creation`, a client-side upgrade fails with "already exists" instead. That is an error.
+ * It typically follows a hook Job that failed and was left in place.
+ *
+ * Argo CD deletes and recreates a hook at every sync, also one that a chart means only for its install.
+ *
+ * What to do: delete the leftover Job. An object that holds data should be a hook of the first install at most.
+ */
+export const existingHook: UnitRule = { code: "existing-hook", severity: "warning" };

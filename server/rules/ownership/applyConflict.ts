@@ -1,0 +1,213 @@
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { field, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { hasAtOrBelow, iteratePaths } from "../../../shared/fieldpath/set.ts";
+import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
+import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
+import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
+import { type Advice, adviseFieldRemoval } from "../../../shared/ownership/finding.ts";
+import { findKnownManager } from "../../../shared/ownership/managers.ts";
+import { attributeCollectionChanges, isEditedByUser } from "../../../shared/ownership/mergeBase.ts";
+import { computeAppliedLeafFields, isAppliersSecondaryEntry, isApplyEntryOf, isSelfConflict } from "../../../shared/ownership/owners.ts";
+import type { FieldConflict } from "../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { describeItemsOrKeys, explainEquivalentValues, formatLiveAndFileValues } from "../../../shared/ownership/text/changeText.ts";
+import { findInvalidFields } from "../../../shared/ownership/validation/invalidFields.ts";
+import {
+  formatList,
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+  getServerSideFailureVerdict,
+  pluralize,
+} from "../../../shared/ownership/words.ts";
+import { describeForceDamage, isInjectedValue } from "../advice/force.ts";
+import { adviseMergingEntries } from "../advice/formerEntries.ts";
+import { adviseInstallOnly } from "../advice/installOnly.ts";
+import { advisePlatformOptOut } from "../advice/platforms.ts";
+import { isSecretData } from "../advice/secrets.ts";
+import { getForceOption } from "../advice/tool.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
+
+/**
+ * Another field manager owns this field with a different value. Without force, the API server rejects the whole object with a 409.
+ *
+ * Reported only where the manifest is applied server-side and without force: plain `kubectl apply` and Flux don't fail on this. An atomic
+ * list or map counts as one field: a change of one item replaces all of it.
+ *
+ * What to do: remove the field from the file, write the live value, or apply with force to get the file's value. If both you and
+ * the other manager changed a list, merge them with the quick fix and force once. Force is not advised while it would overwrite an injected value.
+ */
+export const applyConflict: Rule = {
+  code: "apply-conflict",
+  severity: "error",
+  check(snapshot, prediction, report) {
+    for (const conflict of prediction.conflicts) if (!isSelfConflict(snapshot, conflict.managers)) report(toFinding(snapshot, conflict));
+  },
+};
+
+function toFinding(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
+  const { path, managers, certainty } = conflict;
+  return {
+    path,
+    verdict: getServerSideFailureVerdict(snapshot),
+    detail: describeConflict(snapshot, conflict),
+    ...(adviseSafeResolution(snapshot, conflict) ?? { advice: adviseAcceptOrForce(snapshot, conflict) }),
+    forceDamage: describeForceDamage(snapshot, conflict),
+    managers,
+    certainty,
+    related: locateChangedItems(conflict),
+  };
+}
+
+/** Describes a conflict, such as "the autoscaler sets replicas (live 5, file 3)". */
+export function describeConflict(
+  snapshot: Snapshot,
+  conflict: FieldConflict,
+  fieldName: string = formatShortFieldPath(conflict.path),
+  valuesText: string = formatLiveAndFileValues(conflict.live, conflict.sent),
+): string {
+  const { path, managers, live, sent } = conflict;
+  const ownerNames = formatOwnerNames(snapshot, managers);
+  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return `${ownerNames} fills in ${fieldName}`;
+  if (live === undefined && isGoZeroValue(sent))
+    return `${ownerNames} set ${fieldName} too, but ${formatShortValue(sent)} is stored as nothing and looks changed`;
+  const itemDiff = attributeCollectionChanges(snapshot, conflict);
+  const equivalence = explainEquivalentValues(snapshot, conflict)?.detail;
+  if (equivalence !== undefined) return itemDiff === undefined ? equivalence : `${equivalence}, and ${ownerNames} set it`;
+  if (itemDiff === undefined) {
+    if (managers.every(({ manager }) => manager === beforeFirstApplyManager))
+      return `no field manager is recorded for ${fieldName} (${valuesText})`;
+    return isManualEdit(managers)
+      ? `${fieldName} was changed in the cluster with ${ownerNames} (${valuesText})`
+      : `${ownerNames} ${conjugateSetForManagers(managers)} ${fieldName} (${valuesText})`;
+  }
+  const { lacks, addedNames, removedNames, changeDescriptions, isProven } = itemDiff;
+  const changePhrases = [
+    ...(lacks.length > 0 && !isProven ? [`is missing ${describeItemsOrKeys(itemDiff, lacks)}`] : []),
+    ...(removedNames.length > 0 ? [`removes ${describeItemsOrKeys(itemDiff, removedNames)}`] : []),
+    ...(addedNames.length > 0 ? [`adds ${describeItemsOrKeys(itemDiff, addedNames)}`] : []),
+    ...(changeDescriptions.length > 0 ? [`changes ${describeItemsOrKeys(itemDiff, changeDescriptions)}`] : []),
+  ];
+  const summary =
+    lacks.length === 0 || !isProven
+      ? `${ownerNames} set ${fieldName} as a whole`
+      : `${fieldName} is missing ${describeItemsOrKeys(itemDiff, lacks)}, which ${ownerNames} added`;
+  if (changePhrases.length > 0) return `${summary}, and the file ${formatList(changePhrases)}`;
+  return lacks.length > 0 ? summary : `${summary}, and the file has its items in another order`;
+}
+
+/** The manager name that the server gives to fields that existed before it tracked managedFields. */
+const beforeFirstApplyManager = "before-first-apply";
+
+/** Whether the value is a Go zero value, which the API server omits from many fields. */
+function isGoZeroValue(value: Value | undefined): value is Value {
+  return value === null || value === false || value === 0 || value === "";
+}
+
+/** Whether all managers are manual clients: kubectl edit, a dashboard, a script. */
+export function isManualEdit(managers: readonly ManagedFieldsEntry[]): boolean {
+  return managers.length > 0 && managers.every((owner) => ["hand", "library"].includes(findKnownManager(owner)?.kind ?? ""));
+}
+
+/** Chooses the tense: "sets" for a manager that will write the field again, otherwise "set". */
+export function conjugateSetForManagers(managers: readonly ManagedFieldsEntry[]): string {
+  return managers.length === 1 && managers.every((owner) => !["hand", "library", "nobody"].includes(findKnownManager(owner)?.kind ?? ""))
+    ? "sets"
+    : "set";
+}
+
+/** Up to five related locations for the file's changes inside an atomic list or map. */
+export function locateChangedItems({ path, live, sent }: FieldConflict): NonNullable<RuleFinding["related"]> {
+  if (isList(sent) && isList(live)) {
+    const addedItems = [...sent.entries()].filter(([, item]) => !live.some((liveItem) => equalValues(liveItem, item)));
+    return addedItems
+      .slice(0, 5)
+      .map(([index]) => ({ path: [...path, { kind: "index", index }], message: "this item is new or differs from the cluster" }));
+  }
+  if (!isMap(sent) || !isMap(live)) return [];
+  const changedKeyLocations = [...sent].flatMap(([key, value]) => {
+    const liveValue = live.get(key);
+    if (liveValue !== undefined && equalValues(liveValue, value)) return [];
+    return [{ path: [...path, field(key)], message: liveValue === undefined ? "not in the cluster" : "another value in the cluster" }];
+  });
+  return changedKeyLocations.slice(0, 5);
+}
+
+/** The advice for a conflict, if there is a single safe resolution. */
+export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
+  const { path, managers, live } = conflict;
+  const { applier } = snapshot;
+  if (!applier.decided) return undefined;
+  if (findInvalidFields(snapshot).some((invalidField) => isAtOrBelow(invalidField.path, path)))
+    return {
+      advice: `${isSecretData(snapshot, path) ? "Leave the field out" : "Use the live value"}: the server rejects the file's value even with force`,
+    };
+  if (findExclusiveFieldPairs(snapshot).some((exclusion) => isAtOrBelow(exclusion.path, path)))
+    return { advice: "Make this change with kubectl edit first: force would leave a field that it excludes" };
+  if (isAtOrBelow(path, [field("status")])) return adviseFieldRemoval(": controllers write it", "status from the file");
+  const optOutAdvice = advisePlatformOptOut(snapshot, managers);
+  if (optOutAdvice !== undefined) return { advice: optOutAdvice };
+  const installOnlyAdvice = adviseInstallOnly(snapshot, conflict);
+  if (installOnlyAdvice !== undefined) return installOnlyAdvice;
+  if (managers.some((owner) => isAppliersSecondaryEntry(snapshot, owner)))
+    return { advice: `An older managedFields entry of this file owns it too. ${adviseAcceptOrForce(snapshot, conflict)}` };
+  if (isInjectedValue(snapshot, conflict)) return adviseFieldRemoval();
+  const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
+  if (equivalenceAdvice !== undefined) return { advice: equivalenceAdvice };
+  const forceOption = getForceOption(snapshot);
+  const hasOwnApplyEntry =
+    snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry));
+  const areOwnersAnonymous = managers.every((owner) => findKnownManager(owner)?.kind === "nobody");
+  if (areOwnersAnonymous && hasOwnApplyEntry) return adviseMergingEntries(snapshot, managers);
+  if (areOwnersAnonymous && forceOption !== undefined) return { advice: `Force this apply once (${forceOption})` };
+  const [owner] = managers;
+  if (managers.length === 1 && owner !== undefined && wasAppliedByOtherDeployer(snapshot, owner))
+    return { advice: `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}` };
+  if (!areAllAutomaticWriters(managers) || !keepsLiveValueIfOmitted(snapshot, conflict)) return undefined;
+  if (!isList(live) && !isMap(live)) return adviseFieldRemoval(` to keep ${formatShortValue(live ?? null, 40)}`);
+  const noun = isList(live) ? "list" : "map";
+  return adviseFieldRemoval(
+    `: the cluster keeps it. Forcing drops that until ${formatOwnerNames(snapshot, managers)} adds it back`,
+    `the ${noun} from the file`,
+  );
+}
+
+/** The option that forces the apply; undefined against an autoscaler, which would write the field again. */
+export function getForceOptionUnlessAutoscaled(snapshot: Snapshot, { managers }: FieldConflict): string | undefined {
+  return managers.some((owner) => findKnownManager(owner)?.kind === "autoscaler") ? undefined : getForceOption(snapshot);
+}
+
+/** Advises using the live value or forcing, since only the user knows which value is right. */
+function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): string {
+  const { live } = conflict;
+  const forceOption = getForceOptionUnlessAutoscaled(snapshot, conflict);
+  const itemDiff = attributeCollectionChanges(snapshot, conflict);
+  // Copying the live items into the manifest does not resolve the conflict if the user changed it too.
+  if (
+    itemDiff !== undefined &&
+    (itemDiff.addedNames.length + itemDiff.removedNames.length > 0 || isEditedByUser(snapshot, conflict.path))
+  ) {
+    const forcedApply = `apply once with ${forceOption ?? "force"}`;
+    if (itemDiff.lacks.length === 0) return `To keep your change, ${forcedApply}`;
+    return itemDiff.removedNames.length > 0
+      ? `Add ${describeItemsOrKeys(itemDiff, itemDiff.lacks)} if you want to keep ${pluralize(itemDiff.lacks.length, "it", "them")}, then ${forcedApply}`
+      : `Add the missing ${itemDiff.noun}s that you want to keep, then ${forcedApply}`;
+  }
+  const acceptLiveAdvice = live === undefined || isSecretData(snapshot, conflict.path) ? "Leave the field out" : "Use the live value";
+  return forceOption === undefined ? acceptLiveAdvice : `${acceptLiveAdvice}, or overwrite it with ${forceOption}`;
+}
+
+/** Whether all managers set the field automatically on every cluster that they run in. */
+export function areAllAutomaticWriters(managers: readonly ManagedFieldsEntry[]): boolean {
+  return managers.every((owner) => ["autoscaler", "controller", "injector"].includes(findKnownManager(owner)?.kind ?? ""));
+}
+
+/** Whether a deployer with a different manager name applied this same file, and the current applier never has. */
+function wasAppliedByOtherDeployer({ applier, live, object, kind }: Snapshot, owner: ManagedFieldsEntry): boolean {
+  const isDeployer = ["release", "deployer"].includes(findKnownManager(owner)?.kind ?? "");
+  if (owner.operation !== "Apply" || !isDeployer || live.state !== "live") return false;
+  if (!applier.decided || live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return false;
+  return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].every((path) => hasAtOrBelow(owner.fields, path));
+}

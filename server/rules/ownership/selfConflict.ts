@@ -1,0 +1,53 @@
+import { leaves, size } from "../../../shared/fieldpath/set.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { isSelfConflict } from "../../../shared/ownership/owners.ts";
+import type { FieldConflict } from "../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { formatCount, formatShortFieldPath, getServerSideFailureVerdict } from "../../../shared/ownership/words.ts";
+import { adviseMergingEntries } from "../advice/formerEntries.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
+import { locateChangedItems } from "./applyConflict.ts";
+
+/**
+ * A `managedFields` entry from this file's earlier applies still owns the field, under a different manager name or operation. The API
+ * server treats it as another manager, and without force rejects the whole object with a 409.
+ *
+ * This happens after a migration from client-side to server-side apply, when a tool switched from Update to Apply (Helm), or when a manager
+ * was renamed. Fields that kubectl's unchanged last-applied annotation covers don't conflict and are not reported. `kubectl scale` counts
+ * as a manual edit, not as an apply of this file.
+ *
+ * What to do: merge the old entry into the current manager's, with the finding's command. An apply with force takes only the fields that it changes, so the others
+ * conflict later. List your other manager names under `us` in `.field-ownership.yaml`.
+ */
+export const selfConflict: Rule = {
+  code: "self-conflict",
+  severity: "error",
+  check(snapshot, prediction, report) {
+    for (const conflict of prediction.conflicts) {
+      if (isSelfConflict(snapshot, conflict.managers)) report(toFinding(snapshot, conflict));
+    }
+  },
+};
+
+function toFinding(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
+  const { path, managers, certainty } = conflict;
+  const otherFieldCount = Math.max(0, ...managers.map(({ fields }) => size(leaves(fields)) - 1));
+  const ownedFieldsText =
+    otherFieldCount === 0 ? formatShortFieldPath(path) : `${formatShortFieldPath(path)} and ${formatCount(otherFieldCount, "more field")}`;
+  return {
+    path,
+    verdict: getServerSideFailureVerdict(snapshot),
+    detail: `${nameOlderManagedFieldsEntry(snapshot, managers)} still owns ${ownedFieldsText}`,
+    ...adviseMergingEntries(snapshot, managers),
+    managers,
+    certainty,
+    related: locateChangedItems(conflict),
+  };
+}
+
+/** Names the entry, such as "an older managedFields entry of Helm" or "an older managedFields entry (old-cd)". */
+function nameOlderManagedFieldsEntry({ names }: Snapshot, managers: FieldConflict["managers"]): string {
+  const [owner] = managers;
+  const name = owner === undefined ? "" : getManagerDisplayName(owner, names);
+  return name.startsWith('"') ? `an older managedFields entry (${owner?.manager})` : `an older managedFields entry of ${name}`;
+}

@@ -1,0 +1,57 @@
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { intersection, iteratePaths } from "../../../shared/fieldpath/set.ts";
+import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
+import { computeAppliedLeafFields, isApplyEntryOf } from "../../../shared/ownership/owners.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import type { Rule } from "../rule.ts";
+import { conjugateSetForManagers } from "./applyConflict.ts";
+
+/**
+ * Another field manager sets this field to the same value, so both own it. This is normal and causes no conflict.
+ *
+ * The first apply that changes the value fails or, with force, overwrites it. If one manager removes the field from its file, the other
+ * still sets it.
+ *
+ * What to do: nothing.
+ */
+export const sharedField: Rule = {
+  code: "shared-field",
+  severity: "off",
+  check(snapshot, _prediction, report) {
+    const { object, kind, live, applier } = snapshot;
+    if (live.state !== "live" || live.stale !== undefined || kind.schemaSource === "deduced") return;
+    if (!applier.decided || applier.with !== "server-side") return;
+    for (const { path, managers } of findCoOwnedFields(snapshot, live.live.managedFields, applier.manager)) {
+      const [manifestValue, liveValue] = [object.value, live.live.object].map((value) => valueAtPath(value, path, kind.type));
+      if (manifestValue === undefined || liveValue === undefined || !equalValues(manifestValue, liveValue)) continue;
+      if (hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
+      const detail = `Works until you change it: ${formatOwnerNames(snapshot, managers)} ${conjugateSetForManagers(managers)} ${formatShortFieldPath(path)} to the same value`;
+      report({ path, verdict: "note", detail, managers });
+    }
+  },
+};
+
+interface CoOwnedField {
+  readonly path: FieldPath;
+  readonly managers: ManagedFieldsEntry[];
+}
+
+/** The manifest's leaf fields that other managers own. Entries of other API versions are skipped, since their paths may differ. */
+function findCoOwnedFields({ object, kind }: Snapshot, entries: readonly ManagedFieldsEntry[], manager: string): Iterable<CoOwnedField> {
+  const manifestLeaves = computeAppliedLeafFields([object.value], kind);
+  const fieldsByPath = new Map<string, CoOwnedField>();
+  for (const entry of entries) {
+    if (isApplyEntryOf(manager, entry) || entry.apiVersion !== object.apiVersion) continue;
+    for (const path of iteratePaths(intersection(manifestLeaves, entry.fields))) {
+      const knownField = fieldsByPath.get(printPath(path));
+      if (knownField === undefined) fieldsByPath.set(printPath(path), { path, managers: [entry] });
+      else knownField.managers.push(entry);
+    }
+  }
+  return fieldsByPath.values();
+}

@@ -1,0 +1,53 @@
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import {
+  describeSchemaSource,
+  dropsUnknownFields,
+  findValidationErrors,
+  getSchemaErrorCertainty,
+  isDroppedByGoType,
+  suggestFieldName,
+} from "../../../shared/ownership/validation/schemaProblems.ts";
+import { formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { getClientSideToolName } from "../../../shared/ownership/writes/clientSideApply.ts";
+import { adviseApplyingChartCrds } from "../advice/chartCrds.ts";
+import type { Rule } from "../rule.ts";
+
+/**
+ * The kind has no field of this name, so the API server refuses the whole object. With Helm 3, and with Argo CD unless it applies
+ * server-side, the server drops the field and the apply succeeds. A Flux Kustomization drops it from a built-in kind before it sends the
+ * object. Usually the name is misspelled, or the field is indented wrongly.
+ *
+ * An error if the cluster's own schema lacks the field. A warning if only the built-in schema or a CustomResourceDefinition in the
+ * workspace does, since the cluster may be newer.
+ *
+ * What to do: rename the field where a similar name is known, move it, or remove it.
+ */
+export const unknownField: Rule = {
+  code: "unknown-field",
+  severity: "error",
+  check(snapshot, _prediction, report) {
+    for (const problem of findValidationErrors(snapshot)) {
+      const { kind, path } = problem;
+      if (kind !== "undeclared") continue;
+      const suggestion = suggestFieldName(snapshot, path);
+      const isDroppedByServer = dropsUnknownFields(snapshot) || isDroppedByGoType(snapshot, problem);
+      report({
+        path,
+        verdict: isDroppedByServer ? "note" : "fails",
+        detail: `${isDroppedByServer ? `${getClientSideToolName(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describeUnknownField(snapshot, path)}${describeSchemaSource(snapshot)}`,
+        ...(suggestion === undefined
+          ? (adviseApplyingChartCrds(snapshot) ?? { advice: "Check its indentation, or remove it" })
+          : { advice: `Did you mean ${suggestion}?` }),
+        ...getSchemaErrorCertainty(snapshot),
+        ...(isDroppedByServer && { severity: "warning" }),
+      });
+    }
+  },
+};
+
+function describeUnknownField({ object }: Snapshot, path: FieldPath): string {
+  const parentPath = path.slice(0, -1);
+  const parentName = parentPath.length === 0 ? object.kind : formatShortFieldPath(parentPath);
+  return `${formatShortFieldPath(path.slice(-1))} is not a field of ${parentName}`;
+}

@@ -1,0 +1,248 @@
+/**
+ * Infers the applier of a manifest from the live object's managedFields, last-applied annotation and tracking labels.
+ * As for the API server, the same kind, namespace and name is the same object, however much the file has changed.
+ */
+
+import { kubectlManager } from "../../apply/lastApplied.ts";
+import { difference, type FieldSet, isEmpty, size } from "../../fieldpath/set.ts";
+import { isTrackingLabel } from "../deployers.ts";
+import { forcesConflicts, getManagerDisplayName, kubectlClientSideManager, mayApplyManifests } from "../managers.ts";
+import type { Applier, ApplyMethod, DecidedApplier, LiveObject } from "../snapshot.ts";
+import { formatCount } from "../words.ts";
+import {
+  type ApplierCandidate,
+  type ApplierEvidence,
+  type ApplierInferenceInput,
+  gatherApplierEvidence,
+  getEntryTime,
+  type ManifestOverlap,
+  manifestResemblesLiveObject,
+  unionSharedFields,
+} from "./applierEvidence.ts";
+import type { MajorityApplier } from "./folderVotes.ts";
+
+/** Infers the applier, as far as the live object's managedFields prove it. */
+export function inferApplier(
+  query: ApplierInferenceInput & { readonly live: LiveObject | undefined; readonly vote: MajorityApplier | undefined },
+): Applier {
+  if (query.manifestObjects.length === 0) return createUndecidedApplier("nothing to compare");
+  if (query.live === undefined)
+    return findClearMajorityApplier(query.vote) ?? createUndecidedApplier("there is no live object that could tell");
+  const evidence = gatherApplierEvidence(query, query.live);
+  const { object } = query.live;
+  const isDoubtful = query.isNamespaceAssumed === true && query.live.managedFields.length > 0 && sharesFewFieldsWithLive(evidence);
+  if (isDoubtful && !query.manifestObjects.some((manifest) => manifestResemblesLiveObject(manifest, object))) {
+    return createUndecidedApplier(
+      "the file names no namespace, and the live object of this name has almost nothing in common with it: set the namespace",
+      evidence,
+    );
+  }
+  return inferApplierFromSharedFields(evidence) ?? inferFromSoleToolOrFolder(evidence, query.vote);
+}
+
+function sharesFewFieldsWithLive({
+  manifestLeafCount,
+  ownedFraction,
+  candidates,
+  creatorEntry,
+  lastAppliedOverlap,
+}: ApplierEvidence): boolean {
+  return (
+    manifestLeafCount > 0 &&
+    ownedFraction < 0.5 &&
+    [...candidates, creatorEntry, lastAppliedOverlap].every((overlap) => (overlap?.fractionOfEntry ?? 0) < 0.5)
+  );
+}
+
+/** Infers the applier from the managedFields entry or last-applied annotation whose fields look like a version of this file. */
+function inferApplierFromSharedFields(evidence: ApplierEvidence): Applier | undefined {
+  const { candidates, lastAppliedOverlap, manifestLeafCount } = evidence;
+  if (manifestLeafCount === 0) return undefined;
+  const describeFieldShare = (set: FieldSet): string => `${size(set)} of this file's ${formatCount(manifestLeafCount, "field")}`;
+  const applyCandidate = chooseBestApplyEntry(
+    candidates.filter((candidate) => candidate.entry.operation === "Apply" && entryMatchesManifest(candidate)),
+  );
+  if (applyCandidate !== undefined) {
+    const method = hasSwitchedToHelm3(applyCandidate, evidence) ? "helm3" : "server-side";
+    return createDecidedApplier(
+      applyCandidate.entry.manager,
+      method,
+      `it set ${describeFieldShare(applyCandidate.sharedFields)} in the cluster`,
+    );
+  }
+  const releaseApplier = inferApplierFromHelmLabels(evidence);
+  if (releaseApplier !== undefined) return releaseApplier;
+  if (lastAppliedOverlap !== undefined && lastAppliedOverlap.fractionOfManifest >= 0.5 && resemblesEarlierManifest(lastAppliedOverlap)) {
+    return createDecidedApplier(
+      evidence.lastAppliedOwner,
+      "client-side",
+      `kubectl's last-applied annotation has ${describeFieldShare(lastAppliedOverlap.sharedFields)}`,
+    );
+  }
+  // A file exported from the cluster includes server defaults. The last-applied annotation lacks them, but the Update entry owns them.
+  const updateCandidates = candidates.filter(({ entry }) => entry.operation === "Update");
+  const clientSideCandidate = updateCandidates.find(
+    ({ entry, fractionOfAppliedFields }) => entry.manager === evidence.lastAppliedOwner && fractionOfAppliedFields >= 0.8,
+  );
+  if (lastAppliedOverlap !== undefined && lastAppliedOverlap.fractionOfEntry >= 0.8 && clientSideCandidate !== undefined) {
+    return createDecidedApplier(
+      evidence.lastAppliedOwner,
+      "client-side",
+      `it set ${describeFieldShare(clientSideCandidate.sharedFields)} in the cluster`,
+    );
+  }
+  const helmCandidate = pickCandidateOwningMostFields(
+    updateCandidates.filter((candidate) => candidate.hasHelmLabels && candidate.fractionOfAppliedFields >= 0.5),
+  );
+  return (
+    helmCandidate &&
+    createDecidedApplier(
+      helmCandidate.entry.manager,
+      "helm3",
+      `it set ${describeFieldShare(helmCandidate.sharedFields)} in the cluster, with Helm's labels`,
+    )
+  );
+}
+
+/**
+ * The fallback for a file that resembles no earlier apply: picks the only tool that ever applied the object, or else the applier of most
+ * objects in the folder.
+ */
+function inferFromSoleToolOrFolder(evidence: ApplierEvidence, folderMajority: MajorityApplier | undefined): Applier {
+  const { creatorEntry, backupToolManager, platformManager, manifestLeafCount } = evidence;
+  const tools = creatorEntry === undefined ? listPastAppliers(evidence) : [];
+  const [firstTool, secondTool] = tools;
+  if (firstTool !== undefined && secondTool === undefined) return firstTool;
+  if (folderMajority?.isClearMajority) return inferFromFolderMajority(folderMajority);
+  if (manifestLeafCount === 0) return createUndecidedApplier("the file says no more than the object's name", evidence);
+  const ownerReason = platformManager === undefined ? "no manager set enough of its fields" : `"${platformManager}" set most of its fields`;
+  const reason = backupToolManager === undefined ? ownerReason : `"${backupToolManager}" restored the object, which hides who does`;
+  const kubectlAppliers = [
+    createDecidedApplier(kubectlManager, "server-side", reason),
+    createDecidedApplier(kubectlClientSideManager, "client-side", reason),
+  ];
+  return {
+    ...createUndecidedApplier(reason, evidence, true),
+    ...(tools.length <= maxPossibleAppliers && { possible: tools.length > 0 ? tools : kubectlAppliers }),
+    ...(creatorEntry && { createdBy: getManagerDisplayName(creatorEntry.entry, { aliases: {} }) }),
+  };
+}
+
+/** Limits the possible appliers of an undecided object, because each one costs a prediction per keystroke. */
+const maxPossibleAppliers = 5;
+
+/** Lists every tool that has applied the object or installed it in a Helm release, with the apply method that the tool used last. */
+function listPastAppliers(evidence: ApplierEvidence): readonly DecidedApplier[] {
+  const methodsByManager = new Map<string, ApplyMethod>();
+  for (const candidate of evidence.candidates) {
+    const { manager, operation } = candidate.entry;
+    if (operation === "Apply") methodsByManager.set(manager, hasSwitchedToHelm3(candidate, evidence) ? "helm3" : "server-side");
+    else if ((candidate.hasHelmLabels || manager === "helm") && !methodsByManager.has(manager)) methodsByManager.set(manager, "helm3");
+  }
+  const isMigrated =
+    methodsByManager.has(evidence.lastAppliedOwner) ||
+    methodsByManager.has(kubectlManager) ||
+    (methodsByManager.size > 0 && !evidence.hasClientSideEntry);
+  if (evidence.lastAppliedOverlap !== undefined && !isMigrated) methodsByManager.set(evidence.lastAppliedOwner, "client-side");
+  return [...methodsByManager].map(([manager, method]) => createDecidedApplier(manager, method, "no other tool has applied the object"));
+}
+
+/** Whether an Apply entry could come from this file: it has most of the file's owned fields, or few fields outside the file. */
+function entryMatchesManifest(candidate: ApplierCandidate): boolean {
+  const { fractionOfAppliedFields, fractionOfEntry } = candidate;
+  return (
+    resemblesEarlierManifest(candidate) && (fractionOfAppliedFields >= 0.8 || (fractionOfAppliedFields >= 0.5 && fractionOfEntry >= 0.8))
+  );
+}
+
+/**
+ * Whether the fields look like an earlier version of the file. A 50% overlap in both directions is enough, because one added, removed or
+ * renamed field is a large share of a small file.
+ */
+function resemblesEarlierManifest({ sharedFields, fractionOfManifest, fractionOfEntry }: ManifestOverlap): boolean {
+  return size(sharedFields) >= 3 || fractionOfEntry >= 0.8 || (fractionOfManifest >= 0.5 && fractionOfEntry >= 0.5);
+}
+
+/** Breaks a tie: prefers the candidate with exclusive fields, then the only one with tracking labels, then the newest. */
+function chooseBestApplyEntry(matchingCandidates: readonly ApplierCandidate[]): ApplierCandidate | undefined {
+  const bestCandidate = pickCandidateOwningMostFields(matchingCandidates);
+  if (bestCandidate === undefined) return undefined;
+  const otherCandidates = matchingCandidates.filter((candidate) => candidate !== bestCandidate);
+  if (!isEmpty(difference(bestCandidate.sharedFields, unionSharedFields(otherCandidates)))) return bestCandidate;
+  const tiedCandidates = matchingCandidates.filter(
+    (candidate) => candidate.fractionOfAppliedFields === bestCandidate.fractionOfAppliedFields,
+  );
+  const labelledCandidates = tiedCandidates.filter((candidate) => candidate.trackingFields.some(isTrackingLabel));
+  if (labelledCandidates.length === 1) return labelledCandidates[0];
+  return tiedCandidates.reduce((newest, candidate) => (getEntryTime(candidate.entry) > getEntryTime(newest.entry) ? candidate : newest));
+}
+
+/** Infers the applier from Helm's tracking labels, which remain even if other managers took all of the file's fields. */
+function inferApplierFromHelmLabels({ trackingLabelEntry }: ApplierEvidence): Applier | undefined {
+  if (trackingLabelEntry === undefined || !trackingLabelEntry.isLatestApply || trackingLabelEntry.fractionOfEntry < 0.8) return undefined;
+  const { entry, hasHelmLabels } = trackingLabelEntry;
+  const { manager, operation } = entry;
+  const createReleaseApplier = (name: string, method: ApplyMethod): DecidedApplier =>
+    createDecidedApplier(name, method, `the object is marked as part of a release of ${name}`);
+  if (operation === "Apply" && mayApplyManifests(manager)) return createReleaseApplier(manager, "server-side");
+  if (!hasHelmLabels) return undefined;
+  return mayApplyManifests(manager)
+    ? createReleaseApplier(manager, "helm3")
+    : { ...createReleaseApplier("helm", "server-side"), isMethodAssumed: true };
+}
+
+/** Whether Helm 3 upgraded a Helm 4 release, leaving an Update entry next to an older Apply entry of the same name. */
+function hasSwitchedToHelm3(applier: ApplierCandidate, evidence: ApplierEvidence): boolean {
+  return (
+    evidence.hasHelmTrackingLabels &&
+    evidence.candidates.some(
+      ({ entry, sharedFields }) =>
+        entry.operation === "Update" &&
+        entry.manager === applier.entry.manager &&
+        !isEmpty(sharedFields) &&
+        getEntryTime(entry) > getEntryTime(applier.entry),
+    )
+  );
+}
+
+function pickCandidateOwningMostFields(candidates: readonly ApplierCandidate[]): ApplierCandidate | undefined {
+  return [...candidates].sort((a, b) => b.fractionOfAppliedFields - a.fractionOfAppliedFields)[0];
+}
+
+function createDecidedApplier(manager: string, method: ApplyMethod, evidence: string): DecidedApplier {
+  return { decided: true, manager, with: method, force: forcesConflicts(manager, method), inferred: true, evidence: `because ${evidence}` };
+}
+
+function findClearMajorityApplier(folderMajority: MajorityApplier | undefined): Applier | undefined {
+  return folderMajority?.isClearMajority ? inferFromFolderMajority(folderMajority) : undefined;
+}
+
+function inferFromFolderMajority(folderMajority: MajorityApplier): Applier {
+  return createDecidedApplier(
+    folderMajority.manager,
+    folderMajority.with,
+    `it applies ${folderMajority.agreeing} of the ${formatCount(folderMajority.totalObjectCount, "object")} in this folder`,
+  );
+}
+
+/**
+ * The applier for a first apply: the folder's most common tool, or else kubectl. A new object has no other owners to conflict with.
+ * `createdBy`: the command that created the object, which users typically follow with a plain `kubectl apply`.
+ */
+export function inferApplierForFirstApply(folderMajority: MajorityApplier | undefined, createdBy?: string): Applier {
+  if (folderMajority !== undefined) return inferFromFolderMajority(folderMajority);
+  if (createdBy !== undefined)
+    return createDecidedApplier(kubectlClientSideManager, "client-side", `it was made with ${createdBy}, and nothing has applied it yet`);
+  return { ...createDecidedApplier("kubectl", "server-side", ""), evidence: defaultEvidence };
+}
+
+const defaultEvidence = "because the object is new, and nothing says otherwise";
+
+/** Whether neither the object nor its neighbours show who applies it. */
+export function isDefaultApplier({ evidence }: Applier): boolean {
+  return evidence === defaultEvidence;
+}
+
+function createUndecidedApplier(evidence: string, facts?: ApplierEvidence, shouldAskUser = false): Applier {
+  return { decided: false, ask: shouldAskUser, candidates: facts?.managerFieldCounts ?? [], evidence };
+}

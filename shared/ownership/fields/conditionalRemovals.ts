@@ -1,0 +1,22 @@
+import { isAtOrBelow } from "../../fieldpath/pathElement.ts";
+import { getManifestCompleteness } from "../completeness.ts";
+import { isEntryAdoptedByApplier } from "../deployers.ts";
+import { memoize } from "../memoize.ts";
+import type { Snapshot } from "../snapshot.ts";
+import { findDroppedFields, type RemovedField } from "./droppedFields.ts";
+import { findFieldsLeftByEarlierApplies } from "./leftovers.ts";
+
+/**
+ * The fields that the apply would remove, assuming that the manifest is everything its field manager applies. Empty if the manifest is
+ * known to be complete or partial.
+ */
+export const findRemovalsIfManifestComplete: (snapshot: Snapshot) => readonly RemovedField[] = memoize((snapshot) => {
+  const { applier } = snapshot;
+  if (!applier.decided || getManifestCompleteness(snapshot) !== "unknown") return [];
+  const completeSnapshot = { ...snapshot, applier: { ...applier, partial: false } };
+  const { removed } = findDroppedFields(completeSnapshot);
+  const adoptedLeftovers = findFieldsLeftByEarlierApplies(completeSnapshot).filter(
+    ({ owner, path }) => isEntryAdoptedByApplier(completeSnapshot, owner) && !removed.some((field) => isAtOrBelow(path, field.path)),
+  );
+  return [...removed, ...adoptedLeftovers.map(({ path, live }): RemovedField => ({ path, live, becomes: "none", others: [] }))];
+});

@@ -1,0 +1,81 @@
+/**
+ * Tracks fields that move between managers across versions of a watched object. Ownership moves only when a manager writes a different
+ * value; dropping a field does not transfer it.
+ * Invariant: the history has a bounded size.
+ */
+import { serializeManagerIdentity } from "../../apply/identity.ts";
+import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { printPath } from "../../fieldpath/printPath.ts";
+import { difference, emptySet, type FieldSet, intersection, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
+import type { LiveObject, OwnershipChange } from "../snapshot.ts";
+
+/** Updates the ownership history with a newer version of the object. */
+export function updateOwnershipHistory(
+  history: readonly OwnershipChange[],
+  previousObject: LiveObject,
+  currentObject: LiveObject,
+): readonly OwnershipChange[] {
+  const ownerDiffs = diffOwnership(previousObject.managedFields, currentObject.managedFields);
+  const losingOwners = ownerDiffs.filter((change) => !isEmpty(change.lost));
+  const gainingOwners = ownerDiffs.filter((change) => !isEmpty(change.gained));
+  if (losingOwners.length === 0 || gainingOwners.length === 0) return history;
+  const changesByPath = new Map(history.map((pastChange) => [printPath(pastChange.path), pastChange]));
+  for (const oldOwner of losingOwners) {
+    for (const newOwner of gainingOwners) {
+      if (oldOwner === newOwner) continue;
+      for (const path of iteratePaths(leaves(intersection(oldOwner.lost, newOwner.gained)))) {
+        const pathKey = printPath(path);
+        const earlierChange = changesByPath.get(pathKey);
+        const involvedManagers = [
+          ...(earlierChange?.between ?? []).filter(
+            (manager) => !isSameManager(manager, oldOwner.who) && !isSameManager(manager, newOwner.who),
+          ),
+          oldOwner.who,
+          newOwner.who,
+        ];
+        // Reinsert to keep the most recent change last.
+        changesByPath.delete(pathKey);
+        changesByPath.set(pathKey, {
+          path,
+          changeCount: (earlierChange?.changeCount ?? 0) + 1,
+          between: involvedManagers.slice(-maxManagersPerField),
+        });
+      }
+    }
+  }
+  return [...changesByPath.values()].slice(-maxTrackedFields);
+}
+
+const maxTrackedFields = 32;
+const maxManagersPerField = 4;
+
+interface OwnerFieldDiff {
+  readonly who: OwnershipChange["between"][number];
+  readonly lost: FieldSet;
+  readonly gained: FieldSet;
+}
+
+/** The fields that each owner lost and gained. */
+function diffOwnership(
+  entriesBefore: readonly ManagedFieldsEntry[],
+  entriesAfter: readonly ManagedFieldsEntry[],
+): readonly OwnerFieldDiff[] {
+  const fieldsByOwnerId = new Map<string, { who: ManagedFieldsEntry; fieldsBefore: FieldSet; fieldsAfter: FieldSet }>();
+  for (const entry of entriesBefore)
+    fieldsByOwnerId.set(serializeManagerIdentity(entry), { who: entry, fieldsBefore: entry.fields, fieldsAfter: emptySet });
+  for (const entry of entriesAfter)
+    fieldsByOwnerId.set(serializeManagerIdentity(entry), {
+      who: entry,
+      fieldsBefore: fieldsByOwnerId.get(serializeManagerIdentity(entry))?.fieldsBefore ?? emptySet,
+      fieldsAfter: entry.fields,
+    });
+  return [...fieldsByOwnerId.values()].map(({ who: { fields: _, ...who }, fieldsBefore, fieldsAfter }) => ({
+    who,
+    lost: difference(fieldsBefore, fieldsAfter),
+    gained: difference(fieldsAfter, fieldsBefore),
+  }));
+}
+
+function isSameManager(a: OwnershipChange["between"][number], b: OwnershipChange["between"][number]): boolean {
+  return serializeManagerIdentity(a) === serializeManagerIdentity(b);
+}

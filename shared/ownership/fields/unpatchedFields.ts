@@ -1,0 +1,44 @@
+/** Helm 3 patches a custom resource with the difference between two releases only, so it never corrects what others have changed. */
+
+import { type FieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
+import { iteratePaths } from "../../fieldpath/set.ts";
+import { isSatisfiedByLive } from "../../fieldpath/subset.ts";
+import type { Value } from "../../fieldpath/value.ts";
+import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
+import { findBundledKind } from "../../schema/bundled.ts";
+import { valueAtPath } from "../../typed/atPath.ts";
+import { memoize } from "../memoize.ts";
+import { computeAppliedLeafFields } from "../owners.ts";
+import { predict } from "../predict.ts";
+import type { Snapshot } from "../snapshot.ts";
+import { findValidationErrors, getValidationErrorPath } from "../validation/schemaProblems.ts";
+
+export const unknownLastReleaseCaveat = "Helm 3 patches a custom resource only where the chart changed, and the last release was not read";
+
+interface FieldHelm3LeavesDrifted {
+  readonly path: FieldPath;
+  readonly live: Value | undefined;
+  readonly sent: Value;
+}
+
+/** The fields that still differ from the manifest after the upgrade. */
+export const findFieldsHelm3LeavesDrifted: (snapshot: Snapshot) => readonly FieldHelm3LeavesDrifted[] = memoize((snapshot) => {
+  const { applier, object, kind, policy } = snapshot;
+  if (
+    !applier.decided ||
+    applier.with !== "helm3" ||
+    policy?.correctsDrift ||
+    findBundledKind(object.apiVersion, object.kind) !== undefined
+  )
+    return [];
+  const objectAfter = predict(snapshot).result?.object;
+  if (objectAfter === undefined) return [];
+  const invalidPaths = findValidationErrors(snapshot).map(getValidationErrorPath);
+  return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].flatMap((path) => {
+    const [sentValue = null, live] = [object.value, objectAfter].map((value) => valueAtPath(value, path, kind.type));
+    if (isSatisfiedByLive(sentValue, live) || hasPlaceholderAtOrBelow(object, path, kind.type)) return [];
+    return invalidPaths.some((invalidPath) => isAtOrBelow(path, invalidPath) || isAtOrBelow(invalidPath, path))
+      ? []
+      : { path, live, sent: sentValue };
+  });
+});

@@ -1,0 +1,192 @@
+/** Describes how an apply changes a live value: both values, or for an atomic list or map the items or keys that differ. */
+
+import { equalValues } from "../../fieldpath/compare.ts";
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import { isSubsetOf } from "../../fieldpath/subset.ts";
+import { isList, isMap, type Value, type ValueList } from "../../fieldpath/value.ts";
+import { findNotationDifferences, type NotationDifference } from "../compareValues.ts";
+import { composeFindingMessage, type FindingStatement } from "../finding.ts";
+import { formatList, formatShortFieldPath, formatShortValue, pluralize } from "../words.ts";
+import type { DefaultsContext } from "../writes/defaults.ts";
+import { shortenDifferingValues } from "./differingText.ts";
+
+/** A field's live value and its value in the manifest. */
+export interface FieldValueChange {
+  readonly path: FieldPath;
+  readonly live?: Value | undefined;
+  readonly sent?: Value | undefined;
+}
+
+/** Returns "live 5, file 3"; for a list or map, which items differ; for equivalent values, why they are equivalent. */
+export function describeValueChange(context: DefaultsContext, change: FieldValueChange): string {
+  const { live, sent } = change;
+  const equivalence = explainEquivalentValues(context, change);
+  if (equivalence !== undefined) return composeFindingMessage({ verdict: "note", ...equivalence });
+  const changes = compareCollections(live, sent);
+  if (changes === undefined) return formatLiveAndFileValues(live, sent);
+  const { lacks, addedNames, changeDescriptions } = changes;
+  const phrases = [
+    ...(lacks.length > 0 ? [`is missing ${describeItemsOrKeys(changes, lacks)}`] : []),
+    ...(addedNames.length > 0 ? [`adds ${describeItemsOrKeys(changes, addedNames)}`] : []),
+    ...(changeDescriptions.length > 0 ? [`changes ${describeItemsOrKeys(changes, changeDescriptions)}`] : []),
+  ];
+  return phrases.length === 0 ? "the file has the same items in another order" : `the file ${formatList(phrases)}`;
+}
+
+/** Prints both values, shortening long strings to the part that differs: "live …:1.4.1, file …:1.5.0". */
+export function formatLiveAndFileValues(live: Value | undefined, sent: Value | undefined): string {
+  const [liveText, manifestText] =
+    live === undefined || sent === undefined
+      ? [live, sent].map((value) => (value === undefined ? "none" : formatShortValue(value, 40)))
+      : shortenDifferingValues(live, sent);
+  return `live ${liveText}, file ${manifestText}`;
+}
+
+const maxItemNameLength = 40;
+
+/**
+ * Explains why the API server treats two equivalent values (1024Mi and 1Gi) as different, and advises which to write. Returns undefined if
+ * the values are not equivalent.
+ */
+export function explainEquivalentValues(
+  context: DefaultsContext,
+  { path, live, sent }: FieldValueChange,
+): Pick<FindingStatement, "detail" | "advice"> | undefined {
+  const causes = live === undefined || sent === undefined ? undefined : findNotationDifferences(context, path, live, sent);
+  if (causes === undefined || live === undefined || sent === undefined) return undefined;
+  const name = formatShortFieldPath(path);
+  if (isList(live) || isMap(live))
+    return { detail: `${name} differs only in ${formatList(causes.map((cause) => nestedPhrasesByCause[cause]))}` };
+  const [manifestText, liveText] = causes.includes("numberOrText")
+    ? [formatShortValue(sent), formatShortValue(live)]
+    : [String(sent), String(live)];
+  if (causes.includes("bytes")) return { detail: `${name} is the same base64 as in the cluster, with other line breaks` };
+  return {
+    detail: `${name} is ${manifestText} here and ${liveText} in the cluster`,
+    advice: `Same ${scalarNounsByCause[causes[0] ?? "defaults"]}: write ${liveText}`,
+  };
+}
+
+const scalarNounsByCause: Readonly<Record<NotationDifference, string>> = {
+  numberOrText: "value",
+  amount: "amount",
+  duration: "duration",
+  bytes: "bytes",
+  defaults: "value",
+};
+
+const nestedPhrasesByCause: Readonly<Record<NotationDifference, string>> = {
+  numberOrText: "a number that is text there",
+  amount: "how a quantity is written",
+  duration: "how a duration is written",
+  bytes: "the line breaks of base64",
+  defaults: "defaults that the cluster filled in",
+};
+
+/** The names of the list items or map keys that the file omits, adds or changes. */
+export interface CollectionChanges {
+  readonly noun: "item" | "key";
+  readonly lacks: readonly string[];
+  readonly addedNames: readonly string[];
+  readonly changeDescriptions: readonly string[];
+}
+
+/** Compares two lists or maps, ignoring missing server defaults. Returns undefined for other values. */
+export function compareCollections(live: Value | undefined, sent: Value | undefined): CollectionChanges | undefined {
+  if (isList(live) && (isList(sent) || sent === null)) return compareListItems(live, sent ?? []);
+  if (!isMap(live) || !(isMap(sent) || sent === null)) return undefined;
+  const sentMap = sent ?? new Map<string, Value>();
+  const differingEntries = [...sentMap].filter(([key, value]) => live.has(key) && !equalValues(value, live.get(key) ?? null));
+  const nonSubsetEntries = differingEntries.filter(([key, value]) => !isSubsetOf(value, live.get(key) ?? null));
+  // If there are other changes, assume that a value with fewer fields only lacks the server's defaults.
+  const reportedEntries = nonSubsetEntries.length === 0 && live.size === sentMap.size ? differingEntries : nonSubsetEntries;
+  return {
+    noun: "key",
+    lacks: [...live.keys()].filter((key) => !sentMap.has(key)),
+    addedNames: [...sentMap.keys()].filter((key) => !live.has(key)),
+    changeDescriptions: reportedEntries.map(
+      ([key, value]) => `${key} from ${shortenDifferingValues(live.get(key) ?? null, value).join(" to ")}`,
+    ),
+  };
+}
+
+function compareListItems(live: ValueList, sent: ValueList): CollectionChanges {
+  const unmatchedSentItems = [...sent];
+  const unmatchedLiveItems: Value[] = [];
+  const fewerKeysDescriptions: string[] = [];
+  for (const item of live) {
+    const sentItem = takeMatchingItem(unmatchedSentItems, item);
+    if (sentItem === undefined) unmatchedLiveItems.push(item);
+    else if (isMap(sentItem) && isMap(item) && sentItem.size < item.size)
+      fewerKeysDescriptions.push(`${getItemDisplayName(item)} without ${formatList([...item.keys()].filter((key) => !sentItem.has(key)))}`);
+  }
+  const missingItems: Value[] = [];
+  const changeDescriptions: string[] = [];
+  const sentItemsByIdentity = new Map(unmatchedSentItems.map((item) => [getItemIdentity(item), item]));
+  const changedSentItems = new Set<Value>();
+  for (const item of unmatchedLiveItems) {
+    const sentItem = sentItemsByIdentity.get(getItemIdentity(item));
+    if (sentItem === undefined || changedSentItems.has(sentItem)) missingItems.push(item);
+    else {
+      changedSentItems.add(sentItem);
+      changeDescriptions.push(
+        typeof sentItem === "string"
+          ? shortenDifferingValues(item, sentItem).join(" to ")
+          : `${getItemDisplayName(sentItem)}${describeChangedKeys(item, sentItem)}`,
+      );
+    }
+  }
+  return {
+    noun: "item",
+    lacks: [...new Set(missingItems.map(getItemDisplayName))],
+    addedNames: [...new Set(unmatchedSentItems.filter((item) => !changedSentItems.has(item)).map(getItemDisplayName))],
+    // If there are other changes, assume that an item with fewer fields only lacks the server's defaults.
+    changeDescriptions: unmatchedLiveItems.length + unmatchedSentItems.length === 0 ? fewerKeysDescriptions : changeDescriptions,
+  };
+}
+
+/** A key that is equal for the old and new version of an atomic list's item, such as `--log=info` and `--log=debug`. */
+export function getItemIdentity(item: Value): string {
+  return (typeof item === "string" ? /^[\w.-]+=/.exec(item)?.[0] : undefined) ?? getItemDisplayName(item);
+}
+
+/** A message suffix that names the changed keys: " (its schema and served)". */
+function describeChangedKeys(live: Value, sent: Value): string {
+  if (!isMap(live) || !isMap(sent)) return "";
+  const keys = [...sent].filter(([key, value]) => !isSubsetOf(value, live.get(key) ?? null)).map(([key]) => key);
+  return keys.length === 0 ? "" : ` (its ${formatList(keys)})`;
+}
+
+/**
+ * Names list items or map keys for a message: `the item "dedicated"`, `the keys "a" and "b"`. Descriptions of several words stay unquoted.
+ */
+export function describeItemsOrKeys({ noun }: Pick<CollectionChanges, "noun">, names: readonly string[]): string {
+  return `the ${pluralize(names.length, noun, `${noun}s`)} ${formatList(names.map((name) => (/^[\w./:-]+$/.test(name) ? `"${name}"` : name)))}`;
+}
+
+/** A list item's display name: its name or key, a rule's subject, or else its first value. */
+export function getItemDisplayName(item: Value): string {
+  const nameValue = isMap(item) ? itemNameKeys.map((key) => item.get(key)).find((value) => value !== undefined) : item;
+  const isNamed = isList(nameValue) ? nameValue.every((value) => typeof value === "string") : typeof nameValue === "string";
+  const name = isNamed ? (isList(nameValue) ? nameValue : [nameValue]).join(", ") : String(findFirstScalar(item) ?? "");
+  return name.length <= maxItemNameLength && /^[\w./:, -]+$/.test(name) ? name : formatShortValue(item, maxItemNameLength);
+}
+
+/** Finds the first scalar in a value, searching lists and maps depth first. */
+function findFirstScalar(value: Value): Value | undefined {
+  if (!isMap(value) && !isList(value)) return value;
+  for (const child of value.values()) {
+    const scalar = findFirstScalar(child);
+    if (scalar !== undefined) return scalar;
+  }
+  return undefined;
+}
+
+const itemNameKeys: readonly string[] = ["name", "key", "host", "resources", "nonResourceURLs", "path", "type"];
+
+/** Removes and returns the item that corresponds to the live one, if any. */
+function takeMatchingItem(items: Value[], live: Value): Value | undefined {
+  const exactIndex = items.findIndex((item) => equalValues(item, live));
+  const matchIndex = exactIndex >= 0 ? exactIndex : items.findIndex((item) => isSubsetOf(item, live));
+  return matchIndex >= 0 ? items.splice(matchIndex, 1)[0] : undefined;
+}

@@ -1,0 +1,44 @@
+/**
+ * Groups fields that are missing from the manifest. A finding for such a field is shown at its nearest existing ancestor, and fields with
+ * the same ancestor share one finding.
+ */
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import { printPath } from "../../fieldpath/printPath.ts";
+import { isList, isMap, type Value } from "../../fieldpath/value.ts";
+import { findExistingPathPrefix } from "../../typed/atPath.ts";
+import type { Snapshot } from "../snapshot.ts";
+import { formatCount, formatList, formatShortFieldPath, formatShortValue } from "../words.ts";
+
+/** Groups fields missing from the manifest by their nearest existing ancestor, preserving order. */
+export function groupByExistingAncestor<T extends { readonly path: FieldPath }>(
+  { object, kind }: Snapshot,
+  missingFields: readonly T[],
+): readonly NonEmptyArray<T>[] {
+  const groupsByAncestor = new Map<string, NonEmptyArray<T>>();
+  for (const item of missingFields) {
+    const ancestor = printPath(findExistingPathPrefix(object.value, item.path.slice(0, -1), kind.type));
+    const group = groupsByAncestor.get(ancestor);
+    if (group === undefined) groupsByAncestor.set(ancestor, [item]);
+    else group.push(item);
+  }
+  return [...groupsByAncestor.values()];
+}
+
+/** A non-empty array. */
+export type NonEmptyArray<T> = [T, ...T[]];
+
+/** Lists up to five field names: "replicas and containers[web].image". */
+export function formatFieldPaths(group: readonly { readonly path: FieldPath }[]): string {
+  return formatList(
+    group.map(({ path }) => formatShortFieldPath(path)),
+    5,
+  );
+}
+
+/** Describes one field with its live value, or several by name: "data.level (live 5)", "3 fields (a, b and c)". */
+export function describeFieldGroup(group: readonly { readonly path: FieldPath }[], liveValue: Value): string {
+  if (group.length > 1) return `${formatCount(group.length, "field")} (${formatFieldPaths(group)})`;
+  return isList(liveValue) || isMap(liveValue)
+    ? formatFieldPaths(group)
+    : `${formatFieldPaths(group)} (live ${formatShortValue(liveValue, 40)})`;
+}

@@ -1,0 +1,213 @@
+/**
+ * Builds the request body: the manifest plus the fields that the applier adds. These are the namespace of the context, a deployer's
+ * own labels and annotations, and the defaults that Flux's library writes into objects whose type it knows.
+ * Invariant: apart from tracking labels, only what the applier owns already is added, with the values that the live object has.
+ */
+
+import { normalizeAsGoClientSends } from "../../apply/asStored.ts";
+import { lastAppliedAnnotation } from "../../apply/lastApplied.ts";
+import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { stripMeta } from "../../apply/stripMeta.ts";
+import { comparePathElements, type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
+import { childAt, difference, fieldSetFromPaths, hasAtOrBelow, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
+import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
+import { findBundledKind } from "../../schema/bundled.ts";
+import type { SchemaType } from "../../schema/model.ts";
+import { listValueChildren, valueAtPath } from "../../typed/atPath.ts";
+import { mergeValidatedValues } from "../../typed/merge.ts";
+import { extractItems } from "../../typed/remove.ts";
+import { computeFieldSet } from "../../typed/toFieldSet.ts";
+import type { ApplyPolicy } from "../applyPolicy.ts";
+import { isEntryAdoptedByApplier, isMetadataAddedByManager } from "../deployers.ts";
+import { withIgnoredFieldsFromLive } from "../fields/ignoredFields.ts";
+import { memoize } from "../memoize.ts";
+import { findAppliersManagedFieldsEntry } from "../owners.ts";
+import { listHelmReleaseMetadata } from "../releaseOwnership.ts";
+import { convertMaskedStringData } from "../secrets.ts";
+import type { LiveObject, LiveSource, Snapshot } from "../snapshot.ts";
+import { findValidationErrors, isDroppedByGoType } from "../validation/schemaProblems.ts";
+import { compareLiveValueWithDefault, wasSentEmpty } from "./defaults.ts";
+
+/** The manifest object plus the fields that the deployer adds. Memoized. */
+export const getSentObject: (snapshot: Snapshot) => Value = memoize(buildSentObject);
+
+/**
+ * `getSentObject` after the deployer's normalization: Flux converts stringData to data and omits what its Go types
+ * omit.
+ */
+export const getNormalizedSentObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
+  const sentObject = getSentObject(snapshot);
+  if (!isNormalizedByDeployer(snapshot)) return sentObject;
+  const normalizedObject = normalizeAsGoClientSends(convertMaskedStringData(sentObject), snapshot.kind.type);
+  const portsPath = portsPathsByKind.get(snapshot.object.kind);
+  return portsPath === undefined ? normalizedObject : addPortProtocols(normalizedObject, portsPath);
+});
+
+const podPortsPath = ["spec", "containers", "ports"];
+
+/** The ports to which Flux adds the protocol. Counterpart in Go: `UnstructuredWithScheme` of Flux's pkg/ssa. */
+const portsPathsByKind: ReadonlyMap<string, readonly string[]> = new Map([
+  ["Service", ["spec", "ports"]],
+  ["Pod", podPortsPath],
+  ["CronJob", ["spec", "jobTemplate", "spec", "template", ...podPortsPath]],
+  ...["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job"].map((kind): [string, string[]] => [
+    kind,
+    ["spec", "template", ...podPortsPath],
+  ]),
+]);
+
+function addPortProtocols(value: Value, path: readonly string[]): Value {
+  if (isList(value)) return value.map((item) => addPortProtocols(item, path));
+  if (!isMap(value)) return value;
+  const [key, ...remainingPath] = path;
+  if (key === undefined) return value.has("protocol") ? value : new Map(value).set("protocol", "TCP");
+  const child = value.get(key);
+  return child === undefined ? value : new Map(value).set(key, addPortProtocols(child, remainingPath));
+}
+
+/**
+ * Whether the deployer converts the object to its Go type and back before sending it, as Flux does for built-in kinds. The conversion adds
+ * defaults and empty maps.
+ */
+export function isNormalizedByDeployer({ policy, object }: Snapshot): boolean {
+  return policy?.roundTripsThroughGoTypes === true && findBundledKind(object.apiVersion, object.kind) !== undefined;
+}
+
+function buildSentObject(snapshot: Snapshot): Value {
+  const { applier, live, policy } = snapshot;
+  let sentObject = findValidationErrors(snapshot)
+    .filter((problem) => isDroppedByGoType(snapshot, problem))
+    .reduce((object, { path }) => withoutUnknownField(object, path, snapshot.kind.type), withResolvedNamespace(snapshot));
+  for (const [key, value] of policy?.trackingLabels ?? []) sentObject = setNestedValue(sentObject, ["metadata", "labels", key], value);
+  for (const [key, value] of policy?.initialTrackingAnnotations ?? [])
+    sentObject = setNestedValue(sentObject, ["metadata", "annotations", key], value);
+  for (const { section, key, value } of listHelmReleaseMetadata(snapshot))
+    sentObject = setNestedValue(sentObject, ["metadata", section, key], value);
+  if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return sentObject;
+  const adoptedEntry = live.live.managedFields.find(
+    (entry) => entry.manager === applier.manager && isEntryAdoptedByApplier(snapshot, entry),
+  );
+  if (adoptedEntry !== undefined) sentObject = addTrackingMetadata(sentObject, adoptedEntry, live.live.object, policy);
+  const applierEntry = findAppliersManagedFieldsEntry(snapshot);
+  // After a switch from client-side apply, the tracking labels are still in the applier's Update entry.
+  const objectWithTracking = live.live.managedFields
+    .filter(({ manager }) => manager === applier.manager)
+    .reduce((object, entry) => addTrackingMetadata(object, entry, live.live.object, policy), sentObject);
+  return applierEntry !== undefined && isNormalizedByDeployer(snapshot)
+    ? addDefaultsOwnedByApplier(snapshot, objectWithTracking, applierEntry, live.live)
+    : objectWithTracking;
+}
+
+/** `removeItems` cannot do this, since it needs the removed field's type. */
+function withoutUnknownField(value: Value, [element, ...remainingPath]: FieldPath, type: SchemaType | undefined): Value {
+  if (element === undefined || !(isMap(value) || isList(value))) return value;
+  const children = listValueChildren(value, type).flatMap((child) => {
+    if (comparePathElements(child.element, element) !== 0) return child;
+    return remainingPath.length === 0 ? [] : { ...child, value: withoutUnknownField(child.value, remainingPath, child.type) };
+  });
+  if (isList(value)) return children.map((child) => child.value);
+  return new Map(children.map((child) => [child.element.kind === "field" ? child.element.name : "", child.value]));
+}
+
+/** The namespace in which the live object was looked up in the cluster; undefined if it is unknown or the object was read from a file. */
+export function getClusterLookupNamespace(source: LiveSource): string | undefined {
+  return source.from === "cluster" ? source.namespace : undefined;
+}
+
+function withResolvedNamespace(snapshot: Snapshot): Value {
+  const { object, kind, live } = snapshot;
+  const manifest = withIgnoredFieldsFromLive(snapshot);
+  const metadata = valueAt(manifest, "metadata");
+  if (!isMap(manifest) || !isMap(metadata)) return manifest;
+  // Clients and the server both clear the namespace of a cluster-scoped object.
+  if (!kind.namespaced && kind.schemaSource !== "deduced" && object.namespace !== undefined)
+    return new Map(manifest).set("metadata", new Map([...metadata].filter(([key]) => key !== "namespace")));
+  if (!kind.namespaced || object.namespace !== undefined) return manifest;
+  const namespace =
+    live.state === "live"
+      ? stringAt(live.live.object, "metadata", "namespace")
+      : live.state === "absent"
+        ? getClusterLookupNamespace(live.source)
+        : undefined;
+  return namespace === undefined ? manifest : new Map(manifest).set("metadata", new Map(metadata).set("namespace", namespace));
+}
+
+/** Adds the tracking labels and annotations that the deployer set before, with their previous values. */
+export function addTrackingMetadata(
+  object: Value,
+  applierEntry: Pick<ManagedFieldsEntry, "manager" | "fields">,
+  liveObject: Value,
+  policy?: ApplyPolicy,
+): Value {
+  let objectWithTracking = object;
+  for (const section of ["labels", "annotations"]) {
+    const ownedMetadata = childAt(applierEntry.fields, field("metadata"));
+    const ownedKeys = ownedMetadata && childAt(ownedMetadata, field(section))?.members;
+    for (const ownedKey of ownedKeys ?? []) {
+      if (
+        ownedKey.kind !== "field" ||
+        ownedKey.name === lastAppliedAnnotation ||
+        !isMetadataAddedByManager(applierEntry.manager, fieldPath("metadata", section, ownedKey.name), policy)
+      )
+        continue;
+      const value = valueAt(liveObject, "metadata", section, ownedKey.name);
+      if (value === undefined || valueAt(objectWithTracking, "metadata", section, ownedKey.name) !== undefined) continue;
+      objectWithTracking = setNestedValue(objectWithTracking, ["metadata", section, ownedKey.name], value);
+    }
+  }
+  return objectWithTracking;
+}
+
+/** Sets a value at a path of map keys. Returns the object unchanged if an ancestor is not a map. */
+function setNestedValue(object: Value, [key, ...remainingKeys]: readonly string[], value: Value): Value {
+  if (key === undefined) return value;
+  if (!isMap(object) && object !== null) return object;
+  const map = new Map(object);
+  return map.set(key, setNestedValue(map.get(key) ?? null, remainingKeys, value));
+}
+
+/** Adds the defaults and empty maps that the applier owns below the manifest's fields. */
+function addDefaultsOwnedByApplier(
+  snapshot: Snapshot,
+  object: Value,
+  applierEntry: ManagedFieldsEntry,
+  { object: live }: LiveObject,
+): Value {
+  const { type } = snapshot.kind;
+  const sentFields = stripMeta(computeFieldSet(object, type));
+  const ownedUnsentPaths = [...iteratePaths(leaves(difference(applierEntry.fields, sentFields)))].filter(
+    (path) => !hasAtOrBelow(sentFields, path) && (path.length === 1 || hasAtOrBelow(sentFields, path.slice(0, -1))),
+  );
+  const emptyValuePaths = ownedUnsentPaths.filter((path) => wasSentEmpty(snapshot, path));
+  const defaultedFields = fieldSetFromPaths(
+    ownedUnsentPaths.filter((path) => !wasSentEmpty(snapshot, path) && compareLiveValueWithDefault(snapshot, path) === "default"),
+  );
+  const emptyValueObjects = emptyValuePaths.map((path) =>
+    buildObjectWithValueAt(path, isList(valueAtPath(live, path, type)) ? [] : new Map()),
+  );
+  const [mergedAdditions] = mergePairwise(
+    isEmpty(defaultedFields) ? emptyValueObjects : [extractItems(live, defaultedFields, type, true), ...emptyValueObjects],
+    type,
+  );
+  return mergedAdditions === undefined ? object : mergeValidatedValues(mergedAdditions, object, type);
+}
+
+/** Merges objects into a list of at most one. They are merged in pairs, because merging them one by one would take quadratic time. */
+function mergePairwise(objects: readonly Value[], type: SchemaType): readonly Value[] {
+  if (objects.length < 2) return objects;
+  const mergedPairs = objects.flatMap((object, i) =>
+    i % 2 === 1 ? [] : [i + 1 < objects.length ? mergeValidatedValues(object, objects[i + 1] ?? null, type) : object],
+  );
+  return mergePairwise(mergedPairs, type);
+}
+
+/** Builds a minimal object with the value at the path, including the merge keys of enclosing items. */
+function buildObjectWithValueAt(path: FieldPath, value: Value): Value {
+  return path.reduceRight<Value>((childValue, element) => {
+    if (element.kind === "field") return new Map([[element.name, childValue]]);
+    if (element.kind !== "key") return isList(childValue) ? childValue : [childValue];
+    const item = new Map(element.keys.map(({ name, value: key }): [string, Value] => [name, key]));
+    if (isMap(childValue)) for (const [name, entry] of childValue) item.set(name, entry);
+    return [item];
+  }, value);
+}
