@@ -23,7 +23,6 @@ import {
   copyToClipboardCommand,
   type DryRunPlanResponse,
   type DryRunResponse,
-  dryRunCommand,
   explainRefusalCommand,
   type PreviewFixesParams,
   type ProjectConfigEditsParams,
@@ -213,9 +212,9 @@ export function toCodeLens(document: TextDocument, { range, title, opens, unit, 
   const { uri } = document;
   const target: PreviewTarget = { uri, ...(unit !== undefined && { unit }), ...(object && { object: getViewObjectId(object) }) };
   const lensCommand =
-    opens === "preview" || opens === "answer"
+    opens === "preview"
       ? { command: previewApplyCommand, tooltip: "Preview the apply", arguments: [target] }
-      : { command: opens === "menu" ? showStatusMenuCommand : dryRunCommand, arguments: [{ uri, position }] };
+      : { command: showStatusMenuCommand, arguments: [{ uri, position }] };
   // VS Code renders `$(name)` in a title as an icon, so break the sequence with a hair space.
   return {
     range: { start: position, end: position },

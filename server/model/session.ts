@@ -320,8 +320,8 @@ export interface LocatedLens {
   /** `unit` (an ID) and `object` select what to preview. Both are absent to preview everything in the file. */
   readonly unit?: string;
   readonly object?: ObjectKey;
-  /** What a click on the lens opens. `check` starts a dry run, and `answer` opens the preview with the result of the last dry run. */
-  readonly opens: "preview" | "menu" | "check" | "answer";
+  /** What a click on the lens opens. */
+  readonly opens: "preview" | "menu";
 }
 
 /** The status item's menu, with offsets instead of positions. */

@@ -1,13 +1,14 @@
 /**
- * The code lenses of an open file: a verdict above each object that the apply affects, one for all unchanged objects, and one for each
- * release, kustomization and unchecked unit.
+ * The code lenses of an open file: one above each object that the apply affects or that declares a unit, one for all unchanged objects,
+ * and one for each release of a chart or values file.
  */
 
 import { formatCount } from "../../shared/ownership/words.ts";
 import { shiftRange } from "../analysis/locations.ts";
+import { groupBy } from "../common/groupBy.ts";
 import { startsNothing } from "../deployers/deployer.ts";
-import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
-import type { Plan, PlannedObject } from "../model/plan.ts";
+import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
+import type { Plan, PlanAction, PlannedObject } from "../model/plan.ts";
 import type { LocatedLens } from "../model/session.ts";
 import { isDeferred } from "../plan/fate.ts";
 import { formatActionCounts, rankByUrgency, summarize } from "../plan/summary.ts";
@@ -17,34 +18,66 @@ import { listDocumentsFromFile, mapLensesToSourceFile } from "../units/sourceLoc
 import type { QueryContext } from "./context.ts";
 import { outlineFileUnits, type PlannedFileUnit } from "./plans.ts";
 
+/** What one unit says about an object. `outcome` decides which verdict leads the object's lens. */
+interface Verdict extends LocatedLens {
+  readonly outcome: PlanAction;
+}
+
+/** How many verdicts a lens spells out. */
+const maxVerdictsPerLens = 2;
+
 export function listLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {
   const units = outlineFileUnits(context, file);
   const unitLenses = units.flatMap((unit) => createUnitLens(file, unit, units) ?? []);
   const getRank = ({ plan }: PlannedFileUnit): number => rankByUrgency(summarize([plan]).outcome);
   const ownUnits = units.filter(isOwnUnit).sort((a, b) => getRank(a) - getRank(b));
   const objectLenses = ownUnits.flatMap((unit) => listObjectLenses(context, file, unit, units, unitLenses.length > 0));
-  if (unitLenses.length + objectLenses.length > 0) return [...unitLenses, ...objectLenses];
+  if (unitLenses.length + objectLenses.length > 0) return joinVerdicts(file, objectLenses, unitLenses);
   // A patch or a generator's input has no object to put a lens on.
   return units.flatMap(({ plan, build, relation }) => (relation === "applies" && build && !build.release && createPreviewLens(plan)) || []);
 }
 
-function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly PlannedFileUnit[]): LocatedLens | undefined {
+/** Gives each object one lens, for its own verdicts and those of the units that it declares. A click opens the most urgent. */
+function joinVerdicts(file: OpenFile, objectVerdicts: readonly Verdict[], unitVerdicts: readonly Verdict[]): readonly LocatedLens[] {
+  const getStart = ({ range }: Verdict): number => range.start;
+  const verdictsByDocument = groupBy(objectVerdicts, (verdict) => findDocumentAt(file, getStart(verdict)));
+  const movedVerdicts = unitVerdicts.map((verdict) => {
+    const neighbours = verdictsByDocument.get(findDocumentAt(file, getStart(verdict))) ?? [];
+    return { ...verdict, range: (neighbours.findLast((other) => getStart(other) <= getStart(verdict)) ?? verdict).range };
+  });
+  // Releases have no object in a chart's or a values file, and each needs a lens that opens its preview.
+  const getPlace = (verdict: Verdict): unknown =>
+    verdict.object === undefined && ["chart", "values"].includes(file.role.kind) ? verdict : getStart(verdict);
+  return [...groupBy([...objectVerdicts, ...movedVerdicts], getPlace).values()].flatMap((verdicts) => {
+    const sorted = [...verdicts].sort((a, b) => rankByUrgency(a.outcome) - rankByUrgency(b.outcome));
+    const titles = [...new Set(sorted.map(({ title }) => title))];
+    const rest = titles.length > maxVerdictsPerLens ? [`${titles.length - maxVerdictsPerLens} more`] : [];
+    const title = [...titles.slice(0, maxVerdictsPerLens), ...rest].join(" · ");
+    return sorted.slice(0, 1).map(({ outcome: _, ...lens }) => ({ ...lens, title }));
+  });
+}
+
+function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly PlannedFileUnit[]): Verdict | undefined {
   const { plan, build, relation } = unit;
   const { id, name, declaredAt, declaration } = plan.unit;
   const isDeclaredHere = declaredAt.file === file.path && (declaration !== undefined || file.role.kind === "rules");
   const start = isDeclaredHere ? declaredAt.range.start : 0;
-  const lens = { range: { start, end: start }, opens: "preview", unit: id } as const;
+  const summary = summarize([plan]);
+  const lens = { range: { start, end: start }, opens: "preview", unit: id, outcome: summary.outcome } as const;
   if (build?.release !== undefined) {
     if (plan.objects.some(({ live }) => live?.state === "pending")) return undefined;
     const isAmbiguous = units.filter((other) => other.build?.release !== undefined && other.plan.unit.name === name).length > 1;
     const target = isAmbiguous ? ` in ${[build.release.rules?.context, build.release.namespace].filter(Boolean).join("/")}` : "";
     return { ...lens, title: appendVerdict(formatReleaseTitle(plan, name + target), [plan]) };
   }
-  if (isOwnUnit(unit)) return relation === "applies" && build && file.role.kind === "kustomization" ? createPreviewLens(plan) : undefined;
+  if (isOwnUnit(unit)) {
+    const previewLens = relation === "applies" && build && file.role.kind === "kustomization" ? createPreviewLens(plan) : undefined;
+    return previewLens && { ...lens, ...previewLens };
+  }
   // Without this lens, the verdict on a HelmRelease or Application would be taken for that on its unit.
   if (!isDeclaredHere || !units[0]?.plan.objects.some(hasLiveState)) return undefined;
-  const summary = summarize([plan]);
   const reason = summary.outcome === "notChecked" && plan.objects.length === 0 ? plan.gaps[0] : undefined;
+  if (reason?.cause === "other-files") return { ...lens, title: `What ${name} deploys is not checked: run Check Workspace` };
   return {
     ...lens,
     title: `${name}: ${appendVerdict(describeSummary(summary), [plan])}${reason ? ` (${reason.shortReason ?? reason.reason})` : ""}`,
@@ -82,15 +115,15 @@ function hasLiveState({ live }: PlannedObject): boolean {
   return live?.state === "live" || live?.state === "absent" || live?.state === "ownersUnknown";
 }
 
-const lastLensesByFile = new WeakMap<OpenFile, readonly (readonly LocatedLens[])[]>();
+const lastLensesByFile = new WeakMap<OpenFile, readonly (readonly Verdict[])[]>();
 
 function listObjectLenses(
   { verifications, sources }: QueryContext,
   file: OpenFile,
-  { plan, build, relation }: PlannedFileUnit,
+  { plan, build }: PlannedFileUnit,
   units: readonly PlannedFileUnit[],
   hasUnitLens: boolean,
-): readonly LocatedLens[] {
+): readonly Verdict[] {
   // A values file sets fields of many objects, and has one lens for the whole release instead.
   if (build?.release !== undefined && file.role.kind !== "template") return [];
   const appliedFile = build?.file ?? file;
@@ -103,7 +136,9 @@ function listObjectLenses(
       const object = objectsByKey.get(planned.object);
       return object === undefined ? [] : { object, planned };
     });
-  const affectedEntries = entries.filter(({ object, planned }) => planned.action !== "unchanged" || verifications.hasStarted(object));
+  const affectedEntries = entries.filter(
+    ({ object, planned }) => planned.action !== "unchanged" || verifications.describeResult(object) !== undefined,
+  );
   const previousLenses = lastLensesByFile.get(appliedFile) ?? [];
   // A temporarily invalid document keeps its lenses, so that lines don't jump while the user types.
   const keptLenses = appliedFile.parts.map(({ lastValidParse, summary }, index) =>
@@ -112,21 +147,19 @@ function listObjectLenses(
   const needsNoSummary = hasUnitLens || affectedEntries.length > 0 || keptLenses.some((lenses) => lenses?.length);
   const shownEntries = needsNoSummary ? affectedEntries : entries.slice(0, 1);
 
-  function createLenses({ object, planned }: ObjectEntry): readonly LocatedLens[] {
-    const lens: LocatedLens = {
+  function createVerdict({ object, planned }: ObjectEntry): Verdict {
+    return {
+      outcome: planned.action,
       range: object.range,
       object: object.summary.key,
-      title: describeObjectVerdict(planned, plans, getUnitName(plan)),
+      title: [describeObjectVerdict(planned, plans, getUnitName(plan)), verifications.describeResult(object) ?? []].flat().join(" · "),
       opens: planned.notChecked === undefined ? "preview" : "menu",
       ...(build && { unit: build.unit.id }),
     };
-    // A dry run requires the user to choose one overlay, and a hook is not applied.
-    const dryRunLens = relation === "applies" && planned.unnamed === undefined ? verifications.describeLens(object) : undefined;
-    return dryRunLens === undefined ? [lens] : [lens, { ...lens, ...dryRunLens }];
   }
 
   const lensesPerDocument = appliedFile.parts.map(
-    (document, index) => keptLenses[index] ?? shownEntries.filter(({ object }) => object.yamlDocument === document).flatMap(createLenses),
+    (document, index) => keptLenses[index] ?? shownEntries.filter(({ object }) => object.yamlDocument === document).map(createVerdict),
   );
   lastLensesByFile.set(appliedFile, lensesPerDocument);
   const lenses = appliedFile.parts.flatMap(({ start }, index) =>

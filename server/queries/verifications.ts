@@ -19,15 +19,13 @@ import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFil
 import { describeDryRunVerification } from "../features/verificationText.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
-import type { DryRunProposal, DryRunReport, LocatedLens } from "../model/session.ts";
+import type { DryRunProposal, DryRunReport } from "../model/session.ts";
 
 export interface DryRuns {
   /** Lists the objects that can get a dry run and a lens. `yamlDocuments` restricts the result to those documents. */
   listComparedObjects(file: OpenFile, yamlDocuments?: readonly YamlDocument[]): readonly LocatedObject[];
-  /** The lens that starts an object's dry run or shows its result; undefined if none can be sent. */
-  describeLens(object: LocatedObject): Pick<LocatedLens, "title" | "opens"> | undefined;
-  /** Whether a dry run of the object is in flight or has a valid result. */
-  hasStarted(object: LocatedObject): boolean;
+  /** A few words for the lens, if a dry run of the object is in flight or has a valid result. */
+  describeResult(object: LocatedObject): string | undefined;
   propose(object: LocatedObject): Promise<DryRunProposal>;
   /** Returns the dry-run result if it is still valid. */
   getReport(object: LocatedObject): DryRunReport | undefined;
@@ -72,11 +70,6 @@ export function createDryRuns({ analysis, live, cluster, isHeld, maxDryRunsPerFi
       yamlDocument.lastValidParse == null ? analysis.listObjects(file, yamlDocument) : [],
     );
     return objects.filter((object) => isComparedWithLive(object.summary, file.role)).slice(0, maxDryRunsPerFile);
-  }
-
-  function canDryRun(object: LocatedObject): boolean {
-    const snapshot = hasFreshClusterState(object) ? analysis.getSnapshot(object) : undefined;
-    return snapshot !== undefined && explainWhyNoDryRun(snapshot) === undefined;
   }
 
   function hasFreshClusterState({ file, summary }: LocatedObject): boolean {
@@ -136,8 +129,10 @@ export function createDryRuns({ analysis, live, cluster, isHeld, maxDryRunsPerFi
 
   return {
     listComparedObjects,
-    describeLens: (object) => (canDryRun(object) ? describeDryRunLens(getCachedDryRun(object)) : undefined),
-    hasStarted: (object) => getCachedDryRun(object) !== undefined,
+    describeResult(object) {
+      const dryRun = getCachedDryRun(object);
+      return dryRun && describeDryRun(dryRun);
+    },
     getReport: (object) => getCachedDryRun(object)?.report,
     async propose(object) {
       const subject = getDryRunInput(object);
@@ -162,13 +157,11 @@ export function createFailedDryRunReport(problem: string): DryRunReport {
   return { outcome: "failed", accepted: undefined, summary: `Not checked with the cluster: ${problem}`, details: [] };
 }
 
-function describeDryRunLens(verification: CachedDryRun | undefined): Pick<LocatedLens, "title" | "opens"> {
-  if (verification === undefined) return { title: "Try a dry run", opens: "check" };
-  const { report } = verification;
-  if (report === undefined) return { title: "Dry run: waiting for the cluster …", opens: "check" };
-  if (report.outcome === "failed") return { title: "The dry run didn't work: try again", opens: "check" };
-  if (report.outcome === "agrees") return { title: "Confirmed by the cluster", opens: "answer" };
-  return { title: report.accepted ? "The cluster would accept it" : "The cluster would refuse it", opens: "answer" };
+function describeDryRun({ report }: CachedDryRun): string {
+  if (report === undefined) return "dry run: waiting for the cluster…";
+  if (report.outcome === "failed") return "the dry run didn't work";
+  if (report.outcome === "agrees") return "confirmed by the cluster";
+  return report.accepted ? "the cluster would accept it" : "the cluster would refuse it";
 }
 
 const notComparedMessage = "This object is not compared with a cluster";

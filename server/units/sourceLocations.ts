@@ -202,12 +202,12 @@ export function mapRangesToSource<T extends { readonly range: Range }>(
 }
 
 /** Moves a build's code lenses to each object's declaration in this file, or to a patch that targets only that object. */
-export function mapLensesToSourceFile(
+export function mapLensesToSourceFile<Lens extends LocatedLens>(
   documentCache: Pick<DocumentCache, "summary">,
   build: UnitBuild,
   file: OpenFile,
-  lenses: readonly LocatedLens[],
-): readonly LocatedLens[] {
+  lenses: readonly Lens[],
+): readonly Lens[] {
   const objectsByLensOffset = new Map<number, Set<RenderedObject>>();
   const relocatedLenses = lenses.flatMap((lens) => {
     const document = findDocumentAt(build.file, lens.range.start);

@@ -46,7 +46,7 @@ async function showEverywhere({ manifest, live, manager, force = false }: Input)
     return {
       plans,
       status: await session.getStatus("a.yaml"),
-      lenses: (await session.getLenses("a.yaml")).flatMap(({ title, opens }) => (opens === "check" ? [] : title)),
+      lenses: (await session.getLenses("a.yaml")).map(({ title }) => title),
       hovers: hovers.map((hover) => hover?.markdown ?? ""),
       diagnostics: await session.getDiagnostics("a.yaml"),
       tree: buildUnitTree(plans.map((plan) => ({ unit: plan.unit, sourcedPlans: [{ plan }] }))),

@@ -18,7 +18,7 @@ import {
   writeFile,
 } from "./editor.ts";
 import { click, hides, picture, press, serverLeaves, serverReturns, shows, statusBar, textOf, textsOf, type } from "./page.ts";
-import { clickLens, lens, openPreview, showsInPreview } from "./preview.ts";
+import { lens, openPreview, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -49,11 +49,17 @@ const useContext = (context: string): Thenable<void> =>
   vscode.workspace.getConfiguration("fieldOwnership").update("cluster.context", context || undefined, vscode.ConfigurationTarget.Workspace);
 
 const conflict = "Apply will fail (1 apply conflict)";
-const check = "Try a dry run";
+const confirmed = `${conflict} · confirmed by the cluster`;
 
-/** Clicks on the lens for a check and agrees. */
+/** Asks for a dry run in the status menu. */
+async function startDryRun(): Promise<void> {
+  void vscode.commands.executeCommand("fieldOwnership.showMenu");
+  await typeInMenu("Try a dry run");
+}
+
+/** Asks for a dry run and agrees. */
 async function agreeToCheck(): Promise<void> {
-  await clickLens(check);
+  await startDryRun();
   await shows(dialog, "Send a dry run to ");
   await click(`${dialog} .monaco-button`, "Send");
 }
@@ -70,14 +76,12 @@ export const run: () => Promise<void> = suite({
     await press("Enter");
     await shows(dialog, "Connect to admin?");
     await agreeToConnect("admin");
-    await eventually("lenses", async () => assert.deepEqual(await lenses(), ["Apply would create it", check, conflict, check]));
+    await eventually("lenses", async () => assert.deepEqual(await lenses(), ["Apply would create it", conflict]));
     await pictures("lenses");
     const item = (name: string): string => `- apiVersion: v1\n  kind: ConfigMap\n  metadata: {name: ${name}}\n  data: {a: b}\n`;
     await writeFile("list.yaml", `apiVersion: v1\nkind: List\nitems:\n${item("one")}${item("two")}`);
     await open("list.yaml");
-    await eventually("lenses", async () =>
-      assert.deepEqual(await lenses(), ["Apply would create it", check, "Apply would create it", check]),
-    );
+    await eventually("lenses", async () => assert.deepEqual(await lenses(), ["Apply would create it", "Apply would create it"]));
     await picture("list");
     assert.equal(await dryRuns(), 0);
   },
@@ -166,14 +170,14 @@ export const run: () => Promise<void> = suite({
 
   "a dry run asks first, naming object, context, manager and server; cancelling sends nothing": async () => {
     await open("web.yaml");
-    await clickLens(check);
+    await startDryRun();
     await shows(`${dialog} .monaco-button`, "Send");
     const question = await textOf(dialog, "Send a dry run to admin?");
     assert.match(question, /Deployment default\/web is sent to https:\/\/127\.0\.0\.1:\d+ as a dry run by team-cd\./);
     await pictures("check");
     await press("Escape");
     await hides(dialog, "Send a dry run to admin?");
-    assert.deepEqual([await dryRuns(), await lenses()], [0, [conflict, check]]);
+    assert.deepEqual([await dryRuns(), await lenses()], [0, [conflict]]);
   },
 
   "a confirmed dry run shows its result in place with no second prompt; a click reopens it, and an edit resets it": async () => {
@@ -181,24 +185,25 @@ export const run: () => Promise<void> = suite({
     await agreeToCheck();
     await showsInPreview("As expected, the cluster would refuse");
     await open("web.yaml");
-    await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [conflict, "Confirmed by the cluster"]));
-    await openPreview("Confirmed by the cluster", "As expected, the cluster would refuse");
+    await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [confirmed]));
+    await openPreview(confirmed, "As expected, the cluster would refuse");
     await pictures("checked");
     assert.equal(await dryRuns(), 1);
     await open("web.yaml");
     await edit(document, "replicas: 3", "replicas: 4");
-    await eventually("the lens asks again", async () => assert.deepEqual(await lenses(), [conflict, check]));
-    await openPreview(check, "As expected");
+    await eventually("the lens forgets it", async () => assert.deepEqual(await lenses(), [conflict]));
+    await startDryRun();
+    await showsInPreview("As expected");
     await open("web.yaml");
-    await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [conflict, "Confirmed by the cluster"]));
+    await eventually("the lens tells it", async () => assert.deepEqual(await lenses(), [confirmed]));
     assert.equal(await dryRuns(), 2);
   },
 
   "lens and status stay while the text is broken": async () => {
     const document = await open("web.yaml");
-    await eventually("a lens", async () => assert.equal((await lenses())[0], conflict));
+    await eventually("a lens", async () => assert.ok((await lenses())[0]?.startsWith(conflict)));
     await edit(document, "replicas: 3", "replicas: [3");
-    assert.equal((await titlesOf(document))[0], conflict);
+    assert.ok((await titlesOf(document))[0]?.startsWith(conflict));
     assert.equal(await statusBar(), "1 apply conflict · admin");
   },
 
@@ -208,7 +213,9 @@ export const run: () => Promise<void> = suite({
       (await textOfFile("web.yaml")).replace("name: web\n", "name: new\n").replace("apiVersion", "# field-manager: ci\napiVersion"),
     );
     await open("new.yaml");
-    await openPreview(check, "as the dry run");
+    await eventually("a lens", async () => assert.deepEqual(await lenses(), ["Apply would create it"]));
+    await startDryRun();
+    await showsInPreview("as the dry run");
     await showsInPreview("Apply would create it");
     await showsInPreview("progressDeadlineSeconds: 600");
     await pictures("checked-new");
@@ -219,7 +226,7 @@ export const run: () => Promise<void> = suite({
     const configuration = vscode.workspace.getConfiguration("fieldOwnership");
     await writeFile("saved.yaml", settings("data:\n  currency: EUR\n"));
     const document = await open("saved.yaml");
-    await eventually("a lens", async () => assert.deepEqual(await lenses(), ["Apply would create it", check]));
+    await eventually("a lens", async () => assert.deepEqual(await lenses(), ["Apply would create it"]));
     const before = await dryRuns();
     await edit(document, "EUR", "CHF");
     await document.save();
@@ -230,7 +237,7 @@ export const run: () => Promise<void> = suite({
     await edit(document, "CHF", "CHF1");
     await document.save();
     await eventually("the lens tells it", async () =>
-      assert.deepEqual(await lenses(), ["Apply would create it", "Confirmed by the cluster"]),
+      assert.deepEqual(await lenses(), ["Apply would create it · confirmed by the cluster"]),
     );
     assert.equal(await dryRuns(), before + 1);
     await configuration.update("verify.onSave", undefined, vscode.ConfigurationTarget.Global);
@@ -252,6 +259,7 @@ export const run: () => Promise<void> = suite({
     void vscode.commands.executeCommand("fieldOwnership.connect");
     assert.match(await agreeToConnect("reader"), /This workspace chose the context/);
     const before = await dryRuns();
+    await eventually("the answer", async () => assert.equal(await statusBar(), "1 apply conflict · reader"));
     await agreeToCheck();
     await shows(".notification-toast", 'needs the right to patch deployments "web" in namespace default: nothing was sent');
     await pictures("not-checked");

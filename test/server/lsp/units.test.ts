@@ -77,12 +77,11 @@ test("a base of several overlays shows the verdict of each", async () => {
   expect(found.filter(({ severity }) => severity === 1)).toMatchObject([{ message: expect.stringMatching(/^Apply of prod will fail/) }]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
-    "Apply of prod will fail (1 apply conflict)",
-    "dev: No change to this file's objects",
+    "Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
   ]);
   expect(editor.statuses.get(uri)?.text).toBe("prod: 1 apply conflict · dev: no change");
-  expect(await request(previewApplyRequest, lenses?.[1]?.command?.arguments?.[0])).toMatchObject({
-    diffs: [{ after: expect.stringContaining("namespace: dev") }],
+  expect(await request(previewApplyRequest, lenses?.[0]?.command?.arguments?.[0])).toMatchObject({
+    diffs: [{ after: expect.stringContaining("Apply of prod will fail") }],
   });
   expect(JSON.stringify(await editor.hover(uri, { line: 6, character: 3 }))).toContain("kube-controller-manager");
   expect(await request(unitProblemsRequest, withTabs(uri))).toEqual([]);

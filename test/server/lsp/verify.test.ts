@@ -5,7 +5,6 @@ import {
   type DocumentPositionParams,
   type DryRunPlanResponse,
   type DryRunResponse,
-  dryRunCommand,
   dryRunPlanRequest,
   dryRunRequest,
 } from "../../../shared/messages.ts";
@@ -65,25 +64,22 @@ const untilTitles = (editor: LspClient, ...titles: readonly string[]): Promise<u
     (found) => JSON.stringify(found) === JSON.stringify(titles),
   );
 const conflicts = "Apply will fail (1 apply conflict)";
-const check = "Try a dry run";
+const confirmed = `${conflicts} · confirmed by the cluster`;
 const second = manifest.replace("name: web\n", "name: api\n");
 
 test("each object gets a lens once its live object arrives, with the command's arguments", async () => {
   const { server, editor } = await start();
   await editor.open(uri, `${manifest}---\n${second}`);
   expect(await titlesOf(editor)).toEqual([]);
-  await untilTitles(editor, conflicts, check, conflicts, check);
+  await untilTitles(editor, conflicts, conflicts);
   const line = manifest.split("\n").length;
   expect(await lensesOf(editor)).toMatchObject(
-    [0, line].flatMap((at) => {
+    [0, line].map((at) => {
       const position = { line: at, character: 0 };
-      return [previewApplyCommand, dryRunCommand].map((command) => ({
+      return {
         range: { start: position, end: position },
-        command: {
-          command,
-          arguments: [command === dryRunCommand ? { uri, position } : { uri, object: expect.stringContaining("Deployment") }],
-        },
-      }));
+        command: { command: previewApplyCommand, arguments: [{ uri, object: expect.stringContaining("Deployment") }] },
+      };
     }),
   );
   expect(server.requests.filter(isSent)).toEqual([]);
@@ -92,8 +88,8 @@ test("each object gets a lens once its live object arrives, with the command's a
 test("confirmation precedes the dry run, whose result goes to the caller and the object's lens", async () => {
   const { server, editor } = await start();
   await editor.open(uri, `${manifest}---\n${second}`);
-  await untilTitles(editor, conflicts, check, conflicts, check);
-  const params = (await lensesOf(editor))[3]?.command?.arguments?.[0] as DocumentPositionParams;
+  await untilTitles(editor, conflicts, conflicts);
+  const params = { uri, position: { line: manifest.split("\n").length, character: 0 } };
   const plan: DryRunPlanResponse = await editor.connection.sendRequest(dryRunPlanRequest, params);
   expect(plan).toEqual({
     question: "Send a dry run to test?",
@@ -110,15 +106,15 @@ test("confirmation precedes the dry run, whose result goes to the caller and the
     severity: "information",
   });
   expect(server.requests.filter(isSent)).toEqual([reviews, dryRun("api")]);
-  await untilTitles(editor, conflicts, check, conflicts, "Confirmed by the cluster");
+  await untilTitles(editor, conflicts, confirmed);
   await editor.change(uri, `${manifest}---\n${second.replace("replicas: 3", "replicas: 4")}`);
-  await untilTitles(editor, conflicts, check, conflicts, check);
+  await untilTitles(editor, conflicts, conflicts);
 });
 
 test("a dry run that differs from the confirmed one is not sent", async () => {
   const { server, editor } = await start();
   await editor.open(uri, manifest);
-  await untilTitles(editor, conflicts, check);
+  await untilTitles(editor, conflicts);
   const agreed = { object: "Deployment shop/web", context: "other", server: server.url, as: "team-cd" };
   for (const given of [{ agreed }, {}]) {
     const answer = await editor.connection.sendRequest(dryRunRequest, { uri, position: { line: 0, character: 0 }, ...given });
@@ -140,17 +136,17 @@ test("lenses are refreshed when a live object arrives and when a dry run finishe
       (count) => count > before,
     );
   const before = await untilTold(0);
-  expect(await titlesOf(editor)).toEqual([conflicts, check]);
+  expect(await titlesOf(editor)).toEqual([conflicts]);
   await verified(editor, { uri, position: { line: 0, character: 0 } });
   await untilTold(before);
-  await untilTitles(editor, conflicts, "Confirmed by the cluster");
+  await untilTitles(editor, confirmed);
 });
 
 test("without patch permission no dry run is sent, and the reason is shown", async () => {
   const { server, editor } = await start();
   server.answer(reviews, { status: 201, body: { status: { allowed: false } } });
   await editor.open(uri, manifest);
-  await untilTitles(editor, conflicts, check);
+  await untilTitles(editor, conflicts);
   const answer = await verified(editor, { uri, position: { line: 3, character: 0 } });
   expect(answer).toEqual({
     summary: 'Not checked with the cluster: A dry run needs the right to patch deployments "web" in namespace shop: nothing was sent',
@@ -158,14 +154,14 @@ test("without patch permission no dry run is sent, and the reason is shown", asy
     severity: "warning",
   });
   expect(server.requests.filter(isSent)).toEqual([reviews]);
-  await untilTitles(editor, conflicts, "The dry run didn't work: try again");
+  await untilTitles(editor, `${conflicts} · the dry run didn't work`);
 });
 
 test("a server without dry-run support is sent nothing, and the reason is shown", async () => {
   const { server, editor } = await start();
   declareDryRuns(server, "apis/apps/v1");
   await editor.open(uri, manifest);
-  await untilTitles(editor, conflicts, check);
+  await untilTitles(editor, conflicts);
   expect(await verified(editor, { uri, position: { line: 3, character: 0 } })).toEqual({
     summary:
       "Not checked with the cluster: The server doesn't say that it can only try an apply of deployments, and might store it: nothing was sent",
@@ -193,14 +189,14 @@ test("without a connection there is no lens, and a verify request sends nothing"
 test("a save triggers a dry run only with verify.onSave", async () => {
   const { server, editor } = await start();
   await editor.open(uri, manifest);
-  await untilTitles(editor, conflicts, check);
+  await untilTitles(editor, conflicts);
   await editor.save(uri);
   await titlesOf(editor);
   expect(server.requests.filter(isSent)).toEqual([]);
   await editor.configure({ cluster: { connect: "auto", kubeconfig: server.kubeconfig() }, verify: { onSave: true } });
-  await untilTitles(editor, conflicts, check);
+  await untilTitles(editor, conflicts);
   await editor.save(uri);
-  await untilTitles(editor, conflicts, "Confirmed by the cluster");
+  await untilTitles(editor, confirmed);
   expect(server.requests.filter(isSent)).toEqual([reviews, dryRun()]);
 });
 

@@ -75,3 +75,17 @@ test("an overlay that cannot be built keeps a base from getting a tick", async (
   expect(status?.icon).not.toBe("unchanged");
   expect(status?.text).toContain("dev: ");
 });
+
+test("a changed Application has one lens, which also speaks for what it deploys", async () => {
+  const application = `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: wiki, namespace: argocd}
+spec:
+  project: default
+  source: {repoURL: "https://git.example.com/acme/gitops.git", path: wiki}
+  destination: {server: "https://kubernetes.default.svc", namespace: wiki}
+`;
+  const live = application.replace("metadata: {", `metadata: {${ownedBy("ci", "argoproj.io/v1alpha1", '{"f:spec": {"f:project": {}}}')}, `);
+  const tree = { "app.yaml": application.replace("default\n", "docs\n"), "wiki/a.yaml": configMap("a", "red"), "live/all.yaml": live };
+  expect((await openFile(tree, "app.yaml")).lenses).toEqual([expect.stringMatching(/^Apply would change 1 field · .*wiki.* not checked/)]);
+});

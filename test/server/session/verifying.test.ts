@@ -61,7 +61,7 @@ test("a dry run is described before it is sent, and its result stays in the lens
   const { cluster: port, sent } = cluster(live, accepted(stored));
   const session = await opened(manifest, port);
   const lens = async () => (await session.getLenses("a.yaml")).map(({ title }) => title);
-  expect(await lens()).toEqual(["Apply would change 1 field", "Try a dry run"]);
+  expect(await lens()).toEqual(["Apply would change 1 field"]);
   expect(await session.verifyPlanAt("a.yaml", 0)).toEqual({
     object: "ConfigMap settings (namespace shop, from context test)",
     context: "test",
@@ -79,11 +79,11 @@ test("a dry run is described before it is sent, and its result stays in the lens
   expect(sent.map(({ object, ...rest }) => ({ ...rest, namespace: valueAt(object, "metadata", "namespace") }))).toEqual([
     { manager: "ci", force: false, createsObject: false, namespace: "shop" },
   ]);
-  expect(await lens()).toEqual(["Apply would change 1 field", "Confirmed by the cluster"]);
+  expect(await lens()).toEqual(["Apply would change 1 field · confirmed by the cluster"]);
   expect((await session.hoverAt("a.yaml", manifest.indexOf("kind")))?.markdown).toContain("As expected, the cluster would accept it");
   session.change("a.yaml", manifest.replace('"2"', '"3"'), 2);
   await session.waitForLiveReads("a.yaml");
-  expect(await lens()).toEqual(["Apply would change 1 field", "Try a dry run"]);
+  expect(await lens()).toEqual(["Apply would change 1 field"]);
   session.dispose();
 });
 
@@ -163,7 +163,7 @@ test("verify.onSave sends one dry run per change", async () => {
   const session = await opened(manifest, port, { verify: { onSave: true } });
   const told = new Promise<void>((resolve) => {
     session.onRefresh(async () => {
-      if ((await session.getLenses("a.yaml"))[1]?.title === "Confirmed by the cluster") resolve();
+      if ((await session.getLenses("a.yaml"))[0]?.title.endsWith("confirmed by the cluster")) resolve();
     });
   });
   session.save("a.yaml");
@@ -181,10 +181,7 @@ test("a denied dry run is reported as not checked", async () => {
     outcome: "failed",
     summary: "Not checked with the cluster: A dry run needs the right to patch",
   });
-  expect((await session.getLenses("a.yaml")).map(({ title }) => title)).toEqual([
-    "Apply would change 1 field",
-    "The dry run didn't work: try again",
-  ]);
+  expect((await session.getLenses("a.yaml")).map(({ title }) => title)).toEqual(["Apply would change 1 field · the dry run didn't work"]);
   session.dispose();
 });
 
