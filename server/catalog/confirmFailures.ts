@@ -1,6 +1,7 @@
 /** Keeps a render failure certain only if it does not come from this checkout. */
 import path from "node:path";
-import { mayBeMissingOnlyHere } from "../files/partialCheckout.ts";
+import { isWithin, toSlashes } from "../files/findFiles.ts";
+import { listMissingSubmodules, mayBeMissingOnlyHere } from "../files/partialCheckout.ts";
 import { readTextWithin } from "../files/repository.ts";
 import type { Rendering, RenderProblem } from "../render/model.ts";
 import { withoutCertainty } from "../render/refusals.ts";
@@ -21,6 +22,11 @@ export async function confirmFailures(rendering: Rendering, { root, open, isSour
     const { failure, file } = problem;
     if (failure === undefined) return problem;
     const { missingPath } = failure;
+    const submodule = missingPath && (await listMissingSubmodules(root)).find((folder) => isWithin(missingPath, folder));
+    if (submodule) {
+      const message = `${toSlashes(path.relative(root, submodule))} is a submodule that is not checked out`;
+      return { ...withoutCertainty(problem), message, nextStep: "Run git submodule update --init --recursive" };
+    }
     const isPathUncertain =
       missingPath !== undefined && (/\$|\{\{/.test(missingPath.replace(root, "")) || (await mayBeMissingOnlyHere(missingPath, root)));
     if (isSourceUncertain || isPathUncertain || rendering.staleSources !== undefined) return withoutCertainty(problem);

@@ -5,7 +5,7 @@
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { printJson } from "../../shared/fieldpath/json.ts";
-import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
@@ -19,6 +19,7 @@ import { listDeclaredPaths } from "../files/repositoryIndex.ts";
 import type { RenderProblem } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { listRenderedDeployerObjects } from "./builtObjects.ts";
+import { fillTemplate, isInstanceOf, isTemplate } from "./liveInstances.ts";
 import type { DiscoveryContext, ListLiveObjects } from "./model.ts";
 import type { RenderedUnit } from "./renderings.ts";
 import { findSelfApplyingUnit } from "./selfApplying.ts";
@@ -84,7 +85,10 @@ export function createIndirectUnitDiscovery(files: WorkspaceFiles, finder: UnitF
       if (declarationCopy !== undefined) finder.bindDeclarationToUnit(declarationCopy, unit);
       return declarationCopy ?? [];
     });
-    files.setRenderedDeclarations(declarations, replacedDeclarations);
+    const templates = index
+      .listUnrenderedDeclarations()
+      .filter((template) => units.some(({ declaration }) => isInstanceOf(declaration?.value, template)));
+    files.setRenderedDeclarations(declarations, new Set([...replacedDeclarations, ...templates]));
   }
 
   /** Finds the releases declared in a file whose chart is known to generate deployer objects. */
@@ -143,11 +147,12 @@ export function createIndirectUnitDiscovery(files: WorkspaceFiles, finder: UnitF
    * deployer.
    */
   function hasUnknownDeployer([file, text]: readonly [string, string]): boolean {
-    if (index.findDeclaredIn(file).some(({ renderBlocker }) => renderBlocker !== undefined)) return true;
+    if (index.findDeclaredIn(file).some((declaration) => declaration.renderBlocker !== undefined || isTemplate(declaration))) return true;
     const isSelfContained = files.getRole(file).kind === "manifest" && /^kind:/m.test(text) && text.includes("namespace:");
     const hasKnownDeployer = (unit: ApplyUnit): boolean =>
       unit.tool !== "kubectl" &&
       unit.source.kind !== "unavailable" &&
+      !isTemplate(unit.declaration) &&
       !listUnitAndAncestors(unit).some(({ declaration }) => declaration?.isLive);
     return !isSelfContained && !finder.findUnitsUsing(file).some(hasKnownDeployer);
   }
@@ -156,7 +161,9 @@ export function createIndirectUnitDiscovery(files: WorkspaceFiles, finder: UnitF
     const { repositoryRoots } = files.getWorkspaceScope();
     const declarations = [...index.listUnrenderedDeclarations(), ...unitsFromBuilds.flatMap(({ declaration }) => declaration ?? [])];
     const declaredNames = new Set(
-      declarations.filter(({ renderBlocker }) => renderBlocker === undefined).map(({ value }) => formatKindAndName(value)),
+      declarations
+        .filter((declaration) => declaration.renderBlocker === undefined && !isTemplate(declaration))
+        .map(({ value }) => formatKindAndName(value)),
     );
     const expandedGenerators = [...groupBy(declarations, ({ deployer }) => deployer?.generatedBy)].flatMap(([generator, generated]) =>
       generator === undefined || generated.some(({ name }) => /\{\{|\$\{/.test(name)) ? [] : [generator],
@@ -165,18 +172,24 @@ export function createIndirectUnitDiscovery(files: WorkspaceFiles, finder: UnitF
     for (const root of repositoryRoots) {
       const repository = await index.getRepository(path.join(root, ".git"));
       const generators = declarations.filter(({ renderBlocker, file }) => renderBlocker !== undefined && isWithin(file, root));
-      if (repository.remoteUrls.length === 0 && generators.length === 0) continue;
+      const templates = declarations.filter((declaration) => isTemplate(declaration) && isWithin(declaration.file, root));
+      if (repository.remoteUrls.length === 0 && generators.length + templates.length === 0) continue;
       const [file] = [...(openTexts ?? [])].find((entry) => isWithin(entry[0], root) && hasUnknownDeployer(entry)) ?? [];
       if (file === undefined) continue;
       for (const kind of unitDiscoveries.flatMap((discovery) => discovery.live ?? [])) {
-        for (const object of await listLiveObjects(file, kind)) {
-          const owner = generators.find(({ value }) => isOwnedBy(object, value));
+        const listedObjects = await listLiveObjects(file, kind);
+        // Saved objects that a generator owns stand in for a cluster that lists none.
+        const isGenerated = (object: Value): boolean =>
+          stringAt(object, "kind") === kind.kind && listAt(object, "metadata", "ownerReferences").length > 0;
+        for (const object of listedObjects.length > 0 ? listedObjects : files.findSavedMentioning(kind.apiVersion).filter(isGenerated)) {
+          const template = templates.find((candidate) => isInstanceOf(object, candidate));
+          const owner = template ?? generators.find(({ value }) => isOwnedBy(object, value));
           // An object that its generator certainly no longer makes is planned as a deletion.
           const isDropped = owner === undefined && expandedGenerators.some((generator) => isOwnedBy(object, generator));
           const isNew = !isDropped && !declaredNames.has(`${kind.kind} ${stringAt(object, "metadata", "name")}`);
           const declaration =
             isNew && (owner !== undefined || kind.deploysFromRepository(object, repository))
-              ? await createLiveObjectDeclaration(object, owner, root)
+              ? await createLiveObjectDeclaration(template ? fillTemplate(template.value, object) : object, owner, root)
               : undefined;
           if (declaration !== undefined) units.push(createDeclaredUnit(declaration, repositoryRoots));
         }
@@ -206,7 +219,9 @@ export function createIndirectUnitDiscovery(files: WorkspaceFiles, finder: UnitF
   function withLiveUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[] {
     return units.flatMap((unit) => {
       const generator = unit.declaration?.renderBlocker && unit.declaration.value;
-      const generatedUnits = generator ? unitsFromCluster.filter(({ declaration }) => isOwnedBy(declaration?.value, generator)) : [];
+      const generatedUnits = unitsFromCluster.filter(({ declaration }) =>
+        generator ? isOwnedBy(declaration?.value, generator) : isInstanceOf(declaration?.value, unit.declaration),
+      );
       return generatedUnits.length > 0 ? generatedUnits : unit;
     });
   }

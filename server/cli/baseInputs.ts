@@ -1,20 +1,34 @@
 /** Opens the revision of `--base` or `--changed-since`, and reads there what the command line names. */
 import path from "node:path";
 import type { Cluster } from "../cluster/ports.ts";
+import { findRepositoryRoot } from "../files/findFiles.ts";
 import { toMountPath, toWorkingTreePath } from "../files/mounts.ts";
+import { listSubmodules } from "../files/partialCheckout.ts";
 import { pathExistsSync } from "../files/regularFile.ts";
 import { openRevision } from "../files/revision.ts";
 import type { BaseOfChange } from "../model/plan.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { splitAtCommas } from "./inputs.ts";
+import { findMergeTarget } from "./mergeCommit.ts";
 import type { CliEnvironment } from "./model.ts";
 import { createEmptySavedCluster } from "./saved/format.ts";
 import { createReplayCluster } from "./saved/replay.ts";
 import { readCheckInputs } from "./subject.ts";
 
 interface OpenBase extends BaseOfChange {
+  /** The revision as messages name it. */
+  readonly name: string;
   /** Whether a file that was found in a folder was unreadable for the same reason in the base. */
   hadProblem(problem: string): boolean;
+}
+
+/** A revision includes its submodules, so these count as part of the repository that has them. */
+export async function mergeSubmoduleRoots(roots: readonly string[], cwd: string): Promise<readonly string[]> {
+  for (const root of roots.length > 1 ? [findRepositoryRoot(cwd) ?? cwd, ...roots] : []) {
+    const { repositories } = await listSubmodules(root);
+    if (roots.every((other) => repositories.has(other))) return [root];
+  }
+  return roots;
 }
 
 /** Undefined if neither flag is given. The caller closes the revision. */
@@ -28,7 +42,9 @@ export async function openBase(
   const fail = (problem: string) => ({ problem: `${options.base === undefined ? "--changed-since" : "--base"}: ${problem}` });
   const [root, ...otherRoots] = repositoryRoots;
   if (root === undefined || otherRoots.length > 0) return fail("the inputs must be files of one Git repository");
-  const revision = await openRevision(root, ref, { roots: [root], env: { ...process.env, ...environment.variables }, isMergeBase: true });
+  const env = { ...process.env, ...environment.variables };
+  const mergeTarget = await findMergeTarget(root, ref, env);
+  const revision = await openRevision(root, mergeTarget ?? ref, { roots: [root], env, isMergeBase: true });
   if ("problem" in revision) return fail(revision.problem);
   if (options.base !== undefined && !revision.isComplete) {
     revision.close();
@@ -65,6 +81,7 @@ export async function openBase(
   );
   return {
     revision,
+    name: mergeTarget === undefined ? ref : `${mergeTarget.slice(0, 12)} (the target of this merge)`,
     hadProblem: (problem) => formerProblems.has(problem),
     inputs: isNewChart ? [] : subject.inputs,
     only: isNewChart ? undefined : subject.unit,

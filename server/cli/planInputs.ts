@@ -12,7 +12,7 @@ import { buildFails } from "../rules/deployment/buildFails.ts";
 import { openOwnershipService } from "../service/factory.ts";
 import { isInShard } from "../service/shards.ts";
 import type { CheckOptions } from "./arguments.ts";
-import { createUnknownCluster, describeSimulation, openBase } from "./baseInputs.ts";
+import { createUnknownCluster, describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.ts";
 import { correctGuessedRelease, hintIfReleaseNotInCluster } from "./chart.ts";
 import { describePartlyUnreadable, describeUnreadable, type InputFile, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
 import type { CliEnvironment, PlanRun } from "./model.ts";
@@ -101,10 +101,11 @@ async function planWithSavedLiveFiles(
   if (fatalProblems.length > 0 || (candidateInputs.length === 0 && unit === undefined))
     return printErrors([...subject.problems, ...fatalProblems]);
 
-  const repositoryRoots = findRepositoryRoots(
+  const inputRoots = findRepositoryRoots(
     unit ? [path.resolve(cwd, unit.declaredAt.file)] : candidateInputs.map((input) => input.path ?? subject.anchor),
     cwd,
   );
+  const repositoryRoots = (options.base ?? options.changedSince) === undefined ? inputRoots : await mergeSubmoduleRoots(inputRoots, cwd);
   const base = await openBase(options, repositoryRoots, environment);
   if (base !== undefined && "problem" in base) return printErrors([...subject.problems, base.problem]);
   const endConfinement = base && confineToContent(base.revision, environment);
@@ -145,7 +146,7 @@ async function planWithSavedLiveFiles(
   const applyScope = (plan: Plan): Plan => (request.isForReport ? service.applyScope(plan, options.outOfScope) : plan);
   const plans: Plan[] = [];
   const unaffectedPlans: Plan[] = [];
-  const caveat = options.base === undefined ? {} : { caveat: describeSimulation(options.base) };
+  const caveat = base?.isSimulated ? { caveat: describeSimulation(base.name) } : {};
   try {
     const units = await service.findUnits(inputs, {
       only: unit,
@@ -153,8 +154,7 @@ async function planWithSavedLiveFiles(
       base: base && { ...base, inputs: (await screenInputs(base.inputs)).inputs },
       shard: options.shard,
     });
-    if (options.changedSince !== undefined)
-      printNote(`the changes since ${options.changedSince} affect ${formatCount(units.length, "apply unit")}`);
+    if (options.changedSince !== undefined) printNote(`the changes since ${base?.name} affect ${formatCount(units.length, "apply unit")}`);
     const planOptions = { ...request, ...toClusterRequestOptions(options, printNote), onProgress: progress.show };
     for await (const plan of service.analyze(units, { ...planOptions, ...(subject.isReleaseGuessed && { states: true }) })) {
       if (plan.isUnaffected) {

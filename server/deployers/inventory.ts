@@ -42,9 +42,11 @@ export function diffInventory(
   const missingKeys = unmatchedKeys.filter((key) => !placeholderNamedKinds.has(getGroupKind(key)));
   const missingObjects = missingKeys.slice(0, maxMissingObjects).map((key) => {
     const addedKeysOfKind = addedKeys.filter((candidate) => candidate.kind === key.kind && getGroupKind(candidate) === getGroupKind(key));
+    // An object with another name in another namespace is unrelated.
+    const neighbours = addedKeysOfKind.filter(({ namespace }) => !namespace || !key.namespace || namespace === key.namespace);
     return {
       key,
-      successor: addedKeysOfKind.find(({ name }) => name === key.name) ?? (addedKeysOfKind.length === 1 ? addedKeysOfKind[0] : undefined),
+      successor: addedKeysOfKind.find(({ name }) => name === key.name) ?? (neighbours.length === 1 ? neighbours[0] : undefined),
     };
   });
   const exactIndex = indexObjectKeys(renderedKeys);

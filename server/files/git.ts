@@ -16,6 +16,8 @@ export interface GitOptions {
   readonly env: NodeJS.ProcessEnv;
   readonly maxMs: number;
   readonly maxBytes: number;
+  /** Receives the stderr of a command that fails. */
+  readonly onFailure?: (stderr: string) => void;
 }
 
 /** Settings for every git command, which keep it from starting other programs. */
@@ -34,7 +36,7 @@ export function toGitConfigArgs(settings: readonly string[]): readonly string[] 
 }
 
 /** Returns the runner for the repository at `repositoryRoot`; undefined if git is not installed. */
-export function findLocalGit(repositoryRoot: string, { roots, env, maxMs, maxBytes }: GitOptions): LocalGit | undefined {
+export function findLocalGit(repositoryRoot: string, { roots, env, maxMs, maxBytes, onFailure }: GitOptions): LocalGit | undefined {
   const root = findWorkingTree(repositoryRoot);
   const program = findProgramOutsideRoots("git", [root, ...roots], env);
   if (program === undefined) return undefined;
@@ -49,7 +51,9 @@ export function findLocalGit(repositoryRoot: string, { roots, env, maxMs, maxByt
   return async (args, input) => {
     const options = { cwd: root, env: offlineEnv, input, maxMs, maxBytes };
     const result = await runProgram(program, [...toGitConfigArgs(gitSafetySettings), ...args], options);
-    return hasSucceeded(result) ? result.output : undefined;
+    if (hasSucceeded(result)) return result.output;
+    onFailure?.(result.stderr);
+    return undefined;
   };
 }
 

@@ -21,6 +21,11 @@ export async function mayBeMissingOnlyHere(missingPath: string, root: string): P
 
 /** Lists the folders of the submodules that are not checked out, also those of other submodules. `root` may be a fetched repository. */
 export async function listMissingSubmodules(root: string): Promise<readonly string[]> {
+  return (await listSubmodules(root)).missingFolders;
+}
+
+/** `repositories` are the root and the submodules that are checked out. */
+export async function listSubmodules(root: string): Promise<{ repositories: ReadonlySet<string>; missingFolders: readonly string[] }> {
   const [repositories, missingFolders] = [new Set([root]), [] as string[]];
   for (const repository of repositories) {
     const gitmodules = await readTextOrEmpty(path.join(repository, ".gitmodules"), root);
@@ -31,7 +36,7 @@ export async function listMissingSubmodules(root: string): Promise<readonly stri
       else missingFolders.push(folder);
     }
   }
-  return missingFolders;
+  return { repositories, missingFolders };
 }
 
 async function readTextOrEmpty(file: string, root: string): Promise<string> {

@@ -68,7 +68,11 @@ export async function openRevision(
 ): Promise<Revision | { readonly problem: string }> {
   const root = findWorkingTree(repositoryRoot);
   const options = { ...request, ...gitLimits, roots: [root, ...request.roots] };
-  const git = findLocalGit(root, options);
+  let ownerAdvice: string | undefined;
+  const onFailure = (stderr: string): void => {
+    ownerAdvice = /git config --global --add safe\.directory .*/.exec(stderr)?.[0];
+  };
+  const git = findLocalGit(root, { ...options, onFailure });
   if (git === undefined) return { problem: "git was not found in PATH" };
   const commit = await readLine(
     git,
@@ -76,6 +80,8 @@ export async function openRevision(
       ? ["merge-base", "--end-of-options", ref, "HEAD"]
       : ["rev-parse", "--verify", "--end-of-options", `${ref}^{commit}`],
   );
+  if (ownerAdvice !== undefined)
+    return { problem: `another user owns this repository, so git refuses it. If you trust it, run: ${ownerAdvice}` };
   if (commit === undefined) return { problem: await explainMissingRevision(git, ref, request.isMergeBase === true) };
   const differences = await findDifferences(root, commit, options, { bytes: maxTotalBytes, submodules: maxSubmodules });
   if (differences === undefined) return { problem: `git could not list the changes: try "git diff ${commit}"` };
@@ -152,7 +158,13 @@ async function findDifferences(
   const [tree, suspectNames] = await Promise.all([readTree(git, commit), listSuspectNames(git, commit)]);
   if (tree === undefined || suspectNames === undefined) return undefined;
   const changedNames = new Set<string>();
-  for (const name of suspectNames) if (!(await hasSameContent(path.join(root, name), tree.get(name)))) changedNames.add(name);
+  const crlfNames = await selectCrlfNames(
+    git,
+    root,
+    [...suspectNames].filter((name) => tree.has(name)),
+  );
+  for (const name of suspectNames)
+    if (!(await hasSameContent(path.join(root, name), tree.get(name), crlfNames.has(name)))) changedNames.add(name);
 
   const entries = new Map<string, MountEntry>();
   const submoduleChanges: string[] = [];
@@ -175,7 +187,11 @@ async function findDifferences(
     if (mode === undefined) entries.set(name, { kind: "absent" });
     else if (mode === folderMode || mode === submoduleMode) entries.set(name, { kind: "folder", isOnDisk: !changedNames.has(name) });
     else if (mode === linkMode && typeof content !== "string") entries.set(name, { kind: "link", target: content.toString() });
-    else entries.set(name, { kind: "file", content });
+    else
+      entries.set(name, {
+        kind: "file",
+        content: crlfNames.has(name) && typeof content !== "string" ? withLineEnds(content, "\r\n") : content,
+      });
   }
   return { entries, changedNames: new Set([...changedNames, ...submoduleChanges]) };
 }
@@ -209,14 +225,33 @@ async function listSuspectNames(git: LocalGit, commit: string): Promise<Readonly
   return new Set([...trackedNames, ...untrackedNames.map((name) => name.replace(/\/$/, ""))].filter(isSafeName));
 }
 
-async function hasSameContent(file: string, entry: TreeEntry | undefined): Promise<boolean> {
+/** Selects the files that have CRLF only in the working tree, because of `core.autocrlf` or an attribute. Git commits them with LF. */
+async function selectCrlfNames(git: LocalGit, root: string, names: readonly string[]): Promise<ReadonlySet<string>> {
+  const crlfNames: string[] = [];
+  for (const name of names)
+    if ((await readRegularFile(path.join(root, name), maxFileBytes).catch(() => undefined))?.includes("\r\n")) crlfNames.push(name);
+  if (crlfNames.length === 0) return new Set();
+  const convertsAll = /^(?:true|input|yes|on|1)$/i.test((await readLine(git, ["config", "core.autocrlf"])) ?? "");
+  // Each file gets a triple of name, attribute and value for `text`, and one for `eol`.
+  const fields = (await git(["check-attr", "--stdin", "-z", "text", "eol"], crlfNames.join("\0")))?.toString().split("\0") ?? [];
+  const isConverted = (text = "unset", eol?: string): boolean =>
+    text !== "unset" && (convertsAll || text !== "unspecified" || eol !== "unspecified");
+  return new Set(crlfNames.filter((_, index) => isConverted(fields[6 * index + 2], fields[6 * index + 5])));
+}
+
+function withLineEnds(content: Buffer, lineEnd: string): Buffer {
+  return content.includes(0) ? content : Buffer.from(content.toString("latin1").replace(/\r?\n/g, lineEnd), "latin1");
+}
+
+async function hasSameContent(file: string, entry: TreeEntry | undefined, isCrlf: boolean): Promise<boolean> {
   if (entry === undefined) return false;
   try {
     const isLink = (await withDiskTimeout(() => lstat(file))).isSymbolicLink();
     if (isLink !== (entry.mode === linkMode)) return false;
     const content = await (isLink ? withDiskTimeout(() => readlink(file, "buffer")) : readRegularFile(file, maxFileBytes));
-    const hash = createHash(entry.id.length === 40 ? "sha1" : "sha256");
-    return hash.update(`blob ${content.length}\0`).update(content).digest("hex") === entry.id;
+    const algorithm = entry.id.length === 40 ? "sha1" : "sha256";
+    const isBlob = (blob: Buffer): boolean => createHash(algorithm).update(`blob ${blob.length}\0`).update(blob).digest("hex") === entry.id;
+    return isBlob(content) || (isCrlf && isBlob(withLineEnds(content, "\n")));
   } catch {
     return false;
   }

@@ -89,7 +89,7 @@ export function parseLocatedDocuments(text: string, location: TextLocation): rea
       throw new RenderError("broken", message, location.file, documentLocation.toFileRange({ start, end }), undefined, undefined, failure);
     };
     const { roots, error } = parseDocumentTrees(document.text);
-    if (error !== undefined) throwAsRefusal(error, {});
+    if (error !== undefined) throwAsRefusal(error, { detail: `invalid YAML: ${error.message}` });
     try {
       return roots.flatMap((node) => {
         const { value, overriddenKeys } = evaluateYaml(node);

@@ -1,6 +1,7 @@
 /** Renders and plans one unit in a session of its own, so that a broken unit cannot affect another and its memory is freed at once. */
 
 import { dirname } from "node:path";
+import { printJson } from "../../shared/fieldpath/json.ts";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -81,8 +82,10 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
   };
   const needsFieldTracing = options.locations === true || (!isWhole && writtenInputs.length < inputs.length);
   const renderedUnit = await render(needsFieldTracing ? "fields" : "objects");
-  // A component's patches fail without the objects of a kustomization that uses it.
-  if (renderedUnit.rendering.refusal?.code === "failed" && isUnusedComponent(selection))
+  // A component's patches fail without the objects of a kustomization that uses it, and its variables have no values.
+  const needsIncluder = ({ refusal, objects }: RenderedUnit["rendering"]): boolean =>
+    refusal?.code === "failed" || objects.some(({ value }) => printJson(value).includes("${"));
+  if (isUnusedComponent(selection) && needsIncluder(renderedUnit.rendering))
     return { plan: createUnusedFilePlan(selection, planner.getRuleConfig(unit.declaredAt.file)), childUnits: [] };
   if (renderedUnit.rendering.refusal !== undefined) return planUnrenderableUnit(planner, selection, renderedUnit, options);
 
@@ -148,9 +151,10 @@ function markSyntaxErrors(plan: Plan, inputs: readonly InputFileText[]): Plan {
     const { file, range, broken } = document;
     const { kind, problems } = parseDocument(appliedTextsByPath.get(file)?.slice(range.start, range.end) ?? "");
     const [firstProblem] = problems;
-    if (broken || kind !== "broken" || firstProblem === undefined) return document;
-    const { line } = plan.texts.positionAt(file, range.start + firstProblem.range.start);
-    return { ...document, broken: true, reason: `line ${line + 1}: ${firstProblem.message}` };
+    if (kind !== "broken" || firstProblem === undefined) return document;
+    const start = range.start + firstProblem.range.start;
+    const reason = broken ? document.reason : `line ${plan.texts.positionAt(file, start).line + 1}: ${firstProblem.message}`;
+    return { ...document, broken: true, reason, range: { start, end: range.end } };
   });
   return { ...plan, leftOut };
 }
@@ -168,16 +172,15 @@ async function planUnrenderableUnit(
   const inputs = selection.inputs.filter(({ path = "" }) => !renderedUnit.isPinned && planner.files.getRole(path).kind !== "template");
   const { plan, childUnits } = await planPlainManifests(planner, { ...selection, inputs }, options);
   const { refusal } = renderedUnit.rendering;
-  const leftOut = plan.leftOut.filter(({ broken }) => broken);
   const config = planner.getRuleConfig(refusal?.file ?? "");
-  // A syntax error in an input is already reported.
-  const isReported = leftOut.some(({ file }) => file === refusal?.file);
-  const { findings, gaps } = planRenderProblems(
-    renderedUnit,
-    isReported ? { ...config, levels: { [buildFails.code]: "off" } } : config,
-    isNamedUnit(selection),
-    refusal?.failure && (await decideOnFailedBuild(planner, renderedUnit.unit, refusal.failure)),
-  );
+  const decision = refusal?.failure && (await decideOnFailedBuild(planner, renderedUnit.unit, refusal.failure));
+  const planProblems = (levels = config.levels) =>
+    planRenderProblems(renderedUnit, { ...config, levels }, isNamedUnit(selection), decision);
+  const problems = planProblems();
+  // A syntax error is reported once: as the failure of the build if that is certain, and otherwise as a broken input.
+  const isFailure = problems.findings.some(({ severity }) => severity === "error");
+  const leftOut = plan.leftOut.filter(({ broken, file }) => broken && !(isFailure && file === refusal?.file));
+  const { findings, gaps } = leftOut.some(({ file }) => file === refusal?.file) ? planProblems({ [buildFails.code]: "off" }) : problems;
   const textsByPath = new Map([
     ...renderedUnit.rendering.files,
     ...selection.inputs.map(({ name, path = name, text }) => [path, text] as const),

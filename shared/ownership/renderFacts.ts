@@ -17,6 +17,9 @@ export const randomInputName = "a random value";
 /** The `UnknownTemplateInput.name` of the cluster's patch number, which Argo CD passes to Helm only since 3.3.3. */
 export const kubePatchInputName = "the version of Argo CD";
 
+/** The `UnknownTemplateInput.name` of the digest or revision that Flux appends to a chart's version. */
+export const chartDigestInputName = "the digest in the chart's version";
+
 /** An input of a template that is only available at apply time. */
 export interface UnknownTemplateInput {
   /** The input's name, worded to follow "depends on" in a message. */

@@ -15,8 +15,8 @@ import { findIgnoredField } from "./fields/ignoredFields.ts";
 import type { Finding, FindingVerdict } from "./finding.ts";
 import { computeAppliedLeafFields } from "./owners.ts";
 import { type Prediction, placeholderOnlyCaveat, predict } from "./predict.ts";
-import { kubePatchInputName, randomInputName } from "./renderFacts.ts";
-import { getUpToDateLiveObject, type SeverityOrOff, type Snapshot } from "./snapshot.ts";
+import { chartDigestInputName, kubePatchInputName, randomInputName } from "./renderFacts.ts";
+import { getUpToDateLiveObject, isSimulated, type SeverityOrOff, type Snapshot } from "./snapshot.ts";
 import { findValidationErrors, getValidationErrorPath } from "./validation/schemaProblems.ts";
 import { formatShortFieldPath } from "./words.ts";
 import { withDefaults } from "./writes/defaults.ts";
@@ -34,11 +34,14 @@ export function findUnknownInputAffecting(snapshot: Snapshot, path: FieldPath): 
     innerPointer === outerPointer || innerPointer.startsWith(`${outerPointer}/`);
   // If a list item's name depends on an unknown input, that item may turn out to be the missing one.
   const mayAddMissingItem = (field: string): boolean => /^\/\d+\/name$/.test(field.slice(pointer.length)) && isWithin(field, pointer);
-  return inputs.find(
-    ({ fields, incomplete }) =>
-      fields.some((field) => isWithin(pointer, field) || (exists ? isWithin(field, pointer) : mayAddMissingItem(field))) ||
-      incomplete.some((field) => (exists ? isWithin(field, pointer) : field === pointer)),
-  )?.name;
+  // A simulated base was rendered without a digest too.
+  return inputs
+    .filter(({ name }) => name !== chartDigestInputName || !isSimulated(snapshot.live))
+    .find(
+      ({ fields, incomplete }) =>
+        fields.some((field) => isWithin(pointer, field) || (exists ? isWithin(field, pointer) : mayAddMissingItem(field))) ||
+        incomplete.some((field) => (exists ? isWithin(field, pointer) : field === pointer)),
+    )?.name;
 }
 
 /**
@@ -167,6 +170,7 @@ export function softenOutcomeForUnknownInputs(snapshot: Snapshot, outcome: Outco
   const differsOnlyByVersion = (path: FieldPath): boolean =>
     differsOnlyByFluxVersionSuffix(snapshot, path) || differsOnlyByKubePatch(snapshot, path);
   if (outcome.verdict === "changes" && paths.every(differsOnlyByVersion)) return qualifyUnchanged();
+  if (outcome.verdict === "changes" && paths.some((path) => hasOtherFluxVersion(snapshot, path))) return outcome;
   return createUndecidedOutcome(`${formatShortFieldPath(firstPath)} depends on ${inputNames[0]}`);
 }
 
@@ -191,6 +195,13 @@ function differsOnlyByKubePatch(snapshot: Snapshot, path: FieldPath): boolean {
   const liveValue = valueAtPath(getUpToDateLiveObject(live) ?? null, path, kind.type);
   // Helm 3.18 and earlier complete a short version with ".0".
   return ["$1", "$1.0"].some((short) => value.replace(/(1\.\d{1,3})\.\d{1,3}/g, short) === liveValue);
+}
+
+/** Whether the live value has a digest and another version before it, so that it changes whatever the new digest is. */
+function hasOtherFluxVersion(snapshot: Snapshot, path: FieldPath): boolean {
+  const liveValue = valueAtPath(getUpToDateLiveObject(snapshot.live) ?? null, path, snapshot.kind.type);
+  const hasDigest = typeof liveValue === "string" && /[+_][0-9a-f]{12}$/.test(liveValue);
+  return hasDigest && findUnknownInputAffecting(snapshot, path) === chartDigestInputName && !differsOnlyByFluxVersionSuffix(snapshot, path);
 }
 
 /** Whether the live value is the rendered chart version plus the digest or generation that Flux appends. Labels have `_` for the `+`. */

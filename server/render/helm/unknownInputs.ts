@@ -2,7 +2,7 @@
 
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../shared/fieldpath/value.ts";
-import { kubePatchInputName } from "../../../shared/ownership/renderFacts.ts";
+import { chartDigestInputName, kubePatchInputName } from "../../../shared/ownership/renderFacts.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { findChartScopesOfFile } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
@@ -79,7 +79,7 @@ export function findUnknownInputs(inputs: HelmInputs): readonly UnknownChartInpu
   if ((release.operation ?? "upgrade") === "upgrade")
     addInputIfUsed(/\.Release\.Revision\b/, { kind: "time", name: "the release's revision" });
   // No taint analysis is needed: probe.ts finds the dependent fields by rendering with a different chart version.
-  if (release.hasUnknownVersion) taintedInputs.push({ kind: "chartVersion", name: "the digest in the chart's version", bodies: [] });
+  if (release.hasUnknownVersion) taintedInputs.push({ kind: "chartVersion", name: chartDigestInputName, bodies: [] });
   addInputIfUsed(/(?<![\w.$])now\b/, { kind: "time", name: "the time of the apply" });
   if (release.helm?.mismatch)
     addInputIfUsed(/\.HelmVersion\b|\bto(?:Yaml|Json) \$?\.Chart(?![.\w])/, { kind: "capabilities", ...release.helm.mismatch });

@@ -24,7 +24,6 @@ export function isRemoteReference(name: string): boolean {
 
 /** Keys that would run programs or fetch content, with the refusal for each. */
 const unsupportedKeyErrors: ReadonlyMap<string, readonly [RenderProblem["code"], string]> = new Map([
-  ["generators", ["plugin", "generators are plugins, which are never run"]],
   ["validators", ["plugin", "validators are plugins, which are never run"]],
   ["helmChartInflationGenerator", ["helm", "its Helm charts are not rendered. Check what kustomize build --enable-helm prints"]],
 ]);
@@ -61,7 +60,9 @@ const patchKeys: readonly string[] = ["path", "patch", "target", "options"];
  */
 const allowedSubKeysByKey: ReadonlyMap<string, readonly string[] | undefined> = new Map([
   ...["apiVersion", "kind", "metadata", "namespace", "namePrefix", "nameSuffix", "sortOptions", "buildMetadata"].map(withoutSubKeys),
-  ...["resources", "bases", "components", "crds", "configurations", "patchesStrategicMerge", "transformers"].map(withoutSubKeys),
+  ...["resources", "bases", "components", "crds", "configurations", "patchesStrategicMerge", "transformers", "generators"].map(
+    withoutSubKeys,
+  ),
   ...["commonLabels", "commonAnnotations", "labels", "images", "imageTags", "replicas", "vars", "generatorOptions"].map(withoutSubKeys),
   ["helmGlobals", ["chartHome", "configHome"]],
   ["helmCharts", chartKeys],

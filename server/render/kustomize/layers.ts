@@ -8,7 +8,8 @@ import { kustomizationNames } from "../../files/kustomization.ts";
 import { isLackedByDeployer } from "../../files/readPolicy.ts";
 import { statPath } from "../../files/regularFile.ts";
 import { getFields, type LocatedValue, listItems, locateGeneratedText, parseLocatedDocuments } from "../locatedValues.ts";
-import { RenderError } from "../model.ts";
+import { RenderError, type RenderProblem } from "../model.ts";
+import { replaceGenerator } from "./generators.ts";
 import type { ChartInflater } from "./helmCharts.ts";
 import { createKustomizeInputReader, isFile, maxInputBytes, throwInputFileError, throwReadError } from "./inputFiles.ts";
 import {
@@ -50,6 +51,8 @@ export async function readKustomizationTree(
   readonly root: KustomizeLayer;
   readonly files: ReadonlyMap<string, string>;
   readonly leftOut: RenderError | undefined;
+  /** What is missing because generator plugins are not run. */
+  readonly generatorGaps: readonly RenderProblem[];
 }> {
   const reader = await createLayerReader(options, external);
   const unresolvedByFolder = new Map<string, UnresolvedLayer>();
@@ -93,13 +96,15 @@ export async function readKustomizationTree(
     layersByFolder.set(layerFolder, assembledLayer);
     return assembledLayer;
   };
-  return { root: assembleLayer(folder, []), files: reader.texts, leftOut: reader.leftOut[0] };
+  const generatorGaps = reader.generatorGaps.toSorted((a, b) => (a.file + a.message < b.file + b.message ? -1 : 1));
+  return { root: assembleLayer(folder, []), files: reader.texts, leftOut: reader.leftOut[0], generatorGaps };
 }
 
 interface LayerReader {
   readonly texts: ReadonlyMap<string, string>;
   /** The reasons why remote resources were omitted. */
   readonly leftOut: readonly RenderError[];
+  readonly generatorGaps: readonly RenderProblem[];
   /** Reads the kustomization in a folder, and lists the folders that it references. */
   readLayer(
     folder: string,
@@ -121,6 +126,7 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
   const namespaceByFolder = new Map<string, string | undefined>();
   const namespaceConflictFolders = new Set<string>();
   const missingRemoteErrors: RenderError[] = [];
+  const generatorGaps: RenderProblem[] = [];
 
   async function resolveReference({ path: name, entry }: PathReference, folder: string): Promise<string> {
     if (isRemoteReference(name)) return remoteResolver.resolve(name, entry);
@@ -235,6 +241,7 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
   return {
     texts,
     leftOut: missingRemoteErrors,
+    generatorGaps,
     async readLayer(folder, referrer, overrides) {
       const { fields: originalFields, ...kustomization } = await readKustomization(folder, referrer, overrides);
       const fields = overrides?.editKustomization(originalFields) ?? originalFields;
@@ -253,7 +260,11 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
         components.push(componentFolder);
       }
       const namespace = stringAt(fields.get("namespace")?.value) || namespaceByFolder.get(folder);
-      const chartFiles = await inflateCharts(fields, folder, namespace);
+      const generatedFiles = [...(await inflateCharts(fields, folder, namespace))];
+      for (const entry of [fields.get("generators") ?? []].flat().flatMap(listItems))
+        for (const result of await replaceGenerator(entry, async (name, role) => (await readInput({ path: name, role, entry }, folder))[1]))
+          if ("code" in result) generatorGaps.push(result);
+          else generatedFiles.push(result);
       const resources = references
         .filter(({ role }) => role === "resource")
         .map(async (reference) => {
@@ -269,14 +280,15 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
       // Awaited together, so that no rejection goes unhandled.
       const [resolvedResources, inputEntries] = await Promise.all([Promise.all(resources), Promise.all(inputs)]);
       for (const [childFolder] of folders) inheritNamespace(folder, childFolder, namespace);
-      const withoutCharts = new Map([...fields].filter(([name]) => name !== "helmCharts" && name !== "helmGlobals"));
+      // kustomize would run programs for these.
+      const safeFields = new Map([...fields].filter(([name]) => !["helmCharts", "helmGlobals", "generators"].includes(name)));
       return {
         layer: {
           ...kustomization,
-          fields: withoutCharts,
+          fields: safeFields,
           isEditedByDeployer: [...fields].some(([name, field]) => originalFields.get(name) !== field),
           isComponent,
-          resources: [...resolvedResources.flat(), ...chartFiles],
+          resources: [...resolvedResources.flat(), ...generatedFiles],
           components,
           inputs: new Map(inputEntries),
         },

@@ -13,7 +13,7 @@ import {
   locateValue,
   parseLocatedDocuments,
 } from "../locatedValues.ts";
-import type { RenderProblem } from "../model.ts";
+import { appendToPointer, type RenderProblem } from "../model.ts";
 import { isInlinePatch } from "./kustomizationFields.ts";
 import { isLayer, type KustomizeLayer } from "./layerModel.ts";
 
@@ -84,7 +84,7 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer, layers: readonly
   const localRoot = toLocalLayer(root);
   return hasLocalAndRemotePatch
     ? undefined
-    : { root: localRoot, leftOut, findExternalReference: (object) => findRemoteReference(object, "", localNames) };
+    : { root: localRoot, leftOut, findExternalReference: (object) => listExternalReferences(object, localNames)[0]?.name };
 }
 
 const objectTargetingFields: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];
@@ -132,28 +132,25 @@ const kindByReferenceKey: ReadonlyMap<string, string> = new Map([
   ...[["service", "Service"] as const, ["claimRef", "PersistentVolumeClaim"] as const, ["subjects", "ServiceAccount"] as const],
 ]);
 
-/** Finds a reference to an object that is not local. `key` is the value's key in its parent map. */
-function findRemoteReference(value: Value, key: string, localNames: ReadonlySet<string>): string | undefined {
-  if (isList(value)) return findFirst(value, (item) => findRemoteReference(item, key, localNames));
-  if (!isMap(value)) return undefined;
+/** Lists the references to objects that are not local, as in "Secret db", with their JSON pointers. `key` is the value's key in its parent. */
+export function listExternalReferences(
+  value: Value,
+  localNames: ReadonlySet<string>,
+  key = "",
+  pointer = "",
+): readonly { readonly name: string; readonly pointer: string }[] {
+  if (isList(value)) return value.flatMap((item, index) => listExternalReferences(item, localNames, key, `${pointer}/${index}`));
+  if (!isMap(value)) return [];
   const [kind, name, secretName] = [kindByReferenceKey.get(key), stringAt(value, "name"), stringAt(value, "secretName")];
   // Only some of these keys are references that kustomize rewrites: not an Ingress's `service`, which has no namespace, nor a subject that
   // is a user.
   const isReference = key === "service" ? value.has("namespace") : key !== "subjects" || stringAt(value, "kind") === "ServiceAccount";
-  const referencedNames = [
-    ...(kind === undefined || name === undefined || !isReference ? [] : [`${kind} ${name}`]),
-    ...(secretName === undefined ? [] : [`Secret ${secretName}`]),
+  const references = [
+    ...(kind === undefined || name === undefined || !isReference ? [] : [{ name: `${kind} ${name}`, pointer: `${pointer}/name` }]),
+    ...(secretName === undefined ? [] : [{ name: `Secret ${secretName}`, pointer: `${pointer}/secretName` }]),
   ];
-  return (
-    referencedNames.find((referencedName) => !localNames.has(referencedName)) ??
-    findFirst([...value], ([fieldKey, field]) => findRemoteReference(field, fieldKey, localNames))
-  );
-}
-
-function findFirst<T>(items: readonly T[], find: (item: T) => string | undefined): string | undefined {
-  for (const item of items) {
-    const match = find(item);
-    if (match !== undefined) return match;
-  }
-  return undefined;
+  return [
+    ...references.filter((reference) => !localNames.has(reference.name)),
+    ...[...value].flatMap(([fieldKey, field]) => listExternalReferences(field, localNames, fieldKey, appendToPointer(pointer, fieldKey))),
+  ];
 }

@@ -11,11 +11,12 @@ import { createLatestResultCache } from "../../common/lruCache.ts";
 import { createChartRenderer } from "../helm/renderer.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../model.ts";
-import { toRenderProblem, withoutCertainty } from "../refusals.ts";
+import { addRenderOmissions, throwRenderError, toRenderProblem, withoutCertainty } from "../refusals.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
 import { createKustomizeBuild, listKustomizeLayers } from "./build.ts";
 import { createBuildQueue } from "./buildQueue.ts";
+import { markGeneratedReferences } from "./generators.ts";
 import { createChartInflater } from "./helmCharts.ts";
 import { renderWithoutKustomize } from "./inProcess.ts";
 import type { KustomizeLayer, KustomizeReadOptions } from "./layerModel.ts";
@@ -38,7 +39,22 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
   const queueBuild = createBuildQueue();
 
   async function renderTree(folder: string, options: KustomizeRenderOptions, external: ExternalInputs): Promise<Rendering> {
-    const { root, files, leftOut } = await readKustomizationTree(folder, options, external);
+    const { generatorGaps, ...tree } = await readKustomizationTree(folder, options, external);
+    const [firstGap] = generatorGaps;
+    if (firstGap === undefined) return buildTree(folder, options, tree);
+    // The build may fail only because a patch or replacement misses a generated object.
+    const rendering = await buildTree(folder, options, tree).catch((error: unknown) => {
+      if (error instanceof RenderError && error.refusal.code === "failed") throwRenderError(firstGap);
+      throw error;
+    });
+    return addRenderOmissions({ ...rendering, objects: markGeneratedReferences(rendering.objects) }, generatorGaps);
+  }
+
+  async function buildTree(
+    folder: string,
+    options: KustomizeRenderOptions,
+    { root, files, leftOut }: Omit<Awaited<ReturnType<typeof readKustomizationTree>>, "generatorGaps">,
+  ): Promise<Rendering> {
     const layers = [...listKustomizeLayers(root)];
     const toRendering = (objects: readonly RenderedObject[], extraGaps: readonly RenderProblem[] = []): Rendering => ({
       objects,

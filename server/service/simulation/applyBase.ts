@@ -96,7 +96,11 @@ function storeObject(snapshot: Snapshot, key: ObjectKey, tracking: TrackingMetad
   // An object that the deployer is told to ignore has no applier, but may exist all the same.
   const applier = snapshot.applier.decided ? snapshot.applier : inferApplierForFirstApply(undefined);
   const sentValue = withTracking(snapshot.object.value, tracking);
-  const stored = predictStoredObject({ ...snapshot, applier, object: { ...snapshot.object, value: sentValue } });
+  // The fields that a controller removes afterwards are kept, or every change would seem to add them.
+  const policy = snapshot.policy?.comparison
+    ? { ...snapshot.policy, comparison: { ...snapshot.policy.comparison, discardedFields: [] } }
+    : snapshot.policy;
+  const stored = predictStoredObject({ ...snapshot, ...(policy && { policy }), applier, object: { ...snapshot.object, value: sentValue } });
   if (stored === undefined || !applier.decided) return undefined;
   const { type, resetFields } = snapshot.kind;
   const entries =

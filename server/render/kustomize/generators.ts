@@ -1,0 +1,78 @@
+/**
+ * Stands in for generator plugins, which are never run. The known ones only decrypt the files that they list. Of any other nothing is known,
+ * so the rest is built without it.
+ */
+import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { extractEmbeddedText, type LocatedValue, locateValue, parseLocatedDocuments } from "../locatedValues.ts";
+import { RenderError, type RenderedObject, type RenderProblem } from "../model.ts";
+import { isInlinePatch, parseGeneratorFileEntry } from "./kustomizationFields.ts";
+import type { ReferencedFile } from "./layerModel.ts";
+import { listExternalReferences } from "./localPart.ts";
+
+/** Reads a file that a kustomization or its generator names. Throws `RenderError`. */
+type ReadInput = (name: string, role: "yaml" | "raw") => Promise<ReferencedFile>;
+
+/** Returns, for an entry of `generators`, the files that can be built as resources in its place, and what is missing then. */
+export async function replaceGenerator(entry: LocatedValue, readInput: ReadInput): Promise<readonly (ReferencedFile | RenderProblem)[]> {
+  const tryToRead = (...args: Parameters<ReadInput>): Promise<ReferencedFile | undefined> =>
+    readInput(...args).catch((error: unknown) => (error instanceof RenderError ? undefined : Promise.reject(error)));
+  const { file, value: range } = locateValue(entry);
+  const describeUnknown = (name: string): RenderProblem => ({
+    code: "plugin",
+    message: `the generator ${name.slice(0, 100)} is a plugin, which is never run, so objects and deletions may be missing`,
+    file,
+    range,
+  });
+  const inline = isInlinePatch(entry.value) ? extractEmbeddedText(entry) : undefined;
+  const configs = inline ? parseLocatedDocuments(inline.text, inline.location) : (await tryToRead(String(entry.value), "yaml"))?.documents;
+  if (configs === undefined) return [describeUnknown(String(entry.value))];
+  const results: (ReferencedFile | RenderProblem)[] = [];
+  for (const { value: config } of configs) {
+    const sources = listEncryptedSources(config);
+    if (sources === undefined) results.push(describeUnknown(stringAt(config, "kind") ?? "without a kind"));
+    for (const { name, secret } of sources ?? []) {
+      const input = await tryToRead(name, secret === undefined ? "yaml" : "raw");
+      if (input === undefined) results.push(describeUnknown(`that reads ${name}`));
+      else if (secret === undefined && input.documents.every(({ value }) => canBuildEncrypted(value))) results.push(input);
+      else {
+        const message = `${secret === undefined ? name : `Secret ${secret}`} is encrypted with SOPS`;
+        const isSecret =
+          secret !== undefined || input.documents.every(({ value }) => /^(?:Secret$|ENC\[)/.test(stringAt(value, "kind") ?? ""));
+        results.push({ code: "encrypted", message, file: input.file, range: { start: 0, end: 0 }, ...(isSecret && { kinds: ["Secret"] }) });
+      }
+    }
+  }
+  return results;
+}
+
+/** The files that KSOPS or SopsSecretGenerator decrypts: manifests, or the data of `secret`. Undefined for any other generator. */
+function listEncryptedSources(config: Value): readonly { readonly name: string; readonly secret?: string }[] | undefined {
+  const listData = (generator: Value) =>
+    ["files", "binaryFiles", "envs"]
+      .flatMap((key) => stringsAt(generator, key))
+      .map((source) => ({ name: parseGeneratorFileEntry(source).path, secret: stringAt(generator, "metadata", "name") ?? "" }));
+  if (stringAt(config, "kind") === "SopsSecretGenerator") return listData(config);
+  if (stringAt(config, "kind") !== "ksops" || !isList(valueAt(config, "files") ?? [])) return undefined;
+  return [...stringsAt(config, "files").map((name) => ({ name })), ...listAt(config, "secretFrom").flatMap(listData)];
+}
+
+/** Whether the object's identity is readable, and kustomize neither hashes nor merges it, which it does only for a generator's output. */
+function canBuildEncrypted(object: Value): boolean {
+  const annotations = valueAt(object, "metadata", "annotations");
+  const identity = [["apiVersion"], ["kind"], ["metadata", "name"]].map((keys) => stringAt(object, ...keys) ?? "ENC[");
+  return (
+    isMap(valueAt(object, "sops")) &&
+    ![...identity, stringAt(object, "metadata", "namespace")].some((text) => text?.startsWith("ENC[")) &&
+    !(isMap(annotations) && [...annotations.keys()].some((key) => key.startsWith("kustomize.config.k8s.io/")))
+  );
+}
+
+/** Marks the references to objects that the build lacks as unknown, since kustomize gives a generated object a prefix or a hash. */
+export function markGeneratedReferences(objects: readonly RenderedObject[]): readonly RenderedObject[] {
+  const builtNames = new Set(objects.map(({ value }) => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`));
+  return objects.map((object) => {
+    const fields = listExternalReferences(object.value, builtNames).map(({ pointer }) => pointer);
+    const input = { name: "a generator plugin", fields, incomplete: [] };
+    return fields.length === 0 ? object : { ...object, unknownInputs: [...(object.unknownInputs ?? []), input] };
+  });
+}
