@@ -13,8 +13,8 @@ import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
 import { lacksRequiredNamespace } from "../../shared/ownership/outcome.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { ComparisonFacts } from "../deployers/comparedUnit.ts";
 import { deployers } from "../deployers/registry.ts";
+import type { ComparisonFacts } from "../deployers/unitRun.ts";
 import type { ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { listIgnoredEdits } from "../rules/deployment/ignoredEdit.ts";
 
@@ -52,7 +52,7 @@ export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, 
   const deployer = deployers.find(({ kind, projectKind }) => [kind, projectKind].includes(object.kind));
   if (deployer === undefined || object.hasMaskedValues || containsPlaceholder(object)) return {};
   const after = valueAt(predict(snapshot).result?.object, "spec");
-  if (deployer.decideAfterComparison) return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after } };
+  if (deployer.comparesFirst) return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after } };
   // The plan of any other unit is that of its written spec, even if that is applied later. Only what others keep in it is added.
   const written = valueAt(object.value, "spec");
   const isKept = (key: string): boolean =>

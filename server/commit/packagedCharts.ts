@@ -5,7 +5,7 @@
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { markUnknown } from "../plan/fate.ts";
-import { listUnreleasedEdits, runUnit } from "../plan/runUnit.ts";
+import { runUnit } from "../plan/runUnit.ts";
 import { deferredApply } from "../rules/deployment/deferredApply.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import type { PredictWithLiveSpec } from "./model.ts";
@@ -18,7 +18,9 @@ export async function markUnpackagedEdits(
 ): Promise<PredictedUnit> {
   const withLiveSpec = unit.decision?.reusesChart ? await predictWithLiveSpec(unit, { isProbe: true }) : undefined;
   // A missing object may as well have been deleted by hand.
-  const edits = withLiveSpec === undefined ? [] : listUnreleasedEdits(runUnit(withLiveSpec)).filter(({ action }) => action !== "create");
+  const edits = (withLiveSpec ? runUnit(withLiveSpec).objects : []).filter(
+    ({ fate, action }) => fate?.cause === "unreleased" && action !== "create",
+  );
   if (edits.length === 0) return unit;
   const { name, declaredAt } = unit.unit;
   const editedNames = edits.map(({ object }) => formatObjectKey(object));

@@ -10,10 +10,10 @@ import type { DeployerObject, GitOpsObject, StoredSpecs } from "../files/gitOps.
 import type { ChartIdentity } from "../render/chartIdentity.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { NotCheckedReason } from "./applyUnit.ts";
-import type { ComparedUnit, StepPredictions } from "./comparedUnit.ts";
 import type { UnitDiscovery } from "./discovery.ts";
 import type { FieldHandover, FieldOfObject, SettlingEdits } from "./fieldHandover.ts";
 import type { HookRequest, HookRun, PreflightFinding, PreflightRequest } from "./preflight.ts";
+import type { UnitRun, UnitSteps } from "./unitRun.ts";
 
 export interface Deployer {
   /** The Kubernetes kind that configures this deployer, such as "Application"; undefined for a command-line tool. */
@@ -30,8 +30,10 @@ export interface Deployer {
   getComparison?(request: ApplyRequest): ComparisonPolicy | undefined;
   /** The decide stage: what the tool starts for a unit. Undefined if it simply applies, or if its decision cannot be known. */
   decide?(request: DecisionRequest): UnitDecision | undefined;
-  /** The decide stage of a tool that compares all objects first. It also says how far the apply gets, and what becomes of hooks. */
-  decideAfterComparison?(config: DeployerConfig, unit: ComparedUnit): ComparedUnitResult;
+  /** The run stage: the tool's reconcile loop. Absent for a command, whose plan shows every object's own result. */
+  run?(config: DeployerConfig, unit: UnitSteps): UnitRun;
+  /** Set if `run` compares with the live objects before it applies any. It is then called once, while those are at hand. */
+  readonly comparesFirst?: true;
   /** Set if `decide` can answer a change of the controller object with an uninstall. */
   readonly mayReinstall?: true;
   /** The decide stage: what the tool checks or discards of a release as a whole, before it applies any object. */
@@ -48,13 +50,6 @@ export interface Deployer {
   predictHook?(request: HookRequest): HookRun;
   /** The apply stage: when the unit is applied, relative to the others of a commit. */
   getOrdering?(controller: ControllerObject): UnitOrdering;
-  /**
-   * The apply stage: what one object's failure does to another step of the same apply. `stopped`: the step does not happen. `interrupted`:
-   * a replacement may end after the deletion.
-   */
-  getEffectOfFailure?(failure: ApplyStep, step: ApplyStep): "stopped" | "interrupted" | undefined;
-  /** Names the option that makes the tool uninstall a release whose upgrade fails; undefined if it does not. */
-  findUninstallOnFailure?(controller: ControllerObject): string | undefined;
   /** Chooses the apply method. `inferredMethod` is the one that this tool used before, for this object or its neighbours. */
   chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod;
   /** Whether the user's options make the deployer force conflicts. Only for deployers that don't always force. */
@@ -157,11 +152,6 @@ export interface UnitDecision {
   readonly drift?: { readonly deployedObjects: readonly ObjectKey[]; readonly isCorrected: boolean; readonly advice: string };
 }
 
-export interface ComparedUnitResult extends StepPredictions {
-  /** Undefined if it cannot be known. */
-  readonly decision: UnitDecision | undefined;
-}
-
 export interface UnitOrdering {
   /** Set if the unit can wait for no other. It acts on each commit by itself, and retries what fails. */
   readonly isIndependent?: true;
@@ -173,14 +163,6 @@ export interface UnitOrdering {
   readonly revisionSource?: string;
   /** The namespace that the deployer creates if it is missing. */
   readonly createdNamespace?: string | undefined;
-}
-
-/** One object of an apply, with its planned action. */
-export interface ApplyStep {
-  readonly object: ObjectKey;
-  readonly action: string;
-  /** What the cluster has of the object. */
-  readonly live?: { readonly state: string };
 }
 
 /** What a user must know to move the tool's objects to server-side apply, and back. */

@@ -26,9 +26,9 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
-import type { ComparisonFacts } from "../deployers/comparedUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
 import type { Placement } from "../deployers/destination.ts";
+import type { ComparisonFacts, Fate } from "../deployers/unitRun.ts";
 import type { Revision } from "../files/revision.ts";
 import type { FixDrawback } from "../fixes/fix.ts";
 import type { DisablingChartValue } from "../render/helm/disablingValue.ts";
@@ -196,21 +196,6 @@ export interface DryRunReport {
   /** The object that the server returned, with Secrets masked. Only the plans of open files have it. */
   readonly object?: Value;
 }
-
-/** What becomes of an object's predicted action. */
-export type Fate =
-  /** A deployer that compares first sends the object. */
-  | { readonly when: "now"; readonly cause: "sync" }
-  /** It sees nothing to do, or does not get that far. No change is left over. */
-  | { readonly when: "never"; readonly cause: "in-sync" | "sync-stopped" }
-  /** The same with a change left over; or the unit does not start; or a failure stops it first. */
-  | { readonly when: "later"; readonly cause: "in-sync" | "sync-stopped" | "not-started" | "suspended" | "failure" }
-  /** `condition` says what decides, unless the findings do. */
-  | { readonly when: "maybe"; readonly cause: "race"; readonly condition?: string }
-  /** The release is upgraded with other templates than the predicted ones. */
-  | { readonly when: "unknown"; readonly cause: "unpackaged" }
-  /** The apply fails unless the unit `by` has deleted the live object by then. */
-  | { readonly when: "unknown"; readonly cause: "fails-while-live"; readonly by: string };
 
 /** An object's part in a move between two units of one commit. `renamed`: it declares a unit whose objects another one takes over. */
 export type Handover =

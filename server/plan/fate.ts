@@ -1,5 +1,6 @@
 /** Reads and records what becomes of a predicted object. Nothing here touches a finding: `toPlan` words them from the fate. */
-import type { Fate, PlannedObject } from "../model/plan.ts";
+import { type Fate, isChange } from "../deployers/unitRun.ts";
+import type { PlannedObject } from "../model/plan.ts";
 
 /** Whether only a later apply takes the object's action. */
 export function isDeferred({ fate }: PlannedObject): boolean {
@@ -16,13 +17,27 @@ export function isCertainFailure(object: PlannedObject): boolean {
   return object.action === "fail" && !object.isFailureWaived && !isDeferred(object);
 }
 
-export function isChange({ action }: PlannedObject): boolean {
-  return ["create", "update", "replace", "delete", "fail"].includes(action);
+/** Records what a run does with an object. Only a change can wait, and one that waits already keeps its cause. */
+export function withFate(object: PlannedObject, fate: Fate | undefined): PlannedObject {
+  if (fate === undefined) return object;
+  if (fate.cause === "in-sync") return leaveAlone(object);
+  if (fate.cause === "sync-stopped") {
+    const when = isChange(object) ? "later" : "never";
+    return { ...object, fate: { when, cause: fate.cause }, ...(object.action === "fail" && { isFailureWaived: true }) };
+  }
+  if (fate.when === "now") return { fate, ...object };
+  return fate.when === "later" && (!isChange(object) || isDeferred(object)) ? object : { ...object, fate };
 }
 
-/** Leaves a change to a later apply. One that waits already keeps its cause. */
-export function deferChange(object: PlannedObject, cause: Extract<Fate, { when: "later" }>["cause"]): PlannedObject {
-  return isChange(object) && !isDeferred(object) ? { ...object, fate: { when: "later", cause } } : object;
+/** An object that the deployer does not send is unchanged, unless it holds an edit or a failure for a later apply. */
+function leaveAlone(object: PlannedObject): PlannedObject {
+  const fate = { when: "later", cause: "in-sync" } as const;
+  if (object.action === "fail") return { ...object, fate, isFailureWaived: true };
+  if (object.comparison?.hasIgnoredEdit) return { ...object, fate, ...(object.hook && { action: "unchanged" }) };
+  const { restartsPods: _, ...rest } = object;
+  const states = rest.states?.before && { states: { ...rest.states, after: rest.states.before } };
+  const extent = { conflicts: 0, errors: 0, fields: 0 };
+  return { ...rest, ...states, fate: { ...fate, when: "never" }, action: "unchanged", verdict: "unchanged", extent };
 }
 
 /** Marks a deletion or replacement as one that may not happen. `condition` says on what that depends. */

@@ -55,6 +55,7 @@ function wordByFate<F extends Finding>(
     case "sync-stopped":
       return fate.when === "later" ? deferAsWarning(finding) : finding;
     case "not-started":
+    case "unreleased":
     case "failure":
       return defer(finding);
     case "suspended":

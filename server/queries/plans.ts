@@ -4,6 +4,7 @@
  */
 
 import { valueAt } from "../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { listFixesInRange } from "../analysis/fileFixes.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
@@ -11,14 +12,13 @@ import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { DryRunReport, Gap, Plan, PlanOptions, PredictedUnit } from "../model/plan.ts";
 import type { EditorQueries, UnitPlanner } from "../model/session.ts";
-import { isDecidedByComparison, type UnitFacts, withComparedDecision } from "../plan/comparedDecision.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { setAside } from "../plan/otherCluster.ts";
 import { createUnrenderedGap, listOmittedObjectGaps, planUnitRendering } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
 import { planRenderProblems } from "../plan/planRenderProblems.ts";
-import { runUnit } from "../plan/runUnit.ts";
+import { isDecidedByComparison, runComparedUnit, runUnit, type UnitFacts } from "../plan/runUnit.ts";
 import { applyScope } from "../plan/scope.ts";
 import { summarize } from "../plan/summary.ts";
 import { toPlan } from "../plan/toPlan.ts";
@@ -85,10 +85,18 @@ function placeAndDecide({ sources }: QueryContext, plan: Plan, appliedFile: Open
   if (placement?.runsHere === false) return setAside(plan, placement, true);
   const placedPlan = placement ? { ...plan, placement } : plan;
   if (appliedFile?.deployers.length !== 1) return placedPlan;
-  const { decision, liveController } = readDeployerConfig(sources.live, appliedFile, appliedFile.deployers[0]);
+  const config = readDeployerConfig(sources.live, appliedFile, appliedFile.deployers[0]);
+  const { decision, liveController } = config;
   const deployment = { settings: { levels: appliedFile.levels, ignores: appliedFile.ignores }, liveSpec: valueAt(liveController, "spec") };
   const unit = { ...placedPlan, deployment, ...(decision && { decision }) };
-  return isDecidedByComparison(appliedFile) ? withComparedDecision(unit, sources, appliedFile, unitFacts) : unit;
+  if (!isDecidedByComparison(appliedFile)) return unit;
+  return runComparedUnit(unit, {
+    ...unitFacts,
+    config,
+    settings: appliedFile,
+    now: sources.clock(),
+    getLiveObject: (key) => getUpToDateLiveObject(sources.live.answer(appliedFile.target, key)),
+  });
 }
 
 /** One of an open file's units, with its plan. */

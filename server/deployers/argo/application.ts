@@ -29,7 +29,7 @@ import { findHelmValuesKeyPath } from "./sources/valuesKeys.ts";
 import { checkHookType, isIdleHook } from "./sync/hooks.ts";
 import { compareWithLastSync } from "./sync/lastSync.ts";
 import { getArgoPrunePolicy, hasAutomatedSync } from "./sync/pruneOptions.ts";
-import { decideSync } from "./sync/syncDecision.ts";
+import { runSync } from "./sync/syncDecision.ts";
 import { findUnknownSyncOptions, hasSyncOption, readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./sync/syncOptions.ts";
 import { listSyncWindowWarnings } from "./sync/syncWindows.ts";
 import { findFirstSyncAnnotations, findTrackingApplication, findTrackingLabels } from "./tracking.ts";
@@ -45,7 +45,8 @@ export const argoApplicationDeployer: Deployer = {
   createsHooks: true,
   dropsManifest: isIdleHook,
   compareWithLastSync,
-  decideAfterComparison: decideSync,
+  run: runSync,
+  comparesFirst: true,
   getOrdering: (controller) => ({
     dependencies: [],
     awaitedObjects: [],

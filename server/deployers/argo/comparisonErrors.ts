@@ -3,23 +3,20 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { applyFails } from "../../rules/deployment/applyFails.ts";
 import { buildFails } from "../../rules/deployment/buildFails.ts";
-import type { ComparedStep, ComparedUnit } from "../comparedUnit.ts";
 import type { DeployerConfig } from "../deployer.ts";
 import { getGroupKind, indexObjectKeys } from "../inventory.ts";
+import type { ApplyStep, UnitSteps } from "../unitRun.ts";
 import { listStatusResources } from "./cascade.ts";
 import { usesServerSideDiff } from "./comparison.ts";
 import { enablesHelmInCluster } from "./sources/buildSettings.ts";
 import { readAppSyncOptions } from "./sync/syncOptions.ts";
 import { block, type SyncOutcome } from "./sync/syncOutcome.ts";
 
-export function findComparisonError(config: DeployerConfig, unit: ComparedUnit): SyncOutcome | undefined {
+export function findComparisonError(config: DeployerConfig, unit: UnitSteps): SyncOutcome | undefined {
   return findMissingBuildOption(config, unit) ?? findFailingObject(config, unit.steps) ?? findUnservedVersion(config, unit.steps);
 }
 
-function findMissingBuildOption(
-  { settings, liveController }: DeployerConfig,
-  { assumesHelmEnabled }: ComparedUnit,
-): SyncOutcome | undefined {
+function findMissingBuildOption({ settings, liveController }: DeployerConfig, { assumesHelmEnabled }: UnitSteps): SyncOutcome | undefined {
   if (!assumesHelmEnabled || settings === undefined || enablesHelmInCluster(settings)) return undefined;
   // A plugin that Argo CD selects by discovery has its own flags.
   if (stringAt(liveController, "status", "sourceType") === "Plugin") return undefined;
@@ -36,7 +33,7 @@ function findMissingBuildOption(
 /** A failed comparison leaves "no difference" in the cache. The next one reuses that, sees only the extra objects, and starts a sync. */
 const cachedComparisonNote = "Argo CD may sync despite the error, since server-side diff caches a failed comparison";
 
-function findFailingObject(config: DeployerConfig, steps: readonly ComparedStep[]): SyncOutcome | undefined {
+function findFailingObject(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
   const step = steps.find(({ role, facts }) => role === "member" && facts?.state === "fails");
   if (step === undefined) return undefined;
   const reason = `Argo CD cannot compare ${formatObjectKey(step.object)}`;
@@ -47,7 +44,7 @@ function findFailingObject(config: DeployerConfig, steps: readonly ComparedStep[
 }
 
 /** An existing object moves to a version that its CRD gains in the same sync. Only the three-way comparison needs no schema for it. */
-function findUnservedVersion(config: DeployerConfig, steps: readonly ComparedStep[]): SyncOutcome | undefined {
+function findUnservedVersion(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
   const candidates = steps.filter(({ role, isKindMissing, action }) => role === "member" && isKindMissing && action === "notChecked");
   if (candidates.length === 0 || !(usesServerSideDiff(config) || readAppSyncOptions(config).includes("ServerSideApply=true")))
     return undefined;

@@ -5,9 +5,9 @@
 import { isList, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { projectRefuses } from "../../rules/deployment/projectRefuses.ts";
-import type { ComparedStep, ComparedUnit, StepFinding } from "../comparedUnit.ts";
 import type { DeployerConfig } from "../deployer.ts";
 import { matchesArgoGlob } from "../globs.ts";
+import type { ApplyStep, StepFinding, UnitSteps } from "../unitRun.ts";
 import { hasInClusterDestination } from "./cascade.ts";
 import { listSources } from "./sources/source.ts";
 import { findInvalidWindow } from "./sync/syncWindows.ts";
@@ -28,7 +28,7 @@ export function getProjectName(application: Value | undefined): string {
 }
 
 /** The refusal of the Application itself, for which Argo CD compares nothing. */
-export function findApplicationRefusal(config: DeployerConfig, { isFromChart }: ComparedUnit): ProjectRefusal | undefined {
+export function findApplicationRefusal(config: DeployerConfig, { isFromChart }: UnitSteps): ProjectRefusal | undefined {
   const { controller, settings, project } = config;
   const application = controller?.value ?? null;
   // Without argocd-cm beside it, the Application may be outside the namespace that holds the projects.
@@ -49,7 +49,7 @@ export function findApplicationRefusal(config: DeployerConfig, { isFromChart }: 
 }
 
 /** The refusal of one object, which fails the sync before anything is applied. */
-export function findObjectRefusal(config: DeployerConfig, step: ComparedStep): ProjectRefusal | undefined {
+export function findObjectRefusal(config: DeployerConfig, step: ApplyStep): ProjectRefusal | undefined {
   const { object, role, facts } = step;
   const isNamespaced = role === "removal" ? object.namespace !== undefined : facts?.isNamespaced;
   if (isNamespaced === undefined) return undefined;
@@ -167,7 +167,7 @@ function matchesPattern(pattern: string, text: string): boolean {
 }
 
 /** An entry that also has a name is taken in the user's favour, since only newer versions read the name. */
-function matchesKind(entry: Value, { object }: ComparedStep, list: "allowed" | "denied"): boolean {
+function matchesKind(entry: Value, { object }: ApplyStep, list: "allowed" | "denied"): boolean {
   const group = object.apiVersion.slice(0, Math.max(0, object.apiVersion.indexOf("/")));
   const matchesName = list === "allowed" || matchesPattern(stringAt(entry, "name") || "*", object.name);
   return matchesName && matchesPattern(stringAt(entry, "group") ?? "", group) && matchesPattern(stringAt(entry, "kind") ?? "", object.kind);

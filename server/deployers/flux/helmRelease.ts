@@ -13,7 +13,6 @@ import { isApplyEntryOf } from "../../../shared/ownership/owners.ts";
 import type { ApplyMethod } from "../../../shared/ownership/snapshot.ts";
 import {
   type ApplyRequest,
-  type ApplyStep,
   type CascadingDeletion,
   type Deployer,
   type DeployerConfig,
@@ -40,6 +39,7 @@ import { handOverFromHelmRelease } from "./fieldHandover.ts";
 import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
 import { createIgnoreList, selectIgnoredFields } from "./ignoreRules.ts";
 import { decideRelease } from "./releaseDecision.ts";
+import { runRelease } from "./releaseRun.ts";
 
 const apiGroup = "helm.toolkit.fluxcd.io";
 const fieldManager = "helm-controller";
@@ -65,15 +65,7 @@ export const fluxHelmRelease: Deployer = {
     const createdNamespace = valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined;
     return { dependencies: readDependencies(controller), awaitedObjects: [], createdNamespace };
   },
-  getEffectOfFailure,
-  findUninstallOnFailure({ value }) {
-    const remediation = valueAt(value, "spec", "upgrade", "remediation");
-    const remediates = (valueAt(remediation, "retries") ?? 0) !== 0 || valueAt(remediation, "remediateLastFailure") === true;
-    const onlyRetries = stringAt(value, "spec", "upgrade", "strategy", "name") === "RetryOnFailure";
-    return remediates && !onlyRetries && stringAt(remediation, "strategy") === "uninstall"
-      ? "upgrade.remediation.strategy: uninstall"
-      : undefined;
-  },
+  run: runRelease,
   chooseApplyMethod,
   policy: createApplyPolicy,
   getPrunePolicy,
@@ -103,11 +95,6 @@ function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
 
 const preventUninstallAdvice =
   'To keep it: undo this, set suspend: true in the HelmRelease, let Flux apply that, then remove it. The whole release stays installed, without Flux. "helm.sh/resource-policy: keep" helps only if the release renders it, by values or postRenderers';
-
-/** Helm resolves every kind before it writes. It goes on after a refused write, but then deletes nothing. */
-function getEffectOfFailure(failure: ApplyStep, step: ApplyStep): "stopped" | undefined {
-  return step.action === "delete" || failure.live?.state === "noSuchKind" ? "stopped" : undefined;
-}
 
 function getPrunePolicy(config: DeployerConfig, live: Value): PrunePolicy {
   const policy = { tool: "Flux", unit: describeController(config.controller), ...readHelmResourcePolicy(live) };

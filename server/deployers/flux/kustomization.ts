@@ -6,15 +6,16 @@ import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy } from 
 import { fluxManager } from "../../../shared/ownership/managers.ts";
 import {
   type ApplyRequest,
-  type ApplyStep,
   type CascadingDeletion,
   type Deployer,
   type DeployerConfig,
   describeController,
   isSameTrackingOwner,
+  startsNothing,
   toControllerObject,
 } from "../deployer.ts";
 import { isKind } from "../locatedFields.ts";
+import { type ApplyStep, type Fate, isCertainFailure, leaveUnstarted, stopByFailure, type UnitRun, type UnitSteps } from "../unitRun.ts";
 import { getKustomizationComparison } from "./comparison.ts";
 import {
   kustomizeApiGroup as apiGroup,
@@ -55,7 +56,7 @@ export const fluxKustomization: Deployer = {
       revisionSource: [kind, namespace, name].join("/"),
     };
   },
-  getEffectOfFailure,
+  run: runKustomization,
   chooseApplyMethod: () => "server-side",
   findSkipReason({ manifest, live }) {
     const isCreateOnly = live !== undefined && hasLabelOrAnnotation(`${apiGroup}/ssa`, "ifnotpresent", manifest);
@@ -87,13 +88,22 @@ export const fluxKustomization: Deployer = {
 
 /**
  * Flux applies in three batches and prunes last. It dry-runs a whole batch before it applies any of it, but deletes under `force` during
- * those dry runs. Counterpart in Go: `ApplyAllStaged`.
+ * those dry runs. Counterparts in Go: `Reconcile` and `ApplyAllStaged`.
  */
-function getEffectOfFailure(failure: ApplyStep, step: ApplyStep): "stopped" | "interrupted" | undefined {
-  const getBatch = ({ object: { kind } }: ApplyStep): number =>
-    ["CustomResourceDefinition", "Namespace", "ClusterRole"].includes(kind) ? 0 : kind.endsWith("Class") ? 1 : 2;
-  if (step.action !== "delete" && getBatch(step) < getBatch(failure)) return undefined;
-  return step.action === "replace" && getBatch(step) === getBatch(failure) ? "interrupted" : "stopped";
+function runKustomization({ decision }: DeployerConfig, { name, steps, failsToBuild }: UnitSteps): UnitRun {
+  if (decision !== undefined && startsNothing(decision)) return leaveUnstarted(name, decision);
+  if (failsToBuild) return { decision, getFate: stopByFailure };
+  const failedBatch = [0, 1, 2].find((batch) => steps.some((step) => isCertainFailure(step) && getBatch(step) === batch));
+  function getFate(step: ApplyStep): Fate | undefined {
+    if (failedBatch === undefined || (step.action !== "delete" && getBatch(step) < failedBatch)) return undefined;
+    if (step.action !== "replace" || getBatch(step) > failedBatch) return stopByFailure(step);
+    return { when: "maybe", cause: "race", condition: "Another object fails, so it may be deleted and not created again" };
+  }
+  return { decision, getFate };
+}
+
+function getBatch({ object: { kind } }: ApplyStep): number {
+  return ["CustomResourceDefinition", "Namespace", "ClusterRole"].includes(kind) ? 0 : kind.endsWith("Class") ? 1 : 2;
 }
 
 function createApplyPolicy(request: ApplyRequest): ApplyPolicy {

@@ -6,8 +6,8 @@ import type { FindingStatement } from "../../../../shared/ownership/finding.ts";
 import { formatObjectKey } from "../../../../shared/ownership/words.ts";
 import { describeDataLostByDeletion } from "../../../rules/advice/dataLoss.ts";
 import { existingHook } from "../../../rules/deployment/helmRelease.ts";
-import type { ComparedStep } from "../../comparedUnit.ts";
 import type { HookRun } from "../../preflight.ts";
+import type { ApplyStep } from "../../unitRun.ts";
 import { splitOptions } from "./syncOptions.ts";
 
 const argoHookAnnotation = "argocd.argoproj.io/hook";
@@ -49,7 +49,7 @@ export function checkHookType(manifest: Value): readonly FindingStatement[] {
   return [{ verdict: "note", detail, advice: "Write PreSync, Sync or PostSync in that letter case, or remove the annotation" }];
 }
 
-export function predictArgoHook({ object, facts, getLiveObject }: ComparedStep): HookRun {
+export function predictArgoHook({ object, facts, getLiveObject }: ApplyStep): HookRun {
   const liveObject = getLiveObject();
   if (liveObject === undefined) return { action: "create" };
   const policies = [argoHookAnnotation, helmHookAnnotation].flatMap((key) => readList(facts?.annotations, `${key}-delete-policy`));

@@ -2,13 +2,15 @@
  * Decides whether an Application syncs, and how far the sync gets.
  * Counterparts in Go: `CompareAppState` and `autoSync` of the application controller, and `Sync` of gitops-engine.
  */
+
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { deferredApply } from "../../../rules/deployment/deferredApply.ts";
 import { generateName } from "../../../rules/validity/generateName.ts";
-import type { ComparedStep, ComparedUnit } from "../../comparedUnit.ts";
-import type { ComparedUnitResult, DeployerConfig } from "../../deployer.ts";
+import type { DeployerConfig, UnitDecision } from "../../deployer.ts";
 import { getGroupKind } from "../../inventory.ts";
+import { type ApplyStep, type Fate, isCertainFailure, isChange, type StepFinding, type UnitRun, type UnitSteps } from "../../unitRun.ts";
 import { findComparisonError } from "../comparisonErrors.ts";
 import { findApplicationRefusal, findObjectRefusal, findWindowRefusal } from "../project.ts";
 import { listSources } from "../sources/source.ts";
@@ -29,31 +31,53 @@ import {
 } from "./syncStatus.ts";
 import { assignWaves, compareWaves, listPrunedUpTo } from "./waves.ts";
 
-export function decideSync(config: DeployerConfig, unit: ComparedUnit): ComparedUnitResult {
-  const isSent = ({ role, facts }: ComparedStep): boolean => role !== "hook" || runsInSync(facts?.annotations);
+export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
+  const isSent = ({ role, facts }: ApplyStep): boolean => role !== "hook" || runsInSync(facts?.annotations);
   // Argo CD does not see a live object that its project refuses. One that moves away starts a sync only if that may prune.
-  const isUnseen = (step: ComparedStep): boolean =>
+  const isUnseen = (step: ApplyStep): boolean =>
     step.role === "removal" &&
     ((isAdopted(config, step) && !hasAutomatedOption(config, "prune")) || findObjectRefusal(config, step)?.blocksSync === true);
   const tasks = unit.steps.filter((step) => isSent(step) && !isUnseen(step));
   const { decision, runs, race, findings = [] } = predictOutcome(config, { ...unit, steps: tasks });
   const skipsEqualObjects = readAppSyncOptions(config).includes("ApplyOutOfSyncOnly=true");
-  const isDue = (step: ComparedStep): boolean => !isSynced(step) || (runs(step) && !skipsEqualObjects);
+  const isDue = (step: ApplyStep): boolean => !isSynced(step) || (runs(step) && !skipsEqualObjects);
   const stoppedSteps = new Set(tasks.filter((step) => !runs(step) && isDue(step) && step.role !== "hook"));
   const runningSteps = new Set(tasks.filter((step) => runs(step) && isDue(step)));
   const hookRuns = tasks.flatMap((step) => (step.role === "hook" ? { step, ...predictArgoHook(step) } : []));
-  const deletions = tasks.filter(({ role, action }) => role === "removal" && action === "delete");
+  const racedSteps = new Set(race === undefined ? [] : tasks.filter(({ role, action }) => role === "removal" && action === "delete"));
+  function getFate(step: ApplyStep): Fate | undefined {
+    if (race !== undefined && racedSteps.has(step)) return { when: "maybe", cause: "race", condition: race };
+    if (runningSteps.has(step)) return decision?.action === "sync" ? { when: "now", cause: "sync" } : undefined;
+    return { when: "never", cause: stoppedSteps.has(step) || step.role === "removal" ? "sync-stopped" : "in-sync" };
+  }
+  const name = config.controller?.name ?? unit.name;
+  const hookFindings = hookRuns.flatMap(({ step, finding }) => (finding && runningSteps.has(step) ? { ...finding, step } : []));
+  const hasStoppedChange = unit.steps.some((step) => isChange(step) && getFate(step)?.cause === "sync-stopped");
   return {
-    racedSteps: new Map(race === undefined ? [] : deletions.map((step) => [step, race])),
     decision: decision && { ...decision, ...(!hasAutomatedSync(config) && { isManual: true }) },
-    stoppedSteps,
-    skippedSteps: new Set(unit.steps.filter((step) => !runningSteps.has(step) && !stoppedSteps.has(step))),
+    getFate,
     hookActions: new Map(hookRuns.map(({ step, action }) => [step, action])),
-    findings: [...findings, ...hookRuns.flatMap(({ step, finding }) => (finding && runningSteps.has(step) ? { ...finding, step } : []))],
+    findings: [
+      ...[...findings, ...hookFindings].map(
+        (finding): StepFinding => (finding.verdict === "note" ? finding : { unitName: name, operation: "Sync", ...finding }),
+      ),
+      ...(decision !== undefined && (hasStoppedChange || decision.nextStep !== undefined) ? [explainWaiting(name, decision)] : []),
+    ],
   };
 }
 
-function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
+/** Says why changes wait. It is a warning if no error says so, and somebody must act. */
+function explainWaiting(name: string, { action, reason, nextStep: advice }: UnitDecision): StepFinding {
+  const subject =
+    action === "sync"
+      ? `The sync of ${name} stops`
+      : action === "blocked"
+        ? `${name} is blocked, and nothing of it is applied`
+        : `No sync of ${name} starts`;
+  return { rule: deferredApply, verdict: "note", detail: `${subject}: ${reason}`, advice, ...(advice && { severity: "warning" }) };
+}
+
+function predictOutcome(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
   const { steps } = unit;
   if (unit.failsToBuild) return block("comparison-error", "its manifests cannot be generated");
   const skipped = findSkippedReconciliation(config);
@@ -86,7 +110,7 @@ function predictOutcome(config: DeployerConfig, unit: ComparedUnit): SyncOutcome
 const maxRefusals = 20;
 
 /** Undefined if a sync starts. Where that is not known, the plan is that of a sync, without a decision. */
-function findReasonNotToSync(config: DeployerConfig, { steps, hasAllObjects, hasGaps }: ComparedUnit): SyncOutcome | undefined {
+function findReasonNotToSync(config: DeployerConfig, { steps, hasAllObjects, hasGaps }: UnitSteps): SyncOutcome | undefined {
   const members = steps.filter(({ role }) => role === "member");
   const extraSteps = listExtraSteps(config, steps);
   const hasOutOfSyncMember = members.some(isOutOfSync);
@@ -110,12 +134,12 @@ function findReasonNotToSync(config: DeployerConfig, { steps, hasAllObjects, has
 }
 
 /** The dry run is client-side, so it finds only what keeps a request from being built. */
-function findDryRunError(config: DeployerConfig, steps: readonly ComparedStep[]): SyncOutcome | undefined {
+function findDryRunError(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
   if (!isSyncCertain(config, steps)) return undefined;
   const appOptions = readAppSyncOptions(config);
   const sharedStep = appOptions.includes("FailOnSharedResource=true") ? steps.find(isTrackedByOther) : undefined;
   if (sharedStep !== undefined) return block("shared-object", `${sharedStep.sharedWith} tracks ${formatObjectKey(sharedStep.object)}`);
-  const hasOption = ({ facts }: ComparedStep, option: string): boolean =>
+  const hasOption = ({ facts }: ApplyStep, option: string): boolean =>
     [...appOptions, ...readList(facts?.annotations, syncOptionsKey)].includes(option);
   const unnamedStep = steps.find((task) => task.role === "member" && task.object.name === "" && !hasOption(task, "Replace=true"));
   if (unnamedStep !== undefined) {
@@ -124,17 +148,17 @@ function findDryRunError(config: DeployerConfig, steps: readonly ComparedStep[])
     return { ...block("apply-error", reason), findings: [{ rule: generateName, step: unnamedStep, ...statement }] };
   }
   const definedKinds = new Set(steps.map(({ facts }) => facts?.definedKind));
-  const skipsDryRun = (task: ComparedStep): boolean =>
+  const skipsDryRun = (task: ApplyStep): boolean =>
     definedKinds.has(getGroupKind(task.object)) || hasOption(task, "SkipDryRunOnMissingResource=true");
   const step = steps.find((task) => isCertainFailure(task) && (task.facts?.isUnsendable || (task.isKindMissing && !skipsDryRun(task))));
   return step && block("apply-error", `${formatObjectKey(step.object)} fails the dry run`);
 }
 
-function runWaves(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
+function runWaves(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
   const { steps, hasAllObjects } = unit;
   const appOptions = readAppSyncOptions(config);
-  const isApplied = (step: ComparedStep): boolean => !(isSynced(step) && appOptions.includes("ApplyOutOfSyncOnly=true"));
-  const needsConfirmation = (step: ComparedStep): boolean =>
+  const isApplied = (step: ApplyStep): boolean => !(isSynced(step) && appOptions.includes("ApplyOutOfSyncOnly=true"));
+  const needsConfirmation = (step: ApplyStep): boolean =>
     step.role === "removal" && findPruneOption(config, step.getLiveObject()) === "Prune=confirm" && !isAdopted(config, step);
   // A wave prunes before it applies, so a confirmation comes before a failure of the same wave.
   const obstacles = [...steps.filter(needsConfirmation), ...steps.filter((step) => isCertainFailure(step) && isApplied(step))];
@@ -145,7 +169,7 @@ function runWaves(config: DeployerConfig, unit: ComparedUnit): SyncOutcome {
   }
   const prunesLast = appOptions.includes("PruneLast=true");
   const waves = assignWaves(steps, prunesLast);
-  const compareSteps = (a: ComparedStep, b: ComparedStep): number => compareWaves(waves.get(a) ?? firstWave, waves.get(b) ?? firstWave);
+  const compareSteps = (a: ApplyStep, b: ApplyStep): number => compareWaves(waves.get(a) ?? firstWave, waves.get(b) ?? firstWave);
   const obstacle = obstacles.reduce((first, step) => (compareSteps(step, first) < 0 ? step : first));
   const name = formatObjectKey(obstacle.object);
   const started = { action: "sync", verdict: "blocked" } as const;
@@ -188,8 +212,4 @@ function findPhaseOfSameSync({ controller, liveController }: DeployerConfig): st
   const isPinned = (source: Value): boolean => /^(?:[0-9a-f]{40}|v?\d+\.\d+\.\d+)$/.test(stringAt(source, "targetRevision") ?? "");
   const hasNewRevision = !sources.every(isPinned) && controller?.stored?.unwatchedEdits === undefined;
   return !hasNewRevision && equalValues(sources, lastSources) ? stringAt(operation, "phase") : undefined;
-}
-
-function isCertainFailure({ action, isUncertain }: ComparedStep): boolean {
-  return action === "fail" && !isUncertain;
 }

@@ -1,8 +1,8 @@
 /** What keeps a sync from starting now, although the commit changes the Application's objects. */
 import { stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { formatList } from "../../../../shared/ownership/words.ts";
-import type { ComparedStep, ComparedUnit } from "../../comparedUnit.ts";
 import { type DeployerConfig, toControllerObject } from "../../deployer.ts";
+import type { ApplyStep, UnitSteps } from "../../unitRun.ts";
 import { generatePathsKey, skipReconcileKey, skipsReconciliation } from "../annotations.ts";
 import { findWindowRefusal, getProjectName } from "../project.ts";
 import { hasAutomatedSync } from "./pruneOptions.ts";
@@ -26,7 +26,7 @@ export function findSkippedReconciliation(config: DeployerConfig): SyncOutcome |
 }
 
 /** Argo CD carries its cached manifests over to the new revision, so it compares and syncs what it had before. */
-export function findUnwatchedEdits(config: DeployerConfig, steps: readonly ComparedStep[]): SyncOutcome | undefined {
+export function findUnwatchedEdits(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
   const files = config.controller?.stored?.unwatchedEdits ?? [];
   if (files.length === 0 || !isSyncCertain(config, steps)) return undefined;
   const reason = `${generatePathsKey} does not cover ${formatList(files)}`;
@@ -40,7 +40,7 @@ export function findUnwatchedEdits(config: DeployerConfig, steps: readonly Compa
 }
 
 /** The sync follows by itself, so its failures stay errors and its deletions stay announced. */
-export function findClosedWindow(config: DeployerConfig, { steps, now }: ComparedUnit): SyncOutcome | undefined {
+export function findClosedWindow(config: DeployerConfig, { steps, now }: UnitSteps): SyncOutcome | undefined {
   if (!isSyncCertain(config, steps)) return undefined;
   const refusal = findWindowRefusal(config);
   if (refusal?.blocksSync) {
@@ -59,7 +59,7 @@ export function findClosedWindow(config: DeployerConfig, { steps, now }: Compare
 const maxUsualSyncMs = 30 * 60_000;
 
 /** Argo CD starts no sync while one runs, and that one keeps its revision unless its retries refresh it. */
-export function findStuckSync(config: DeployerConfig, { steps, now }: ComparedUnit): SyncOutcome | undefined {
+export function findStuckSync(config: DeployerConfig, { steps, now }: UnitSteps): SyncOutcome | undefined {
   const state = valueAt(config.liveController, "status", "operationState");
   if (stringAt(state, "phase") !== "Running" || valueAt(state, "operation", "retry", "refresh") === true) return undefined;
   const awaitsConfirmation = stringAt(state, "message")?.startsWith("Waiting for pruning confirmation") === true;

@@ -1,19 +1,20 @@
 /** How far a sync gets, as the checks of an Application answer it. */
-import type { ComparedStep, StepFinding } from "../../comparedUnit.ts";
+
 import type { UnitDecision } from "../../deployer.ts";
+import type { ApplyStep, StepFinding } from "../../unitRun.ts";
 import { isSynced } from "./syncStatus.ts";
 
 /** A decision with the steps that run. The others are stopped if the sync is blocked, and otherwise left out. */
 export interface SyncOutcome {
   readonly decision: UnitDecision | undefined;
-  readonly runs: (step: ComparedStep) => boolean;
+  readonly runs: (step: ApplyStep) => boolean;
   readonly findings?: readonly StepFinding[];
   /** Says why the deletions that do not run may happen all the same. */
   readonly race?: string | undefined;
 }
 
 /** In a blocked sync, a changed object that fails counts as run, so that one error does not hide the next. */
-export function isRefused(step: ComparedStep): boolean {
+export function isRefused(step: ApplyStep): boolean {
   return step.action === "fail" && !isSynced(step);
 }
 

@@ -5,9 +5,9 @@ import { memoize } from "../../../../shared/ownership/memoize.ts";
 import { formatList, formatObjectKey } from "../../../../shared/ownership/words.ts";
 import type { ObjectKey } from "../../../cluster/ports.ts";
 import { staysOutOfSync } from "../../../rules/deployment/staysOutOfSync.ts";
-import type { ComparedStep, StepFinding } from "../../comparedUnit.ts";
 import { type DeployerConfig, describeController, isSameTrackingOwner, type UnitDecision } from "../../deployer.ts";
 import { getGroupKind, indexObjectKeys } from "../../inventory.ts";
+import type { ApplyStep, StepFinding } from "../../unitRun.ts";
 import { awaitsDeletionConfirmation } from "../cascade.ts";
 import { compareOptionsKey } from "../comparison.ts";
 import { findTrackingApplication } from "../tracking.ts";
@@ -15,22 +15,22 @@ import { readList } from "./hooks.ts";
 import { findReasonNotExtra, hasOwner } from "./pruneOptions.ts";
 import { readAnnotations } from "./waves.ts";
 
-export function isSynced(step: ComparedStep): boolean {
+export function isSynced(step: ApplyStep): boolean {
   return step.role === "member" && step.facts?.state === "same" && !isTrackedByOther(step);
 }
 
-export function isOutOfSync(step: ComparedStep): boolean {
+export function isOutOfSync(step: ApplyStep): boolean {
   return step.role === "member" && (step.facts?.state === "differs" || isTrackedByOther(step));
 }
 
 /** Such an object differs at least in its tracking annotation or label. */
-export function isTrackedByOther({ sharedWith }: ComparedStep): boolean {
+export function isTrackedByOther({ sharedWith }: ApplyStep): boolean {
   return sharedWith?.startsWith("Application ") === true;
 }
 
 /** The live objects that make the Application OutOfSync until they are pruned, or replaced by a hook of their name. */
-export function listExtraSteps(config: DeployerConfig, steps: readonly ComparedStep[]): readonly ComparedStep[] {
-  const wasMember = ({ getLiveObject }: ComparedStep): boolean => {
+export function listExtraSteps(config: DeployerConfig, steps: readonly ApplyStep[]): readonly ApplyStep[] {
+  const wasMember = ({ getLiveObject }: ApplyStep): boolean => {
     const live = getLiveObject();
     const tracker = live && describeHelmOrArgoHook(live) === undefined ? findTrackingApplication(live, config) : undefined;
     return tracker !== undefined && config.controller !== undefined && isSameTrackingOwner(tracker, config.controller);
@@ -44,24 +44,24 @@ export function listExtraSteps(config: DeployerConfig, steps: readonly ComparedS
 }
 
 /** Whether another Application of the same commit takes this removed object over. */
-export function isAdopted({ controller }: DeployerConfig, { object }: ComparedStep): boolean {
+export function isAdopted({ controller }: DeployerConfig, { object }: ApplyStep): boolean {
   const keys = controller?.stored?.adoptedObjects;
   return keys !== undefined && indexAdoptedKeys(keys).has(object);
 }
 
 const indexAdoptedKeys = memoize((keys: readonly ObjectKey[]) => indexObjectKeys(keys));
 
-export function isSyncCertain(config: DeployerConfig, steps: readonly ComparedStep[]): boolean {
+export function isSyncCertain(config: DeployerConfig, steps: readonly ApplyStep[]): boolean {
   return steps.some(isOutOfSync) || listExtraSteps(config, steps).length > 0;
 }
 
-export function describeExtraSteps(steps: readonly ComparedStep[]): string {
+export function describeExtraSteps(steps: readonly ApplyStep[]): string {
   return `it does not prune ${listNames(steps)}`;
 }
 
 export function describeFinishedSync(
   config: DeployerConfig,
-  steps: readonly ComparedStep[],
+  steps: readonly ApplyStep[],
 ): { readonly decision: UnitDecision; readonly findings: readonly StepFinding[] } {
   const sync = { action: "sync", cause: "changed" } as const;
   const unsettledSteps = steps.filter(({ role, facts }) => role === "member" && facts?.differsAfterApply);
@@ -82,10 +82,10 @@ export function describeFinishedSync(
 /** How a sync ends after which each applied object equals its manifest. It has `advice` if no finding of an object gives the reason. */
 function describeSettledSync(
   config: DeployerConfig,
-  steps: readonly ComparedStep[],
+  steps: readonly ApplyStep[],
 ): Pick<UnitDecision, "verdict" | "reason"> & { readonly advice?: string } {
   const extraSteps = listExtraSteps(config, steps);
-  const isKept = (step: ComparedStep): boolean =>
+  const isKept = (step: ApplyStep): boolean =>
     step.role === "removal" && step.action !== "delete" && findReasonNotExtra(config, step.getLiveObject()) === undefined;
   const keptSteps = extraSteps.filter((step) => isKept(step) && !isAdopted(config, step));
   if (keptSteps.length > 0) return { verdict: "stays-out-of-sync", reason: describeExtraSteps(keptSteps) };
@@ -115,7 +115,7 @@ function describeSettledSync(
 }
 
 /** Whether the object is the Namespace or the CRD of a member. */
-function takesMembersAlong({ object: { kind, name }, getLiveObject }: ComparedStep, steps: readonly ComparedStep[]): boolean {
+function takesMembersAlong({ object: { kind, name }, getLiveObject }: ApplyStep, steps: readonly ApplyStep[]): boolean {
   if (kind !== "Namespace" && kind !== "CustomResourceDefinition") return false;
   const spec = valueAt(getLiveObject(), "spec");
   const definedKind = `${stringAt(spec, "group")}/${stringAt(spec, "names", "kind")}`;
@@ -124,6 +124,6 @@ function takesMembersAlong({ object: { kind, name }, getLiveObject }: ComparedSt
   );
 }
 
-function listNames(steps: readonly ComparedStep[]): string {
+function listNames(steps: readonly ApplyStep[]): string {
   return formatList(steps.map(({ object }) => formatObjectKey(object)));
 }

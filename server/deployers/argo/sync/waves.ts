@@ -1,7 +1,7 @@
 /** The order of a sync's tasks. Counterparts in Go: `getSyncTasks` and `syncTasks.Sort` of gitops-engine. */
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { ComparedStep } from "../../comparedUnit.ts";
 import { getGroupKind } from "../../inventory.ts";
+import type { ApplyStep } from "../../unitRun.ts";
 import { findHookPhase, readList, syncPhases } from "./hooks.ts";
 import { syncOptionsKey } from "./syncOptions.ts";
 
@@ -17,14 +17,14 @@ export function compareWaves(a: Wave, b: Wave): number {
   return a.phase - b.phase || a.number - b.number;
 }
 
-export function assignWaves(steps: readonly ComparedStep[], prunesLast: boolean): ReadonlyMap<ComparedStep, Wave> {
-  const waves = new Map<ComparedStep, Wave>();
+export function assignWaves(steps: readonly ApplyStep[], prunesLast: boolean): ReadonlyMap<ApplyStep, Wave> {
+  const waves = new Map<ApplyStep, Wave>();
   for (const step of steps) {
     const annotations = readAnnotations(step);
     const phase = step.role === "hook" ? syncPhases.indexOf(findHookPhase(annotations) ?? "") : mainPhase;
     waves.set(step, { phase, number: readWaveNumber(annotations) });
   }
-  const getNumber = (step: ComparedStep): number => waves.get(step)?.number ?? 0;
+  const getNumber = (step: ApplyStep): number => waves.get(step)?.number ?? 0;
   const removals = steps.filter(({ role }) => role === "removal");
   const pruneNumbers = [...new Set(removals.map(getNumber))].sort((a, b) => a - b);
   const reversedNumbers = new Map(pruneNumbers.map((number, index) => [number, pruneNumbers.at(-1 - index) ?? number]));
@@ -37,13 +37,8 @@ export function assignWaves(steps: readonly ComparedStep[], prunesLast: boolean)
 }
 
 /** Each retry reverses the waves of the objects that are left to prune, so it reaches some that the last attempt did not. */
-export function listPrunedUpTo(
-  lastWave: Wave,
-  steps: readonly ComparedStep[],
-  prunesLast: boolean,
-  attempts: number,
-): ReadonlySet<ComparedStep> {
-  const pruned = new Set<ComparedStep>();
+export function listPrunedUpTo(lastWave: Wave, steps: readonly ApplyStep[], prunesLast: boolean, attempts: number): ReadonlySet<ApplyStep> {
+  const pruned = new Set<ApplyStep>();
   for (let attempt = 0; attempt < attempts; attempt++) {
     const remaining = steps.filter((step) => step.role === "removal" && !pruned.has(step));
     const reached = [...assignWaves(remaining, prunesLast)].filter(
@@ -56,7 +51,7 @@ export function listPrunedUpTo(
 }
 
 /** A Namespace or CRD joins the first wave that has an object which needs it. */
-function moveUpPrerequisites(waves: Map<ComparedStep, Wave>): void {
+function moveUpPrerequisites(waves: Map<ApplyStep, Wave>): void {
   const sentEntries = [...waves].filter(([{ role }]) => role !== "removal").sort(([, a], [, b]) => compareWaves(b, a));
   // The entries are sorted from last to first, so the earliest wave overwrites the others.
   const firstWaveByNeed = new Map(
@@ -70,7 +65,7 @@ function moveUpPrerequisites(waves: Map<ComparedStep, Wave>): void {
 }
 
 /** The annotations of the manifest, or of the live object if the step prunes it. */
-export function readAnnotations({ role, facts, getLiveObject }: ComparedStep): Value | undefined {
+export function readAnnotations({ role, facts, getLiveObject }: ApplyStep): Value | undefined {
   return role === "removal" ? valueAt(getLiveObject(), "metadata", "annotations") : facts?.annotations;
 }
 
