@@ -13,7 +13,7 @@ import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
 import { lacksRequiredNamespace } from "../../shared/ownership/outcome.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import { deployers } from "../deployers/registry.ts";
+import { deployers, projectKind } from "../deployers/registry.ts";
 import type { ComparisonFacts } from "../deployers/unitRun.ts";
 import type { ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { listIgnoredEdits } from "../rules/deployment/ignoredEdit.ts";
@@ -49,10 +49,11 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
 /** Returns the `specs` of an object that declares a unit, or is its project. A masked value must not reach a renderer. */
 export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, "specs"> {
   const { object, live } = snapshot;
-  const deployer = deployers.find(({ kind, projectKind }) => [kind, projectKind].includes(object.kind));
-  if (deployer === undefined || object.hasMaskedValues || containsPlaceholder(object)) return {};
+  const deployer = deployers.find(({ kind }) => kind === object.kind);
+  const isProject = object.kind === projectKind;
+  if ((deployer === undefined && !isProject) || object.hasMaskedValues || containsPlaceholder(object)) return {};
   const after = valueAt(predict(snapshot).result?.object, "spec");
-  if (deployer.comparesFirst) return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after } };
+  if (isProject || deployer?.comparesFirst) return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after } };
   // The plan of any other unit is that of its written spec, even if that is applied later. Only what others keep in it is added.
   const written = valueAt(object.value, "spec");
   const isKept = (key: string): boolean =>

@@ -1,4 +1,4 @@
-/** Decides whether an object with a hook annotation is a hook. That depends on the tool that applies it: see `Deployer.runsHook`. */
+/** Decides whether an object with a hook annotation is a hook. That depends on the tool that applies it: see `Deployer.hooks`. */
 
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { isMap, valueAt } from "../../shared/fieldpath/value.ts";
@@ -32,7 +32,8 @@ export function explainUncompared(sources: HookSources, file: OpenFile, summary:
 export function isCreatedHook(sources: HookSources, file: OpenFile, summary: ObjectSummary): boolean {
   if (summary.hook?.isNeverDeployed !== false || file.deployers.length !== 1) return false;
   const hasKnownName = !Object.values(summary.key).some((name = "") => nameContainsPlaceholder(name));
-  return hasKnownName && findDeployer({ controller: file.deployers[0] })?.createsHooks === true && isHook(sources, file, summary);
+  const hooks = findDeployer({ controller: file.deployers[0] })?.hooks;
+  return hasKnownName && hooks !== undefined && hooks.predict === undefined && isHook(sources, file, summary);
 }
 
 /** A hook does not exist when it is created. One that cannot be looked up is taken to be absent where its deployer's object was read. */
@@ -61,7 +62,7 @@ export function isHook(sources: HookSources, file: OpenFile, summary: ObjectSumm
   if (hook === undefined) return false;
   const tools = listPossibleTools(sources, file, summary);
   // Without a known tool, kubectl is assumed, except for a test or an object that Argo CD is told to skip.
-  return tools.length === 0 ? hook.isNeverDeployed : tools.every((deployer) => deployer?.runsHook?.(hook));
+  return tools.length === 0 ? hook.isNeverDeployed : tools.every((deployer) => deployer?.hooks?.runs(hook));
 }
 
 /**

@@ -3,7 +3,7 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { toControllerObject } from "../deployers/deployer.ts";
-import { deployers, findCascadingDeletion, findDeployer } from "../deployers/registry.ts";
+import { findCascadingDeletion, findDeployer, reinstallingKinds } from "../deployers/registry.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
@@ -18,8 +18,6 @@ const kindsWithData: readonly string[] = [
   "Namespace",
   "CustomResourceDefinition",
 ];
-
-const reinstallingKinds: readonly string[] = deployers.flatMap(({ kind, mayReinstall }) => (mayReinstall && kind) || []);
 
 export function findReinstall(live: LiveLookup, target: ClusterTarget, key: ObjectKey, manifest: Value): Snapshot["reinstall"] {
   if (!reinstallingKinds.includes(key.kind)) return undefined;

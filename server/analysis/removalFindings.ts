@@ -72,7 +72,7 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
   // A hook is not part of its release, so Helm deletes an object that turns into one.
   const isHelmHook = (value: Value): boolean => release !== undefined && plansHooks(release) && readHookEvents(value) !== undefined;
   const deployer = findDeployer({ controller: renderedUnit.deployer });
-  const members = rendering.objects.filter(({ value }) => !isHelmHook(value) && deployer?.dropsManifest?.(value) !== true);
+  const members = rendering.objects.filter(({ value }) => !isHelmHook(value) && deployer?.hooks?.drops(value) !== true);
   const objects = members.map(({ value, sources }) => ({ ...readObjectKey(value), file: sources.get("")?.file }));
   const file = files.has(path) ? path : release === undefined ? objects[0]?.file : undefined;
   // The file of a deployer object may hold other documents above it.

@@ -1,7 +1,7 @@
 /** Runs the units of one commit together, for deployers whose controllers apply them in a known order. */
 
 import { mapConcurrently } from "../common/mapConcurrently.ts";
-import { findDeployer } from "../deployers/registry.ts";
+import { compareWithLastSync, isApplication } from "../deployers/registry.ts";
 import type { Plan, PredictedUnit } from "../model/plan.ts";
 import { runUnit } from "../plan/runUnit.ts";
 import { findBlockedUnits, findMissingDependencies } from "./blockedUnits.ts";
@@ -89,8 +89,8 @@ function createCommitPredictor(
     const run = ownRuns[index] ?? prediction;
     const { deployer: controller, declaredAt } = run.unit;
     const needs = listNeeds(run, provided, order);
-    const compare = findDeployer({ controller })?.compareWithLastSync;
-    const { gap, ...kept } = controller && compare ? await compare(controller, await getHistory(run)) : {};
+    const { gap, ...kept } =
+      controller && isApplication(controller.value) ? await compareWithLastSync(controller, await getHistory(run)) : {};
     const adoptedObjects = listAdoptedObjects(run, ownRuns, order);
     const facts = { ...findStoredSpecs(run), ...kept, ...(adoptedObjects.length > 0 && { adoptedObjects }) };
     const view: CommitView = {

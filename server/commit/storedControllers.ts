@@ -5,7 +5,7 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../common/maps.ts";
-import { getSettingsObjectKeys } from "../deployers/deployedBy.ts";
+import { getSettingsObjectKeys } from "../deployers/registry.ts";
 import type { StoredSpecs } from "../files/gitOps.ts";
 import type { Plan } from "../model/plan.ts";
 import { projectRefuses } from "../rules/deployment/projectRefuses.ts";

@@ -10,8 +10,8 @@ import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { isSameJson } from "../common/graph.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
-import { type DeployerConfig, isSameTrackingOwner, type SettingsObjectKeys, type TrackingOwner } from "./deployer.ts";
-import { findDeployer } from "./registry.ts";
+import { type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";
+import { findDeployer, getSettingsObjectKeys, hasSameTarget } from "./registry.ts";
 
 interface LiveObjectLookup {
   answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult;
@@ -106,10 +106,6 @@ export function getControllerKey({ value, name, namespace }: DeployerObject): Ob
   return apiVersion === undefined || kind === undefined || namespace === undefined ? undefined : { apiVersion, kind, namespace, name };
 }
 
-export function getSettingsObjectKeys(controller: DeployerObject): SettingsObjectKeys {
-  return findDeployer({ controller })?.getSettingsObjectKeys?.(controller) ?? {};
-}
-
 /** Reads the controller object from the cluster; undefined if it is missing or applies another folder there. */
 export function readLiveController(liveObjects: LiveObjectLookup, target: ClusterTarget, controller: DeployerObject): Value | undefined {
   const key = getControllerKey(controller);
@@ -123,7 +119,7 @@ export function readLiveController(liveObjects: LiveObjectLookup, target: Cluste
 /** Whether a live object with another path is still this one: the repository defines no other of its name, and only the path differs. */
 function isMoved(controller: DeployerObject, liveController: Value): boolean {
   const isOnlyDefinition = controller.sameName.size === 1 && !controller.isBuiltRepeatedly;
-  return isOnlyDefinition && findDeployer({ controller })?.hasSameTarget?.(controller.value, liveController) === true;
+  return isOnlyDefinition && hasSameTarget(controller.value, liveController);
 }
 
 /** Lists the deployer objects above a unit that share their name with another, so that their live object tells the clusters apart. */

@@ -6,20 +6,18 @@ import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../shared/ow
 import type { ComparisonPolicy } from "../../shared/ownership/comparison/model.ts";
 import type { ApplyMethod, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { DeployerObject, GitOpsObject, StoredSpecs } from "../files/gitOps.ts";
+import type { DeployerObject, StoredSpecs } from "../files/gitOps.ts";
 import type { ChartIdentity } from "../render/chartIdentity.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { NotCheckedReason } from "./applyUnit.ts";
 import type { UnitDiscovery } from "./discovery.ts";
-import type { FieldHandover, FieldOfObject, SettlingEdits } from "./fieldHandover.ts";
+import type { FieldHandover, FieldOfObject } from "./fieldHandover.ts";
 import type { HookRequest, HookRun, PreflightFinding, PreflightRequest } from "./preflight.ts";
-import type { UnitRun, UnitSteps } from "./unitRun.ts";
+import type { ApplyStep, Fate, StepFinding, UnitSteps } from "./unitRun.ts";
 
 export interface Deployer {
   /** The Kubernetes kind that configures this deployer, such as "Application"; undefined for a command-line tool. */
   readonly kind: string | undefined;
-  /** The kind whose objects limit what a unit may deploy, such as "AppProject". */
-  readonly projectKind?: string;
   /** Finds and renders the apply units that this deployer's objects declare. */
   readonly discovery?: UnitDiscovery;
   /** The field manager name that this deployer applies with. */
@@ -34,28 +32,14 @@ export interface Deployer {
   run?(config: DeployerConfig, unit: UnitSteps): UnitRun;
   /** Set if `run` compares with the live objects before it applies any. It is then called once, while those are at hand. */
   readonly comparesFirst?: true;
-  /** Set if `decide` can answer a change of the controller object with an uninstall. */
-  readonly mayReinstall?: true;
   /** The decide stage: what the tool checks or discards of a release as a whole, before it applies any object. */
   preflight?(request: PreflightRequest): readonly PreflightFinding[];
-  /** Whether the tool honours an object's hook annotation. Otherwise it applies the object like any other. */
-  runsHook?(hook: { readonly isForHelm: boolean }): boolean;
-  /** Set if the tool sends each hook as a new object, by the same method as its other objects. */
-  readonly createsHooks?: true;
-  /** Whether the tool leaves a manifest out of its unit, so that it prunes an object that it applied from it before. */
-  dropsManifest?(manifest: Value): boolean;
-  /** Finds where the live controller object will not follow the commit. Reads nothing unless the object has an option that causes it. */
-  compareWithLastSync?(controller: GitOpsObject, history: UnitHistory): Promise<LastSyncFacts>;
-  /** The apply stage: what the tool does with a hook of a release. */
-  predictHook?(request: HookRequest): HookRun;
+  /** Absent if the tool applies an object with a hook annotation like any other. */
+  readonly hooks?: HookHandling;
   /** The apply stage: when the unit is applied, relative to the others of a commit. */
   getOrdering?(controller: ControllerObject): UnitOrdering;
-  /** Chooses the apply method. `inferredMethod` is the one that this tool used before, for this object or its neighbours. */
-  chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod;
-  /** Whether the user's options make the deployer force conflicts. Only for deployers that don't always force. */
-  isForced?(request: ApplyRequest): boolean;
-  /** Returns why the deployer skips the object; undefined if it applies the object. */
-  findSkipReason?(request: ApplyRequest): string | undefined;
+  /** Chooses how an object is sent. `inferredMethod` is the one that this tool used before, for this object or its neighbours. */
+  chooseApply(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyChoice;
   policy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy;
   getPrunePolicy(config: DeployerConfig, liveObject: Value): PrunePolicy;
   /** Returns the Application, Kustomization or release that last applied a live object, according to its tracking labels or annotations. */
@@ -64,24 +48,31 @@ export interface Deployer {
   listRequiredObjects?(controller: ControllerObject): readonly ObjectReference[];
   /** Lists the objects that the deployer last applied, from the status of its live controller object. */
   inventory?(liveController: Value): readonly ObjectKey[];
-  /** Whether two controller objects of one name deploy from the same repository to the same place, whatever their folders. */
-  hasSameTarget?(a: Value, b: Value): boolean;
   /** Returns the objects that are deleted along with `owner`. Undefined if there are none, or `owner` is not one of this tool's objects. */
   findCascadingDeletion?(owner: Value): CascadingDeletion | undefined;
-  /** Returns the keys of the objects that hold the tool's cluster-wide settings, such as argocd-cm. */
-  getSettingsObjectKeys?(controller: ControllerObject): SettingsObjectKeys;
   /** Returns the key path at which a controller object takes Helm values; undefined if it has no single such place. */
   findHelmValuesKeyPath?(controller: Value): KeyPath | undefined;
   readonly ignoreList?: IgnoreList;
   /** Returns the edits of a controller object that leave a field of one of its objects to another manager. */
   handOverField?(controller: Value, field: FieldOfObject): FieldHandover;
-  /** Returns the edits of a controller object that end its lasting differences in these fields of an object. */
-  listSettlingEdits?(controller: Value, object: Value, fields: readonly KeyPath[]): SettlingEdits;
-  /** Returns the namespace of the Helm release Secret that a live object's labels imply, for when the controller object is unknown. */
-  findHelmStorageNamespace?(liveObject: Value): string | undefined;
-  /** Whether a manifest opts out of this tool's `${…}` substitution. */
-  disablesSubstitution?(manifest: Value): boolean;
   readonly migrationAdvice: MigrationAdvice;
+}
+
+export interface ApplyChoice {
+  readonly method: ApplyMethod;
+  /** Set if the user's options force conflicts, for a tool that does not always force. */
+  readonly isForced?: boolean;
+  /** Why the tool does not send the object at all. */
+  readonly skipReason?: string | undefined;
+}
+
+export interface HookHandling {
+  /** Whether the tool honours an object's hook annotation. */
+  runs(hook: { readonly isForHelm: boolean }): boolean;
+  /** Whether the tool leaves a manifest out of its unit, so that it prunes an object that it applied from it before. */
+  drops(manifest: Value): boolean;
+  /** What the tool does with a hook of a release. Undefined if it sends each hook as a new object, by the same method as the others. */
+  readonly predict: ((request: HookRequest) => HookRun) | undefined;
 }
 
 /** What a unit's controller object and repository were before the commit. Paths are relative to the repository, with forward slashes. */
@@ -152,6 +143,17 @@ export interface UnitDecision {
   readonly drift?: { readonly deployedObjects: readonly ObjectKey[]; readonly isCorrected: boolean; readonly advice: string };
 }
 
+export interface UnitRun {
+  /** Undefined if the deployer simply applies, or if its decision cannot be known. */
+  readonly decision: UnitDecision | undefined;
+  /** Undefined if the step simply happens now. */
+  getFate(step: ApplyStep): Fate | undefined;
+  /** What happens to each hook that was predicted as a new object, if it runs. */
+  readonly hookActions?: ReadonlyMap<ApplyStep, HookRun["action"]>;
+  /** A finding without a step is reported where the unit is declared. */
+  readonly findings?: readonly StepFinding[];
+}
+
 export interface UnitOrdering {
   /** Set if the unit can wait for no other. It acts on each commit by itself, and retries what fails. */
   readonly isIndependent?: true;
@@ -201,7 +203,7 @@ export interface DeployerConfig {
   readonly decision?: UnitDecision | undefined;
   /** The controller object in the cluster, if it could be read. Only the parts that `isSameDeployerConfig` compares are kept up to date. */
   readonly liveController?: Value | undefined;
-  /** The deployer's live settings, and the parameters that it is started with (see `Deployer.getSettingsObjectKeys`), if they could be read. */
+  /** The deployer's live settings, and the parameters that it is started with (see `getSettingsObjectKeys`), if they could be read. */
   readonly settings?: Value | undefined;
   readonly parameters?: Value | undefined;
   /** The live object that limits what the unit may deploy; null if the cluster lacks it. */

@@ -3,7 +3,8 @@ import { listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/va
 import type { DeployersHelm, ObjectKey } from "../cluster/ports.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import { isVersionAtLeast } from "./argo/version.ts";
-import { getControllerKey, getSettingsObjectKeys } from "./deployedBy.ts";
+import { getControllerKey } from "./deployedBy.ts";
+import { getSettingsObjectKeys } from "./registry.ts";
 
 export async function findDeployersHelm(
   controller: DeployerObject,

@@ -30,7 +30,7 @@ export function findUnitApplier(
   const vote = getMajorityApplier();
   const neighbourApplier = vote !== undefined && deployer.matchesApplier(vote) ? vote : undefined;
   const manager = neighbourApplier?.manager ?? deployer.manager;
-  const method = deployer.chooseApplyMethod(request, neighbourApplier?.with);
+  const { method } = deployer.chooseApply(request, neighbourApplier?.with);
   const evidence =
     controller === undefined
       ? `because it is part of the release ${release?.name ?? "that was given"}`
@@ -43,10 +43,10 @@ export function adjustApplierForDeployer(applier: Applier, request: ApplyRequest
   const deployer = findDeployerOfApplier(applier);
   if (deployer === undefined || !applier.decided) return applier;
   const deployerRequest = restrictRequestToDeployer(deployer, request);
-  const exemption = deployer.findSkipReason?.(deployerRequest);
-  if (exemption !== undefined) return { decided: false, ask: false, candidates: [], isExempt: true, evidence: exemption };
-  const method = isMethodConfigured ? applier.with : deployer.chooseApplyMethod(deployerRequest, applier.with);
-  const isForced = method === "server-side" && deployer.isForced?.(deployerRequest) === true;
+  const choice = deployer.chooseApply(deployerRequest, applier.with);
+  if (choice.skipReason !== undefined) return { decided: false, ask: false, candidates: [], isExempt: true, evidence: choice.skipReason };
+  const method = isMethodConfigured ? applier.with : choice.method;
+  const isForced = method === "server-side" && choice.isForced === true;
   if (method === applier.with) return isForced ? { ...applier, force: true } : applier;
   // Server-side apply uses the deployer's fixed field manager name. Its other names come from its user agent.
   const manager = method === "server-side" && applier.inferred ? deployer.manager : applier.manager;

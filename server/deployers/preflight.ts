@@ -1,4 +1,4 @@
-/** The inputs and outputs of the `Deployer` stages that precede the objects of a release: `preflight` and `predictHook`. */
+/** The inputs and outputs of the `Deployer` stages that precede the objects of a release: `preflight` and `hooks`. */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { FindingStatement, Severity } from "../../shared/ownership/finding.ts";
 import type { ApplyMethod, LiveLookupResult, LiveSource } from "../../shared/ownership/snapshot.ts";

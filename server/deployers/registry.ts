@@ -12,6 +12,19 @@ import { fluxKustomization } from "./flux/kustomization.ts";
 import { helmCliDeployer } from "./helm/command.ts";
 import { helmfileDiscovery } from "./helmfile/discovery.ts";
 
+// What only one tool has is no part of `Deployer`.
+export { getSettingsObjectKeys, hasSameTarget, isApplication } from "./argo/application.ts";
+export { listApplicationSettlingEdits } from "./argo/settlingEdits.ts";
+export { compareWithLastSync } from "./argo/sync/lastSync.ts";
+export { findHelmStorageNamespace } from "./flux/helmRelease.ts";
+export { disablesSubstitution } from "./flux/substitution.ts";
+
+/** The kind whose objects limit what a unit may deploy. */
+export const projectKind = "AppProject";
+
+/** The kinds whose deployer can answer a change of the controller object with an uninstall. */
+export const reinstallingKinds: readonly string[] = ["HelmRelease"];
+
 /** All deployers, in matching order. Helm comes last, since it also matches the field managers of programs that embed it. */
 export const deployers: readonly Deployer[] = [fluxKustomization, fluxHelmRelease, argoApplicationDeployer, helmCliDeployer];
 
@@ -50,12 +63,4 @@ export function findDeployerOfApplier(applier: Applier): Deployer | undefined {
 /** Returns the migration advice of the deployer that applies server-side as `manager`. */
 export function findMigrationAdvice(manager: string): MigrationAdvice | undefined {
   return deployers.find((deployer) => deployer.manager === manager)?.migrationAdvice;
-}
-
-export function findHelmStorageNamespace(liveObject: Value): string | undefined {
-  return deployers.flatMap((deployer) => deployer.findHelmStorageNamespace?.(liveObject) ?? [])[0];
-}
-
-export function disablesSubstitution(manifest: Value): boolean {
-  return deployers.some((deployer) => deployer.disablesSubstitution?.(manifest));
 }

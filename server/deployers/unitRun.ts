@@ -3,9 +3,7 @@
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ComparisonError } from "../../shared/ownership/comparison/comparisonError.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { deferredApply } from "../rules/deployment/deferredApply.ts";
-import type { UnitDecision } from "./deployer.ts";
-import type { HookRun, PreflightFinding } from "./preflight.ts";
+import type { PreflightFinding } from "./preflight.ts";
 
 /** What the decide stage needs to know of one manifest. */
 export interface ComparisonFacts {
@@ -87,17 +85,6 @@ export type Fate =
   /** The apply fails unless the unit `by` has deleted the live object by then. */
   | { readonly when: "unknown"; readonly cause: "fails-while-live"; readonly by: string };
 
-export interface UnitRun {
-  /** Undefined if the deployer simply applies, or if its decision cannot be known. */
-  readonly decision: UnitDecision | undefined;
-  /** Undefined if the step simply happens now. */
-  getFate(step: ApplyStep): Fate | undefined;
-  /** What happens to each hook that was predicted as a new object, if it runs. */
-  readonly hookActions?: ReadonlyMap<ApplyStep, HookRun["action"]>;
-  /** A finding without a step is reported where the unit is declared. */
-  readonly findings?: readonly StepFinding[];
-}
-
 export type StepFinding = PreflightFinding & { readonly step?: ApplyStep };
 
 export function isChange({ action }: Pick<ApplyStep, "action">): boolean {
@@ -111,18 +98,4 @@ export function isCertainFailure({ action, isUncertain }: ApplyStep): boolean {
 /** The fate of a step that the apply does not reach. A step that fails by itself is still reported as failing now. */
 export function stopByFailure({ action }: ApplyStep): Fate | undefined {
   return action === "fail" ? undefined : { when: "later", cause: "failure" };
-}
-
-/** The run of a unit that does not start, so that every change waits. Its finding is a warning if somebody must act. */
-export function leaveUnstarted(name: string, decision: UnitDecision): UnitRun {
-  const { action, cause, reason, nextStep: advice, isRacy } = decision;
-  const severity = action === "blocked" && cause !== "waiting" ? ({ severity: "warning" } as const) : {};
-  return {
-    decision,
-    getFate: (step) =>
-      isRacy && (step.action === "delete" || step.action === "replace")
-        ? { when: "maybe", cause: "race", condition: "Suspending the unit in the same commit may come too late" }
-        : { when: "later", cause: cause === "suspended" ? "suspended" : "not-started" },
-    findings: [{ rule: deferredApply, verdict: "note", detail: `Nothing of ${name} is applied: ${reason}`, advice, ...severity }],
-  };
 }

@@ -1,7 +1,8 @@
 /** Tracks the open files and each one's configuration: role, target cluster and applier. */
 
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
-import { getControllerKey, getSettingsObjectKeys, listNamesakeAncestors } from "../deployers/deployedBy.ts";
+import { getControllerKey, listNamesakeAncestors } from "../deployers/deployedBy.ts";
+import { getSettingsObjectKeys } from "../deployers/registry.ts";
 import type { FileRole, WorkspaceFiles } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import type { ResolvedProjectConfig } from "../files/projectConfig.ts";

@@ -4,10 +4,12 @@
  */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
+import type { UnitRun } from "../deployers/deployer.ts";
 import { type DeployerConfig, startsNothing, type UnitDecision } from "../deployers/deployer.ts";
 import { getObjectId } from "../deployers/objectId.ts";
 import { findDeployer } from "../deployers/registry.ts";
-import { type ApplyStep, leaveUnstarted, stopByFailure, type UnitRun, type UnitSteps } from "../deployers/unitRun.ts";
+import { type ApplyStep, stopByFailure, type UnitSteps } from "../deployers/unitRun.ts";
+import { leaveUnstarted } from "../deployers/unstartedUnit.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { deferredApply } from "../rules/deployment/deferredApply.ts";
@@ -28,10 +30,13 @@ export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
   // Such a deployer has run with the prediction, if there was a rendering to compare.
   if (comparesFirst && hold === undefined) return decision === undefined ? runFailedBuild(unit) : unit;
   const settings = hold?.settings ?? deployment?.settings;
-  if (settings === undefined || (run === undefined && hold === undefined)) return unit;
+  if (settings === undefined) return unit;
   const steps = new Map(unit.objects.map((object) => [object, toStep(object)]));
-  const result = hold
-    ? leaveUnstarted(unit.unit.name, { ...hold.decision, ...(comparesFirst && { verdict: "blocked" }) })
+  // A file that is planned by itself has its deployer's decision, but is not the whole of what that deployer runs.
+  const fileDecision = run === undefined && startsNothing(decision) && decision?.cause !== "unchanged" ? decision : undefined;
+  const obstacle = hold ? { ...hold.decision, ...(comparesFirst && { verdict: "blocked" as const }) } : fileDecision;
+  const result = obstacle
+    ? leaveUnstarted(unit.unit.name, obstacle)
     : run?.({ controller, decision }, { ...describeUnit(unit, steps), failsToBuild: willUnitFail(unit) });
   if (result === undefined) return unit;
   const { objects, findings } = recordRun(unit, steps, result, settings);

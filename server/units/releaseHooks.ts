@@ -1,4 +1,4 @@
-/** Predicts the hooks of a rendered release through `Deployer.predictHook`. */
+/** Predicts the hooks of a rendered release through `Deployer.hooks`. */
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { isHook } from "../analysis/hooks.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
@@ -24,7 +24,7 @@ export function predictReleaseHooks(build: UnitBuild, { live, documentCache, rel
   const { file, rendering } = build;
   const unitConfig = readDeployerConfig(live, file, build.deployer);
   const deployer = findDeployer(unitConfig);
-  const { predictHook } = deployer ?? {};
+  const predictHook = deployer?.hooks?.predict;
   if (deployer === undefined || predictHook === undefined) return [];
   const summaries = file.parts.map((document) => documentCache.summary(document).objects[0]);
   if (summaries.every((summary) => summary?.hook === undefined)) return [];
@@ -37,7 +37,7 @@ export function predictReleaseHooks(build: UnitBuild, { live, documentCache, rel
     if (summary === undefined || manifest === undefined || !isHook({ live, documentCache }, file, summary)) return [];
     const { key } = summary;
     const config = releases.complete(unitConfig, { target: file.target, key });
-    const method = deployer.chooseApplyMethod({ ...config, manifest, live: undefined }, releaseMethod);
+    const { method } = deployer.chooseApply({ ...config, manifest, live: undefined }, releaseMethod);
     const isNameKnown = summary.namelessReason === undefined && !unknownInputs.some(({ fields }) => fields.includes(""));
     const liveObject = isNameKnown ? getUpToDateLiveObject(live.answer(file.target, key)) : undefined;
     const { action, finding } = predictHook({ key, manifest, liveObject, method });

@@ -23,11 +23,9 @@ import { handOverFromApplication } from "./fieldHandover.ts";
 import { adviseOnIgnoring, ignoreDifferences, readIgnoreDifferences } from "./ignoreDifferences.ts";
 import { getProjectName } from "./project.ts";
 import { listSettingsWarnings } from "./settings.ts";
-import { listApplicationSettlingEdits } from "./settlingEdits.ts";
 import { listSources } from "./sources/source.ts";
 import { findHelmValuesKeyPath } from "./sources/valuesKeys.ts";
 import { checkHookType, isIdleHook } from "./sync/hooks.ts";
-import { compareWithLastSync } from "./sync/lastSync.ts";
 import { getArgoPrunePolicy, hasAutomatedSync } from "./sync/pruneOptions.ts";
 import { runSync } from "./sync/syncDecision.ts";
 import { findUnknownSyncOptions, hasSyncOption, readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./sync/syncOptions.ts";
@@ -38,13 +36,9 @@ import { isVersionAtLeast } from "./version.ts";
 export const argoApplicationDeployer: Deployer = {
   discovery: applicationDiscovery,
   kind: "Application",
-  projectKind: "AppProject",
   manager: argoManager,
   matchesApplier: ({ manager }) => manager === argoManager || manager === argoDefaultManager,
-  runsHook: () => true,
-  createsHooks: true,
-  dropsManifest: isIdleHook,
-  compareWithLastSync,
+  hooks: { runs: () => true, drops: isIdleHook, predict: undefined },
   run: runSync,
   comparesFirst: true,
   getOrdering: (controller) => ({
@@ -53,9 +47,8 @@ export const argoApplicationDeployer: Deployer = {
     isIndependent: true,
     createdNamespace: findCreatedNamespace({ controller }),
   }),
-  hasSameTarget,
   getComparison: getArgoComparison,
-  chooseApplyMethod,
+  chooseApply: (request, inferredMethod) => ({ method: chooseApplyMethod(request, inferredMethod) }),
   policy: createApplyPolicy,
   getPrunePolicy: getArgoPrunePolicy,
   findTrackingOwner: findTrackingApplication,
@@ -64,17 +57,16 @@ export const argoApplicationDeployer: Deployer = {
   findHelmValuesKeyPath,
   ignoreList: ignoreDifferences,
   handOverField: handOverFromApplication,
-  listSettlingEdits: listApplicationSettlingEdits,
   migrationAdvice: {
     automaticMigrationNote: "Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true",
     rollbackStep: "Remove ServerSideApply=true first, and sync once.",
   },
-  getSettingsObjectKeys,
 };
 
-function getSettingsObjectKeys({ namespace, value }: ControllerObject): SettingsObjectKeys {
+/** The keys of the objects that hold the settings of an Application, such as argocd-cm. Empty for any other controller object. */
+export function getSettingsObjectKeys({ namespace, value }: ControllerObject): SettingsObjectKeys {
   const toKey = (name: string): ObjectKey => ({ apiVersion: "v1", kind: "ConfigMap", namespace, name });
-  if (namespace === undefined) return {};
+  if (namespace === undefined || !isApplication(value)) return {};
   return {
     settings: toKey("argocd-cm"),
     parameters: toKey("argocd-cmd-params-cm"),
@@ -84,13 +76,17 @@ function getSettingsObjectKeys({ namespace, value }: ControllerObject): Settings
 }
 
 /** Whether two Applications deploy from the same repositories to the same place, whatever their paths. */
-function hasSameTarget(a: Value, b: Value): boolean {
+export function hasSameTarget(a: Value, b: Value): boolean {
   const describeTarget = (application: Value): string =>
     JSON.stringify([
       ["server", "name", "namespace"].map((key) => stringAt(application, "spec", "destination", key) ?? ""),
       [...new Set(listSources(application).map((source) => stringAt(source, "repoURL")))],
     ]);
-  return describeTarget(a) === describeTarget(b);
+  return isApplication(a) && describeTarget(a) === describeTarget(b);
+}
+
+export function isApplication(controller: Value | undefined): boolean {
+  return stringAt(controller, "kind") === argoApplicationDeployer.kind;
 }
 
 function findCreatedNamespace(config: DeployerConfig): string | undefined {

@@ -20,7 +20,7 @@ import {
   isSameTrackingOwner,
 } from "../deployer.ts";
 import { findLastHelmApplyMethod, readHelmResourcePolicy } from "../helm/command.ts";
-import { predictHelmHook } from "../helm/hooks.ts";
+import { helmHooks } from "../helm/hooks.ts";
 import { findRemovedApis } from "../helm/preflight.ts";
 import { isDeletedByUninstall } from "../helm/uninstall.ts";
 import { isKind } from "../locatedFields.ts";
@@ -51,14 +51,12 @@ export const fluxHelmRelease: Deployer = {
   matchesApplier: (applier) => applier.manager === fieldManager,
   getComparison: getHelmReleaseComparison,
   decide: decideRelease,
-  mayReinstall: true,
   // Flux unlocks a pending release, sends all its values, and has its own policy for `crds/`.
   preflight(request) {
     const { value, namespace } = request.release.deployer ?? {};
     return findRemovedApis(request, stringAt(value, "spec", "storageNamespace") ?? namespace);
   },
-  runsHook: ({ isForHelm }) => isForHelm,
-  predictHook: predictHelmHook,
+  hooks: helmHooks,
   listRequiredObjects: (controller) => listRequiredSources(controller, "spec", "valuesFrom"),
   getOrdering(controller) {
     const spec = valueAt(controller.value, "spec");
@@ -66,13 +64,12 @@ export const fluxHelmRelease: Deployer = {
     return { dependencies: readDependencies(controller), awaitedObjects: [], createdNamespace };
   },
   run: runRelease,
-  chooseApplyMethod,
+  chooseApply: (request, inferredMethod) => ({ method: chooseApplyMethod(request, inferredMethod) }),
   policy: createApplyPolicy,
   getPrunePolicy,
   findTrackingOwner: (live) => readOwnerLabels(apiGroup, live),
   findCascadingDeletion,
   findHelmValuesKeyPath: () => ["spec", "values"],
-  findHelmStorageNamespace: (live) => stringAt(live, "metadata", "labels", `${apiGroup}/namespace`),
   ignoreList: createIgnoreList("spec", "driftDetection", "ignore"),
   handOverField: handOverFromHelmRelease,
   migrationAdvice: {
@@ -80,6 +77,11 @@ export const fluxHelmRelease: Deployer = {
     rollbackStep: "Set serverSideApply: disabled in the HelmRelease first.",
   },
 };
+
+/** The namespace of the release Secret that a live object's labels imply, for when its HelmRelease is unknown. */
+export function findHelmStorageNamespace(liveObject: Value): string | undefined {
+  return stringAt(liveObject, "metadata", "labels", `${apiGroup}/namespace`);
+}
 
 /** Deleting a HelmRelease uninstalls its release. Counterpart in Go: `reconcileDelete`. */
 function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {

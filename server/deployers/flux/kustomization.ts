@@ -4,6 +4,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy } from "../../../shared/ownership/applyPolicy.ts";
 import { fluxManager } from "../../../shared/ownership/managers.ts";
+import type { UnitRun } from "../deployer.ts";
 import {
   type ApplyRequest,
   type CascadingDeletion,
@@ -15,7 +16,8 @@ import {
   toControllerObject,
 } from "../deployer.ts";
 import { isKind } from "../locatedFields.ts";
-import { type ApplyStep, type Fate, isCertainFailure, leaveUnstarted, stopByFailure, type UnitRun, type UnitSteps } from "../unitRun.ts";
+import { type ApplyStep, type Fate, isCertainFailure, stopByFailure, type UnitSteps } from "../unitRun.ts";
+import { leaveUnstarted } from "../unstartedUnit.ts";
 import { getKustomizationComparison } from "./comparison.ts";
 import {
   kustomizeApiGroup as apiGroup,
@@ -34,7 +36,6 @@ import { handOverFromKustomization } from "./fieldHandover.ts";
 import { createIgnoreList, selectIgnoredFields } from "./ignoreRules.ts";
 import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
 import { decideIfSuspended } from "./specAfterApply.ts";
-import { disablesSubstitution } from "./substitution.ts";
 
 const pruneDisabledAnnotation = `${apiGroup}/prune: disabled`;
 
@@ -57,10 +58,11 @@ export const fluxKustomization: Deployer = {
     };
   },
   run: runKustomization,
-  chooseApplyMethod: () => "server-side",
-  findSkipReason({ manifest, live }) {
+  chooseApply({ manifest, live }) {
     const isCreateOnly = live !== undefined && hasLabelOrAnnotation(`${apiGroup}/ssa`, "ifnotpresent", manifest);
-    return findReconcileSkipReason(manifest, live?.object) ?? (isCreateOnly ? "Flux only creates it (ssa: IfNotPresent)" : undefined);
+    const skipReason =
+      findReconcileSkipReason(manifest, live?.object) ?? (isCreateOnly ? "Flux only creates it (ssa: IfNotPresent)" : undefined);
+    return { method: "server-side", skipReason };
   },
   policy: createApplyPolicy,
   getPrunePolicy: (config, live) => ({
@@ -76,7 +78,6 @@ export const fluxKustomization: Deployer = {
   }),
   findTrackingOwner: (live) => readOwnerLabels(apiGroup, live),
   inventory: readInventory,
-  disablesSubstitution,
   ignoreList: createIgnoreList("spec", "ignore"),
   handOverField: handOverFromKustomization,
   migrationAdvice: {

@@ -3,17 +3,10 @@ import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.t
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
 import { deferredApply } from "../../rules/deployment/deferredApply.ts";
 import { reinstallsRelease } from "../../rules/removals/reinstallsRelease.ts";
+import type { UnitRun } from "../deployer.ts";
 import { type DeployerConfig, startsNothing, type UnitDecision } from "../deployer.ts";
-import {
-  type ApplyStep,
-  isCertainFailure,
-  isChange,
-  leaveUnstarted,
-  type StepFinding,
-  stopByFailure,
-  type UnitRun,
-  type UnitSteps,
-} from "../unitRun.ts";
+import { type ApplyStep, isCertainFailure, isChange, type StepFinding, stopByFailure, type UnitSteps } from "../unitRun.ts";
+import { leaveUnstarted } from "../unstartedUnit.ts";
 
 export function runRelease({ controller, decision }: DeployerConfig, unit: UnitSteps): UnitRun {
   if (decision?.cause === "unchanged") return correctDrift(decision, unit);

@@ -5,7 +5,7 @@ import { isHelmManager, readReleaseAnnotations } from "../../../shared/manifest/
 import type { ApplyPolicy, ManagerAdoptionPolicy, PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { ApplyMethod, LiveObject } from "../../../shared/ownership/snapshot.ts";
 import type { ApplyRequest, Deployer } from "../deployer.ts";
-import { predictHelmHook } from "./hooks.ts";
+import { helmHooks } from "./hooks.ts";
 import { runHelmPreflight } from "./preflight.ts";
 
 export const helmCliDeployer: Deployer = {
@@ -13,10 +13,11 @@ export const helmCliDeployer: Deployer = {
   manager: "helm",
   matchesApplier: ({ manager, with: method }) => method === "helm3" || isHelmManager(manager),
   preflight: runHelmPreflight,
-  runsHook: ({ isForHelm }) => isForHelm,
-  predictHook: predictHelmHook,
-  chooseApplyMethod,
-  isForced: ({ upgradeFlags }) => upgradeFlags?.forceConflicts === true,
+  hooks: helmHooks,
+  chooseApply: (request, inferredMethod) => ({
+    method: chooseApplyMethod(request, inferredMethod),
+    isForced: request.upgradeFlags?.forceConflicts === true,
+  }),
   policy: createApplyPolicy,
   getPrunePolicy: ({ release }, live) => ({ tool: "Helm", unit: `release ${release?.name ?? ""}`, ...readHelmResourcePolicy(live) }),
   migrationAdvice: {

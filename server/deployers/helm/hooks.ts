@@ -1,14 +1,18 @@
 /** What Helm does with a hook whose object already exists. Counterpart in Go: `execHook`. */
+
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { describeDataLostByDeletion } from "../../rules/advice/dataLoss.ts";
 import { existingHook } from "../../rules/deployment/helmRelease.ts";
+import type { HookHandling } from "../deployer.ts";
 import type { HookRequest, HookRun } from "../preflight.ts";
 
 const policyAnnotation = `${hookAnnotation}-delete-policy`;
 
-export function predictHelmHook({ key, manifest, liveObject, method }: HookRequest): HookRun {
+export const helmHooks: HookHandling = { runs: ({ isForHelm }) => isForHelm, drops: () => false, predict: predictHelmHook };
+
+function predictHelmHook({ key, manifest, liveObject, method }: HookRequest): HookRun {
   if (liveObject === undefined) return { action: "create" };
   // Helm never deletes a CRD that is a hook.
   const policies = key.kind === "CustomResourceDefinition" ? [] : listDeletePolicies(manifest);

@@ -8,7 +8,7 @@ import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
 import { createDeclaredUnit } from "../../catalog/units.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
-import { getSettingsObjectKeys } from "../../deployers/deployedBy.ts";
+import { getSettingsObjectKeys } from "../../deployers/registry.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { formatKindNamespaceName } from "../../files/indexedFile.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";

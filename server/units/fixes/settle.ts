@@ -11,7 +11,7 @@ import { findUnsettledField, type UnsettledField } from "../../../shared/ownersh
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
 import { resolveApplyPolicy } from "../../deployers/policy.ts";
-import { findDeployer } from "../../deployers/registry.ts";
+import { findDeployer, isApplication, listApplicationSettlingEdits } from "../../deployers/registry.ts";
 import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../fixes/titles.ts";
 import { hasPendingEdit } from "../../rules/advice/ignoreRule.ts";
 import { findDryRunOption } from "../../rules/deployment/staysOutOfSync.ts";
@@ -33,7 +33,7 @@ export async function listControllerFixes(
   field: UnsettledField,
   earlierTexts: TextsByPath,
 ): Promise<readonly ControllerFix[]> {
-  if (findDeployer({ controller: knownUnit.deployer })?.listSettlingEdits === undefined) return [];
+  if (!isApplication(knownUnit.deployer?.value)) return [];
   // The known rendering may hold only some objects.
   const unit = await knownUnit.renderEdited({ texts: earlierTexts, trace: "objects" });
   const fixes: ControllerFix[] = [];
@@ -59,7 +59,7 @@ function listProposals(unit: RenderedUnit, snapshot: Snapshot, { path, cause, di
   const fields = (cause === "rewritten" ? [{ path }] : differences).map((difference) => findKeys(snapshot, difference.path));
   const [keys] = fields;
   if (controller === undefined || keys === undefined || !fields.every((fieldKeys) => fieldKeys !== undefined)) return [];
-  const { dryRun, hide } = deployer?.listSettlingEdits?.(controller.value, object, fields) ?? {};
+  const { dryRun, hide } = listApplicationSettlingEdits(controller.value, object, fields);
   // Hiding the difference is not enough for a rewritten field, which every other sync would still reset.
   const handover = hasPendingEdit(snapshot, path) ? undefined : deployer?.handOverField?.(controller.value, { object, keys });
   const ignore = cause === "rewritten" ? handover?.ignore : hide;

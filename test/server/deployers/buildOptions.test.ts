@@ -3,7 +3,16 @@ import { expect, test } from "vitest";
 import { findComparisonError } from "../../../server/deployers/argo/comparisonErrors.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 
-const unit = { steps: [], hasAllObjects: true, hasGaps: false, failsToBuild: false, isFromChart: false, now: 0, assumesHelmEnabled: true };
+const unit = {
+  name: "shop",
+  steps: [],
+  hasAllObjects: true,
+  hasGaps: false,
+  failsToBuild: false,
+  isFromChart: false,
+  now: 0,
+  assumesHelmEnabled: true,
+};
 
 test.each([
   [{}, "error"],

@@ -8,9 +8,9 @@ import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldp
 import { formatObjectKey } from "../../../../shared/ownership/words.ts";
 import { deferredApply } from "../../../rules/deployment/deferredApply.ts";
 import { generateName } from "../../../rules/validity/generateName.ts";
-import type { DeployerConfig, UnitDecision } from "../../deployer.ts";
+import type { DeployerConfig, UnitDecision, UnitRun } from "../../deployer.ts";
 import { getGroupKind } from "../../inventory.ts";
-import { type ApplyStep, type Fate, isCertainFailure, isChange, type StepFinding, type UnitRun, type UnitSteps } from "../../unitRun.ts";
+import { type ApplyStep, type Fate, isCertainFailure, isChange, type StepFinding, type UnitSteps } from "../../unitRun.ts";
 import { findComparisonError } from "../comparisonErrors.ts";
 import { findApplicationRefusal, findObjectRefusal, findWindowRefusal } from "../project.ts";
 import { listSources } from "../sources/source.ts";
