@@ -131,6 +131,8 @@ function sectionParts(name: string, options: readonly string[], lines: readonly 
       return ["What applies the folder:", yaml(lines)];
     case "replaced":
       return ["What it applied last time:", yaml(lines)];
+    case "policy":
+      return ["In the cluster or in the same commit:", yaml(lines)];
     case "project":
       return ["## Example", ...lines];
     case "file":

@@ -20,6 +20,8 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
       "invalid-field",
       "immutable-field",
       "claim-cannot-grow",
+      "pod-security",
+      "pod-resources",
       "excluded-field",
       "unknown-field",
       "wrong-type",

@@ -2,6 +2,9 @@
  * Analyzes a set of objects that are applied together: finds duplicates, and the namespaces and kinds that the set creates. Works
  * from document summaries, so unique objects cost nothing.
  */
+import { equalValues } from "../../shared/fieldpath/compare.ts";
+import { isPodPolicy, type PodPolicyChange, toPodPolicyChange } from "../../shared/ownership/admission/model.ts";
+import { groupByEachKey } from "../common/maps.ts";
 import { type DocumentCache, isComparedWithLive, toNamespaceId } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { getVersionedId } from "../documents/targets.ts";
@@ -13,6 +16,7 @@ export interface ApplySet {
   readonly provided: ReadonlySet<string>;
   /** The objects that come before the Namespace that they are in; see `getIdInFile`. */
   readonly beforeNamespace: ReadonlySet<string>;
+  readonly podPolicies: readonly PodPolicyChange[];
 }
 
 /** The location of an object in its file. */
@@ -31,7 +35,7 @@ export interface DuplicateObject {
   readonly laterOccurrenceCount: number;
 }
 
-export const emptyApplySet: ApplySet = { duplicates: new Map(), provided: new Set(), beforeNamespace: new Set() };
+export const emptyApplySet: ApplySet = { duplicates: new Map(), provided: new Set(), beforeNamespace: new Set(), podPolicies: [] };
 
 /** The part of an apply set that depends only on object names, which few edits change. */
 export interface ApplySetNames extends Pick<ApplySet, "provided" | "beforeNamespace"> {
@@ -108,7 +112,8 @@ export function buildApplySet(
   documentCache: DocumentCache,
   areFilesAppliedTogether: boolean,
 ): ApplySet {
-  if (duplicateIds.size === 0) return { ...names, duplicates: emptyApplySet.duplicates };
+  const podPolicies = listPodPolicies(files, documentCache);
+  if (duplicateIds.size === 0) return { ...names, podPolicies, duplicates: emptyApplySet.duplicates };
   const locationsById = new Map<string, ObjectLocation[]>([...duplicateIds].map((id) => [id, []]));
   for (const file of files) {
     for (const document of file.parts) {
@@ -118,7 +123,32 @@ export function buildApplySet(
       }
     }
   }
-  return { ...names, duplicates: indexDuplicates(locationsById.values(), documentCache) };
+  return { ...names, podPolicies, duplicates: indexDuplicates(locationsById.values(), documentCache) };
+}
+
+/** Copies that differ may be for different clusters, and then stand for no policy. */
+function listPodPolicies(files: readonly OpenFile[], documentCache: DocumentCache): readonly PodPolicyChange[] {
+  const policies = files
+    .filter(
+      (file) => file.role.kind === "manifest" && documentCache.listObjects(file).some((part) => part.some(({ key }) => isPodPolicy(key))),
+    )
+    .flatMap(({ parts, target }) =>
+      parts.flatMap((part) =>
+        documentCache
+          .summary(part)
+          .objects.flatMap(({ key }, index) =>
+            isPodPolicy(key) ? toPodPolicyChange(key, target.namespace, documentCache.document(part).objects[index]?.value) : [],
+          ),
+      ),
+    );
+  const copies = groupByEachKey(policies, ({ kind, namespace, name }) => [`${kind} ${namespace} ${name}`]);
+  return [...copies.values()].flatMap(([first, ...others]) =>
+    first === undefined ? [] : { ...first, ...(others.some((other) => !isSamePolicy(first, other)) && { value: undefined }) },
+  );
+}
+
+function isSamePolicy(a: PodPolicyChange, b: PodPolicyChange | undefined): boolean {
+  return a.namespace === b?.namespace && a.name === b?.name && equalValues(a.value ?? null, b.value ?? null);
 }
 
 /** A hook often has the name of another hook or of a regular object, because they exist at different times. */
@@ -159,6 +189,8 @@ function getIdInApplySet({ role, uri, target }: OpenFile, { id, key }: ObjectSum
 
 export function isSameApplySet(a: ApplySet, b: ApplySet): boolean {
   if (a.duplicates.size !== b.duplicates.size || !isSameSet(a.provided, b.provided) || !isSameSet(a.beforeNamespace, b.beforeNamespace))
+    return false;
+  if (a.podPolicies.length !== b.podPolicies.length || !a.podPolicies.every((policy, index) => isSamePolicy(policy, b.podPolicies[index])))
     return false;
   return [...a.duplicates].every(([document, duplicatesInA]) => {
     const duplicatesInB = b.duplicates.get(document);

@@ -19,32 +19,24 @@ import { disablesSubstitution } from "../deployers/registry.ts";
 import { type DocumentCache, toKindId, toNamespaceId } from "../documents/documentCache.ts";
 import type { ObjectHistory } from "../documents/history.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
-import type { CrdLookup } from "../live/crds.ts";
 import { isLiveDumpWithoutFindings } from "../live/dumps.ts";
 import type { KindSchemaResolver } from "../live/kinds.ts";
 import type { LiveAnswerWithObject } from "../live/liveAnswers.ts";
 import type { LiveObjectStore, SavedObjectOrLiveAnswer } from "../live/liveStore.ts";
-import type { NamespaceChecker } from "../live/namespaces.ts";
 import type { HelmReleaseStore } from "../live/releases.ts";
 import type { ApplierResolver } from "./appliers.ts";
 import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } from "./applySet.ts";
 import { explainUncompared, getHookAnswer, isCreatedHook, withHookName } from "./hooks.ts";
 import { withLiteralTexts } from "./literalTexts.ts";
-import type { PlacementResolver } from "./placements.ts";
-import type { PruneAnalyzer } from "./pruning.ts";
+import { collectPodPolicies, isSamePodPolicies, type PodPolicySources } from "./podPolicies.ts";
 import { findReinstall } from "./reinstalls.ts";
 import { judgeStorageClass } from "./storageClasses.ts";
 
-export interface SnapshotDependencies {
-  readonly live: LiveObjectStore;
+export interface SnapshotDependencies extends PodPolicySources {
   readonly kinds: KindSchemaResolver;
   readonly documentCache: DocumentCache;
   readonly appliers: ApplierResolver;
-  readonly placements: PlacementResolver;
-  readonly namespaces: NamespaceChecker;
-  readonly crds: CrdLookup;
   readonly history: ObjectHistory;
-  readonly pruning: PruneAnalyzer;
   /** See `Snapshot.namespaceFlag`. */
   readonly namespaceFlag: string | undefined;
   readonly releases: Pick<HelmReleaseStore, "complete" | "findLast" | "getRevisions" | "isListingUnavailable" | "fetchRevisions">;
@@ -61,7 +53,10 @@ export interface ResolvedApplier {
 }
 
 export interface SnapshotFacts
-  extends Pick<Snapshot, "applier" | "namespaceProblem" | "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass"> {
+  extends Pick<
+    Snapshot,
+    "applier" | "namespaceProblem" | "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "podPolicies"
+  > {
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
@@ -121,13 +116,14 @@ export function collectSnapshotFacts(
   sources: SnapshotDependencies,
   object: LocatedObject,
   { applier, deployerIndex, timestamps }: ResolvedApplier,
-  { duplicates, provided, beforeNamespace }: ApplySet,
+  { duplicates, provided, beforeNamespace, podPolicies: declaredPolicies }: ApplySet,
 ): SnapshotFacts {
   const { live, crds, namespaces, pruning } = sources;
   const now = sources.clock();
   const { file, yamlDocument, objectIndex, summary } = object;
   const { key } = summary;
   const uncomparedReason = sources.placements.findOtherCluster(file)?.reason ?? explainUncompared(sources, file, summary);
+  const podPolicies = collectPodPolicies(sources, file, summary, declaredPolicies);
   // A hook, or an object that is for another cluster or whose name is not yet known, can be validated but has no live object to compare with.
   if (uncomparedReason !== undefined && !applier.decided)
     return {
@@ -137,6 +133,7 @@ export function collectSnapshotFacts(
       duplicate: undefined,
       now,
       formattedAges: "",
+      podPolicies,
     };
   const storedAnswer = live.stored(file.target, key);
   const replacedObjects = pruning.listLiveObjectsReplacedBy(file, key);
@@ -156,6 +153,7 @@ export function collectSnapshotFacts(
     now,
     formattedAges: timestamps.map((time) => formatAge(time, now)).join(),
     config,
+    podPolicies,
     storageClass: judgeStorageClass(sources, object),
     ...(uncomparedReason !== undefined && { isHook: true }),
     ...(replacedObjects.length > 0 && { replaces: replacedObjects }),
@@ -211,6 +209,7 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
     a.definesKind === b.definesKind &&
     a.isHook === b.isHook &&
     a.storageClass === b.storageClass &&
+    isSamePodPolicies(a.podPolicies, b.podPolicies) &&
     a.keepsLiveCrd === b.keepsLiveCrd &&
     a.installsCrdFirst === b.installsCrdFirst &&
     isSameDuplicate(a.duplicate, b.duplicate)
@@ -256,6 +255,7 @@ export function buildSnapshot(
     ...(facts.precedesNamespace && { precedesNamespace: true }),
     ...(facts.keepsLiveCrd && { keepsLiveCrd: true }),
     ...(facts.storageClass && { storageClass: facts.storageClass }),
+    ...(facts.podPolicies && { podPolicies: facts.podPolicies }),
     ...resolveDeployerFields(facts, manifestObject.value, effectiveAnswer),
     ...(rendered !== undefined && { rendered }),
     ...(renderFacts !== undefined && { renderFacts }),

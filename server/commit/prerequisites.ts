@@ -1,8 +1,12 @@
 /** The CRDs and Namespaces that one unit of a commit creates or changes, and that the objects of another need. */
+
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { findTemplateKeys, isPodPolicy, type PodPolicyChange, toPodPolicyChange } from "../../shared/ownership/admission/model.ts";
+import { enforceLabel } from "../../shared/ownership/admission/podSecurity.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
+import { formatKindAndName } from "../files/indexedFile.ts";
 import type { EarlierResults, Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { runUnit } from "../plan/runUnit.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
@@ -15,6 +19,8 @@ export interface Prerequisite {
   /** The CRD; undefined for a Namespace. */
   readonly crd: Value | undefined;
   readonly name: string;
+  /** Set instead for a policy that restricts pods. Their controllers try again until it admits them, so its timing does not count. */
+  readonly podPolicy?: PodPolicyChange;
   /** Whether the cluster is known to lack it. */
   readonly isNew: boolean;
   readonly isDeferred: boolean;
@@ -43,8 +49,26 @@ export function listPrerequisites(plan: PredictedUnit, { rendering, release }: R
       ? []
       : { crd, name, isNew, isDeferred, servesOwnUnit: !isInstalledByHelm || template === undefined || isChanged };
   });
+  planned.push(...listPodPolicies(plan, rendering));
   if (createdNamespace === undefined) return planned;
   return [...planned, { crd: undefined, name: createdNamespace, isNew: false, isDeferred: false, servesOwnUnit: true }];
+}
+
+function listPodPolicies({ objects }: PredictedUnit, rendering: RenderedUnit["rendering"]): readonly Prerequisite[] {
+  return objects.flatMap((planned) => {
+    const { object, action } = planned;
+    if (!isPodPolicy(object) || !["create", "update", "delete"].includes(action)) return [];
+    const isSame = ({ value }: { readonly value: Value }): boolean =>
+      formatKindAndName(value) === `${object.kind} ${object.name}` && stringAt(value, "metadata", "namespace") === object.namespace;
+    const podPolicy = toPodPolicyChange(object, findNamespace(planned), rendering.objects.find(isSame)?.value);
+    if (object.kind === "Namespace" && action === "create" && !stringAt(podPolicy.value, "metadata", "labels", enforceLabel)) return [];
+    const name = `${object.kind} ${podPolicy.namespace}/${object.name}`;
+    return { crd: undefined, name, podPolicy, isNew: false, isDeferred: false, servesOwnUnit: true };
+  });
+}
+
+function findNamespace({ object, live }: PlannedObject): string | undefined {
+  return live !== undefined && "source" in live && live.source.from === "cluster" ? live.source.namespace : object.namespace;
 }
 
 type Timing = "before" | "racing" | "after";
@@ -71,20 +95,26 @@ export function listNeeds(plan: Plan, prerequisites: readonly ProvidedPrerequisi
   return [...new Map(latestFirst.map((need) => [`${need.crd === undefined} ${need.name}`, need])).values()];
 }
 
-function createNeedTest({ crd, name }: Prerequisite): Need["isNeededBy"] {
+function createNeedTest({ crd, name, podPolicy }: Prerequisite): Need["isNeededBy"] {
+  if (podPolicy !== undefined)
+    return (planned) =>
+      planned.action !== "unchanged" && !!findTemplateKeys(planned.object) && findNamespace(planned) === podPolicy.namespace;
   if (crd === undefined) return ({ live }) => live?.state === "absent" && live.source.from === "cluster" && live.source.namespace === name;
   const kinds = readCrdKindNames(crd);
   return ({ object, live }) =>
     live !== undefined && kinds.some(({ apiVersion, kind }) => object.apiVersion === apiVersion && object.kind === kind);
 }
 
+export type EarlierResultsWithPolicies = EarlierResults & { readonly podPolicies?: readonly PodPolicyChange[] };
+
 /** What the unit must be planned with again; undefined if that would change nothing. */
-export function collectEarlierResults(plan: Plan, needs: readonly Need[]): EarlierResults | undefined {
+export function collectEarlierResults(plan: Plan, needs: readonly Need[]): EarlierResultsWithPolicies | undefined {
   const earlier = needs.filter(({ timing }) => timing !== "after");
   const crds = earlier.flatMap(({ crd, isNew, provider }) => (crd === undefined ? [] : { crd, isNew, isOwn: provider === plan }));
-  const namespaces = earlier.flatMap(({ crd, name }) => (crd === undefined ? name : []));
+  const namespaces = earlier.flatMap(({ crd, name, podPolicy }) => (crd === undefined && podPolicy === undefined ? name : []));
+  const podPolicies = needs.flatMap(({ podPolicy, provider }) => (provider === plan ? [] : (podPolicy ?? [])));
   const hasFailure = plan.objects.some(({ action }) => action === "fail");
-  return crds.length > 0 || (namespaces.length > 0 && hasFailure) ? { crds, namespaces } : undefined;
+  return crds.length + podPolicies.length > 0 || (namespaces.length > 0 && hasFailure) ? { crds, namespaces, podPolicies } : undefined;
 }
 
 /** By itself, a live object with another path looks like that of another cluster. A parent that runs here and updates it shows otherwise. */

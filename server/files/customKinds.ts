@@ -6,6 +6,7 @@
  * Invariant: results don't depend on directory order.
  */
 
+import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isList, isMap, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
@@ -22,6 +23,8 @@ export interface WorkspaceCrdIndex {
   findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
   /** Whether any scanned file defines a Namespace with this name, as it is written or as `listNewNames` says a build renames it. */
   hasNamespace(name: string, listNewNames: (file: string) => readonly string[]): boolean;
+  /** Returns that Namespace, unless its copies have different labels, or a patch may change its Pod Security level. */
+  findNamespace(name: string, listNewNames: (file: string) => readonly string[]): Value | undefined;
 }
 
 /** A CustomResourceDefinition. */
@@ -120,7 +123,8 @@ const preserveUnknownFieldsKey = "x-kubernetes-preserve-unknown-fields";
 interface CrdFileScan {
   /** The kinds that the file's CRDs mention. */
   readonly mentionedKinds: ReadonlySet<string>;
-  readonly namespaces: ReadonlySet<string>;
+  readonly namespaces: readonly Value[];
+  readonly patchesPodSecurity: boolean;
 }
 
 /** The size limit per file. CRD bundles shipped by operators reach about 5 MB. */
@@ -159,6 +163,11 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler): Worksp
     return undefined;
   }
 
+  const listNamespaces = (name: string, listNewNames: (file: string) => readonly string[]): readonly Value[] =>
+    [...scannedFiles.all()].flatMap(([file, { parsedContent }]) =>
+      (parsedContent?.namespaces ?? []).filter((one) => stringAt(one, "metadata", "name") === name || listNewNames(file).includes(name)),
+    );
+
   return {
     async refresh(nextRoots, allowedRoots, changedFiles) {
       roots = nextRoots;
@@ -172,31 +181,33 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler): Worksp
       kindsById.set(`${apiVersion} ${kind}`, customKind);
       return customKind;
     },
-    hasNamespace: (name, listNewNames) =>
-      [...scannedFiles.all()].some(
-        ([file, { parsedContent }]) =>
-          parsedContent !== undefined &&
-          parsedContent.namespaces.size > 0 &&
-          (parsedContent.namespaces.has(name) || listNewNames(file).includes(name)),
-      ),
+    hasNamespace: (name, listNewNames) => listNamespaces(name, listNewNames).length > 0,
+    findNamespace(name, listNewNames) {
+      const [first, ...others] = listNamespaces(name, listNewNames);
+      const getLabels = (namespace: Value | undefined): Value => valueAt(namespace, "metadata", "labels") ?? null;
+      if (getLabels(first) === null || others.some((other) => !equalValues(getLabels(other), getLabels(first)))) return undefined;
+      return [...scannedFiles.all()].some(([, { parsedContent }]) => parsedContent?.patchesPodSecurity) ? undefined : first;
+    },
   };
 }
 
 function scanFile(text: string): CrdFileScan | undefined {
   const mentions: ReadonlySet<string> = text.includes(crdKind) ? findMentionedKinds(text) : new Set();
-  const namespaces = findNamespaceNames(text);
-  return mentions.size + namespaces.size === 0 ? undefined : { mentionedKinds: mentions, namespaces };
+  const namespaces = findNamespaces(text);
+  const patchesPodSecurity = text.includes("pod-security.kubernetes.io") && /\bpatch:|^(?:labels|commonLabels):/m.test(text);
+  return mentions.size + namespaces.length > 0 || patchesPodSecurity
+    ? { mentionedKinds: mentions, namespaces, patchesPodSecurity }
+    : undefined;
 }
 
 function findMentionedKinds(text: string): ReadonlySet<string> {
   return new Set([...text.matchAll(/\bkind["']?\s*:\s*["']?(\w+)/g)].map((match) => match[1] ?? ""));
 }
 
-function findNamespaceNames(text: string): ReadonlySet<string> {
-  if (!namespacePattern.test(text)) return new Set();
+function findNamespaces(text: string): readonly Value[] {
+  if (!namespacePattern.test(text)) return [];
   const objects = selectMatchingDocuments(text, namespacePattern).flatMap((documentText) => readDocumentsAsKubectl(documentText).documents);
-  const namespaceObjects = objects.filter((object) => stringAt(object, "kind") === "Namespace" && stringAt(object, "apiVersion") === "v1");
-  return new Set(namespaceObjects.map((object) => stringAt(object, "metadata", "name") ?? ""));
+  return objects.filter((object) => stringAt(object, "kind") === "Namespace" && stringAt(object, "apiVersion") === "v1");
 }
 
 const namespacePattern = /\bkind["']?\s*:\s*["']?Namespace\b/;

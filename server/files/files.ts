@@ -1,6 +1,7 @@
 /** Reads a manifest's context from disk: saved live objects, CRDs, and whether the file is applied directly. */
 
 import path from "node:path";
+import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { UndeployedFile } from "../../shared/manifest/undeployedFile.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
@@ -72,6 +73,8 @@ export interface WorkspaceFiles {
   mayHaveSubstitutedVariables(file: string): boolean;
   /** Whether the workspace scan found a Namespace with this name. */
   hasNamespace(name: string): boolean;
+  /** Returns the Namespace that the workspace scan found, if its labels are beyond doubt. */
+  findNamespace(name: string): Value | undefined;
   /** Lists the names that builds give to a Namespace in this file, since kustomize's `namespace` renames it. */
   listNewNamespaceNames(file: string): readonly string[];
   getRole(file: string): FileRole;
@@ -239,6 +242,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
         .flatMap(index.findNaming)
         .some(({ substitutesVariables }) => substitutesVariables),
     hasNamespace: (name) => customKinds.hasNamespace(name, listNewNamespaceNames),
+    findNamespace: (name) => customKinds.findNamespace(name, listNewNamespaceNames),
     listNewNamespaceNames,
     index,
     setRenderedDeclarations(builtDeclarations, replaced) {

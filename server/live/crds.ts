@@ -3,6 +3,7 @@
  * finish. The scan for CRDs starts only when a kind is otherwise unknown or a namespace is missing.
  */
 
+import type { Value } from "../../shared/fieldpath/value.ts";
 import { type CustomKind, readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
@@ -19,6 +20,7 @@ export interface CrdLookup {
   hasCrdForKind(apiVersion: string, kind: string): boolean | undefined;
   /** Whether the workspace declares this Namespace; undefined until scanned. */
   hasNamespace(name: string): boolean | undefined;
+  findNamespace: WorkspaceFiles["findNamespace"];
   /** Whether a file may allow this StorageClass to expand volumes. True until scanned. */
   hasExpandableClass(name: string): boolean;
   /** Scans once for Flux and Argo CD objects. Resolves when done or after `maxMs`. */
@@ -101,6 +103,10 @@ export function createCrdLookup(
       if (earlierResults?.namespaces.includes(name)) return true;
       namespacesDependency.trackRead();
       return isScanned.get() ? files.hasNamespace(name) : undefined;
+    },
+    findNamespace(name): Value | undefined {
+      namespacesDependency.trackRead();
+      return isScanned.get() ? files.findNamespace(name) : undefined;
     },
     hasExpandableClass(name) {
       variablesDependency.trackRead();

@@ -2,11 +2,13 @@
  * Looks up live objects in saved files first, then in the cluster cache. Lookups are synchronous; only `fetch` sends
  * requests.
  */
+
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
 import { type Derived, type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { type ClusterObjectKey, getClusterObjectId, type SessionConfig } from "../documents/targets.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import type { SavedLiveObject } from "../files/savedObjects.ts";
@@ -28,6 +30,8 @@ export interface LiveObjectStore {
    * Finds the saved objects that contain `text` and satisfy `predicate`. Only keys are returned, because Secret values are not masked yet.
    */
   findSavedObjectKeys(target: ClusterTarget, text: string, predicate: (object: Value) => boolean): readonly ObjectKey[];
+  /** Lists the saved objects of a kind that holds no Secret values. */
+  listSavedObjects(target: ClusterTarget, kind: "ResourceQuota" | "LimitRange"): readonly Value[];
   /** When the live object was last known to be current. */
   readAt(target: ClusterTarget, key: ObjectKey): number | undefined;
   /** Whether a cluster read could return newer information. */
@@ -71,6 +75,7 @@ export function createLiveObjectStore(
     string,
     { readonly saved: Derived<SavedLiveObject | undefined>; readonly stored: Derived<SavedObjectOrLiveAnswer> }
   >();
+  const savedObjectsByKind = new Map<string, Derived<readonly Value[]>>();
   const decodedAnswers = createLruCache<SavedLiveObject, LiveLookupResult>(maxDecodedObjects);
 
   function getEntry(target: ClusterTarget, key: ObjectKey) {
@@ -129,6 +134,13 @@ export function createLiveObjectStore(
     findSavedObjectKeys(target, text, predicate) {
       diskDependency.trackRead();
       return target.insteadOf === undefined ? files.findSavedMentioning(text).filter(predicate).map(readObjectKey) : [];
+    },
+    listSavedObjects(target, kind) {
+      const list = (): readonly Value[] => {
+        diskDependency.trackRead();
+        return files.findSavedMentioning(kind).filter((object) => stringAt(object, "kind") === kind);
+      };
+      return target.insteadOf === undefined ? getOrCompute(savedObjectsByKind, kind, () => graph.derived(list)).get() : [];
     },
     readAt: (target, key) => findSavedObject(target, key)?.readAt ?? liveReads.readAt(getClusterObjectId(target, key)),
     findNamespaceOfAbsentObject(target, key) {

@@ -1,10 +1,10 @@
 /**
  * Detects a missing or terminating namespace that would block creating an object. Only checked for absent objects, since a live
- * object proves that its namespace exists.
+ * object proves that its namespace exists. The same reads give the labels of a namespace in which pods start.
  * Invariants: one read per namespace and context, refreshed like live objects; a forbidden or failed read produces no finding.
  */
-import { stringAt } from "../../shared/fieldpath/value.ts";
-import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
 import { type ClusterObjectKey, getClusterObjectId } from "../documents/targets.ts";
@@ -16,6 +16,8 @@ export interface NamespaceChecker {
   findProblem(object: ClusterObjectKey, isCreatedByApply: (namespace: string) => boolean): Snapshot["namespaceProblem"];
   /** Reads the objects' namespaces whose cached state is older than `maxAgeMs`. */
   fetch(objects: readonly ClusterObjectKey[], maxAgeMs: number): Promise<void>;
+  findByName(target: ClusterTarget, name: string): Value | undefined;
+  fetchByName(target: ClusterTarget, name: string, maxAgeMs: number): Promise<void>;
   /** Watches exactly these objects' namespaces, where the cluster permits it. */
   watchOnly(objects: readonly ClusterObjectKey[]): void;
   /** Evicts all cached namespaces except those of these objects. */
@@ -42,11 +44,18 @@ export function createNamespaceChecker(
   { live, scanWorkspace, ...options }: NamespaceCheckerOptions,
 ): NamespaceChecker {
   const namespaceReads = createLiveObjectCache(graph, { ...options, kinds: noopSchemaResolver });
+  const idsReadByName = new Set<string>();
 
   /** The namespace in which the object would be created; undefined if it needs no check. */
   function findNamespaceAddress({ target, key }: ClusterObjectKey): LiveObjectAddress | undefined {
     const name = live.findNamespaceOfAbsentObject(target, key);
-    if (name === undefined || undeletableNamespaces.has(name)) return undefined;
+    return name === undefined || undeletableNamespaces.has(name) ? undefined : toAddress(target, name);
+  }
+
+  const read = async (address: LiveObjectAddress, maxAgeMs: number): Promise<void> =>
+    namespaceReads.needsRead(address.id, maxAgeMs) ? namespaceReads.request(address, false) : namespaceReads.getPendingRead(address.id);
+
+  function toAddress(target: ClusterTarget, name: string): LiveObjectAddress {
     const clusterTarget: ClusterTarget = { kubeconfig: target.kubeconfig, context: target.context, namespace: undefined };
     const namespaceKey: ObjectKey = { apiVersion: "v1", kind: "Namespace", namespace: undefined, name };
     return { id: getClusterObjectId(clusterTarget, namespaceKey), target: clusterTarget, key: namespaceKey };
@@ -64,17 +73,20 @@ export function createNamespaceChecker(
     },
     async fetch(objects, maxAgeMs) {
       const addresses = listNamespaceAddresses(objects);
-      await Promise.all(
-        addresses.map((address) =>
-          namespaceReads.needsRead(address.id, maxAgeMs)
-            ? namespaceReads.request(address, false)
-            : namespaceReads.getPendingRead(address.id),
-        ),
-      );
+      await Promise.all(addresses.map((address) => read(address, maxAgeMs)));
       if (addresses.some(({ id }) => findNamespaceProblem(namespaceReads.answer(id)) === "missing")) await scanWorkspace();
     },
+    findByName: (target, name) => getUpToDateLiveObject(namespaceReads.answer(toAddress(target, name).id) ?? { state: "pending" }),
+    fetchByName(target, name, maxAgeMs) {
+      const address = toAddress(target, name);
+      idsReadByName.add(address.id);
+      return read(address, maxAgeMs);
+    },
     watchOnly: (objects) => namespaceReads.watchOnly(listNamespaceAddresses(objects)),
-    evictAllExcept: (objects) => namespaceReads.evictAllExcept(new Set(listNamespaceAddresses(objects).map(({ id }) => id))),
+    evictAllExcept(objects) {
+      if (objects.length === 0) idsReadByName.clear();
+      namespaceReads.evictAllExcept(new Set([...idsReadByName, ...listNamespaceAddresses(objects).map(({ id }) => id)]));
+    },
   };
 }
 

@@ -13,6 +13,7 @@ import type {
   StatusMenu,
   TargetClusterResponse,
 } from "../../shared/messages.ts";
+import type { PodPolicyChange } from "../../shared/ownership/admission/model.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { WriteRequest } from "../../shared/ownership/writes/predictWrite.ts";
@@ -65,6 +66,8 @@ export interface SessionOptions {
    */
   readonly applySetMode?: "applied" | "found";
   readonly earlierResults?: PlanOptions["earlierResults"];
+  /** The policies for pods that the unit renders, of which the open files may hold only a part. */
+  readonly podPolicies?: readonly PodPolicyChange[];
   /** See `PlanOptions.runsHere`. */
   readonly runsHere?: boolean | undefined;
   /** Allows objects in namespaces other than `--namespace`, as Helm does. */

@@ -50,6 +50,7 @@ import { immutableField } from "./validity/immutableField.ts";
 import { invalidField } from "./validity/invalidField.ts";
 import { namespaceMismatch, namespaceMissing, namespaceRequired, namespaceTerminating } from "./validity/namespaces.ts";
 import { nullValue } from "./validity/nullValue.ts";
+import { podResources, podSecurity } from "./validity/podAdmission.ts";
 import { serverSetField } from "./validity/serverSetField.ts";
 import { spelling } from "./validity/spelling.ts";
 import { staleResourceVersion } from "./validity/staleResourceVersion.ts";
@@ -91,6 +92,8 @@ export const rules: readonly Rule[] = [
   invalidField,
   claimCannotGrow,
   recreatesObject,
+  podSecurity,
+  podResources,
   reinstallsRelease,
   takesOver,
   replacesList,

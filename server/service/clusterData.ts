@@ -25,10 +25,11 @@ export function revalidateSchemas({ snapshotSources: { kinds } }: SessionState, 
 }
 
 export function discardClusterData({ inventories, snapshotSources }: SessionState): void {
-  const { kinds, appliers, namespaces, releases, live } = snapshotSources;
+  const { kinds, appliers, namespaces, resourcePolicies, releases, live } = snapshotSources;
   kinds.clear();
   appliers.reset();
   namespaces.evictAllExcept([]);
+  resourcePolicies.clear();
   releases.evictAllExcept(new Set());
   inventories.clear();
   live.evictAllExcept(new Set());

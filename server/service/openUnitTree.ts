@@ -1,5 +1,7 @@
 /** Opens the units of one revision for planning: indexes its repository once, and selects the units of the input files. */
+
 import path from "node:path";
+import { isPodPolicy, toPodPolicyChange } from "../../shared/ownership/admission/model.ts";
 import { getUnitEntryFile } from "../catalog/units.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import { createGraph } from "../common/graph.ts";
@@ -8,6 +10,7 @@ import { createTargetResolver } from "../documents/targets.ts";
 import type { Revision } from "../files/revision.ts";
 import { createChartTargets } from "../live/chartTargets.ts";
 import { createClusterAccess } from "../live/clusters.ts";
+import { readObjectKey } from "../live/liveStore.ts";
 import type { InputFileText } from "../model/plan.ts";
 import type { SessionOptions } from "../model/session.ts";
 import { selectUnits, type Workspace } from "./selectUnits.ts";
@@ -74,6 +77,10 @@ export function openUnitTree(
       return createSession({
         ...options,
         earlierResults,
+        podPolicies: (rendered?.rendering.objects ?? []).flatMap(({ value }) => {
+          const key = readObjectKey(value);
+          return isPodPolicy(key) ? toPodPolicyChange(key, rendered?.release?.namespace, value) : [];
+        }),
         runsHere,
         ...(loadCluster && wrapCluster && { cluster: (): Promise<Cluster> => loadCluster().then(wrapCluster) }),
         files: getFilesForUnit(rendered),

@@ -33,6 +33,7 @@ export interface PollSchedulerOptions {
   readonly placeUnit: (file: OpenFile) => Promise<void> | undefined;
   readonly matchContext: (file: OpenFile) => Promise<void>;
   readonly fetchReleaseRevisions: (file: OpenFile) => Promise<void>;
+  readonly fetchPodPolicies: (file: OpenFile, maxAgeMs: number) => Promise<void>;
   readonly documentCache: DocumentCache;
   readonly analysis: FileAnalyzer;
   readonly waitUntilReady: () => Promise<void>;
@@ -99,6 +100,7 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
       await Promise.all([pruning.render(file), options.fetchReleaseRevisions(file)]);
       await readUntilNoNewObjects(() => pruning.listPruneCandidates(file), fetchDueObjects);
       await fetchDueObjects(options.listRelatedObjects(file));
+      await options.fetchPodPolicies(file, ageMs);
     }
     if (options.keepsFresh) updateWatches();
     if (options.isVisible(file)) await options.placeUnit(file);

@@ -23,6 +23,7 @@ import { fetchReleaseRevisions, listReleaseReads } from "../units/preflight.ts";
 import { listUnitFindings } from "../units/unitFindings.ts";
 import { discardClusterData, evictUnusedObjects, revalidateSchemas } from "./clusterData.ts";
 import { createOpenUnitPlacer } from "./placeOpenUnits.ts";
+import { fetchPodPolicies } from "./podPolicyReads.ts";
 import { createPollScheduler } from "./pollScheduler.ts";
 import { createSessionState } from "./sessionState.ts";
 
@@ -146,6 +147,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     matchContext: placements.matchContext,
     placeUnit: (file) => unitPlacer?.place(file),
     fetchReleaseRevisions: (file) => fetchReleaseRevisions(snapshotSources, builds, file),
+    fetchPodPolicies: (file, maxAgeMs) => fetchPodPolicies(snapshotSources, analysis, file, maxAgeMs),
     listRelatedObjects: (file) => [
       ...listReleaseReads(snapshotSources, builds, file),
       ...listObjectsAtRisk(liveStore, documentCache, file),

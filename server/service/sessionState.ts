@@ -2,6 +2,7 @@ import { createApplierResolver } from "../analysis/appliers.ts";
 import { createPlacementResolver } from "../analysis/placements.ts";
 import { createPruneAnalyzer } from "../analysis/pruning.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { EarlierResultsWithPolicies } from "../commit/prerequisites.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
 import { createDocumentCache } from "../documents/documentCache.ts";
 import { createObjectHistory } from "../documents/history.ts";
@@ -16,6 +17,7 @@ import { createKindSchemaResolver } from "../live/kinds.ts";
 import { createLiveObjectStore } from "../live/liveStore.ts";
 import { createNamespaceChecker } from "../live/namespaces.ts";
 import { createHelmReleaseStore, type HelmReleaseStore } from "../live/releases.ts";
+import { createResourcePolicyStore } from "../live/resourcePolicies.ts";
 import type { SessionOptions } from "../model/session.ts";
 
 interface SessionHooks {
@@ -63,7 +65,7 @@ export function createSessionState(graph: IncrementalGraph, options: SessionOpti
   });
   const namespaces = createNamespaceChecker(graph, {
     live: liveStore,
-    cluster: () => clusters.loadClient?.(),
+    cluster: clusters.loadAllowed,
     now,
     clock,
     log,
@@ -100,6 +102,7 @@ export function createSessionState(graph: IncrementalGraph, options: SessionOpti
     placements,
     renderUnit: hooks.renderUnit,
   });
+  const earlierResults: EarlierResultsWithPolicies | undefined = options.earlierResults;
   const snapshotSources = {
     live: liveStore,
     kinds,
@@ -107,6 +110,8 @@ export function createSessionState(graph: IncrementalGraph, options: SessionOpti
     appliers: applierResolver,
     placements,
     namespaces,
+    resourcePolicies: createResourcePolicyStore(graph, async () => clusters.loadAllowed(), now),
+    earlierPodPolicies: [...(earlierResults?.podPolicies ?? []), ...(options.podPolicies ?? [])],
     pruning,
     crds,
     history: objectHistory,

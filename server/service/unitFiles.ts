@@ -2,6 +2,7 @@
  * Provides the `Files` view for a single unit's session. The service has already scanned the disk for all units, so this view never rescans
  * it.
  */
+
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
@@ -58,6 +59,7 @@ export function createUnitFilesFactory(
         files.hasNamespace(name) ||
         listInputNamespaces(inputs).has(name) ||
         (hasDeployer && repositoryKinds.hasNamespace(name, files.listNewNamespaceNames)),
+      findNamespace: (name) => (hasDeployer ? repositoryKinds.findNamespace(name, files.listNewNamespaceNames) : undefined),
       findKindInExplicitCrds(apiVersion, kind) {
         const id = `${apiVersion} ${kind}`;
         if (!customKindsById.has(id))

@@ -57,6 +57,12 @@ export function roundUpToThousandths(text: string): string {
   return `${thousandths}${/[eE][+-]?\d+$/.test(text) ? "e-3" : "m"}`;
 }
 
+/** A quantity's value in thousandths, rounded up; NaN if the text is not a quantity. */
+export function toThousandths(text: string): number {
+  const quantity = parseQuantity(roundUpToThousandths(text));
+  return Number(quantity && toScaledInteger(quantity, -3));
+}
+
 /** The limit on a quantity with a binary suffix (2^63), in units of 10^-9. */
 const maxBinaryNanoUnits = 2n ** 63n * 10n ** 9n;
 

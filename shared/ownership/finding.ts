@@ -15,6 +15,8 @@ const messagePrefixesByVerdict = {
   /** `possiblyFails` and `possiblyChanges` replace `fails` and `changes` for a field that depends on an unknown input. */
   possiblyFails: (apply: string) => `${apply} may fail: `,
   possiblyChanges: (apply: string) => `${apply} may `,
+  /** The server accepts the object, and it still does not run: "no pod will start: …". */
+  succeedsBut: (apply: string) => `${apply} succeeds, but `,
   failsLater: "A later apply will fail: ",
   /** With the verdicts `changes`, `keeps` and `changesRepeatedly`, the statement's `detail` starts with a verb: "delete data.level: …". */
   changes: (apply: string) => `${apply} will `,

@@ -6,6 +6,7 @@ import type { Value } from "../fieldpath/value.ts";
 import type { ManifestDocument, ManifestObject } from "../manifest/model.ts";
 import type { UndeployedFile } from "../manifest/undeployedFile.ts";
 import type { SchemaType } from "../schema/model.ts";
+import type { PodPolicies } from "./admission/model.ts";
 import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";
 import type { Severity } from "./finding.ts";
 import type { RenderFacts } from "./renderFacts.ts";
@@ -65,6 +66,8 @@ export interface Snapshot {
    * does.
    */
   readonly storageClass?: "expands" | "fixed" | "missing" | "pending" | "unread" | undefined;
+  /** For a workload: what restricts the pods of its namespace, if anything is known to. */
+  readonly podPolicies?: PodPolicies | undefined;
   /** Set if the object's namespace is missing, and the apply creates it only after sending the object. */
   readonly precedesNamespace?: true;
   /** The namespace from a flag such as `kubectl apply -n`. An object in a different namespace is rejected. */

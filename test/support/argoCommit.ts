@@ -129,7 +129,14 @@ export function setUp({ before, after = before, spec, newSpec, project, version,
       objects: objects.filter((object) => object === objects.find(({ metadata }) => metadata.name === object.metadata.name)).map(toValue),
     };
   };
-  return { tree, cluster: { ...cluster, listObjects } };
+  const get: Cluster["get"] = async (target, key, signal) => {
+    const answer = await cluster.get(target, key, signal);
+    const namespace = otherLiveObjects.find(
+      ({ kind, metadata }) => kind === "Namespace" && key.kind === kind && metadata.name === key.name,
+    );
+    return namespace && answer.state === "live" ? { ...answer, object: toValue(namespace) } : answer;
+  };
+  return { tree, cluster: { ...cluster, get, listObjects } };
 }
 
 export function run(commit: Commit, line: string): ReturnType<typeof cli> {

@@ -16,6 +16,7 @@
  *     //- rejected                       why Helm rejects the values of the manifest's release
  *     //- deployer                       the Flux Kustomization or Argo CD Application that applies the manifest
  *     //- replaced                       a live object that this applied, and whose place the manifest takes
+ *     //- policy                         a Namespace, ResourceQuota or LimitRange that judges the manifest's pods
  *     //- before                         what a document before this one says of the object
  *     //- schema                         of a custom kind, in structured-merge-diff's notation; its root is the type "root"
  *     //- definition                     or the OpenAPI schema of it, as a CustomResourceDefinition has it
@@ -244,11 +245,15 @@ function afterWatching(
 }
 
 /** What is wrong with the namespace, or with the class of a claim. */
-function namespaceOf(sections: ReadonlyMap<string, Section>): Pick<Snapshot, "namespaceFlag" | "namespaceProblem" | "storageClass"> {
+function namespaceOf(
+  sections: ReadonlyMap<string, Section>,
+): Pick<Snapshot, "namespaceFlag" | "namespaceProblem" | "storageClass" | "podPolicies"> {
+  const policies = sections.has("policy") ? [objectOf(sections.get("policy")?.text ?? "")] : undefined;
   const flag = sections.get("manifest")?.options.get("namespace");
   const trouble = sections.get("live")?.options.get("space");
   return {
     ...(sections.get("live")?.options.get("class") === "fixed" && { storageClass: "fixed" }),
+    ...(policies && { podPolicies: { namespace: "shop", before: policies, after: policies, knowsLimitRanges: true } }),
     ...(flag !== undefined && { namespaceFlag: flag }),
     ...((trouble === "missing" || trouble === "terminating") && { namespaceProblem: trouble }),
   };

@@ -111,6 +111,10 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       own,
       hasRelease: own?.gaps.some(({ kinds }) => kinds === undefined) && own.release === undefined ? undefined : own?.release !== undefined,
       findObject,
+      listApplied: (kind) =>
+        [...(own ? [own] : []), ...deployedUnits.filter((other) => other !== own && isInSameCluster(other))].flatMap(({ objects }) =>
+          objects.flatMap(({ key, value }) => (key.kind === kind && value !== undefined ? [value] : [])),
+        ),
       listControllers,
     };
   };

@@ -43,11 +43,17 @@ export interface ClusterView {
   /** Whether the unit's Helm release exists; undefined if that is unknown. */
   readonly hasRelease?: boolean | undefined;
   findObject(key: ObjectKey): AppliedObject | undefined;
+  listApplied(kind: string): readonly Value[];
   /** Lists the deployer objects of a kind. */
   listControllers(kind: string): readonly Value[];
 }
 
-export const emptyClusterView: ClusterView = { own: undefined, findObject: () => undefined, listControllers: () => [] };
+export const emptyClusterView: ClusterView = {
+  own: undefined,
+  findObject: () => undefined,
+  listApplied: () => [],
+  listControllers: () => [],
+};
 
 /** Returns a planner that plans this unit against the view. */
 export function withSimulatedCluster(planner: Planner, selection: UnitSelection, view: ClusterView): Planner {
@@ -123,8 +129,10 @@ function simulate(cluster: Cluster, view: ClusterView, sentNames: ReadonlySet<st
     }),
     listReleaseRevisions: async (_target, { name }) => (own?.release?.name === name ? [{ number: 1, status: "deployed" }] : []),
     readStoredRelease: async (_target, { name }) => findRelease(view, name),
-    listObjects: async (_target, { kind }, namespace) => ({
-      objects: view.listControllers(kind).filter((object) => [undefined, stringAt(object, "metadata", "namespace")].includes(namespace)),
+    listObjects: async (_target, { apiVersion, kind }, namespace) => ({
+      objects: (apiVersion === "v1" ? view.listApplied(kind) : view.listControllers(kind)).filter((object) =>
+        [undefined, stringAt(object, "metadata", "namespace")].includes(namespace),
+      ),
     }),
   };
 }

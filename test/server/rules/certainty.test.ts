@@ -51,6 +51,8 @@ const ofValues = ["being-deleted", "controlled-object", "null-value", "partial-k
 const ofTracking = ["release-ownership", "shared-object"];
 /** Rules about the namespace or file of an absent object, and about an unknown kind. */
 const ofPlace = ["namespace-missing", "namespace-terminating", "undeployed-file"];
+/** Rules about a pod template. A workload that is absent, or is not looked up, counts as new. */
+const ofNewPods = ["pod-security", "pod-resources"];
 
 interface Situation {
   readonly title: string;
@@ -73,7 +75,11 @@ const situations: readonly Situation[] = [
     speak: ofText.filter((code) => code !== "crd-list-type"),
   },
   { title: "the workspace is not trusted", change: () => ({ live: { state: "untrusted", message: "why" } }), speak: ofText },
-  { title: "cluster access is off", change: () => ({ live: { state: "off", message: "why" } }), speak: [...ofText, "undeployed-file"] },
+  {
+    title: "cluster access is off",
+    change: () => ({ live: { state: "off", message: "why" } }),
+    speak: [...ofText, ...ofNewPods, "undeployed-file"],
+  },
   {
     title: "the live object is stale",
     change: ({ live }) => (live.state === "live" ? { live: { ...live, stale: { state: "unreachable", message: "why" } } } : undefined),
@@ -82,7 +88,16 @@ const situations: readonly Situation[] = [
   {
     title: "there is no live object",
     change: () => ({ live: { state: "absent", source: cluster } }),
-    speak: [...ofText, ...ofFirstSending, ...ofPlace, "invalid-field", "namespace-required", "null-value", "stays-out-of-sync"],
+    speak: [
+      ...ofText,
+      ...ofFirstSending,
+      ...ofPlace,
+      ...ofNewPods,
+      "invalid-field",
+      "namespace-required",
+      "null-value",
+      "stays-out-of-sync",
+    ],
   },
   {
     title: "a saved live object without its owners",
@@ -97,6 +112,7 @@ const situations: readonly Situation[] = [
       ...ofText.filter((code) => !ofWay.includes(code)),
       ...ofValues.filter((code) => code !== "null-value"),
       ...ofPlace,
+      ...ofNewPods,
       "crd-ownership-change",
       "random-value",
       "unknown-kind",
@@ -110,7 +126,7 @@ const situations: readonly Situation[] = [
     speak: [
       ...ofText.filter((code) => !ofWay.includes(code)),
       ...ofValues.filter((code) => code !== "null-value"),
-      ...[...ofPlace, "random-value", "unknown-kind", "unreadable-owners"],
+      ...[...ofPlace, ...ofNewPods, "random-value", "unknown-kind", "unreadable-owners"],
     ],
   },
   {

@@ -1,0 +1,103 @@
+/** Collects the Namespace, quotas and LimitRanges that a workload's pods must pass: from saved objects or the cluster, and from the commit. */
+
+import { decodeManagedFields } from "../../shared/apply/managedFields.ts";
+import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { has } from "../../shared/fieldpath/set.ts";
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import {
+  findTemplateKeys,
+  getPolicyName,
+  isPodPolicy,
+  type PodPolicies,
+  type PodPolicyChange,
+  toPodPolicyChange,
+} from "../../shared/ownership/admission/model.ts";
+import { enforceLabel } from "../../shared/ownership/admission/podSecurity.ts";
+import { getUpToDateLiveObject, isSimulated } from "../../shared/ownership/snapshot.ts";
+import { hasSameElements } from "../common/graph.ts";
+import type { ObjectSummary, OpenFile } from "../documents/openFile.ts";
+import type { CrdLookup } from "../live/crds.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
+import type { NamespaceChecker } from "../live/namespaces.ts";
+import { type ResourcePolicyStore, resourcePolicyKinds } from "../live/resourcePolicies.ts";
+import type { PlacementResolver } from "./placements.ts";
+import type { PruneAnalyzer } from "./pruning.ts";
+
+export interface PodPolicySources {
+  readonly live: LiveObjectStore;
+  readonly placements: PlacementResolver;
+  readonly namespaces: NamespaceChecker;
+  readonly resourcePolicies: ResourcePolicyStore;
+  /** The policies for pods that the commit applies outside the open files. */
+  readonly earlierPodPolicies: readonly PodPolicyChange[];
+  readonly crds: CrdLookup;
+  readonly pruning: PruneAnalyzer;
+}
+
+/** The namespace in which an object starts pods; undefined if it starts none, or if that is not known. */
+export function findPodNamespace({ live, placements }: PodPolicySources, file: OpenFile, { key, hook }: ObjectSummary): string | undefined {
+  if (findTemplateKeys(key) === undefined || hook?.isNeverDeployed || placements.findOtherCluster(file) !== undefined) return undefined;
+  const answer = live.stored(file.target, key);
+  if (!("state" in answer)) return answer.namespace;
+  return ("source" in answer && answer.source.from === "cluster" && answer.source.namespace) || (key.namespace ?? file.target.namespace);
+}
+
+/** Returns undefined if nothing restricts the object's pods. `declared` has the policies that are applied together with it. */
+export function collectPodPolicies(
+  sources: PodPolicySources,
+  file: OpenFile,
+  summary: ObjectSummary,
+  declared: readonly PodPolicyChange[],
+): PodPolicies | undefined {
+  const { live, namespaces, resourcePolicies, crds, pruning } = sources;
+  const { target } = file;
+  const namespace = findPodNamespace(sources, file, summary);
+  if (namespace === undefined) return undefined;
+  const ownAnswer = live.stored(target, summary.key);
+  const isBase = "state" in ownAnswer && isSimulated(ownAnswer);
+  const liveNamespace =
+    getUpToDateLiveObject(live.answer(target, { apiVersion: "v1", kind: "Namespace", namespace: undefined, name: namespace })) ??
+    namespaces.findByName(target, namespace) ??
+    (isBase ? crds.findNamespace(namespace) : undefined);
+  const before = [
+    ...(liveNamespace === undefined ? [] : [liveNamespace]),
+    ...resourcePolicyKinds.flatMap(
+      (kind) =>
+        resourcePolicies.get(target, namespace, kind) ??
+        live.listSavedObjects(target, kind).filter((policy) => stringAt(policy, "metadata", "namespace") === namespace),
+    ),
+  ];
+  const removed = before.some((policy) => policy !== liveNamespace) ? pruning.listPruneCandidates(file) : [];
+  const changes = [
+    ...removed.flatMap(({ key }) => (isPodPolicy(key) ? toPodPolicyChange(key, namespace, undefined) : [])),
+    ...sources.earlierPodPolicies,
+    ...declared,
+  ].filter((change) => (change.namespace ?? (summary.key.namespace === undefined ? namespace : undefined)) === namespace);
+  const policiesByName = new Map<string, Value | undefined>(before.map((policy) => [getPolicyName(policy), policy]));
+  for (const { kind, name, value } of changes)
+    if (kind !== "Namespace" || hasLevel(value) || !hasLevelSetByHand(liveNamespace)) policiesByName.set(`${kind} ${name}`, value);
+  const after = [...policiesByName.values()].flatMap((policy) =>
+    policy === undefined || (stringAt(policy, "kind") === "Namespace" && !hasLevel(policy)) ? [] : [policy],
+  );
+  // A failed list may hide a LimitRange. Without a cluster, the files that have the quota are taken to have those too.
+  const isFromCluster = "source" in ownAnswer && ownAnswer.source.from === "cluster";
+  const knowsLimitRanges = !isFromCluster || resourcePolicies.get(target, namespace, "LimitRange") !== undefined;
+  return after.length === 0 ? undefined : { namespace, before, after, knowsLimitRanges };
+}
+
+export function isSamePodPolicies(a: PodPolicies | undefined, b: PodPolicies | undefined): boolean {
+  if (a === undefined || b === undefined) return a === b;
+  return a.knowsLimitRanges === b.knowsLimitRanges && hasSameElements(a.before, b.before) && hasSameElements(a.after, b.after);
+}
+
+function hasLevel(namespace: Value | undefined): boolean {
+  return stringAt(namespace, "metadata", "labels", enforceLabel) !== undefined;
+}
+
+/** Such a label stays when a Namespace is applied without it. */
+function hasLevelSetByHand(namespace: Value | undefined): boolean {
+  const path = fieldPath("metadata", "labels", enforceLabel);
+  return decodeManagedFields(namespace ?? null).entries.some(
+    ({ manager, fields }) => /^kubectl-(?:label|edit|patch)$/.test(manager) && has(fields, path),
+  );
+}

@@ -1,0 +1,57 @@
+/** Reads the ResourceQuotas and LimitRanges of a namespace. They are optional: a failed list is no gap, and a forbidden one is not repeated. */
+import { equalValues } from "../../shared/fieldpath/compare.ts";
+import type { Value } from "../../shared/fieldpath/value.ts";
+import type { Cluster, ClusterTarget, ObjectList } from "../cluster/ports.ts";
+import type { IncrementalGraph } from "../common/graph.ts";
+import { getTargetId } from "../documents/targets.ts";
+
+export interface ResourcePolicyStore {
+  /** Undefined unless the list was read. */
+  get(target: ClusterTarget, namespace: string, kind: ResourcePolicyKind): readonly Value[] | undefined;
+  fetch(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
+  clear(): void;
+}
+
+export const resourcePolicyKinds = ["ResourceQuota", "LimitRange"] as const;
+type ResourcePolicyKind = (typeof resourcePolicyKinds)[number];
+
+const timeoutMs = 10_000;
+
+export function createResourcePolicyStore(
+  graph: IncrementalGraph,
+  loadCluster: () => Promise<Cluster | undefined>,
+  now: () => number,
+): ResourcePolicyStore {
+  const listsById = graph.createInputTable<readonly Value[]>(equalValues);
+  const readsById = new Map<string, { readonly done: Promise<void>; startedAt: number }>();
+  const getId = (target: ClusterTarget, namespace: string, kind: string): string => `${getTargetId({ ...target, namespace })} ${kind}`;
+
+  function fetchList(target: ClusterTarget, namespace: string, kind: string, maxAgeMs: number): Promise<void> {
+    const id = getId(target, namespace, kind);
+    const lastRead = readsById.get(id);
+    if (lastRead !== undefined && now() - lastRead.startedAt <= maxAgeMs) return lastRead.done;
+    const resource = { apiVersion: "v1", kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace };
+    const done = loadCluster()
+      .then((cluster) => cluster?.listObjects(target, resource, namespace, AbortSignal.timeout(timeoutMs)))
+      .catch(() => undefined)
+      .then((list: ObjectList | undefined) => {
+        if (readsById.get(id) !== read) return;
+        if (list !== undefined && "objects" in list) return listsById.set(id, list.objects);
+        listsById.delete(id);
+        if (list?.isDenied) read.startedAt = Number.POSITIVE_INFINITY;
+      });
+    const read = { done, startedAt: now() };
+    readsById.set(id, read);
+    return done;
+  }
+
+  return {
+    get: (target, namespace, kind) => listsById.get(getId(target, namespace, kind)),
+    fetch: async (target, namespace, maxAgeMs) =>
+      void (await Promise.all(resourcePolicyKinds.map((kind) => fetchList(target, namespace, kind, maxAgeMs)))),
+    clear() {
+      readsById.clear();
+      listsById.clear();
+    },
+  };
+}

@@ -1,0 +1,138 @@
+/** Where the policies for a workload's pods come from, and when a violation is not reported. test/cluster compares the checks themselves. */
+import { describe, expect, test } from "vitest";
+import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import type { Cluster } from "../../../server/cluster/ports.ts";
+import * as argo from "../../support/argoCommit.ts";
+import { cli } from "../../support/cli.ts";
+import { folderWith } from "../../support/folder.ts";
+import { repositoryWith } from "../../support/repository.ts";
+
+const { createApplication, createManifest, print, toLive } = argo;
+const label = "pod-security.kubernetes.io/enforce";
+
+const inShop = (manifest: argo.Manifest): argo.Manifest => ({ ...manifest, metadata: { ...manifest.metadata, namespace: "shop" } });
+const namespace = (level: string, annotations = {}): argo.Manifest => ({
+  ...{ apiVersion: "v1", kind: "Namespace" },
+  metadata: { name: "shop", labels: { [label]: level }, annotations },
+});
+const quota = (hard: argo.Json): argo.Manifest => inShop(createManifest("v1", "ResourceQuota", "compute", { spec: { hard } }));
+const defaults = inShop(createManifest("v1", "LimitRange", "sizes", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } }));
+
+function web({ image = "web:1", replicas = 1, ...podSpec }: argo.Json = {}): argo.Manifest {
+  const template = { metadata: { labels: { app: "web" } }, spec: { ...podSpec, containers: [{ name: "web", image }] } };
+  return inShop(
+    createManifest("apps/v1", "Deployment", "web", { spec: { replicas, selector: { matchLabels: { app: "web" } }, template } }),
+  );
+}
+const exposed = web({ hostNetwork: true });
+
+function listMessages({ stdout }: { readonly stdout: string }): readonly string[] {
+  const { findings }: JsonReport = JSON.parse(stdout);
+  return findings.filter(({ code }) => code.startsWith("pod-")).map(({ message }) => message);
+}
+const check = async (commit: argo.Commit): Promise<readonly string[]> => listMessages(await argo.run(commit, "check -R -f . -o json"));
+const hostNetworkRefused = [expect.stringMatching(/succeeds, but no pod will start: .*enforce=baseline, which forbids hostNetwork: true/)];
+
+/** A policy that was there before the workload was last applied. */
+function toOld(policy: argo.Manifest): argo.Manifest {
+  return JSON.parse(JSON.stringify(toLive(policy)).replace("2026-01-01", "2025-01-01"));
+}
+
+describe("with a cluster", () => {
+  const otherLiveObjects = [toOld(namespace("baseline"))];
+
+  test.each<[string, argo.Commit, readonly unknown[]]>([
+    ["a new workload", { before: [], after: [exposed], otherLiveObjects }, hostNetworkRefused],
+    ["a new violation", { before: [web()], after: [exposed], otherLiveObjects }, hostNetworkRefused],
+    ["a Namespace in the same file", { before: [], after: [namespace("baseline"), exposed] }, hostNetworkRefused],
+    [
+      "a new image under a label that is newer than the pods",
+      { before: [exposed], after: [web({ hostNetwork: true, image: "web:2" })], otherLiveObjects: [toLive(namespace("baseline"))] },
+      hostNetworkRefused,
+    ],
+    [
+      "a further violation of a workload that is evidently exempt",
+      { before: [exposed], after: [web({ hostNetwork: true, hostPID: true })], otherLiveObjects },
+      [expect.stringMatching(/its pods may not start: .* forbids hostPID/)],
+    ],
+    [
+      "a hook",
+      { before: [web()], after: [web(), argo.config("new"), argo.hook()], otherLiveObjects: [toOld(namespace("restricted"))] },
+      [
+        expect.stringContaining(
+          "set allowPrivilegeEscalation: false, capabilities.drop: [ALL], runAsNonRoot: true and seccompProfile.type",
+        ),
+      ],
+    ],
+    [
+      "a quota that requires limits",
+      { before: [], after: [web()], otherLiveObjects: [toOld(quota({ "limits.cpu": "2" }))] },
+      [expect.stringContaining("ResourceQuota compute requires limits.cpu, which container web does not set")],
+    ],
+    [
+      "more replicas than the quota has room for",
+      { before: [web()], after: [web({ replicas: 3 })], otherLiveObjects: [quota({ "limits.cpu": "2" }), defaults].map(toOld) },
+      [expect.stringContaining("at most 2 of its pods will start: ResourceQuota compute allows 2 of limits.cpu in all")],
+    ],
+    ["an unchanged workload", { before: [exposed], otherLiveObjects: [toLive(namespace("baseline"))] }, []],
+    ["a violation that already runs", { before: [exposed], after: [web({ hostNetwork: true, image: "web:2" })], otherLiveObjects }, []],
+    ["no replicas", { before: [], after: [web({ hostNetwork: true, replicas: 0 })], otherLiveObjects }, []],
+    ["a level that the same file relaxes", { before: [], after: [namespace("privileged"), exposed], otherLiveObjects }, []],
+    ["defaults from the same file", { before: [], after: [defaults, web()], otherLiveObjects: [toOld(quota({ cpu: "2" }))] }, []],
+    [
+      "OpenShift, which completes the pod",
+      { before: [], after: [web()], otherLiveObjects: [toOld(namespace("restricted", { "openshift.io/sa.scc.uid-range": "1/1" }))] },
+      [],
+    ],
+  ])("%s", async (_title, commit, expected) => {
+    expect(await check(commit)).toEqual(expected);
+    expect((await argo.showInEditor(commit, "app/all.yaml")).filter((line) => line.includes("succeeds, but"))).toEqual(expected);
+  });
+
+  test("a quota that the commit deletes", async () => {
+    expect(await check({ before: [argo.config("a"), quota({ cpu: "2" })], after: [argo.config("a"), web()] })).toEqual([]);
+  });
+
+  test.each([
+    ["privileged", "baseline", hostNetworkRefused],
+    ["baseline", "privileged", []],
+  ])("another Application changes the level from %s to %s", async (from, to, expected) => {
+    const source = { repoURL: "https://git.example.com/acme/fleet.git", path: "spaces" };
+    const files = { "argo/spaces.yaml": print(createApplication({ source }, "spaces")), "spaces/shop.yaml": print(namespace(to)) };
+    expect(await check({ before: [], after: [exposed], files, otherLiveObjects: [toLive(namespace(from), "spaces")] })).toEqual(expected);
+  });
+
+  test.each([["LimitRange"], ["LimitRange", "ResourceQuota"]])("a role that may not list %s passes --strict", async (...deniedKinds) => {
+    const { cluster } = argo.setUp({ before: [], otherLiveObjects: [namespace("baseline"), quota({ cpu: "2" }), defaults].map(toOld) });
+    const listObjects: Cluster["listObjects"] = async (...request) =>
+      deniedKinds.includes(request[1].kind) ? { problem: "forbidden", isDenied: true } : cluster.listObjects(...request);
+    const cwd = folderWith({ "web.yaml": print(web()) }).root;
+    const result = await cli("check -f web.yaml --server-side --strict -o json", { cwd, client: { ...cluster, listObjects } });
+    expect([result.code, listMessages(result)]).toEqual([0, []]);
+  });
+});
+
+test("saved objects", async () => {
+  const saved = print(...[namespace("baseline"), quota({ cpu: "2" })].map(toOld));
+  const cwd = folderWith({ "web.yaml": print(exposed), "live.yaml": saved }).root;
+  expect(listMessages(await cli("check -f web.yaml --live live.yaml -o json", { cwd }))).toEqual([
+    ...hostNetworkRefused,
+    expect.stringContaining("requires requests.cpu"),
+  ]);
+});
+
+test.each([
+  ["a new violation", web(), exposed, hostNetworkRefused],
+  ["a violation that the base has", exposed, web({ hostNetwork: true, image: "web:2" }), []],
+])("--base, with the Namespace in a unit that does not change: %s", async (_title, before, after, expected) => {
+  const source = { repoURL: "https://git.example.com/acme/fleet.git", path: "spaces" };
+  const { root, write, git } = repositoryWith({
+    "argo/apps.yaml": print(createApplication(), createApplication({ source }, "spaces")),
+    "spaces/shop.yaml": print(namespace("baseline")),
+    "app/web.yaml": print(before),
+  });
+  git("remote", "add", "origin", source.repoURL);
+  write("app/web.yaml", print(after));
+  const variables = { PATH: process.env.PATH ?? "" };
+  expect(listMessages(await cli("check -R -f . --base HEAD --changed-since HEAD -o json", { cwd: root, variables }))).toEqual(expected);
+});
