@@ -8,6 +8,7 @@ import { findMostCommonString, formatCount, formatObjectKey } from "../../shared
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../model/plan.ts";
 import { isDeferred } from "../plan/fate.ts";
+import { foldProblems } from "../plan/foldProblems.ts";
 import { describeOutOfScope } from "../plan/scope.ts";
 import {
   describeDeferredChanges,
@@ -38,7 +39,8 @@ const maxLinesOnWrongCluster = 14;
  */
 export function printTextReport(run: PlanRun, useColor: boolean): string {
   const styles = createTextStyles(useColor);
-  const groups = groupFindingsByCause(run.plans);
+  const plans = foldProblems(run.plans, false);
+  const groups = groupFindingsByCause(plans);
   const groupsByFirstFinding = new Map(groups.map((group) => [group[0].finding, group]));
   const printedServerMessages = new Set<string>();
   const printedCommands = new Set<string>();
@@ -47,8 +49,8 @@ export function printTextReport(run: PlanRun, useColor: boolean): string {
       const group = groupsByFirstFinding.get(finding);
       return group === undefined ? [] : formatFindingGroup(run, group, styles, printedCommands);
     });
-  const blocks = run.plans.flatMap(({ findings }) => formatFindings(findings));
-  const plannedObjects = run.plans.flatMap(({ unit, objects }) => objects.map((plannedObject) => ({ ...plannedObject, tool: unit.tool })));
+  const blocks = plans.flatMap(({ findings }) => formatFindings(findings));
+  const plannedObjects = plans.flatMap(({ unit, objects }) => objects.map((plannedObject) => ({ ...plannedObject, tool: unit.tool })));
   for (const { findings, object, serverMessage, verified, tool } of plannedObjects) {
     const findingBlocks = formatFindings(findings);
     blocks.push(...findingBlocks);

@@ -15,6 +15,7 @@ import {
 import { printBeforeAndAfter } from "../features/stateDiff.ts";
 import type { PlanFinding } from "../model/plan.ts";
 import type { Session, ShownFinding } from "../model/session.ts";
+import { foldProblems } from "../plan/foldProblems.ts";
 import { countActions, formatActionCounts } from "../plan/summary.ts";
 import { listFindingsForEditor } from "../views/findings.ts";
 import { getViewFindingId, getViewObjectId, toFileLocation } from "../views/identity.ts";
@@ -61,23 +62,24 @@ export function createUnitTreeHandlers(
         for (const finding of await session.getDiagnostics(uri))
           openFileFindingKeys.add(getFindingKey(finding, finding.unitName ?? toFilePath(uri) ?? uri));
       }
-      return results
-        .flatMap(({ sourcedPlans }) => sourcedPlans)
-        .flatMap(({ plan }) =>
-          listFindingsForEditor(plan)
-            .filter((finding) => ![finding.unitName, finding.file].some((scope) => openFileFindingKeys.has(getFindingKey(finding, scope))))
-            .map((finding): ApplyUnitDiagnostic => {
-              const { code, severity, message } = finding;
-              const ruleDocsUrl = clientAbilities.getRuleDocsUrl(code);
-              return {
-                ...toFileLocation(plan, finding),
-                code,
-                severity,
-                message: toSanitizedLine(message),
-                ...(ruleDocsUrl !== undefined && { page: ruleDocsUrl }),
-              };
-            }),
-        );
+      return foldProblems(results.flatMap(({ sourcedPlans }) => sourcedPlans.map(({ plan }) => plan))).flatMap((plan) =>
+        listFindingsForEditor(plan)
+          .filter((finding) => ![finding.unitName, finding.file].some((scope) => openFileFindingKeys.has(getFindingKey(finding, scope))))
+          .map((finding): ApplyUnitDiagnostic => {
+            const { code, severity, message } = finding;
+            const ruleDocsUrl = clientAbilities.getRuleDocsUrl(code);
+            return {
+              ...toFileLocation(plan, finding),
+              code,
+              severity,
+              message: toSanitizedLine(message),
+              ...(finding.related.length > 0 && {
+                related: finding.related.map((note) => ({ ...toFileLocation(plan, note), message: toSanitizedLine(note.message) })),
+              }),
+              ...(ruleDocsUrl !== undefined && { page: ruleDocsUrl }),
+            };
+          }),
+      );
     },
     async printLiveObject({ path: pathData = [], manager, ...target }) {
       const planned = (await planObject(target))?.planned;

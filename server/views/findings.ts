@@ -1,9 +1,11 @@
 /** The findings of a plan that the editor lists. They match the diagnostics that its files have when they are open. */
 import { limitInformationFindings } from "../features/foldFindings.ts";
 import type { Plan, PlanFinding } from "../model/plan.ts";
+import { foldProblems } from "../plan/foldProblems.ts";
 import { namespaceMissing } from "../rules/validity/namespaces.ts";
 
-export function listFindingsForEditor({ unit, objects, findings: unitFindings }: Plan): readonly PlanFinding[] {
+export function listFindingsForEditor(plan: Plan): readonly PlanFinding[] {
+  const { unit, objects, findings: unitFindings } = foldProblems([plan])[0] ?? plan;
   // If none of an overlay's objects exists, it probably targets another cluster, so its missing namespace is not reported.
   const isForOtherCluster = unit.source.kind !== "files" && objects.every(({ live }) => live?.state === "absent");
   return [...unitFindings, ...objects.flatMap(({ findings }) => limitInformationFindings(findings))].filter(

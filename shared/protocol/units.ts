@@ -47,6 +47,7 @@ export interface ApplyUnitDiagnostic extends FileLocation {
   readonly message: string;
   /** The URI of the rule's page. */
   readonly page?: string;
+  readonly related?: readonly (FileLocation & { readonly message: string })[];
 }
 
 /** Plans all units that these files belong to, replacing the last check. Returns a summary. */

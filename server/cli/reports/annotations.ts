@@ -9,7 +9,8 @@ import { composeMessageWithCommand } from "../../../shared/ownership/finding.ts"
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { NotCheckedReason, SourceLocation } from "../../deployers/applyUnit.ts";
 import { getDisplayName, toSlashes } from "../../files/findFiles.ts";
-import type { Plan, PlannedObject } from "../../model/plan.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../model/plan.ts";
+import { foldProblems } from "../../plan/foldProblems.ts";
 import { describeOtherClusters, isForOtherCluster } from "../../plan/otherCluster.ts";
 import { describeOutOfScope, listOutOfScope } from "../../plan/scope.ts";
 import type { PlanRun } from "../model.ts";
@@ -28,18 +29,21 @@ export interface CiAnnotation {
   /** A hash that identifies the problem across runs, even if lines move or values change. */
   readonly fingerprint: string;
   readonly isDeletion: boolean;
+  /** The further objects and places that the problem concerns. */
+  readonly related?: readonly Pick<CiAnnotation, "message" | "file" | "start" | "end">[];
   /** For an annotation that is no finding: the two parts of its message, so that those with one cause can be shown once. */
   readonly subjectName?: string | undefined;
   readonly statement?: string | undefined;
 }
 
 type AnnotationDraft = Pick<CiAnnotation, "code" | "severity" | "message" | "subjectName" | "statement"> &
-  SourceLocation & { readonly subject: string; readonly isDeletion?: boolean };
+  SourceLocation & { readonly subject: string; readonly isDeletion?: boolean; readonly related?: PlanFinding["related"] };
 
 export const notCheckedCode = "not-checked";
 
 /** Lists a run's annotations by severity, with deletions first within each severity, since CI systems show only the first few. `countsOutOfScope` adds one annotation for all that is out of scope, for formats without a summary line. */
-export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun, countsOutOfScope = false): readonly CiAnnotation[] {
+export function listAnnotations(run: PlanRun, countsOutOfScope = false): readonly CiAnnotation[] {
+  const [plans, { repositoryRoots = [] }] = [foldProblems(run.plans), run];
   const scopedPlan = countsOutOfScope ? plans.find((plan) => listOutOfScope(plan).length > 0) : undefined;
   const listScopeDrafts = (plan: Plan): readonly AnnotationDraft[] =>
     listOutOfScope(plan)
@@ -64,14 +68,14 @@ export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun, counts
   const countByIdentity = new Map<string, number>();
   const annotations = plans.flatMap((plan) =>
     [...listAnnotationDrafts(plan), ...listClusterDrafts(plan), ...(plan === scopedPlan ? listScopeDrafts(plan) : [])].map(
-      ({ code, severity, message, file, range, subject, subjectName, statement, isDeletion = false }): CiAnnotation => {
+      ({ code, severity, message, file, range, subject, subjectName, statement, isDeletion = false, related = [] }): CiAnnotation => {
         const displayPath = toRepositoryPath(file, repositoryRoots);
         // For plain files, use the path instead of the unit ID, which depends on which other files are checked.
         const identity = JSON.stringify([plan.unit.source.kind === "files" ? displayPath : plan.unit.id, code, subject]);
         const occurrenceNumber = (countByIdentity.get(identity) ?? 0) + 1;
         countByIdentity.set(identity, occurrenceNumber);
-        const positionAt = (offset: number): Position => {
-          const { line, column } = plan.texts.positionAt(file, offset);
+        const positionAt = (offset: number, inFile = file): Position => {
+          const { line, column } = plan.texts.positionAt(inFile, offset);
           return { line: line + 1, column: column + 1 };
         };
         const fingerprint = createHash("sha256").update(`${identity}${occurrenceNumber}`).digest("hex");
@@ -84,6 +88,12 @@ export function listAnnotations({ plans, repositoryRoots = [] }: PlanRun, counts
           end: positionAt(range.end),
           fingerprint,
           isDeletion,
+          related: related.map((note) => ({
+            message: sanitizeLine(note.message),
+            file: toRepositoryPath(note.file, repositoryRoots),
+            start: positionAt(note.range.start, note.file),
+            end: positionAt(note.range.end, note.file),
+          })),
           subjectName,
           statement,
         };

@@ -35,18 +35,14 @@ export function printGitlabCodeQuality(annotations: readonly CiAnnotation[]): st
 export function printSarif(annotations: readonly CiAnnotation[], version: string, caveat?: string): string {
   const sarifLevels = { error: "error", warning: "warning", information: "note" } as const;
   const rules = [...new Set(annotations.map(({ code }) => code))].sort().map(describeSarifRule);
-  const results = annotations.map(({ code, severity, message, file, start, end, fingerprint }) => ({
+  const results = annotations.map(({ code, severity, message, fingerprint, related = [], ...location }) => ({
     ruleId: code,
     level: sarifLevels[severity],
     message: toSarifMessage(message),
-    locations: [
-      {
-        physicalLocation: {
-          artifactLocation: { uri: file.toWellFormed().split("/").map(encodeURIComponent).join("/") },
-          region: { startLine: start.line, startColumn: start.column, endLine: end.line, endColumn: end.column },
-        },
-      },
-    ],
+    locations: [toSarifLocation(location)],
+    ...(related.length > 0 && {
+      relatedLocations: related.map((note, id) => ({ id, ...toSarifLocation(note), message: toSarifMessage(note.message) })),
+    }),
     // GitHub code scanning reads only `primaryLocationLineHash`, in the form HASH:OCCURRENCE.
     partialFingerprints: { "fieldOwnership/v1": fingerprint, primaryLocationLineHash: `${fingerprint.slice(0, 16)}:1` },
   }));
@@ -59,6 +55,15 @@ export function printSarif(annotations: readonly CiAnnotation[], version: string
     }),
   };
   return `${printSafeJson({ $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs: [sarifRun] })}\n`;
+}
+
+function toSarifLocation({ file, start, end }: Pick<CiAnnotation, "file" | "start" | "end">): object {
+  return {
+    physicalLocation: {
+      artifactLocation: { uri: file.toWellFormed().split("/").map(encodeURIComponent).join("/") },
+      region: { startLine: start.line, startColumn: start.column, endLine: end.line, endColumn: end.column },
+    },
+  };
 }
 
 /** Escapes brackets and braces: in SARIF message text they denote links and placeholders. */
