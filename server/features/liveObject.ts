@@ -15,7 +15,7 @@ import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
 import { describeMergeStrategy, findFieldOwners } from "../../shared/ownership/owners.ts";
 import { describeMaskTokens, renameStringDataToData } from "../../shared/ownership/secrets.ts";
 import type { KindInfo, LiveLookupResult, LiveObject, ManagerNameSettings, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { describeLiveSource, formatCount, formatList, toSanitizedLine } from "../../shared/ownership/words.ts";
+import { describeLiveSource, describeWriteMethod, formatCount, formatList, toSanitizedLine } from "../../shared/ownership/words.ts";
 import { type FieldDefault, findServerDefault } from "../../shared/ownership/writes/defaults.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren } from "../../shared/typed/atPath.ts";
@@ -139,11 +139,11 @@ function buildHeader({ object, live, names }: LiveObjectWithSchema): string[] {
 
 const ownerCommentLegend = "Each comment names the manager of its line and of everything indented below it";
 
-/** Formats an entry: "- the autoscaler: kube-controller-manager (Update, scale), last write 2026-11-28 17:40 UTC". */
+/** Formats an entry: "- the autoscaler: kube-controller-manager (by scaling), last write 2026-11-28 17:40 UTC". */
 function formatManagedFieldsEntry(entry: ManagedFieldsEntry, names: ManagerNameSettings): string {
   const { manager, time } = entry;
   const name = getManagerDisplayName(entry, names);
-  const operationText = describeOperation(entry);
+  const operationText = describeWriteMethod(entry);
   const lastWriteText = time === undefined ? "" : `, last write ${formatTime(Date.parse(time))}`;
   return `- ${name === `"${manager}"` ? name : `${name}: ${manager}`} (${operationText})${lastWriteText}`;
 }

@@ -6,6 +6,7 @@ import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
 import { describeMergeStrategy, findFieldOwners, isEntryOfApplier, type OwningEntry } from "../../shared/ownership/owners.ts";
 import type { KindInfo, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import {
+  describeWriteMethod,
   formatAge,
   formatCount,
   formatList,
@@ -100,12 +101,10 @@ function includesManagerName({ names }: OwnerDescriptionContext, { entry }: Owni
   return getManagerDisplayName(entry, names).includes(`"${entry.manager}"`);
 }
 
-/** Formats an entry: "`kube-controller-manager` (Update, scale) · last write 3 hours ago". The time is per entry, not per field. */
+/** Formats an entry: "`kube-controller-manager` (by scaling) · last write 3 hours ago". The time is per entry, not per field. */
 function formatManagedFieldsEntry({ entry, hasObjectsApiVersion }: OwningEntry, { now }: OwnerDescriptionContext, atomicNote = ""): string {
-  const { manager, operation, subresource, apiVersion, time } = entry;
-  const operationText = [operation, subresource, hasObjectsApiVersion ? "" : `as ${apiVersion}`]
-    .filter((detail) => detail !== "")
-    .join(", ");
+  const { manager, apiVersion, time } = entry;
+  const operationText = describeWriteMethod(entry) + (hasObjectsApiVersion ? "" : `, as ${apiVersion}`);
   const lastWriteText = time === undefined ? "" : ` · last write ${escapeMarkdown(formatAge(time, now))}`;
   return `${formatCode(manager)} (${escapeMarkdown(operationText)})${lastWriteText}${atomicNote}`;
 }

@@ -90,8 +90,6 @@ function noteOtherHelmMajor({ rendering: { helmMajor }, release }: UnitBuild, ob
   ];
 }
 
-const openOtherFilesAdvice = "Open them, or run Check Workspace";
-
 export function listOmittedObjectGaps({ unit, omittedObjectCount = 0 }: RenderedUnit): Plan["gaps"] {
   if (omittedObjectCount === 0) return [];
   return [
@@ -99,7 +97,7 @@ export function listOmittedObjectGaps({ unit, omittedObjectCount = 0 }: Rendered
       cause: "other-files",
       reason: `${unit.name} also applies ${formatCount(omittedObjectCount, "object")} from other files`,
       isOutsideOpenFile: true,
-      nextStep: openOtherFilesAdvice,
+      nextStep: "Open them, or run Check Workspace",
       ...unit.declaredAt,
     },
   ];
@@ -172,8 +170,8 @@ export function createUnrenderedGap({ source, declaredAt, name }: ApplyUnit): Ga
   if (source.kind !== "unavailable")
     return {
       cause: "other-files",
-      reason: `the objects that ${name} applies are in other files`,
-      nextStep: openOtherFilesAdvice,
+      reason: `only ${name} itself was checked, not what it deploys`,
+      nextStep: "Run Check Workspace",
       ...declaredAt,
     };
   return { cause: source.cause, reason: source.reason, nextStep: source.nextStep ?? renderYourselfAdvice, ...declaredAt };

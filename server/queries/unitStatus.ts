@@ -54,7 +54,7 @@ export function needsHelmReleaseChoice({ builds, sources }: QueryContext, file: 
 
 const releaseNeededStatus: StatusBarState = {
   icon: "information",
-  text: "chart: name its release",
+  text: "not checked: choose a Helm release",
   tooltip: "Not checked yet: click to choose the Helm release, which is saved in .field-ownership.yaml",
 };
 

@@ -8,7 +8,7 @@ import { equalPaths, field, fieldPath, isAtOrBelow, serializePath } from "../../
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
 import { isEntryOfApplier } from "../../shared/ownership/owners.ts";
-import { formatCount, formatShortFieldPath, formatShortValue, toSanitizedLine } from "../../shared/ownership/words.ts";
+import { describeWriteMethod, formatCount, formatShortFieldPath, formatShortValue, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { PreviewTarget } from "../../shared/protocol/preview.ts";
 import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
 import { listFieldOwners, type OwnedField } from "../features/fieldOwners.ts";
@@ -29,9 +29,7 @@ export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, targe
   }
   const managerNodes = [...fieldsByManager].map(([entry, fields]): OwnershipTreeNode => {
     const isApplier = applier !== undefined && isEntryOfApplier({ applier, names: states.names }, entry);
-    const managerId = toSanitizedLine(
-      `${entry.manager} (${[entry.operation, entry.subresource].filter((part) => part !== "").join(", ")})`,
-    );
+    const managerId = toSanitizedLine(`${entry.manager} (${describeWriteMethod(entry)})`);
     const children = fields.slice(0, maxFieldsPerManager).map((ownedField) => buildFieldNode(plan, plannedObject, ownedField, target));
     if (fields.length > maxFieldsPerManager)
       children.push({ ...createNoteNode(`${fields.length - maxFieldsPerManager} more in the live object`), target, livePath: [] });

@@ -162,7 +162,10 @@ function chooseDiffRightSide({ action, verdict, verified, states: plannedStates 
   if (action !== "fail" && verified?.accepted !== false) return { states, caption: "After the apply" };
   return {
     states,
-    caption: verdict === "conflict" ? "Only if forced. Otherwise nothing changes" : "Requested, but rejected. Nothing changes",
+    caption:
+      verdict === "conflict"
+        ? "The apply fails and changes nothing. Below is what forcing it would do"
+        : "Requested, but rejected. Nothing changes",
   };
 }
 

@@ -208,6 +208,12 @@ export function formatList(items: readonly string[], maxItems = 3): string {
   return shownItems.length < 2 ? shownItems.join("") : `${shownItems.slice(0, -1).join(", ")} and ${shownItems.at(-1) ?? ""}`;
 }
 
+/** How a field manager wrote: "Apply" or "Update", and through a subresource "by scaling" or "status update". */
+export function describeWriteMethod({ operation, subresource }: Pick<ManagerIdentity, "operation" | "subresource">): string {
+  if (subresource === "") return operation;
+  return subresource === "scale" ? "by scaling" : `${subresource} ${operation.toLowerCase()}`;
+}
+
 /** Formats a count with its noun, such as "1 item" or "3 items". */
 export function formatCount(count: number, noun: string): string {
   return `${count} ${pluralize(count, noun, `${noun}s`)}`;

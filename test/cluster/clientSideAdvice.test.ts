@@ -19,8 +19,8 @@ test('"kubectl apply edit-last-applied" leaves replicas to the autoscaler', asyn
   const [given, left] = [deployment("edited-last", { spec: "replicas: 3" }), deployment("edited-last", {})];
   await apply(given);
   await scale(given);
-  expect(await adviceFor(given)).toContain("Remove the line, but first drop it from the last-applied annotation");
-  expect(await adviceFor(left)).toContain("To keep 5, first drop it from the last-applied annotation");
+  expect(await adviceFor(given)).toContain("Remove the line, but first make kubectl forget that it set this field");
+  expect(await adviceFor(left)).toContain("To keep 5, first make kubectl forget that it set this field");
 
   const environment = { KUBE_EDITOR: "sed -i '/replicas:/d'" };
   await must("kubectl", ["apply", "edit-last-applied", "deployment/edited-last"], { environment });

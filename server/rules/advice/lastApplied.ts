@@ -22,7 +22,7 @@ import { areAllAutomaticWriters, isManualEdit } from "../ownership/applyConflict
 import { buildKubectlPipeline } from "./tool.ts";
 
 /** What `buildLastAppliedRemoval` does, for use in advice. */
-export const lastAppliedRemovalInstruction = "drop it from the last-applied annotation";
+export const lastAppliedRemovalInstruction = "make kubectl forget that it set this field";
 
 /**
  * Builds the command for `paths` and for the other fields that are left to their owners. `set-last-applied -f FILE` would be shorter, but

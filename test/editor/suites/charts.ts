@@ -8,7 +8,7 @@ import { click, picture, press, shows, textsOf, type } from "./page.ts";
 import { lens, openPreview, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
-const unconfigured = "chart: name its release";
+const unconfigured = "not checked: choose a Helm release";
 
 function expectEntry(text: string): Promise<void> {
   return eventually("the entry", async () => {

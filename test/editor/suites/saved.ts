@@ -142,9 +142,9 @@ export const run: () => Promise<void> = suite({
     await writeFile("delivery/values.yaml", "replicas: 2\n");
     await writeFile("delivery/templates/web.yaml", whole.replace("replicas: 2", "replicas: {{ .Values.replicas }}"));
     const document = await open("delivery/templates/web.yaml");
-    await eventually("the status", async () => assert.equal(await statusBar(), "chart: name its release"));
+    await eventually("the status", async () => assert.equal(await statusBar(), "not checked: choose a Helm release"));
     assert.deepEqual(squiggles(document), []);
-    await click(statusItem, "chart: name its release");
+    await click(statusItem, "not checked: choose a Helm release");
     await picture("chart");
     await click(row, "Release");
     await shows(".quick-input-widget", "Its name, as helm list shows it");

@@ -88,7 +88,7 @@ export const run: () => Promise<void> = suite({
     await shows(node, "replicas");
     await press("ArrowDown", "Enter");
     await showsLine(/replicas: 2/);
-    await click(node, "(Update, status)");
+    await click(node, "(status update)");
     await shows(node, "not in the file");
     await pictures("view");
     await click(node, "not in the file");

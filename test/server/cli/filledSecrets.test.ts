@@ -77,7 +77,7 @@ test.each<[string, Commit]>([
 const inShop = (manifest: Manifest): Manifest => ({ ...manifest, metadata: { name: "keys", namespace: "shop" } });
 
 test.each([
-  ["", "Data loss: Apply will empty signing.key", "but first drop it from the last-applied annotation"],
+  ["", "Data loss: Apply will empty signing.key", "but first make kubectl forget that it set this field"],
   [" --server-side --force-conflicts", "Data loss: Apply will empty signing.key", "Remove the line to keep it"],
   [" --server-side", "Apply will fail", "Don't force it: that would overwrite signing.key"],
 ])("kubectl apply%s with an empty key", async (flags, message, advice) => {

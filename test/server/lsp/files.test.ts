@@ -159,9 +159,9 @@ test.each<[string, string, string, string | undefined]>([
     "a template",
     "chart/templates/web.yaml",
     manifest.replace("name: web\n  namespace", "name: {{ .Release.Name }}\n  namespace"),
-    "chart: name its release",
+    "not checked: choose a Helm release",
   ],
-  ["a values file", "chart/values.yaml", "replicas: 3\n", "chart: name its release"],
+  ["a values file", "chart/values.yaml", "replicas: 3\n", "not checked: choose a Helm release"],
   ["an empty kustomization", "base/kustomization.yaml", "resources: []\n", "not checked"],
   [
     "an encrypted file",

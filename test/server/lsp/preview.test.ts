@@ -52,7 +52,7 @@ test("the verdict lens opens a diff of only what the apply changes, and the diff
   expect(changedLines(shown)).toEqual([
     "-# Live (live/web.json)",
     "-  replicas: 5",
-    "+# Only if forced. Otherwise nothing changes",
+    "+# The apply fails and changes nothing. Below is what forcing it would do",
     "+# ✖ Conflict with the autoscaler",
     "+  replicas: 3",
   ]);

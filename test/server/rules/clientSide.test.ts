@@ -64,7 +64,7 @@ test("an empty string overwrites an injected value", () =>
     clientConfig:
       url: https://example.org
       caBundle: ""
-      ^^^^^^^^ warning takes-over 💡 Each apply will overwrite webhooks[a.example.org].clientConfig.caBundle until cert-manager writes it again (live "Zm9v", file ""). Remove the line, but first drop it from the last-applied annotation`,
+      ^^^^^^^^ warning takes-over 💡 Each apply will overwrite webhooks[a.example.org].clientConfig.caBundle until cert-manager writes it again (live "Zm9v", file ""). Remove the line, but first make kubectl forget that it set this field`,
       `webhooks:
   - name: a.example.org
     clientConfig:

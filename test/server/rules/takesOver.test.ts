@@ -118,7 +118,7 @@ spec:
 
   test("replicas in last-applied: the advice is to edit that first", () =>
     checkDiagnostics(
-      fixture("with=client-side", `💡 ${cut}. Remove the line, but first drop it from the last-applied annotation`, ',"replicas":3'),
+      fixture("with=client-side", `💡 ${cut}. Remove the line, but first make kubectl forget that it set this field`, ',"replicas":3'),
     ));
   test("replicas not in last-applied: the line can be removed", () =>
     checkDiagnostics(fixture("with=client-side", `💡 ${cut}. Remove the line to leave it to the autoscaler`, "")));

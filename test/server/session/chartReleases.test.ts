@@ -69,7 +69,7 @@ test.each([
   ["shop/Chart.yaml", { ".field-ownership.yaml": "" }],
 ])("%s asks for its release", async (name, changes) => {
   const { session } = await start([name], changes);
-  expect((await session.getStatus(name))?.text).toBe("chart: name its release");
+  expect((await session.getStatus(name))?.text).toBe("not checked: choose a Helm release");
   expect((await session.menuAt(name, 0))?.opensAt).toBe("release");
 });
 

@@ -116,8 +116,8 @@ test("findings, hovers and fixes are located at the value or the template line",
   expect(await told(it, "shop/values.yaml", values)).toEqual([]);
 
   const hover = async (name: string, text: string, word: string) => (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
-  expect(await hover(environment, prod, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (Update, scale)");
-  expect(await hover(web, template, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (Update, scale)");
+  expect(await hover(environment, prod, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (by scaling)");
+  expect(await hover(web, template, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (by scaling)");
   expect(await hover(web, template, "minReady")).toBe(
     "Set by kubectl edit · `kubectl-edit` (Update)  \nRemove it from the file and it stays 9",
   );
