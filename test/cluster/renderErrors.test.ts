@@ -83,7 +83,8 @@ test.each<[string, Readonly<Record<string, string>>]>([
     {
       "app/kustomization.yaml": "helmGlobals: {chartHome: .}\nhelmCharts: [{name: chart, releaseName: db}]\n",
       "app/chart/Chart.yaml": "apiVersion: v2\nname: chart\nversion: 1.0.0\n",
-      "app/chart/templates/check.yaml": '{{ fail "no" }}',
+      // Another version of Helm may have the function, so this is a gap and no error.
+      "app/chart/templates/check.yaml": "{{ newFunction }}",
     },
   ],
 ])("the summary line says only that %s fails, and JSON has the whole reason", async (tool, files) => {

@@ -154,3 +154,9 @@ metadata: {name: flux-system}
 apiVersion: v1
 kind: Namespace
 metadata: {name: argocd}
+---
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata: {name: expandable}
+provisioner: example.test/disk
+allowVolumeExpansion: true

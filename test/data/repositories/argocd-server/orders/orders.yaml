@@ -34,6 +34,7 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: work, namespace: orders}
 spec:
+  storageClassName: expandable
   accessModes: [ReadWriteOnce]
   resources: {requests: {storage: 5120Mi}}
 ---
