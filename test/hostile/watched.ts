@@ -7,6 +7,7 @@ import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { isShortRun } from "../support/shortRun.ts";
 
 /** A file that was read, a program that was run (by its real path), or a network address that was called (HOST:PORT). */
 export interface Access {
@@ -36,7 +37,8 @@ export interface WatchedOptions {
   readonly notes: string;
 }
 
-const maxCpuMs = 2_000;
+/** CPU time varies with the machine, so the short run only catches work that explodes. */
+const maxCpuMs = isShortRun ? 10_000 : 2_000;
 const maxMegabytes = 500;
 const lookMs = 40;
 /** The server never pauses for more than 300 ms while it has work, so after this many idle polls it is idle. */
