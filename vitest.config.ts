@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
+import { SlowFirstSequencer } from "./test/support/slowFirst.ts";
 
 /** Left out on Windows, because they run shell scripts or make pipes and devices. */
 const unixOnly = [
@@ -28,7 +29,9 @@ export default defineConfig({
       ...(process.platform === "win32" ? [...unixOnly, ...findShebangTests()] : []),
     ],
     globalSetup: ["test/support/temporaryRoot.ts"],
-    setupFiles: ["test/support/seedProperties.ts"],
+    setupFiles: ["test/support/seedProperties.ts", "test/support/shortRunSetup.ts"],
+    sequence: { sequencer: SlowFirstSequencer },
+    tags: [{ name: "cpu-ratio", description: "Compares CPU times, which a busy machine distorts. `npm test` leaves it out." }],
     // Tests wait for events: this only ends one that would wait for ever.
     testTimeout: 120_000,
     hookTimeout: 120_000,

@@ -1,6 +1,8 @@
 /**
  * Any of our regular expressions may get input crafted to hang it. Each is run on strings built from its own characters, and
  * must take linear time.
+ *
+ * @module-tag cpu-ratio
  */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";

@@ -1,6 +1,8 @@
 /**
  * Input from files, clusters and settings is untrusted. Each exported function of shared/ that takes a string gets 100 kB of
  * worst-case input, and must run in linear time. New functions are covered automatically.
+ *
+ * @module-tag cpu-ratio
  */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";

@@ -3,12 +3,16 @@ on:
   push:
     branches: [main]
   pull_request:
+  # These two run `.ci/run --long`.
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
@@ -17,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
+        os: [ubuntu-latest, macos-latest, macos-15-intel, windows-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -70,7 +74,7 @@ jobs:
       image: node:24-bookworm
       # The controllers run in a network namespace of their own, which takes these two capabilities.
       options: --init --shm-size=1g --cap-add SYS_ADMIN --cap-add NET_ADMIN
-    timeout-minutes: 90
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -89,4 +93,4 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: bash .ci/run
+      - run: bash .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--long' || '' }}

@@ -97,18 +97,22 @@ describe("C28: 40 managers with 500 keys each", () => {
     expect((await session.getStatus(uri))?.tooltip.length).toBeLessThan(500);
   });
 
-  test("a hover costs a fraction of an edit, and managedFields are decoded once for one version of the object", async () => {
+  test("managedFields are decoded once for one version of the object", async () => {
     const records = async () => {
       const [snapshot] = await listSnapshots(session, uri);
       return snapshot?.live.state === "live" ? snapshot.live.live.managedFields : undefined;
     };
     const before = await records();
     expect(before).toHaveLength(40);
+    session.change(uri, text.replace("key-007-0003: w", "key-007-0003: x"), 2);
+    expect(await records()).toBe(before);
+  });
+
+  test("a hover costs a fraction of an edit", { tags: "cpu-ratio" }, async () => {
     await session.hoverAt(uri, places[0] ?? 0);
     const hover = await work(9, (turn) => session.hoverAt(uri, places[turn % places.length] ?? 0));
-    session.change(uri, text.replace("key-007-0003: w", "key-007-0003: x"), 2);
+    session.change(uri, text.replace("key-007-0003: w", "key-007-0003: y"), 3);
     expect(hover / (await work(1, () => session.getDiagnostics(uri)))).toBeLessThan(0.5);
-    expect(await records()).toBe(before);
   });
 });
 
@@ -128,22 +132,28 @@ describe("C39: a file of many documents", () => {
     return answer;
   };
 
-  test("editing the last of 2,500 documents reanalyses and requests only that one", async () => {
-    const big = documents.join("---\n");
+  const big = documents.join("---\n");
+  const typed = big.replace(/web:1\n$/, "web:12\n");
+
+  test("editing the last of 2,500 documents costs a fraction of opening them", { tags: "cpu-ratio" }, async () => {
     const starting = started(big);
     const opening = await work(1, () => starting);
-    const { session, asked } = await starting;
-    const before = { found: await session.getDiagnostics(uri), asked: asked.length };
-    // Only some objects of a long file are requested, and all share one namespace.
-    expect(asked.filter((name) => name.startsWith("test: web-"))).toHaveLength(50);
-    expect(asked.length).toBeLessThan(60);
-    const typed = big.replace(/web:1\n$/, "web:12\n");
+    const { session } = await starting;
+    await session.getDiagnostics(uri);
     const taken = await work(9, async (turn) => {
       session.change(uri, turn % 2 === 0 ? typed : big, turn + 2);
       await session.getDiagnostics(uri);
     });
     expect(taken / opening).toBeLessThan(0.1);
-    session.change(uri, typed, 100);
+  });
+
+  test("editing the last of 2,500 documents reanalyses and requests only that one", async () => {
+    const { session, asked } = await started(big);
+    const before = { found: await session.getDiagnostics(uri), asked: asked.length };
+    // Only some objects of a long file are requested, and all share one namespace.
+    expect(asked.filter((name) => name.startsWith("test: web-"))).toHaveLength(50);
+    expect(asked.length).toBeLessThan(60);
+    session.change(uri, typed, 2);
     await session.waitForLiveReads(uri);
     // The findings are identical by reference, so the rule did not run again.
     const found = (await session.getDiagnostics(uri)).slice(0, 50);

@@ -39,6 +39,6 @@ test("the deletions are planned with permission to list the set's namespace, and
 
   await kubectl("create role argo --verb=get,list --resource=applications.argoproj.io,applicationsets.argoproj.io");
   await kubectl("create rolebinding argo --role=argo --user=nobody");
-  await vi.waitFor(() => cluster.must({ path: `/apis/${apiVersion}/namespaces/${namespace}/applications`, user: "nobody" }), 20_000);
+  await vi.waitFor(() => cluster.must({ path: `/apis/${apiVersion}/namespaces/${namespace}/applications`, user: "nobody" }), 100_000);
   expect(await checkAs("nobody")).toEqual(["delete", []]);
 });

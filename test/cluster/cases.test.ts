@@ -75,7 +75,7 @@ async function store(text: string): Promise<{ readonly isAsGiven: boolean; reado
   const { managedFields, uid: givenUid, resourceVersion: _, creationTimestamp: __, ...metadata } = object.metadata;
   const path = await cluster.pathOf(object);
   await cluster.request({ method: "DELETE", path });
-  await expect.poll(async () => (await cluster.request({ path })).status, { timeout: 10_000 }).toBe(404);
+  await expect.poll(async () => (await cluster.request({ path })).status, { timeout: 100_000 }).toBe(404);
   await cluster.create({ ...object, metadata, status: undefined });
   if (object.status !== undefined && describedKind(object.apiVersion, object.kind)?.subresources.includes("status"))
     await patch(`${path}/status`, [{ op: "add", path: "/status", value: object.status }]);

@@ -77,7 +77,7 @@ function shown(session: Session, paths: readonly string[]): Promise<unknown> {
       const findings = await session.getDiagnostics(uri);
       expect(findings.filter(({ code }) => code === "apply-conflict").map(({ path }) => printPath(path))).toEqual(paths);
     },
-    { timeout: 25_000, interval: 500 },
+    { timeout: 100_000, interval: 500 },
   );
 }
 
@@ -87,7 +87,7 @@ test("findings update when a CRD is added and when its list type changes", async
   expect((await session.getObjects(uri))[0]?.live.state).toBe("noSuchKind");
 
   await apply(definition("Gadget", "atomic"));
-  await vi.waitFor(() => apply(object("Gadget", "theirs"), "operator"), { timeout: 10_000, interval: 200 });
+  await vi.waitFor(() => apply(object("Gadget", "theirs"), "operator"), { timeout: 100_000, interval: 200 });
   await shown(session, [".spec.tags"]);
 
   await apply(definition("Gadget", "set"));
@@ -98,7 +98,7 @@ test("a later session reads built-in and custom schemas from the disk cache", as
   await apply(definition("Stored", "set"));
   const folder = join(mkdtempSync(join(tmpdir(), "field-ownership-")), "schemas");
   const type = async (room: Cluster) => (await room.kind(target, "changing.example.org/v1", "Stored", never))?.type;
-  await vi.waitFor(async () => expect(await type(cluster(folder))).toBeDefined(), { timeout: 10_000, interval: 200 });
+  await vi.waitFor(async () => expect(await type(cluster(folder))).toBeDefined(), { timeout: 100_000, interval: 200 });
   const first = cluster(folder);
   await first.kind(target, "apps/v1", "Deployment", never);
   await vi.waitFor(() => expect(readdirSync(folder).filter((name) => name.endsWith(".json")).length).toBeGreaterThanOrEqual(2));

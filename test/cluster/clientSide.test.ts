@@ -19,6 +19,7 @@ import { withDefaults } from "../../shared/ownership/writes/defaults.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { kubeconfigOf } from "../support/apiServer.ts";
 import { folderWith } from "../support/folder.ts";
+import { sampleInShortRun } from "../support/shortRun.ts";
 import { applier, documentsOf, kindOf, objectOf, savedLive, snapshot } from "../support/snapshots.ts";
 import type { ClusterObject } from "./connect.ts";
 import { startFaultProxy } from "./faultProxy.ts";
@@ -34,6 +35,8 @@ const { root, write } = folderWith({ "before/Chart.yaml": chart(1), "now/Chart.y
 const programs = programsIn(root, cluster, inject("deployers"));
 const [widget] = readCrdKinds(objectOf(widgets));
 
+const sampled = sampleInShortRun("client-side scenarios", clientSide, 3);
+
 /** A tool that applies all scenarios in two calls. */
 interface Tool {
   readonly name: string;
@@ -48,7 +51,7 @@ const kubectl: Tool = {
   name: "kubectl",
   namespace: "default",
   applier: applier("kubectl-client-side-apply", { with: "client-side", force: null }),
-  scenarios: clientSide,
+  scenarios: sampled,
   command: (folder) => ["kubectl", ["apply", "--namespace=default", "-f", `${folder}/templates`]],
 };
 const helm: Tool = {
@@ -56,7 +59,7 @@ const helm: Tool = {
   namespace: "released",
   applier: applier("helm3", { with: "helm3", force: null }),
   // Helm manages only objects that it created, and stops at the first failure.
-  scenarios: clientSide.filter(({ created, answer, now }) => !created && typeof answer === "string" && !/Webhook|CustomResource/.test(now)),
+  scenarios: sampled.filter(({ created, answer, now }) => !created && typeof answer === "string" && !/Webhook|CustomResource/.test(now)),
   command: (folder) => ["helm3", ["upgrade", "--install", "all", folder, "--namespace=released", "--create-namespace"]],
 };
 
@@ -65,9 +68,7 @@ const replacing: Tool = {
   namespace: "replaced",
   applier: applier("argocd-controller", { with: "replace", force: null }),
   // kubectl's patch omits an unknown field that is null; here the server ignores it.
-  scenarios: clientSide.filter(
-    ({ created, answer, title }) => !created && typeof answer === "string" && !title.startsWith("unknown field"),
-  ),
+  scenarios: sampled.filter(({ created, answer, title }) => !created && typeof answer === "string" && !title.startsWith("unknown field")),
   command: (folder) => ["kubectl", [folder === "before" ? "apply" : "replace", "--namespace=replaced", "-f", `${folder}/templates`]],
 };
 

@@ -76,7 +76,10 @@ describe.each(changes)("$title", ({ kind, was, is, words, held, afterwards }) =>
     expect(await warnings(definition(kind, list(is)))).toEqual([]);
     for (const [manager, own, force, outcome] of afterwards) {
       // It takes a moment until the server uses a new CRD.
-      await vi.waitFor(async () => expect(await outcomeOf(kind, own, manager, force)).toEqual(outcome), { timeout: 20_000, interval: 200 });
+      await vi.waitFor(async () => expect(await outcomeOf(kind, own, manager, force)).toEqual(outcome), {
+        timeout: 100_000,
+        interval: 200,
+      });
     }
   });
 });

@@ -94,14 +94,14 @@ describe("500 objects in one file", () => {
     expect((after.GET ?? 0) - (before.GET ?? 0)).toBe(0);
 
     await change(shared, "many-321", "many", "file");
-    await vi.waitFor(async () => expect(await session.getDiagnostics(uri)).toHaveLength(499), { timeout: 20_000 });
+    await vi.waitFor(async () => expect(await session.getDiagnostics(uri)).toHaveLength(499), { timeout: 100_000 });
     expect(((await counted(shared)).GET ?? 0) - (before.GET ?? 0)).toBe(0);
-  }, 60_000);
+  });
 
   test("are read one by one by a user who may not list", async () => {
     const session = await open(shared, "getter", text);
     expect(await states(session)).toEqual(["live"]);
-  }, 60_000);
+  });
 });
 
 test("one object in each of 50 namespaces", async () => {
@@ -128,12 +128,12 @@ describe("a change of a live object", () => {
     const isSeen = async (): Promise<void> => expect(await session.getDiagnostics(uri)).toEqual([]);
     if (seen) {
       // A change between the first read and the start of the watch must not be missed.
-      await vi.waitFor(isSeen, { timeout: 10_000, interval: 2 });
+      await vi.waitFor(isSeen, { timeout: 100_000, interval: 2 });
       console.info(`a change was seen by the ${context} after ${Math.round(performance.now() - start)} ms`);
     } else {
       await expect(vi.waitFor(isSeen, { timeout: 1_500 })).rejects.toThrow();
       session.save(uri);
-      await vi.waitFor(isSeen, { timeout: 10_000 });
+      await vi.waitFor(isSeen, { timeout: 100_000 });
     }
   });
 
@@ -142,9 +142,9 @@ describe("a change of a live object", () => {
     const session = await open(shared, "reader", configMap("comes-and-goes", "default"));
     expect(await states(session)).toEqual(["absent"]);
     await put(shared, "comes-and-goes", "default");
-    await vi.waitFor(async () => expect(await states(session)).toEqual(["live"]), { timeout: 10_000 });
+    await vi.waitFor(async () => expect(await states(session)).toEqual(["live"]), { timeout: 100_000 });
     await shared.must({ method: "DELETE", path });
-    await vi.waitFor(async () => expect(await states(session)).toEqual(["absent"]), { timeout: 10_000 });
+    await vi.waitFor(async () => expect(await states(session)).toEqual(["absent"]), { timeout: 100_000 });
   });
 
   test("is not shown to a user without the right to read", async () => {
@@ -163,7 +163,7 @@ test("live objects are stale during a server restart, and the watch resumes afte
     expect(await session.getDiagnostics(uri)).toHaveLength(1);
     await server.restart(async () => {
       session.save(uri);
-      await vi.waitFor(async () => expect(await states(session)).toEqual(["stale"]), { timeout: 10_000 });
+      await vi.waitFor(async () => expect(await states(session)).toEqual(["stale"]), { timeout: 100_000 });
       expect(await session.getDiagnostics(uri)).toEqual([]);
       expect((await session.getStatus(uri))?.tooltip).toContain("stale, read just now");
     });

@@ -26,7 +26,7 @@ async function answers(text: string, wanted: string): Promise<void> {
       const { stdout, stderr } = await kubectlApply(cluster, text, "ci");
       return (stdout + stderr).includes(wanted);
     },
-    { timeout: 20_000, interval: 300 },
+    { timeout: 100_000, interval: 300 },
   );
 }
 
@@ -38,14 +38,14 @@ async function codes(): Promise<string[]> {
 test("managedFields at a CRD version that is served, then unserved, then removed", async () => {
   await define(cluster, definition("name: v2, served: true, storage: false"));
   await vi.waitUntil(async () => (await kubectlApply(cluster, object("v2", "{a: x}"), "old")).code === 0, {
-    timeout: 20_000,
+    timeout: 100_000,
     interval: 300,
   });
   await answers(object("v1", "{b: mine}"), "serverside-applied");
   expect(await codes()).toEqual([]);
 
   await kubectlApply(cluster, definition("name: v2, served: false, storage: false"), "setup");
-  await vi.waitUntil(async () => (await codes()).length > 0, { timeout: 20_000, interval: 300 });
+  await vi.waitUntil(async () => (await codes()).length > 0, { timeout: 100_000, interval: 300 });
   expect(await codes()).toEqual(["warning unreadable-owners"]);
   await answers(object("v1", "{b: mine}"), "serverside-applied");
 

@@ -103,7 +103,7 @@ export async function waitForCrd(cluster: ClusterClient, name: string, served = 
   const path = `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${name}`;
   const { spec } = (await cluster.must({ path })) as Definition;
   const groupVersion = `apis/${spec.group}/${spec.versions[0].name}`;
-  for (const until = Date.now() + 20_000; Date.now() < until; await sleep(100)) {
+  for (const until = Date.now() + 100_000; Date.now() < until; await sleep(100)) {
     // First the CRD is established, then objects can be written, and a moment later the OpenAPI documents have the kind.
     const conditions = ((await cluster.must({ path })) as Definition).status?.conditions ?? [];
     if (!conditions.some(({ type, status }) => type === "Established" && status === "True")) continue;

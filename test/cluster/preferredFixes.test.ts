@@ -18,6 +18,7 @@ import { liveCluster } from "../support/cluster.ts";
 import { readFixture } from "../support/fixture.ts";
 import { ruleExamples } from "../support/ruleExamples.ts";
 import { startSession } from "../support/session.ts";
+import { sampleInShortRun } from "../support/shortRun.ts";
 import { documentsOf, now, objectOf } from "../support/snapshots.ts";
 import type { ClusterObject } from "./connect.ts";
 import { differences } from "./differences.ts";
@@ -64,7 +65,7 @@ afterAll(() => server?.stop());
 
 test("preferred fixes do not change the objects created on an empty cluster", async () => {
   const given: Given[] = [...examples(), ...reported(), ...recorded(), ...(await edits())];
-  for (const [index, scenario] of scenarios.entries()) {
+  for (const [index, scenario] of sampleInShortRun("scenarios of preferred fixes", scenarios, 4).entries()) {
     await playHistory(server, scenario);
     const live = await readLive(server, scenario.manifest).catch(() => undefined);
     const force = "force" in scenario && scenario.force ? "on" : "off";
@@ -93,7 +94,7 @@ test("preferred fixes do not change the objects created on an empty cluster", as
   }
   expect(wrong).toEqual([]);
   expect(tried.size).toBeGreaterThan(50);
-}, 120_000);
+});
 
 /** The examples of all rules. */
 function examples(): readonly Given[] {

@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
+import { sampleInShortRun } from "../support/shortRun.ts";
 import type { ClusterObject } from "./connect.ts";
 import { define } from "./play.ts";
 import { runControllers } from "./repositories/controllers.ts";
@@ -18,7 +19,7 @@ import { checkOut, type Expected, edited, expectationOf, type HandEdit, installe
 import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
-const names = ["kubectl-client", "kubectl-server", "flux", "argocd-client", "argocd-server", "helm"] as const;
+const names = sampleInShortRun("repositories", ["kubectl-client", "kubectl-server", "flux", "argocd-client", "argocd-server", "helm"], 2);
 
 /** A repository that was deployed and opened for the first time. */
 interface Deployed {

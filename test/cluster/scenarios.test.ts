@@ -8,6 +8,7 @@ import { createCliCluster } from "../../server/cluster/main.ts";
 import type { Prediction } from "../../shared/ownership/predict.ts";
 import { folderWith } from "../support/folder.ts";
 import type { LspClient } from "../support/lspClient.ts";
+import { sampleInShortRun } from "../support/shortRun.ts";
 import { leavingFix, predictionOf, type Shown, show } from "./ask.ts";
 import { countChangedLines, runInProcess } from "./commandsInProcess.ts";
 import type { ClusterObject } from "./connect.ts";
@@ -21,7 +22,7 @@ import { spellings } from "./scenarios/spellings.ts";
 import { sharedServer } from "./sharedServer.ts";
 import { at } from "./valueAt.ts";
 
-const scenarios = [...deployments, ...otherKinds, ...customResources, ...spellings];
+const scenarios = sampleInShortRun("scenarios", [...deployments, ...otherKinds, ...customResources, ...spellings], 3);
 const cluster = sharedServer();
 let editor: LspClient;
 let promisesTried = 0;

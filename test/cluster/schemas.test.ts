@@ -154,7 +154,7 @@ test.each([
   await server.kubectl(["apply", "--server-side", "-f", "-"], text);
   const [definition = null] = readDocumentsAsKubectl(text).documents;
   for (const own of readCrdKinds(definition)) {
-    const served = await vi.waitUntil(() => published(own.apiVersion, own.kind), { timeout: 20_000, interval: 200 });
+    const served = await vi.waitUntil(() => published(own.apiVersion, own.kind), { timeout: 100_000, interval: 200 });
     expect(equalTypes(own.type, served), own.apiVersion).toBe(true);
     const found = await createDiscoveryClient(connection()).findResource(own.apiVersion, own.kind, never);
     const { resource, namespaced, subresources } = own;

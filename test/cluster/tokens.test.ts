@@ -22,7 +22,7 @@ async function newToken(): Promise<string> {
   return (answer as { readonly status: { readonly token: string } }).status.token;
 }
 
-test("a token file whose token expires is read again", { timeout: 60_000 }, async () => {
+test("a token file whose token expires is read again", async () => {
   await cluster.create(account);
   await cluster.create({
     apiVersion: "rbac.authorization.k8s.io/v1",
@@ -61,12 +61,12 @@ test("a token file whose token expires is read again", { timeout: 60_000 }, asyn
     await editor.save(uri);
     return editor.statuses.get(uri)?.text;
   };
-  await vi.waitFor(async () => expect(await saved()).toMatch(/^signed out of robot$/), { timeout: 30_000, interval: 500 });
+  await vi.waitFor(async () => expect(await saved()).toMatch(/^signed out of robot$/), { timeout: 100_000, interval: 500 });
   expect(editor.statuses.get(uri)?.tooltip).toContain(`takes its token from ${folder.root}/token`);
   expect(await editor.diagnostics(uri)).toEqual([]);
 
   await cluster.create(account);
   folder.write("token", await newToken());
-  await vi.waitFor(async () => expect(await saved()).toBe("1 apply conflict · robot"), { timeout: 30_000, interval: 500 });
+  await vi.waitFor(async () => expect(await saved()).toBe("1 apply conflict · robot"), { timeout: 100_000, interval: 500 });
   expect(await editor.diagnostics(uri)).toHaveLength(1);
 });

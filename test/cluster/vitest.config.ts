@@ -1,6 +1,7 @@
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
+import { SlowFirstSequencer } from "../support/slowFirst.ts";
 
 const all = ["test/cluster/**/*.test.ts"];
 
@@ -17,8 +18,11 @@ const common = {
     // The programs stay where the global setup built them.
     KUBE_CACHE: process.env.KUBE_CACHE ?? join(process.env.XDG_CACHE_HOME ?? join(homedir(), ".cache"), "kubernetes-field-ownership"),
   },
-  testTimeout: 120_000,
-  hookTimeout: 240_000,
+  setupFiles: ["test/support/shortRunSetup.ts", "test/cluster/fileSetup.ts"],
+  isolate: false,
+  // Tests wait for events: this only ends one that would wait for ever.
+  testTimeout: 300_000,
+  hookTimeout: 300_000,
   // Tests of faults mostly wait.
   maxConcurrency: 30,
 };
@@ -26,9 +30,10 @@ const common = {
 /** The suites that need a real kube-apiserver. They share one, which is built first if it is missing. */
 const config: ViteUserConfig = defineConfig({
   test: {
-    globalSetup: ["test/cluster/globalSetup.ts"],
+    globalSetup: ["test/support/temporaryRoot.ts", "test/cluster/globalSetup.ts"],
+    sequence: { sequencer: SlowFirstSequencer },
     projects: [
-      { extends: false, test: { ...common, name: "shared", include: all, exclude: [...exclusive, ...tables], maxWorkers: 2 } },
+      { extends: false, test: { ...common, name: "shared", include: all, exclude: [...exclusive, ...tables], maxWorkers: 3 } },
       { extends: false, test: { ...common, name: "tables", include: tables, maxWorkers: 2 } },
       { extends: false, test: { ...common, name: "exclusive", include: exclusive, maxWorkers: 1, sequence: { groupOrder: 1 } } },
     ],

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { runCommandLine } from "../../server/cli/run.ts";
 import type { ClusterClient } from "../cluster/connect.ts";
+import { sampleInShortRun } from "../support/shortRun.ts";
 import { completeSteps, drawRecipe } from "./generate/scenario.ts";
 import type { Outcome, Programs, Recipe, RunningTool, Tool } from "./model.ts";
 import { pinnedSteps } from "./pinned.ts";
@@ -90,11 +91,12 @@ function listRecipes(tool: Tool): readonly Recipe[] {
   // Recordings from seed 1000 are replayed by `npm test`, and played live only to record them again.
   const recordsAgain = options.record && options.seed === undefined && options.steps === undefined;
   const recorded = recordsAgain && existsSync(toRecordingFile(tool.name)) ? readRecordings(toRecordingFile(tool.name)) : [];
-  return [
+  const recipes = [
     ...recorded.map(({ recipe }) => recipe).filter((recipe) => recipe.seed >= 1000),
     ...written.map((names, index) => ({ seed: seed + index, steps: completeSteps(tool, names.split(",")) })),
     ...Array.from({ length: options.steps ? 0 : readCount("commits") }, (_, index) => drawRecipe(tool, seed + written.length + index)),
   ];
+  return options.record ? recipes : sampleInShortRun(`commits of ${tool.name}`, recipes, 5);
 }
 
 function hasNewDifference({ outcome, comparison }: Played): boolean {
@@ -110,21 +112,18 @@ function reportCases(played: readonly Played[]): void {
   }
 }
 
-let settlingProblemCount = 0;
+const failures: string[] = [];
 
 async function checkSettling(cluster: ClusterClient, running: RunningTool, programs: Programs): Promise<void> {
   const start = performance.now();
-  const problems = await trySettling(cluster, running, programs, !options.settling);
-  settlingProblemCount += problems.length;
-  console.log(
-    [...problems, `argo-cd: tried stays-out-of-sync and its fixes in ${Math.round((performance.now() - start) / 1000)} s`].join("\n"),
-  );
+  failures.push(...(await trySettling(cluster, running, programs, !options.settling)));
+  console.log(`argo-cd: tried stays-out-of-sync and its fixes in ${Math.round((performance.now() - start) / 1000)} s`);
 }
 
-async function playLive(tool: Tool, programs: Programs): Promise<readonly Played[]> {
+async function playLive(tool: Tool, programs: Programs, recipes: readonly Recipe[]): Promise<readonly Played[]> {
   if (options.settling)
     return withCluster(tool, programs, (_, cluster, running) => checkSettling(cluster, running, programs).then(() => []));
-  const [recipes, played] = [listRecipes(tool), [] as Played[]];
+  const played: Played[] = [];
   for (let start = 0; start < recipes.length; start += batchSize) {
     await withCluster(tool, programs, async (play, cluster, running) => {
       played.push(...(await play(recipes.slice(start, start + batchSize), { isBlind: options.blind })));
@@ -190,22 +189,25 @@ function isChosen({ recipe }: Outcome): boolean {
 async function runTools(programsByTool: Readonly<Record<string, Programs>>): Promise<number> {
   const named = positionals.flatMap(readRecordings);
   const all: Played[] = [];
-  let unplayed = 0;
   for (const [name, programs] of Object.entries(programsByTool)) {
     const tool = findTool(name);
     const readOutcomes = (): readonly Outcome[] =>
       positionals.length > 0 ? named.filter((outcome) => outcome.tool === name) : readRecordings(toRecordingFile(name));
-    const played = options.replay ? await playRecorded(readOutcomes().filter(isChosen), programs) : await playLive(tool, programs);
-    if (!options.replay && !options.settling) unplayed += listRecipes(tool).length - played.length;
+    const recipes = options.replay || options.settling ? [] : listRecipes(tool);
+    const played = options.replay ? await playRecorded(readOutcomes().filter(isChosen), programs) : await playLive(tool, programs, recipes);
+    const playedSeeds = new Set(played.map(({ outcome }) => outcome.recipe.seed));
+    for (const { seed } of recipes) if (!playedSeeds.has(seed)) failures.push(`${name} ${seed}: was not played`);
     if (options.blind) console.log(`${name}: ${played.length} outcomes are in ${toRecordingFile(name, options.out)}`);
     if (played.length === 0 || options.blind) continue;
     if (options.record) await record(tool, played, programs);
     console.log(describeFigures(name, played));
     all.push(...played);
   }
-  const failed = all.filter(hasNewDifference).length;
-  console.log(`${all.length - failed} passed, ${failed + unplayed + settlingProblemCount} failed`);
-  return failed + unplayed + settlingProblemCount > 0 ? 1 : 0;
+  const differing = all.filter(hasNewDifference);
+  failures.push(...differing.map(describeCase));
+  for (const failure of failures) console.log(`FAILED ${failure}`);
+  console.log(`${all.length - differing.length} passed, ${failures.length} failed`);
+  return failures.length > 0 ? 1 : 0;
 }
 
 if (positionals.length > 0 && !options.replay) throw new Error(`${positionals[0]}: only --replay takes paths`);

@@ -7,6 +7,7 @@ import { getOrCompute } from "../../server/common/maps.ts";
 import { gitCryptHeader } from "../../shared/manifest/gitCrypt.ts";
 import { maxDocumentLength } from "../../shared/manifest/parseDocument.ts";
 import { cli } from "../support/cli.ts";
+import { isShortRun } from "../support/shortRun.ts";
 import { withFiles } from "./folders.ts";
 import { printGitDirectory } from "./gitRepository.ts";
 import type { Files } from "./model.ts";
@@ -92,6 +93,6 @@ test("a spoiled input never turns a failure or a data loss into a pass without a
       // A gap that the intact commit has too does not account for what was lost.
       expect(spoiled.fails || spoiled.gaps.some((gap) => !intact.gaps.includes(gap)), nameCase(recording)).toBe(true);
     }),
-    { numRuns: 25, endOnFailure: true },
+    { numRuns: isShortRun ? 8 : 25, endOnFailure: true },
   );
 });

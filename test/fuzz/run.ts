@@ -97,7 +97,7 @@ async function shrink(op: string, seed: number, size: number): Promise<void> {
   if (minimal === undefined) throw new Error(`a difference of ${op} at seed ${seed} did not come again`);
   const { file: _, ...line } = minimal;
   appendFileSync(regressionFile, `${printJson(new Map(Object.entries(line)))}\n`);
-  console.log(`${minimal.id}\n  ${printJson(minimal.in)}\n${judge(minimal).difference ?? ""}`);
+  console.log(`FAILED ${minimal.id}\n  ${printJson(minimal.in)}\n${judge(minimal).difference ?? ""}`);
   console.log(`  again: npm run fuzz -- --op ${op} --seed ${seed} --cases ${size}`);
 }
 

@@ -5,6 +5,7 @@ const config: ViteUserConfig = defineConfig({
   test: {
     include: ["test/hostile/**/*.test.ts"],
     globalSetup: ["test/hostile/globalSetup.ts"],
+    setupFiles: ["test/support/shortRunSetup.ts"],
     // Attacks mostly wait.
     maxConcurrency: 8,
     maxWorkers: 2,

@@ -75,7 +75,7 @@ let failed = 0;
 for (const [name, install] of selectedInstallers) {
   await withTemporaryFolder((folder) => installAndRun(name, install, folder)).catch((error: unknown) => {
     failed++;
-    console.error(`${name}:`, error);
+    console.error(`FAILED ${name}:`, error);
   });
 }
 console.log(`${selectedInstallers.length - failed} passed, ${failed} failed`);

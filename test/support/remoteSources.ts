@@ -21,9 +21,11 @@ export interface LoopbackServer {
 }
 
 const closers: (() => void)[] = [];
-afterAll(() => {
+afterAll(closeSourceServers);
+
+export function closeSourceServers(): void {
   for (const close of closers.splice(0)) close();
-});
+}
 
 export async function startHttpServer(listener: RequestListener): Promise<LoopbackServer> {
   const requests: string[] = [];

@@ -11,6 +11,7 @@ import type { LocatedFix } from "../../../server/model/session.ts";
 import { openSession } from "../../../server/service/factory.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import type { ClusterClient } from "../../cluster/connect.ts";
+import { sampleInShortRun } from "../../support/shortRun.ts";
 import { installDefinitions, listObjects } from "../clusterState.ts";
 import { printYaml } from "../generate/print.ts";
 import { getAt, type Json, listAt, type Manifest, merge, parseManifests } from "../manifest.ts";
@@ -105,7 +106,7 @@ function listOddScenarios(): readonly Scenario[] {
 }
 
 function listTrials(cluster: ClusterClient, firstIndex: number, isQuick: boolean): readonly Trial[] {
-  return settlingCases
+  return sampleInShortRun("cases of stays-out-of-sync", settlingCases, 4)
     .flatMap((settlingCase, caseIndex) => {
       const { fixes } = settlingCase;
       return fixes.filter((_, index) => !isQuick || index === caseIndex % fixes.length).map((fixId) => ({ settlingCase, fixId }));

@@ -91,7 +91,7 @@ data: {}
   );
 });
 
-test("finds in linear time that none of thousands of conflicts has a safe fix", () => {
+test("finds in linear time that none of thousands of conflicts has a safe fix", { tags: "cpu-ratio" }, () => {
   expectLinearGrowth(5_000, (length) => {
     const keys = Array.from({ length }, (_, at) => `key-${at}`);
     const objects = ["here", "there"].map((value) => ({

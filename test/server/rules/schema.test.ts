@@ -245,7 +245,7 @@ ${schema}`));
     checkDiagnostics(`\n//- manifest with=client-side\napiVersion: example.dev/v1\nkind: Widget\nservers: [{port: 1}]\n${schema}`));
 });
 
-test("a file full of type errors is checked in linear time", () => {
+test("a file full of type errors is checked in linear time", { tags: "cpu-ratio" }, () => {
   expectLinearGrowth(8_000, (length) => {
     const lines = Array.from({ length }, (_, index) => `  key-${index}: ${index}\n`).join("");
     const { snapshots } = readFixture(`//- manifest\nkind: ConfigMap\ndata:\n${lines}`);

@@ -11,6 +11,7 @@ import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
+import { isShortRun } from "../../support/shortRun.ts";
 import { objectOf } from "../../support/snapshots.ts";
 
 const unfinished = "  minRea\n";
@@ -270,5 +271,5 @@ afterEach(() => void vi.useRealTimers());
 
 test("after random edits every change fires an event, and results equal those of a new session", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance"] });
-  await fc.assert(fc.asyncProperty(anyWork, work), { numRuns: 10, endOnFailure: true });
+  await fc.assert(fc.asyncProperty(anyWork, work), { numRuns: isShortRun ? 4 : 10, endOnFailure: true });
 });

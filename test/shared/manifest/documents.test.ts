@@ -21,7 +21,7 @@ test.each(splits)("documents of $text", ({ text, parts }) => {
   for (const { start, text: own } of documents) expect(text.startsWith(own, start)).toBe(true);
 });
 
-test("splitting a file takes linear time", () => {
+test("splitting a file takes linear time", { tags: "cpu-ratio" }, () => {
   expectLinearGrowth(7_000, (count) => {
     const text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: x}\ndata:\n  a: b\n  c: d\n---\n".repeat(count);
     return () => expect(splitDocuments(text)).toHaveLength(count + 1);

@@ -221,7 +221,7 @@ test.each(hostile)("$name", ({ text, code, word }) => {
   expect((problems[0]?.range.end ?? 0) - (problems[0]?.range.start ?? 0)).toBeLessThan(20);
 });
 
-test("handles a map of 20,000 keys with a duplicate", () => {
+test("handles a map of 20,000 keys with a duplicate", { tags: "cpu-ratio" }, () => {
   expectLinearGrowth(20_000, (length) => {
     const keys = Array.from({ length }, (_, i) => `  key-${i}: "${"v".repeat(100)}"\n`).join("");
     return () => {

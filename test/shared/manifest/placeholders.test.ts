@@ -92,11 +92,15 @@ describe("the text around a Flux variable must match the live value", () => {
   });
 });
 
-test.each(["a", "$", "<a ", "__a", "{{  ", "{{ .Values }}x", `\${a`, `\${A}b`])("100 kB of %s take linear time", (piece) => {
-  expectLinearGrowth(100_000, (length) => {
-    const text = piece.repeat(length / piece.length);
-    const filled = [text, `\${A}${text}c\${A}`].map((one) => ({ ...inData(JSON.stringify(one)), substituted: true }));
-    const live = `${"b".repeat(length / 2)}${text}`;
-    return () => filled.map((object) => mayResolveToLiveValue(object, at, configMap, live));
-  });
-});
+test.each(["a", "$", "<a ", "__a", "{{  ", "{{ .Values }}x", `\${a`, `\${A}b`])(
+  "100 kB of %s take linear time",
+  { tags: "cpu-ratio" },
+  (piece) => {
+    expectLinearGrowth(100_000, (length) => {
+      const text = piece.repeat(length / piece.length);
+      const filled = [text, `\${A}${text}c\${A}`].map((one) => ({ ...inData(JSON.stringify(one)), substituted: true }));
+      const live = `${"b".repeat(length / 2)}${text}`;
+      return () => filled.map((object) => mayResolveToLiveValue(object, at, configMap, live));
+    });
+  },
+);

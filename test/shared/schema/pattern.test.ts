@@ -46,7 +46,7 @@ test.each([
   "a".repeat(9_000),
 ])("gives no result for %j", (pattern) => expect(matchesGoRegexp(pattern, "a")).toBeUndefined());
 
-test("runs in time linear in the text, for any pattern", () => {
+test("runs in time linear in the text, for any pattern", { tags: "cpu-ratio" }, () => {
   expectLinearGrowth(50_000, (length) => () => {
     expect(matchesGoRegexp("^(a+)+$", `${"a".repeat(length)}!`)).toBe(false);
     expect(matchesGoRegexp("^(a|a?)+(a|a?)+$", `${"a".repeat(length * 0.4)}!`)).toBe(false);
