@@ -1,4 +1,5 @@
 /** Registers the commands behind the palette, code lenses, hover links and fixes. */
+
 import * as vscode from "vscode";
 import {
   type ApplyFixParams,
@@ -17,7 +18,7 @@ import {
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import { createBeforeAfterView } from "./comparison.ts";
 import type { ConnectionStore } from "./connections.ts";
-import { isSyncedWithServer } from "./documents.ts";
+import { getParamsAtCursor, isSyncedWithServer } from "./documents.ts";
 import { explainWrite } from "./explainWrite.ts";
 import type { FetchConsent } from "./fetchConsent.ts";
 import type { LiveObjectViewer } from "./liveObjects.ts";
@@ -134,13 +135,6 @@ async function tryDryRun(
 function isActiveEditorSynced(): boolean {
   const document = vscode.window.activeTextEditor?.document;
   return document !== undefined && isSyncedWithServer(document);
-}
-
-function getParamsAtCursor(): DocumentPositionParams | undefined {
-  const editor = vscode.window.activeTextEditor;
-  if (editor === undefined) return undefined;
-  const { line, character } = editor.selection.active;
-  return { uri: editor.document.uri.toString(), position: { line, character } };
 }
 
 /** Handles a fix link in a hover. The server applies the edits if the fix is still valid. */

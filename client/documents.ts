@@ -1,6 +1,8 @@
 /** Decides which documents start the language server, with helpers for their locations. */
+
 import * as vscode from "vscode";
 import { couldBeManifest } from "../shared/manifest/couldBeManifest.ts";
+import type { DocumentPositionParams } from "../shared/messages.ts";
 import type { FileLocation } from "../shared/protocol/preview.ts";
 
 /** Other extensions assign the language ID "helm" to chart templates. */
@@ -53,4 +55,11 @@ export function toRange({ start, end }: FileLocation["range"]): vscode.Range {
 
 export async function revealSource({ uri, range: { start } }: FileLocation): Promise<void> {
   await vscode.window.showTextDocument(vscode.Uri.parse(uri), { selection: toRange({ start, end: start }) });
+}
+
+export function getParamsAtCursor(): DocumentPositionParams | undefined {
+  const editor = vscode.window.activeTextEditor;
+  if (editor === undefined) return undefined;
+  const { line, character } = editor.selection.active;
+  return { uri: editor.document.uri.toString(), position: { line, character } };
 }

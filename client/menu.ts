@@ -90,14 +90,9 @@ export async function showStatusMenu(options: StatusMenuOptions): Promise<void> 
   const rows = [
     ...(errorRows.length === 0 ? [] : [createSeparator(menu.errorCount === 1 ? "1 error" : `${menu.errorCount} errors`), ...errorRows]),
     createSeparator("This file"),
-    ...(fetchRow === undefined ? [] : [fetchRow]),
-    ...(onlyReleaseRow === undefined ? [] : [onlyReleaseRow]),
-    ...(overlayRow === undefined ? [] : [overlayRow]),
-    ...(chartRow === undefined ? [] : [chartRow]),
-    ...(applierRow === undefined ? [] : [applierRow]),
-    clusterRow,
-    ...(connectRow === undefined ? [] : [connectRow]),
-    ...(lastReleaseRow === undefined ? [] : [lastReleaseRow]),
+    ...[fetchRow, onlyReleaseRow, overlayRow, chartRow, applierRow, clusterRow, connectRow, lastReleaseRow].filter(
+      (row) => row !== undefined,
+    ),
     createSeparator("Actions"),
     ...listActionRows(options, menu),
   ];

@@ -8,9 +8,10 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { parseJson } from "../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../shared/fieldpath/value.ts";
-import { type EncodedTypeDefinition, encodeAtom, type SchemaBundle } from "../shared/schema/bundleFormat.ts";
+import type { EncodedTypeDefinition, SchemaBundle } from "../shared/schema/bundleFormat.ts";
 import { schemaFromOpenApi, toKindKey } from "../shared/schema/fromOpenApi.ts";
 import type { Atom } from "../shared/schema/model.ts";
+import { encodeAtom } from "./encodeSchema.ts";
 
 const version = "1.37";
 const documents: string = join(import.meta.dirname, "../test/conformance/data/openapi", version);

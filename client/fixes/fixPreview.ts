@@ -1,8 +1,10 @@
 /** Previews fixes as a diff of a file and its fixed text. The file changes only when the user clicks the diff's write button. */
+
 import path from "node:path";
 import * as vscode from "vscode";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { type CopyToClipboardParams, copyToClipboardCommand, type PreviewFixesParams, previewFixesCommand } from "../../shared/messages.ts";
+import { toRange } from "../documents.ts";
 import { notify } from "../plainText.ts";
 import { createReadOnlyTextProvider } from "../readOnlyTexts.ts";
 
@@ -106,7 +108,7 @@ async function writeFixes(document: vscode.TextDocument, params: PreviewFixesPar
 async function applyEditsToFile(document: vscode.TextDocument, { edits, version }: PreviewFixesParams): Promise<boolean> {
   const editor = await vscode.window.showTextDocument(document);
   await editor.edit((builder) => {
-    for (const { range, newText } of edits) builder.replace(toEditorRange(range), newText);
+    for (const { range, newText } of edits) builder.replace(toRange(range), newText);
   });
   if (document.version === version) void notify("This file is read-only.");
   return document.version !== version;
@@ -121,7 +123,7 @@ async function applyEditsToFiles(params: PreviewFixesParams): Promise<boolean> {
   }
   const [files, workspaceEdit] = [listEditedFiles(params), new vscode.WorkspaceEdit()];
   for (const { uri, edits } of files)
-    for (const { range, newText } of edits) workspaceEdit.replace(vscode.Uri.parse(uri), toEditorRange(range), newText);
+    for (const { range, newText } of edits) workspaceEdit.replace(vscode.Uri.parse(uri), toRange(range), newText);
   await vscode.window.showTextDocument(vscode.Uri.parse((files[0] ?? params).uri));
   return vscode.workspace.applyEdit(workspaceEdit);
 }
@@ -136,14 +138,10 @@ async function findUnchangedDocument({ uri, version }: PreviewFixesParams): Prom
 
 function applyFixToText(document: vscode.TextDocument, edits: PreviewFixesParams["edits"]): string {
   const offsetEdits = edits.map(({ range, newText }) => {
-    const { start, end } = toEditorRange(range);
+    const { start, end } = toRange(range);
     return { range: { start: document.offsetAt(start), end: document.offsetAt(end) }, newText };
   });
   return applyEdits(document.getText(), offsetEdits);
-}
-
-function toEditorRange({ start, end }: PreviewFixesParams["edits"][number]["range"]): vscode.Range {
-  return new vscode.Range(start.line, start.character, end.line, end.character);
 }
 
 function findDiffTabs(fixedUri: string): readonly vscode.Tab[] {

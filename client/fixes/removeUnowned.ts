@@ -2,6 +2,7 @@
  * The "Remove Fields I Don't Own" command: opens a diff and, in the panel below, a checkbox list of the fields. The list closes with the
  * diff.
  */
+
 import * as vscode from "vscode";
 import {
   removeUnownedFieldsCommand,
@@ -9,6 +10,7 @@ import {
   type UnownedFieldsScope,
   unownedFieldsRequest,
 } from "../../shared/protocol/fixes.ts";
+import { getParamsAtCursor } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { escapeUiText, notify, promptToOpenManifest } from "../plainText.ts";
 import { createFixPreviews, type FixPreview } from "./fixPreview.ts";
@@ -90,18 +92,11 @@ export function registerFixCommands(host: FeatureHost): vscode.Disposable {
       const target = origin ?? vscode.window.activeTextEditor?.document.uri;
       return startFieldSelection(target instanceof vscode.Uri ? { uri: target.toString() } : target);
     }),
-    vscode.commands.registerCommand("fieldOwnership.removeUnownedFieldsOfObject", () => startFieldSelection(findObjectAtCursor())),
+    vscode.commands.registerCommand("fieldOwnership.removeUnownedFieldsOfObject", () => startFieldSelection(getParamsAtCursor())),
     vscode.commands.registerCommand("fieldOwnership.writeChosenFields", () => selection?.preview.write()),
     // The keybinding has a separate command. If it shared the button's command, the panel would print the shortcut under the button's
     // label.
     vscode.commands.registerCommand("fieldOwnership.writeChosenFieldsByKey", () => selection?.preview.write()),
     vscode.commands.registerCommand("fieldOwnership.discardChosenFields", () => selection?.preview.close()),
   );
-}
-
-function findObjectAtCursor(): UnownedFieldsScope | undefined {
-  const editor = vscode.window.activeTextEditor;
-  if (editor === undefined) return undefined;
-  const { line, character } = editor.selection.active;
-  return { uri: editor.document.uri.toString(), position: { line, character } };
 }

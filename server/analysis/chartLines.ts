@@ -3,9 +3,9 @@ import path from "node:path";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
-import { fieldAt, itemsAt, parseDocumentsIfValid } from "../deployers/locatedFields.ts";
+import { fieldAt, itemsAt } from "../deployers/locatedFields.ts";
 import type { Release } from "../render/helm/release.ts";
-import { type LocatedValue, locateValue } from "../render/locatedValues.ts";
+import { type LocatedValue, locateValue, parseDocumentsIfValid } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
 import { mapRangeThroughEdit } from "../render/typing.ts";
 

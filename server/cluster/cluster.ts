@@ -78,6 +78,12 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     return { value: { connectionKey, resolvedTarget: resolvedTarget.value, client: client.value } };
   }
 
+  /** Answers with `fallback` if the target has no client. */
+  async function withClient<T>(target: ClusterTarget, fallback: NoInfer<T>, read: (client: ClusterClient) => Promise<T>): Promise<T> {
+    const clientResult = getClient(target);
+    return "problem" in clientResult ? fallback : read(clientResult.value.client);
+  }
+
   /** Resolves an object's REST path and the client for its cluster. On failure, returns a `ObjectReadResult` that says why. */
   async function locateObject(
     target: ClusterTarget,
@@ -131,19 +137,9 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
         watchController.abort();
       };
     },
-    async kind(target, apiVersion, kind, signal) {
-      const clientResult = getClient(target);
-      if ("problem" in clientResult) return undefined;
-      return findKind(clientResult.value.client, apiVersion, kind, signal);
-    },
-    async findKindByName(target, name, signal) {
-      const clientResult = getClient(target);
-      return "problem" in clientResult ? undefined : clientResult.value.client.discovery.findKindByName(name, signal);
-    },
-    async getCapabilities(target, signal) {
-      const clientResult = getClient(target);
-      return "problem" in clientResult ? {} : clientResult.value.client.readCapabilities(signal);
-    },
+    kind: (target, apiVersion, kind, signal) => withClient(target, undefined, (client) => findKind(client, apiVersion, kind, signal)),
+    findKindByName: (target, name, signal) => withClient(target, undefined, ({ discovery }) => discovery.findKindByName(name, signal)),
+    getCapabilities: (target, signal) => withClient(target, {}, ({ readCapabilities }) => readCapabilities(signal)),
     async dryRun(target, key, request, signal) {
       const locateResult = await locateObject(target, key, signal);
       if ("location" in locateResult) return locateResult.client.dryRunClient.run(locateResult.location, request, signal);
@@ -165,14 +161,9 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       const clientResult = getClient(target);
       return "problem" in clientResult ? clientResult : clientResult.value.client.releaseObjectFinder.find(release, search, signal);
     },
-    async hasRelease(target, release, signal) {
-      const clientResult = getClient(target);
-      return "problem" in clientResult ? undefined : clientResult.value.client.releaseExistence.exists(release, signal);
-    },
-    async listReleaseRevisions(target, release, signal) {
-      const clientResult = getClient(target);
-      return "problem" in clientResult ? undefined : clientResult.value.client.releaseExistence.listRevisions(release, signal);
-    },
+    hasRelease: (target, release, signal) => withClient(target, undefined, (client) => client.releaseExistence.exists(release, signal)),
+    listReleaseRevisions: (target, release, signal) =>
+      withClient(target, undefined, (client) => client.releaseExistence.listRevisions(release, signal)),
     async readStoredRelease(target, release, signal) {
       const clientResult = getClient(target);
       if ("problem" in clientResult) return clientResult;

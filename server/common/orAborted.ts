@@ -7,3 +7,17 @@ export function raceAbort<T>(promise: Promise<T>, signal: AbortSignal): Promise<
     promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", onAbort));
   });
 }
+
+/** Resolves when `promise` resolves, the signal aborts, or `timeoutMs` elapses. */
+export function waitAtMost(timeoutMs: number, signal: AbortSignal, promise?: Promise<void>): Promise<void> {
+  return new Promise((resolve) => {
+    const stopWaiting = (): void => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", stopWaiting);
+      resolve();
+    };
+    const timer = setTimeout(stopWaiting, timeoutMs);
+    signal.addEventListener("abort", stopWaiting);
+    void promise?.then(stopWaiting);
+  });
+}

@@ -1,4 +1,5 @@
 /** Reads and builds located values (YAML values with their source positions), which deployers pass to renderers. */
+
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import {
   assembleLocatedMap,
@@ -8,6 +9,7 @@ import {
   type LocatedValue,
   listItems,
   locateWholeFile,
+  parseDocumentsIfValid,
   parseLocatedDocuments,
 } from "../render/locatedValues.ts";
 import { toRenderProblem } from "../render/refusals.ts";
@@ -52,16 +54,6 @@ export function parseEmbeddedYaml(stringField: LocatedValue): readonly LocatedVa
   });
 }
 
-/** Parses a file's YAML documents. Returns none if it is invalid, as it may be during typing or before its variables are substituted. */
-export function parseDocumentsIfValid(file: string, text: string): readonly LocatedValue[] {
-  try {
-    return parseLocatedDocuments(text, locateWholeFile(file, text));
-  } catch (error) {
-    toRenderProblem(error);
-    return [];
-  }
-}
-
 /** Applies a JSON merge patch and keeps the location of each value. */
 export function mergeLocatedValues(base: LocatedValue | undefined, patch: LocatedValue): LocatedValue {
   if (base === undefined || !isMap(patch.value)) return patch;
@@ -80,4 +72,11 @@ export function isKind(object: Value, group: string, kind: string): boolean {
 /** Whether an option has a value other than its type's zero value. */
 export function hasNonZeroValue(value: Value | undefined): boolean {
   return isMap(value) ? [...value.values()].some(hasNonZeroValue) : isList(value) ? value.length > 0 : Boolean(value);
+}
+
+/** A controller compares Go structs, which do not tell an empty field from a missing one. */
+export function dropZeroValues(value: Value | undefined): Value {
+  if (value === undefined || !hasNonZeroValue(value)) return null;
+  if (!isMap(value)) return isList(value) ? value.map(dropZeroValues) : value;
+  return new Map([...value].flatMap(([key, child]) => (hasNonZeroValue(child) ? [[key, dropZeroValues(child)]] : [])));
 }

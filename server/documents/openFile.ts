@@ -3,6 +3,7 @@
  * identity even if it moved, so its cached results stay valid. Nothing here is parsed.
  */
 
+import { binarySearch } from "../../shared/fieldpath/collections.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { copyDocumentText, findDocumentStarts } from "../../shared/manifest/documents.ts";
 import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, Range } from "../../shared/manifest/model.ts";
@@ -239,14 +240,7 @@ function readFileDirectives(text: string): ApplyDirectiveComments {
 
 /** Returns the document containing an offset, or undefined for an empty file. */
 export function findDocumentAt({ parts }: OpenFile, offset: number): YamlDocument | undefined {
-  let low = 0;
-  let high = parts.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((parts[middle]?.start ?? 0) <= offset) low = middle + 1;
-    else high = middle;
-  }
-  return parts[Math.max(0, low - 1)];
+  return parts[binarySearch(1, parts.length, (index) => (parts[index]?.start ?? 0) > offset) - 1];
 }
 
 /** Splits a text into documents, reusing the unchanged ones at its start and end. */

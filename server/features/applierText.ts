@@ -1,6 +1,7 @@
 /** Says who applies an object, and how. */
+
 import { findKnownManager, forcesConflicts, getManagerDisplayName, kubectlClientSideManager } from "../../shared/ownership/managers.ts";
-import type { Applier, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { DecidedApplier, Snapshot } from "../../shared/ownership/snapshot.ts";
 
 /** Describes an object's applier, such as "server-side as team-cd" or "by Argo CD, on a manual sync"; undefined if it is not known. */
 export function describeApplierOfObject({ applier, policy }: Snapshot): string | undefined {
@@ -8,8 +9,6 @@ export function describeApplierOfObject({ applier, policy }: Snapshot): string |
   if (policy?.pauseReason === undefined) return describeApplier(applier);
   return `${describeApplier(applier)}, ${{ suspended: "but suspended", "no upgrade": "at its next upgrade", "manual sync": "on a manual sync" }[policy.pauseReason]}`;
 }
-
-type DecidedApplier = Extract<Applier, { readonly decided: true }>;
 
 /** Describes the applier, such as "server-side as team-cd", "by Helm, with force". */
 export function describeApplier({

@@ -18,8 +18,3 @@ export function escapeMarkdown(text: string): string {
     .replace(/@/g, "&#64;")
     .replace(/www\./gi, (match) => `${match.slice(0, 3)}&#46;`);
 }
-
-/** Makes already escaped Markdown bold. */
-export function formatBold(markdown: string): string {
-  return `**${markdown}**`;
-}

@@ -1,11 +1,12 @@
 /** Builds the inline annotation for one line of a manifest: the field's managers, and a note if other managers set it. */
+
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
 import { findAtomicAncestor, isEntryOfApplier } from "../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatList, formatShortValue, pluralize, toSanitizedLine } from "../../shared/ownership/words.ts";
+import { formatList, formatShortValue, pluralize, toSanitizedLine, truncate } from "../../shared/ownership/words.ts";
 import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import { findStoredSecretPath, listFieldOwners } from "./fieldOwners.ts";
 
@@ -51,8 +52,4 @@ function appendLiveValue(ownerPhrase: string, value: Value | undefined): string 
         .replace(/"$/, "")
         .slice(1 - remainingLength)
         .replace(/^.*\//, "/")}`;
-}
-
-function truncate(text: string, maxLength: number): string {
-  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }

@@ -2,9 +2,11 @@
  * Indexes saved live objects (`kubectl get … -o yaml --show-managed-fields`, also JSON and Lists) by name. A document is parsed only when
  * it mentions a requested name, and the parsed objects may be garbage-collected later.
  */
+
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { getApiGroup } from "../../shared/schema/kindNames.ts";
 import { getDisplayName } from "./findFiles.ts";
 import { createParsedFileCache, type ParsedFile } from "./parsedFiles.ts";
 import type { UnreadableFileHandler } from "./regularFile.ts";
@@ -141,8 +143,4 @@ function pickBestSavedObject(candidates: Iterable<SavedObjectCandidate>, query: 
     ? newestFirst
     : newestFirst.filter(({ namespace }) => namespace === wantedNamespace || namespace === undefined);
   return namespaceMatches.find((candidate) => candidate.apiVersion === query.apiVersion) ?? namespaceMatches[0];
-}
-
-function getApiGroup(apiVersion: string): string {
-  return apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
 }

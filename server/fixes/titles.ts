@@ -3,7 +3,7 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { shortenDifferingValues } from "../../shared/ownership/text/differingText.ts";
-import { formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
+import { formatShortFieldPath, formatShortValue, truncate } from "../../shared/ownership/words.ts";
 
 export const maxTitleLength = 60;
 
@@ -55,8 +55,4 @@ export function addRemarkToTitle(titles: readonly string[], remark: string): str
   const composeTitle = (text: string): string => `${text} (${remark})`;
   const texts = titles.map((title) => (title.endsWith(")") && title.includes(" (") ? title.slice(0, title.lastIndexOf(" (")) : title));
   return fitTextIntoTitle(texts.find((text) => composeTitle(text).length <= maxTitleLength) ?? texts.at(-1) ?? "", composeTitle);
-}
-
-function truncate(text: string, maxLength: number): string {
-  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }

@@ -1,8 +1,9 @@
 /** Provides access to clusters. The cluster client is loaded lazily, and requires the user's consent and a trusted workspace. */
+
 import type { TargetClusterResponse } from "../../shared/messages.ts";
 import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { Settings } from "../../shared/settings.ts";
-import type { Cluster, ClusterTarget, TargetDescription } from "../cluster/ports.ts";
+import type { Cluster, ClusterTarget, ConnectionDetails, TargetDescription } from "../cluster/ports.ts";
 import { getTargetId } from "../documents/targets.ts";
 import type { FolderSettings, SessionOptions } from "../model/session.ts";
 import { connectOffMessage, createConsent, untrustedMessage } from "./consent.ts";
@@ -114,14 +115,6 @@ function describeConnection(server: string, { proxy, checksCertificate, runs, re
     ...(reads.length === 0 ? [] : [`To connect these files are read: ${truncate(reads.join(", "))}`]),
     `Kubeconfig: ${truncate(kubeconfigs.join(", "))}`,
   ];
-}
-
-interface ConnectionDetails {
-  readonly proxy: string | undefined;
-  readonly checksCertificate: boolean;
-  readonly runs: { readonly program: string; readonly args: readonly string[]; readonly env: readonly string[] } | undefined;
-  readonly reads: readonly string[];
-  readonly kubeconfigs: readonly string[];
 }
 
 /** Truncates long text so that it can't push other text off screen, and states how much was cut. */

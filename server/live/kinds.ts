@@ -3,6 +3,7 @@
  * a workspace CRD. Otherwise the schema is deduced and flagged as such.
  * Invariant: built-in kinds never block. The bundled schema is used until the server's arrives, which seldom differs.
  */
+
 import { getResetFields } from "../../shared/apply/resetFields.ts";
 import type { KindInfo } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
@@ -12,6 +13,7 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import type { Cluster, ClusterKind, ClusterTarget, Log } from "../cluster/ports.ts";
 import type { Derived, IncrementalGraph } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
+import { waitAtMost } from "../common/orAborted.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 
 export interface KindSchemaResolver {
@@ -157,7 +159,7 @@ export function createKindSchemaResolver(
       const hasSchema = findBundledKind(apiVersion, kind) !== undefined || clusterKinds.get(key) !== undefined;
       if (hasSchema && isBatch) void fetchKindDeduplicated(key, kindRequest);
       else if (hasSchema) scheduleKindFetch(key, kindRequest);
-      else await waitAtMost(schemaWaitMs, fetchKindDeduplicated(key, kindRequest), signal);
+      else await waitAtMost(schemaWaitMs, signal, fetchKindDeduplicated(key, kindRequest));
     },
     refetchSchemasInUse(isUsed) {
       for (const kindRequest of requestsByKey.values()) {
@@ -177,20 +179,6 @@ export function createKindSchemaResolver(
       for (const cache of [fetchesInFlight, delayedRequests, requestsByKey, clusterKinds]) cache.clear();
     },
   };
-}
-
-/** Resolves when `promise` resolves, the signal aborts, or `timeoutMs` elapses. */
-function waitAtMost(timeoutMs: number, promise: Promise<void>, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const stopWaiting = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener("abort", stopWaiting);
-      resolve();
-    };
-    const timer = setTimeout(stopWaiting, timeoutMs);
-    signal.addEventListener("abort", stopWaiting);
-    void promise.then(stopWaiting);
-  });
 }
 
 function isSameKind(a: ClusterKind, b: ClusterKind): boolean {

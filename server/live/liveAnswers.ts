@@ -1,8 +1,10 @@
 /** Converts cluster responses and saved files into the live state of a snapshot. */
+
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { updateOwnershipHistory } from "../../shared/ownership/fields/ownershipChanges.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { decodeLiveObject, type LiveLookupResult, type LiveObject } from "../../shared/ownership/snapshot.ts";
+import { getUid } from "../../shared/ownership/text/kubectlCommands.ts";
 import type { Settings } from "../../shared/settings.ts";
 import type { ClusterKind, ObjectKey, ObjectReadResult } from "../cluster/ports.ts";
 import { isSameJson } from "../common/graph.ts";
@@ -142,10 +144,6 @@ export function isStale(answer: LiveLookupResult): boolean {
 export function isUnreachable(answer: LiveLookupResult): boolean {
   const state = answer.state === "live" ? answer.stale?.state : answer.state;
   return state === "unreachable" || state === "slow";
-}
-
-function getUid({ object }: LiveObject): string | undefined {
-  return stringAt(object, "metadata", "uid");
 }
 
 function getResourceVersion({ object }: LiveObject): string | undefined {

@@ -2,12 +2,13 @@
  * Runs dry runs, and keeps their results for the lenses, hovers and plans.
  * Invariant: a result is shown only while the text, live object and applier are unchanged.
  */
+
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import type { PlannedDryRun } from "../../shared/messages.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
-import type { Applier, DryRunOutcome, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { DecidedApplier, DryRunOutcome, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { type DryRunVerification, verifyPrediction } from "../../shared/ownership/verification.ts";
 import { describeLiveSource, describeUnknownApplier, getObjectNameWithoutContext } from "../../shared/ownership/words.ts";
 import { getSentObject } from "../../shared/ownership/writes/sentObject.ts";
@@ -208,8 +209,6 @@ async function sendDryRunAndCompare(
   if (answer.state !== "answered") return { problem: answer.message, isUnreachable: answer.state !== "denied" && answer.state !== "off" };
   return { verification: verifyPrediction(snapshot, maskEchoedSecrets(answer.outcome, object)) };
 }
-
-type DecidedApplier = Applier & { readonly decided: true };
 
 /** Returns the reason why no dry run can be sent and compared with the prediction, or undefined if one can. */
 function explainWhyNoDryRun({ applier, live, object, document, definesKind }: Snapshot): string | undefined {

@@ -197,3 +197,13 @@ export function sliceLocatedText(locatedString: LocatedValue, start: number, end
     text: range === undefined ? locateGeneratedText(locatedString) : { ...locatedString.text, isText: true, toFileRange: () => range },
   };
 }
+
+/** Parses a file's YAML documents. Returns none if it is invalid, as it may be during typing or before its variables are substituted. */
+export function parseDocumentsIfValid(file: string, text: string): readonly LocatedValue[] {
+  try {
+    return parseLocatedDocuments(text, locateWholeFile(file, text));
+  } catch (error) {
+    if (error instanceof RenderError) return [];
+    throw error;
+  }
+}

@@ -2,10 +2,10 @@
  * Applies a text edit to the last rendering, to give immediate results until the next render finishes.
  * Invariant: nothing is guessed. An edit outside rendered values only shifts the source ranges after it.
  */
-import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
+import { isCollection, isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { locateWholeFile, parseLocatedDocuments } from "./locatedValues.ts";
-import { appendToPointer, type FieldSource, RenderError, type RenderedObject, type Rendering } from "./model.ts";
+import { parseDocumentsIfValid } from "./locatedValues.ts";
+import { appendToPointer, type FieldSource, type RenderedObject, type Rendering } from "./model.ts";
 
 /** Updates a rendering for the new text of one input file. */
 export function applyEditToRendering(rendering: Rendering, file: string, text: string): Rendering {
@@ -102,13 +102,8 @@ function computeEditedValue(text: string, { value: { start, end }, around, isTex
 function parseScalar(yamlText: string): Value | undefined {
   // A block scalar can't be parsed without its indentation context.
   if (/^[|>]/.test(yamlText)) return undefined;
-  try {
-    const [document] = parseLocatedDocuments(yamlText, locateWholeFile("", yamlText));
-    return document === undefined || isMap(document.value) || isList(document.value) ? undefined : document.value;
-  } catch (error) {
-    if (error instanceof RenderError) return undefined;
-    throw error;
-  }
+  const [document] = parseDocumentsIfValid("", yamlText);
+  return isCollection(document?.value) ? undefined : document?.value;
 }
 
 /** Replaces the values at the given JSON pointers and shares the unchanged subtrees. */

@@ -2,7 +2,7 @@
  * Builds the lower levels of the Field Ownership tree view: an object's field managers and the fields that each owns, whether or not the
  * source files set them.
  */
-import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
+import { lastAppliedPath } from "../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { equalPaths, field, fieldPath, isAtOrBelow, serializePath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
@@ -17,7 +17,6 @@ import type { Plan, PlannedObject } from "../model/plan.ts";
 import { makeIdsUnique, toFileLocation } from "./identity.ts";
 
 const maxFieldsPerManager = 500;
-const lastAppliedPath = fieldPath("metadata", "annotations", lastAppliedAnnotation);
 
 export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, target: PreviewTarget): readonly OwnershipTreeNode[] {
   const { states, applier } = plannedObject;

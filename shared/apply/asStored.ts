@@ -64,7 +64,7 @@ function mapValues(value: ValueMap, transform: (child: Value, key: string) => Va
   return changedMap ?? value;
 }
 
-const quantityTypeName = "io.k8s.apimachinery.pkg.api.resource.Quantity";
+export const quantityTypeName = "io.k8s.apimachinery.pkg.api.resource.Quantity";
 
 function normalizeValue(value: Value, live: Value | undefined, ref: TypeRef, context: NormalizationContext): Value {
   if (value === live) return value;

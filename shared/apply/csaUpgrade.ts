@@ -6,10 +6,8 @@
  */
 import { printFieldsV1, readFieldsV1FromValue } from "../fieldpath/fieldsV1.ts";
 import { parseJson } from "../fieldpath/json.ts";
-import type { FieldPath } from "../fieldpath/pathElement.ts";
-import { emptySet, type FieldSet, has, union } from "../fieldpath/set.ts";
+import { emptySet, type FieldSet, union } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
-import type { ManagedFieldsEntry } from "./model.ts";
 
 export interface CsaUpgradeOptions {
   /** The managers whose Update entries are migrated, in order. */
@@ -41,15 +39,6 @@ export function upgradeManagedFields(
     upgradedEntries = entriesWithApply.map((entry) => (entry === applyEntry ? mergedEntry : entry)).filter((entry) => !isUpdate(entry));
   }
   return { entries: upgradedEntries };
-}
-
-/** Finds the managedFields entries with this operation that own all of the paths. */
-export function findEntriesOwningAllPaths(
-  entries: readonly ManagedFieldsEntry[],
-  operation: "Apply" | "Update",
-  paths: readonly FieldPath[],
-): readonly ManagedFieldsEntry[] {
-  return entries.filter((entry) => entry.operation === operation && paths.every((path) => has(entry.fields, path)));
 }
 
 function roundTripManagedFields(list: Value | undefined): readonly ValueMap[] | undefined {

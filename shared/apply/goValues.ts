@@ -84,9 +84,9 @@ function createTimeValidator(fractionPart: readonly [string, RegExp]): (value: V
   };
 }
 
-function getGoJsonTypeName(value: Value): string {
+export function getGoJsonTypeName(value: Value): string {
   if (typeof value === "boolean") return "bool";
-  return typeof value === "object" ? (Array.isArray(value) ? "array" : "object") : "number";
+  return typeof value === "object" ? (Array.isArray(value) ? "array" : "object") : typeof value === "string" ? "string" : "number";
 }
 
 const dateTimeLayoutParts: readonly (readonly [string, RegExp])[] = [

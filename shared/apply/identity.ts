@@ -4,7 +4,9 @@
  * that string.
  * Counterpart in Go: managedfields `BuildManagerIdentifier`.
  */
+
 import { printJsonString } from "../fieldpath/json.ts";
+import { getApiGroup } from "../schema/kindNames.ts";
 import type { ManagerIdentity } from "./model.ts";
 
 /** The JSON key under which the API server tracks a manager. Apply entries omit the API version. */
@@ -26,9 +28,4 @@ function printJsonMember(key: string, value: string): string {
 /** Whether a managedFields entry belongs to the API group of `apiVersion`. */
 export function isInSameApiGroup(entry: ManagerIdentity, apiVersion: string): boolean {
   return getApiGroup(entry.apiVersion) === getApiGroup(apiVersion);
-}
-
-/** Returns the API group of an apiVersion, or "" for the core group. */
-function getApiGroup(apiVersion: string): string {
-  return apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
 }

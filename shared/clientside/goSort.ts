@@ -1,3 +1,5 @@
+import { binarySearch } from "../fieldpath/collections.ts";
+
 /**
  * Exact reimplementations of Go's two sort algorithms. With an inconsistent comparator the result depends on the algorithm: kubectl sorts
  * lists with duplicate merge keys, and the server sorts partially ordered lists.
@@ -189,17 +191,6 @@ function mergeAdjacentRanges<T>(items: T[], from: number, middle: number, to: nu
   if (start < middle && middle < end) swapAdjacentRanges(items, start, middle, end);
   if (from < start && start < midpoint) mergeAdjacentRanges(items, from, start, midpoint, less);
   if (midpoint < end && end < to) mergeAdjacentRanges(items, midpoint, end, to, less);
-}
-
-/** Binary search for the first index at which a monotonic predicate holds. */
-function binarySearch(from: number, to: number, predicate: (index: number) => boolean): number {
-  let [low, high] = [from, to];
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if (predicate(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }
 
 /** Swaps the ranges [from, middle) and [middle, to) in place. */

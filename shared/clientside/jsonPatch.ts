@@ -3,6 +3,7 @@
  * Invariant: accepts what the server accepts, even beyond the RFC: `-1` is the last item, and replacing a missing key adds it.
  * Counterpart in Go: json-patch patch.go, apiserver's patch handler.
  */
+import { getGoJsonTypeName } from "../apply/goValues.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { printJson, utf8Length } from "../fieldpath/json.ts";
 import { isList, isMap, maxNestingDepth, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
@@ -181,7 +182,7 @@ function exceedsMaxNestingDepth(value: Value): boolean {
 
 /** Go's error message if the patch cannot be decoded as a list of operations. */
 function findPatchDecodeError(patch: Value): string | undefined {
-  const describeMismatch = (value: Value, type: string): string => `${getJsonTypeName(value)} into Go ${type}`;
+  const describeMismatch = (value: Value, type: string): string => `${getGoJsonTypeName(value)} into Go ${type}`;
   if (!isList(patch)) return patch === null ? undefined : describeMismatch(patch, "value of type []handlers.jsonPatchOp");
   for (const operation of patch) {
     if (operation === null) continue;
@@ -192,10 +193,4 @@ function findPatchDecodeError(patch: Value): string | undefined {
     }
   }
   return undefined;
-}
-
-function getJsonTypeName(value: Value): string {
-  if (isMap(value)) return "object";
-  if (isList(value)) return "array";
-  return typeof value === "boolean" ? "bool" : typeof value === "string" ? "string" : "number";
 }

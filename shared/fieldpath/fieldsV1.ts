@@ -5,7 +5,7 @@
  * Counterpart in Go: fieldpath `Set.FromJSON`, `Set.ToJSON` (serialize.go).
  */
 import { printJsonString } from "./json.ts";
-import { JsonError, JsonReader } from "./jsonReader.ts";
+import { JsonError } from "./jsonReader.ts";
 import { comparePathElements, type PathElement, parsePathElement, serializePathElement } from "./pathElement.ts";
 import { emptySet, type FieldSet } from "./set.ts";
 import { FieldSetBuilder } from "./setBuilder.ts";
@@ -20,21 +20,14 @@ export interface FieldsV1ParseResult {
 /** Interns path elements by their text. Names and keys recur, so sharing them saves memory and time. */
 export type PathElementCache = Map<string, PathElement>;
 
-/** Parses FieldsV1 JSON text into a field set. */
-export function parseFieldsV1(text: string): FieldsV1ParseResult {
-  return catchJsonError(() => {
-    const reader = new JsonReader(text, "float");
-    const set = reader.skipNullOrEmptyObject()
-      ? emptySet
-      : parseFieldsV1Node(reader, { elementsByText: new Map(), lastSubtreeByElement: new Map() }, 0).set;
-    reader.expectEnd();
-    return set;
-  });
-}
-
 /** Reads FieldsV1 that was decoded from JSON or YAML together with its object. */
 export function readFieldsV1FromValue(value: Value, elementCache: PathElementCache = new Map()): FieldsV1ParseResult {
-  return catchJsonError(() => decodeFieldsV1Node(value, 0, elementCache).set);
+  try {
+    return { set: decodeFieldsV1Node(value, 0, elementCache).set };
+  } catch (error) {
+    if (error instanceof JsonError) return { set: emptySet, problem: error.message };
+    throw error;
+  }
 }
 
 /** Prints a field set as canonical FieldsV1 JSON. */
@@ -50,36 +43,6 @@ interface FieldsV1Node {
 /** A FieldsV1 node that is itself in the set and has no recognized children. */
 const leafNode: FieldsV1Node = { set: emptySet, isMember: true };
 
-/** Caches for one parse. */
-interface FieldsV1ParseCache {
-  readonly elementsByText: PathElementCache;
-  /** The last subtree parsed below each element. List items often have identical text, so it can be reused. */
-  readonly lastSubtreeByElement: Map<PathElement, { readonly text: string; readonly depth: number; readonly node: FieldsV1Node }>;
-}
-
-function parseFieldsV1Node(reader: JsonReader, cache: FieldsV1ParseCache, depth: number): FieldsV1Node {
-  const builder = new FieldSetBuilder();
-  let isMember = false;
-  for (let key = reader.readFirstKey(); key !== undefined; key = reader.readNextKey()) {
-    const element = cache.elementsByText.get(key) ?? parseAndCacheElement(key, cache.elementsByText);
-    if (element === undefined) reader.readValue();
-    else addNodeToFieldSet(builder, element, parseChildNode(reader, element, cache, depth + 1));
-    if (key === ".") isMember = true;
-  }
-  return toFieldsV1Node(builder.build(), isMember);
-}
-
-function parseChildNode(reader: JsonReader, element: PathElement, cache: FieldsV1ParseCache, depth: number): FieldsV1Node {
-  if (reader.skipNullOrEmptyObject()) return leafNode;
-  const lastSubtree = cache.lastSubtreeByElement.get(element);
-  // Reuse the cached subtree only if it was parsed at least this deep: at a greater depth, the same text could exceed the nesting limit.
-  if (lastSubtree !== undefined && depth <= lastSubtree.depth && reader.skipIfNext(lastSubtree.text)) return lastSubtree.node;
-  const start = reader.place;
-  const node = parseFieldsV1Node(reader, cache, depth);
-  cache.lastSubtreeByElement.set(element, { text: reader.textSince(start), depth, node });
-  return node;
-}
-
 function decodeFieldsV1Node(value: Value, depth: number, elementCache: PathElementCache): FieldsV1Node {
   if (value === null) return leafNode;
   if (!isMap(value)) throw new JsonError("expected an object or null");
@@ -89,18 +52,13 @@ function decodeFieldsV1Node(value: Value, depth: number, elementCache: PathEleme
   let isMember = false;
   for (const [key, childValue] of value) {
     const element = elementCache.get(key) ?? parseAndCacheElement(key, elementCache);
-    if (element !== undefined) addNodeToFieldSet(builder, element, decodeFieldsV1Node(childValue, depth + 1, elementCache));
     if (key === ".") isMember = true;
+    if (element === undefined) continue;
+    const child = decodeFieldsV1Node(childValue, depth + 1, elementCache);
+    if (child.isMember) builder.addMember(element);
+    builder.addChild(element, child.set);
   }
-  return toFieldsV1Node(builder.build(), isMember);
-}
-
-function addNodeToFieldSet(builder: FieldSetBuilder, element: PathElement, { set, isMember }: FieldsV1Node): void {
-  if (isMember) builder.addMember(element);
-  builder.addChild(element, set);
-}
-
-function toFieldsV1Node(set: FieldSet, isMember: boolean): FieldsV1Node {
+  const set = builder.build();
   return set === emptySet ? leafNode : { set, isMember };
 }
 
@@ -111,15 +69,6 @@ function parseAndCacheElement(text: string, elementCache: PathElementCache): Pat
   if (problem !== undefined) throw new JsonError(problem);
   if (element !== undefined) elementCache.set(text, element);
   return element;
-}
-
-function catchJsonError(readFieldSet: () => FieldSet): FieldsV1ParseResult {
-  try {
-    return { set: readFieldSet() };
-  } catch (error) {
-    if (error instanceof JsonError) return { set: emptySet, problem: error.message };
-    throw error;
-  }
 }
 
 /** Prints a set's members and children as FieldsV1 entries, interleaved in path element order. */

@@ -1,5 +1,5 @@
 /**
- * A strict JSON pull parser. It lets FieldsV1, in which a repeated key is meaningful, be read directly from text.
+ * A strict JSON pull parser. It can skip a value unparsed, and read an object key by key, so that a repeated key is not lost.
  * Invariant: the parser throws only JsonError, which every public function of the fieldpath module returns as a problem.
  * Counterpart in Go: json-iterator, with which structured-merge-diff reads FieldsV1; encoding/json for everything else.
  */
@@ -126,30 +126,9 @@ export class JsonReader {
     return this.#advanceToNextEntry(0x7d) ? this.#readKey() : undefined;
   }
 
-  /** Consumes `null` or `{}` if it comes next. */
-  skipNullOrEmptyObject(): boolean {
-    const nextCharCode = this.#peekCharCode();
-    if (nextCharCode === 0x6e) this.#expectKeyword("null");
-    else if (nextCharCode === 0x7b && this.#depth < maxNestingDepth && this.#text.charCodeAt(this.#offset + 1) === 0x7d) this.#offset += 2;
-    else return false;
-    return true;
-  }
-
-  /** The reader's current offset in the JSON text. */
-  get place(): number {
-    return this.#offset;
-  }
-
-  /** The text that was read since an offset. */
-  textSince(startOffset: number): string {
-    return this.#text.slice(startOffset, this.#offset);
-  }
-
-  /** Consumes `text`, a previously parsed value, if it comes next. */
-  skipIfNext(text: string): boolean {
-    if (!this.#text.startsWith(text, this.#offset)) return false;
-    this.#offset += text.length;
-    return true;
+  /** Consumes `null` if it comes next. */
+  skipNull(): boolean {
+    return this.#peekCharCode() === 0x6e && this.readValue() === null;
   }
 
   /** Throws unless only whitespace remains in the input. */

@@ -152,7 +152,7 @@ function parseJsonElement(
 /** Reads the merge keys of a `k:` element. A repeated key name keeps both of its values, as in Go. */
 function readMergeKeys(reader: JsonReader): readonly MergeKeyField[] {
   const keys: MergeKeyField[] = [];
-  if (reader.skipNullOrEmptyObject()) return keys;
+  if (reader.skipNull()) return keys;
   for (let name = reader.readFirstKey(); name !== undefined; name = reader.readNextKey()) keys.push({ name, value: reader.readValue() });
   return sortMergeKeys(keys);
 }

@@ -163,5 +163,5 @@ function withChildSet(child: FieldSetChild, set: FieldSet): FieldSetChild | unde
   return isEmpty(set) ? undefined : { element: child.element, set };
 }
 
-const getMemberElement = (element: PathElement): PathElement => element;
-const getChildElement = (child: FieldSetChild): PathElement => child.element;
+export const getMemberElement = (element: PathElement): PathElement => element;
+export const getChildElement = (child: FieldSetChild): PathElement => child.element;

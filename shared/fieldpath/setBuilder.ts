@@ -4,8 +4,9 @@
  * element (0 and −0 are equal but print differently) and the last subtree.
  * Counterpart in Go: fieldpath `PathElementSet.Insert`, `SetNodeMap.Descend`.
  */
+
 import { comparePathElements, type PathElement } from "./pathElement.ts";
-import { emptySet, type FieldSet, type FieldSetChild, isEmpty } from "./set.ts";
+import { emptySet, type FieldSet, type FieldSetChild, getChildElement, getMemberElement, isEmpty } from "./set.ts";
 
 export class FieldSetBuilder {
   readonly #members: PathElement[] = [];
@@ -38,8 +39,6 @@ export class FieldSetBuilder {
   }
 }
 
-const getMemberElement = (element: PathElement): PathElement => element;
-const getChildElement = (child: FieldSetChild): PathElement => child.element;
 const keepLaterSubset = ({ element }: FieldSetChild, { set }: FieldSetChild): FieldSetChild => ({ element, set });
 
 /** Sorts items by path element, combining those with equal elements through `mergeDuplicates`. */

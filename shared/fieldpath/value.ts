@@ -68,3 +68,18 @@ export function listScalars(value: Value | undefined): readonly (string | number
 export function asMap(value: Value): ValueMap {
   return isMap(value) ? value : new Map();
 }
+
+/** Merges maps recursively. Any other value of `override` wins, even null. */
+export function mergeValues(base: Value | undefined, override: Value): Value {
+  if (!isMap(base) || !isMap(override)) return override;
+  return new Map([...base, ...[...override].map(([key, value]) => [key, mergeValues(base.get(key), value)] as const)]);
+}
+
+export function isCollection(value: Value | undefined): value is ValueMap | ValueList {
+  return isMap(value) || isList(value);
+}
+
+/** Whether a Go template takes the value for true. */
+export function isTruthy(value: Value | undefined): boolean {
+  return isMap(value) ? value.size > 0 : isList(value) ? value.length > 0 : Boolean(value);
+}

@@ -1,3 +1,4 @@
+import { binarySearch } from "../fieldpath/collections.ts";
 /**
  * A zero-based line and column. Columns count UTF-16 code units, as in JavaScript and LSP. Lines end with LF, CRLF or a lone CR. Offsets
  * outside the text are clamped.
@@ -28,7 +29,7 @@ export function createLineIndex(text: string): LineIndex {
     lineCount: lineStartOffsets.length,
     positionAt: (offset) => {
       const clampedOffset = Math.min(Math.max(offset, 0), text.length);
-      const line = findLineAtOffset(lineStartOffsets, clampedOffset);
+      const line = binarySearch(1, lineStartOffsets.length, (index) => (lineStartOffsets[index] ?? 0) > clampedOffset) - 1;
       return { line, column: clampedOffset - (lineStartOffsets[line] ?? 0) };
     },
     offsetAt: ({ line, column }) => {
@@ -66,15 +67,4 @@ function findLineStarts(text: string): number[] {
     if (isLineBreak(charCode)) starts.push(offset + 1);
   }
   return starts;
-}
-
-function findLineAtOffset(lineStartOffsets: readonly number[], offset: number): number {
-  let low = 0;
-  let high = lineStartOffsets.length - 1;
-  while (low < high) {
-    const middle = (low + high + 1) >> 1;
-    if ((lineStartOffsets[middle] ?? 0) <= offset) low = middle;
-    else high = middle - 1;
-  }
-  return low;
 }

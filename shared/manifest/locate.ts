@@ -3,6 +3,7 @@
  * sets it. Later map entries win, and merged entries count at the position of the `<<`.
  * Invariant: results depend only on the text and the schema.
  */
+import { groupByKey } from "../fieldpath/collections.ts";
 import { printJson } from "../fieldpath/json.ts";
 import { comparePathElements, equalPaths, type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
 import type { ValueList } from "../fieldpath/value.ts";
@@ -221,16 +222,6 @@ function findListItems(list: ListNode, element: PathElement, type: SchemaType | 
 function toLookupKey(element: PathElement): string {
   if (element.kind === "key") return element.keys.map(({ name, value }) => `${name}=${printJson(value)}`).join();
   return element.kind === "value" ? printJson(element.value) : String(element.kind === "field" ? element.name : element.index);
-}
-
-function groupByKey<T>(items: readonly T[], getKey: (item: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(getKey(item));
-    if (group === undefined) groups.set(getKey(item), [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 /** Map entries by key. Null if the map has a merge key (`<<`), because its own entries are then incomplete. */

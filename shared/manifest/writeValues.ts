@@ -4,6 +4,7 @@
  * masked value of a Secret is never written.
  */
 
+import { groupByKey } from "../fieldpath/collections.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { printJson, printJsonString } from "../fieldpath/json.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
@@ -230,15 +231,9 @@ function reuseOrPrintItemTexts(
   getText: (entry: CollectionEntry) => string,
   printNewItem: (item: Value) => string,
 ): readonly string[] {
-  const unusedEntriesByJson = new Map<string, CollectionEntry[]>();
-  for (const [index, entry] of list.entries.entries()) {
-    const itemJson = printJson(list.value?.[index] ?? null);
-    const equalEntries = unusedEntriesByJson.get(itemJson);
-    if (equalEntries === undefined) unusedEntriesByJson.set(itemJson, [entry]);
-    else equalEntries.push(entry);
-  }
+  const unusedIndexesByJson = groupByKey([...list.entries.keys()], (index) => printJson(list.value?.[index] ?? null));
   return items.map((item) => {
-    const existingEntry = unusedEntriesByJson.get(printJson(item))?.shift();
+    const existingEntry = list.entries[unusedIndexesByJson.get(printJson(item))?.shift() ?? -1];
     return existingEntry === undefined ? printNewItem(item) : getText(existingEntry);
   });
 }

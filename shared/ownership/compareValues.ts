@@ -3,6 +3,7 @@
  * between equivalent values.
  * Invariant: when unsure, `findNotationDifferences` treats values as different and `findFirstDifference` as equal, so neither causes a false finding.
  */
+import { quantityTypeName } from "../apply/asStored.ts";
 import { compareQuantities, isSameQuantity } from "../apply/quantity.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
@@ -235,8 +236,6 @@ function areSameScalars(sent: Value, live: Value, type: SchemaType): boolean {
   const sentNanos = parseDuration(sentText);
   return sentNanos !== undefined && sentNanos === parseDuration(liveText);
 }
-
-const quantityTypeName = "io.k8s.apimachinery.pkg.api.resource.Quantity";
 
 /** Whether a quantity becomes the live one when the server rounds it up to thousandths, as it does in resource lists. */
 function quantityRoundsUpTo(sent: string, live: string): boolean {

@@ -89,8 +89,11 @@ export const fluxManager = "kustomize-controller";
 export const argoManager = "argocd-controller";
 /** The name under which Argo CD replaces an object, and writes a role or binding just before it applies it. */
 export const argoDefaultManager = "argocd-application-controller";
-/** Writes an ApplicationSet back through its Go type whenever a webhook has asked for a refresh. */
-export const argoSetManager = "argocd-applicationset-controller";
+
+/** Whether an entry is the ApplicationSet controller's, which writes a set back through its Go type whenever a webhook asks for a refresh. */
+export function isSetWriteBack({ manager, subresource }: ManagerIdentity): boolean {
+  return manager === "argocd-applicationset-controller" && subresource === "";
+}
 
 /** The field manager of `kubectl apply` without `--server-side`. */
 export const kubectlClientSideManager = "kubectl-client-side-apply";

@@ -4,6 +4,7 @@
  * Invariant: each step is predicted like any other apply. If one cannot be, there is no prediction at all.
  * Counterparts in Go: the code around the apply in kubectl's `apply --server-side`, Helm 4, Flux's library and Argo CD's sync.
  */
+
 import { upgradeManagedFields } from "../apply/csaUpgrade.ts";
 import { serializeManagerIdentity } from "../apply/identity.ts";
 import { kubectlManager, lastAppliedAnnotation, lastAppliedPath } from "../apply/lastApplied.ts";
@@ -28,12 +29,10 @@ import { getFinalApplyOutcome, listRefusedFields } from "./outcome.ts";
 import { computeAppliedLeafFields, readLastAppliedObject } from "./owners.ts";
 import { type FieldConflict, predict } from "./predict.ts";
 import { mergeStringDataIntoData } from "./secrets.ts";
-import type { Applier, LiveLookupResult, LiveObject, Snapshot } from "./snapshot.ts";
+import type { DecidedApplier, LiveLookupResult, LiveObject, Snapshot } from "./snapshot.ts";
 import { formatFieldPaths } from "./text/groupByAncestor.ts";
 import { describeStaleness, describeUnknownApplier } from "./words.ts";
 import { withDefaults } from "./writes/defaults.ts";
-
-type DecidedApplier = Applier & { readonly decided: true };
 
 /** The effect of the migration on one object. */
 export interface ServerSideMigration {

@@ -14,14 +14,7 @@ import { isEntryOfApplier } from "./owners.ts";
 import { readMaskedByteLength } from "./secrets.ts";
 import type { LiveLookupResult, LiveSource, Snapshot } from "./snapshot.ts";
 
-/** An object's display name, "Deployment shop/web". An assumed namespace or context is shown with its source. */
-export function getObjectDisplayName(snapshot: Pick<Snapshot, "object" | "live" | "kind">): string {
-  const source = getClusterSource(snapshot);
-  const name = getObjectNameWithoutContext(snapshot);
-  return source?.contextAssumed && !(snapshot.kind.namespaced && source.namespaceAssumed) ? `${name} in context ${source.context}` : name;
-}
-
-/** Like `getObjectDisplayName`, for messages that already name the context. */
+/** An object's display name, "Deployment shop/web", for messages that name the context. An assumed namespace is shown with its source. */
 export function getObjectNameWithoutContext({ object, live, kind }: Pick<Snapshot, "object" | "live" | "kind">): string {
   const name = object.name ?? object.generateName ?? "";
   const source = getClusterSource({ live });
@@ -235,4 +228,8 @@ export function findMostCommonString(texts: readonly string[]): { readonly text:
 
 export function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+export function truncate(text: string, maxLength: number): string {
+  return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }

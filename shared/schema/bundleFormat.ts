@@ -1,9 +1,9 @@
 /**
  * The compact encoding of the bundled schemas of built-in kinds.
- * Invariant: `decodeAtom(encodeAtom(atom))` is the same atom. Types are numbers, and only a kind that is asked for is decoded.
+ * `scripts/encodeSchema.ts` writes it. Types are numbers, and only a kind that is asked for is decoded.
  * No counterpart in Go: a format of our own.
  */
-import { parseJson, printJson } from "../fieldpath/json.ts";
+import { parseJson } from "../fieldpath/json.ts";
 import type { Value, ValueMap } from "../fieldpath/value.ts";
 import { deducedTypeRef, untypedAtomicTypeRef } from "./deduced.ts";
 import type { Atom, MapType, PatchMeta, StructField, TypeRef } from "./model.ts";
@@ -59,21 +59,6 @@ export function decodeAtom(encoded: EncodedTypeDefinition, typeNames: readonly s
   };
 }
 
-/** Encodes one type. `getTypeIndex` returns a named type's index in the bundle. */
-export function encodeAtom(atom: Atom, getTypeIndex: (name: string) => number): EncodedTypeDefinition {
-  const { scalar, list, map } = atom;
-  const element = list && encodeRef(list.element, getTypeIndex);
-  return {
-    ...(scalar !== undefined && { s: scalar.charAt(0) }),
-    ...(list !== undefined && element !== undefined && { l: list.relationship === "atomic" ? [element] : [element, list.keys] }),
-    ...(map !== undefined && {
-      m: Object.fromEntries([...map.fields].map(([name, field]) => [name, encodeField(field, getTypeIndex)])),
-      ...(map.element !== undefined && { e: encodeRef(map.element, getTypeIndex) }),
-      ...(map.relationship === "atomic" && { a: 1 as const }),
-    }),
-  };
-}
-
 const scalarTypesByLetter: Readonly<Record<string, NonNullable<Atom["scalar"]>>> = {
   n: "numeric",
   s: "string",
@@ -119,43 +104,13 @@ function decodeRef(ref: EncodedTypeRef, typeNames: readonly string[]): TypeRef {
   return "as" in ref ? { ...baseRef, relationship: ref.as } : { ...baseRef, bounds: parseJson(ref.in).value as ValueMap };
 }
 
-function encodeRef(ref: TypeRef, getTypeIndex: (name: string) => number): EncodedTypeRef {
-  if (ref.bounds !== undefined) {
-    const { bounds, ...refWithoutBounds } = ref;
-    return { of: encodeRef(refWithoutBounds, getTypeIndex), in: printJson(bounds) };
-  }
-  if (ref.relationship !== undefined) {
-    const { relationship, ...refWithoutRelationship } = ref;
-    return { of: encodeRef(refWithoutRelationship, getTypeIndex), as: relationship };
-  }
-  if (ref.named === deducedTypeRef.named) return "d";
-  if (ref.named === untypedAtomicTypeRef.named) return "a";
-  if (ref.named !== undefined) return getTypeIndex(ref.named);
-  const encodedAtom = encodeAtom(ref.inlined ?? {}, getTypeIndex);
-  return encodedAtom.s !== undefined && encodedAtom.l === undefined && encodedAtom.m === undefined ? encodedAtom.s : encodedAtom;
-}
-
-function encodeField(field: StructField, getTypeIndex: (name: string) => number): EncodedField {
-  const type = encodeRef(field.type, getTypeIndex);
-  const defaultJson = field.default === undefined ? "" : printJson(field.default);
-  const patchText = encodePatchMeta(field.patch);
-  if (patchText !== encodePatchMeta(getImpliedPatchMeta(field.type)))
-    return [type, defaultJson, field.required === true ? 1 : 0, patchText];
-  if (field.required === true) return [type, defaultJson, 1];
-  return defaultJson === "" ? type : [type, defaultJson];
-}
-
 /**
  * The strategic merge patch metadata that a type implies: most associative lists are also merged by strategic merge patches, with their
  * first key as the merge key.
  */
-function getImpliedPatchMeta({ inlined }: TypeRef): PatchMeta | undefined {
+export function getImpliedPatchMeta({ inlined }: TypeRef): PatchMeta | undefined {
   const list = inlined?.list;
   return list?.relationship === "associative" ? { strategy: "merge", mergeKey: list.keys[0] ?? "" } : undefined;
-}
-
-function encodePatchMeta(patch: PatchMeta | undefined): string {
-  return patch === undefined ? "" : `${patch.strategy} ${patch.mergeKey}`;
 }
 
 function decodePatchMeta(text: string): PatchMeta | undefined {

@@ -94,6 +94,6 @@ function* listReferencedTypeNames(ref: TypeRef): Generator<string, void, undefin
 }
 
 /** Looks up an own property, ignoring inherited ones. */
-function getOwnProperty<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
+export function getOwnProperty<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
   return Object.hasOwn(record, key) ? record[key] : undefined;
 }

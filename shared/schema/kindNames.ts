@@ -60,3 +60,8 @@ const shortNamesByResource: ReadonlyMap<string, readonly string[]> = new Map([
   ["statefulsets", ["sts"]],
   ["storageclasses", ["sc"]],
 ]);
+
+/** Returns the API group of an apiVersion, or "" for the core group. */
+export function getApiGroup(apiVersion: string): string {
+  return apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
+}

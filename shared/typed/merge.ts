@@ -10,28 +10,9 @@ import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { findValueTypeForKey, resolveTypeRef, type ScalarListOrMapType, selectTypeMatchingValue } from "../schema/resolve.ts";
 import { identifyListItems, isUnidentifiableItem } from "./listItem.ts";
-import type { ValidationProblem } from "./problem.ts";
 import { mayHoldUnmergeableList } from "./unmergeable.ts";
-import { validate } from "./validate.ts";
 
-/**
- * Validates both values leniently, then merges them. Duplicate items in a merged list of the configuration are an error, except inside a
- * list item, where Go swallows the error and drops the list.
- */
-export function merge(
-  live: Value,
-  config: Value,
-  type: SchemaType,
-): { readonly value: Value; readonly problems: readonly ValidationProblem[] } {
-  const problems = [live, config].flatMap((value) => validate(value, type, { allowDuplicates: true }));
-  if (problems.length > 0) return { value: live, problems };
-  const walker = new MergingWalker(type);
-  const value = walker.mergeValue(live, config, type.type) ?? null;
-  if (walker.hasUnmergeableList) return { value: live, problems: [{ path: [], message: "holds a list whose items cannot be told apart" }] };
-  return walker.hasDuplicateItem ? { value: live, problems: validate(config, type, { allowDuplicates: false }) } : { value, problems: [] };
-}
-
-/** Like `merge`, for validated values. Unmergeable content stays in the result for the comparison to detect. */
+/** Unmergeable content stays in the result for the comparison to detect. */
 export function mergeValidatedValues(live: Value, config: Value, type: SchemaType): Value {
   return new MergingWalker(type).mergeValue(live, config, type.type) ?? null;
 }
@@ -41,11 +22,11 @@ type OptionalValue = Value | undefined;
 const emptyMap: ValueMap = new Map();
 const emptyList: ValueList = [];
 
-class MergingWalker {
+export class MergingWalker {
   /** Whether a list in the configuration had a duplicate item. */
-  hasDuplicateItem = false;
+  hasDuplicateItem: boolean = false;
   /** Whether a non-empty, unmergeable list was found. */
-  hasUnmergeableList = false;
+  hasUnmergeableList: boolean = false;
   /** The list item nesting depth. Inside an item, Go swallows errors and drops the failing value. */
   #listItemDepth = 0;
   readonly #schema: Schema;

@@ -11,14 +11,6 @@ import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { findValueTypeForKey, resolveTypeRef, selectTypeMatchingValue } from "../schema/resolve.ts";
 import { identifyListItems, isUnidentifiableItem } from "./listItem.ts";
-import type { ValidationProblem } from "./problem.ts";
-import { validate } from "./validate.ts";
-
-/** A value's field set, or its validation problems. Duplicate list keys are allowed, as in a live object. */
-export function toFieldSet(value: Value, type: SchemaType): { readonly set: FieldSet; readonly problems: readonly ValidationProblem[] } {
-  const problems = validate(value, type, { allowDuplicates: true });
-  return { set: problems.length > 0 ? emptySet : computeFieldSet(value, type), problems };
-}
 
 /** Like `toFieldSet`, but skips validation, for a value that is known to be valid for its type. */
 export function computeFieldSet(value: Value, { schema, type }: SchemaType): FieldSet {

@@ -11,13 +11,14 @@ import { predictApply } from "../../shared/apply/predictApply.ts";
 import type { PatchResult } from "../../shared/clientside/patching.ts";
 import { applyStrategicPatch } from "../../shared/clientside/strategicApply.ts";
 import { createStrategicPatch } from "../../shared/clientside/strategicDiff.ts";
-import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
+import { printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { difference, emptySet, union } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { compare } from "../../shared/typed/compare.ts";
 import { mergeValidatedValues } from "../../shared/typed/merge.ts";
 import { computeFieldSet } from "../../shared/typed/toFieldSet.ts";
+import { parseFieldsV1 } from "../support/fieldsV1.ts";
 import { percentile, printTable, type Row, writeJson } from "./figures.ts";
 import { dimensions, generatedInput, type Input, recordedInput } from "./inputs.ts";
 

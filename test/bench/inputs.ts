@@ -5,8 +5,8 @@ import { gunzipSync } from "node:zlib";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { isList, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { schemaFromDefinitions } from "../../shared/schema/fromOpenApi.ts";
-import { schemaFromSmd } from "../../shared/schema/fromSmd.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
+import { schemaFromSmd } from "../support/smdSchema.ts";
 
 /** `names[i]` applied `managers[i]`; `names[0]` applies `config` without force. */
 export interface Input {

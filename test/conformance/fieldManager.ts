@@ -8,9 +8,9 @@ import type { ApplyOutcome, ManagedFieldsEntry, ObjectWithManagedFields } from "
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
 import { compareUtf8Strings } from "../../shared/fieldpath/compare.ts";
-import { parseFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { schemaFromDefinitions, toKindKey } from "../../shared/schema/fromOpenApi.ts";
+import { parseFieldsV1 } from "../support/fieldsV1.ts";
 
 /** The chain's result. */
 export function writeThroughChain(input: ValueMap): ValueMap {

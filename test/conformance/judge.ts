@@ -1,7 +1,7 @@
 /** Whether the library gives the reference result for a vector. */
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isList, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
-import { schemaFromSmd, schemaToSmd } from "../../shared/schema/fromSmd.ts";
+import { schemaFromSmd, schemaToSmd } from "../support/smdSchema.ts";
 import { type Case, sameOut } from "./data.ts";
 import { answer } from "./ops.ts";
 import { comparable, outcomeValue, predictCase } from "./serverApply.ts";

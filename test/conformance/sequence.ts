@@ -2,12 +2,13 @@
 import { basename } from "node:path";
 import { apply, type OwnedSetsByManager, update, type VersionedSet } from "../../shared/apply/updater.ts";
 import { compareUtf8Strings } from "../../shared/fieldpath/compare.ts";
-import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
+import { printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isList, stringAt, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { validate } from "../../shared/typed/validate.ts";
+import { parseFieldsV1 } from "../support/fieldsV1.ts";
 import type { Case } from "./data.ts";
 
 interface State {

@@ -1,11 +1,12 @@
 /** Random input for each operation that is compared with Go. */
-import { parseFieldsV1, printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
+import { printFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { createFieldSet, iteratePaths } from "../../shared/fieldpath/set.ts";
 import type { Value, ValueMap } from "../../shared/fieldpath/value.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
-import { schemaFromSmd } from "../../shared/schema/fromSmd.ts";
-import { toFieldSet } from "../../shared/typed/toFieldSet.ts";
+import { parseFieldsV1 } from "../support/fieldsV1.ts";
+import { schemaFromSmd } from "../support/smdSchema.ts";
+import { toFieldSet } from "../support/typedValues.ts";
 import { drawStrategicPatch, drawThreeBuiltIns } from "./builtIns.ts";
 import { Draws } from "./draws.ts";
 import { drawDefinitions } from "./openApi.ts";

@@ -4,11 +4,11 @@ import { decodeManagedFields, encodeManagedFields } from "../../shared/apply/man
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
-import { parseFieldsV1 } from "../../shared/fieldpath/fieldsV1.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { schemaFromDefinitions, toKindKey } from "../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
+import { parseFieldsV1 } from "../support/fieldsV1.ts";
 import type { Draws } from "./draws.ts";
 import { drawChanged, drawName, drawString, drawValue, mapOf } from "./values.ts";
 

@@ -50,10 +50,10 @@ import {
 } from "../../shared/ownership/snapshot.ts";
 import { listBundledKinds } from "../../shared/schema/bundled.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
-import { schemaFromSmd } from "../../shared/schema/fromSmd.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { evaluateYaml } from "../../shared/yaml/evaluate.ts";
 import { readOwnerComments } from "./ownerComments.ts";
+import { schemaFromSmd } from "./smdSchema.ts";
 import { applier, configOf, kindOf, now, objectOf, savedLive, snapshot } from "./snapshots.ts";
 
 export interface Fixture {

@@ -4,8 +4,9 @@
  * Invariant: a kind is reported missing only from a fresh response, since it may just have been installed.
  * Counterpart in Go: client-go discovery, RESTMapper.
  */
+
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { isNameOfKind } from "../../../shared/schema/kindNames.ts";
+import { getApiGroup, isNameOfKind } from "../../../shared/schema/kindNames.ts";
 import { isGroupVersion, isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import type { UnsuccessfulAnswer } from "../model.ts";
@@ -121,7 +122,7 @@ export function createDiscoveryClient(connection: ApiServerConnection): Discover
       const kindsByGroupKind = new Map<string, ListableKind>();
       for (const [apiVersion, kinds] of rootResults.flatMap(({ versions }) => [...versions])) {
         for (const [kind, resource] of kinds === "stale" ? [] : kinds) {
-          const groupKind = `${getGroup(apiVersion)}/${kind}`;
+          const groupKind = `${getApiGroup(apiVersion)}/${kind}`;
           if (!kindsByGroupKind.has(groupKind)) kindsByGroupKind.set(groupKind, { apiVersion, kind, ...resource });
         }
       }
@@ -199,9 +200,9 @@ function indexByKind(resources: readonly (readonly [kind: string, ApiResource])[
 }
 
 function describeMissingKind(discoveryResult: DiscoveryResult, apiVersion: string, kind: string): string {
-  const group = getGroup(apiVersion);
+  const group = getApiGroup(apiVersion);
   const groupVersions = [...(discoveryResult.state === "ok" ? discoveryResult.versions : [])].filter(
-    ([version]) => getGroup(version) === group,
+    ([version]) => getApiGroup(version) === group,
   );
   const versionsWithKind = groupVersions.filter(([, kinds]) => kinds !== "stale" && kinds.has(kind)).map(([version]) => version);
   const otherVersions = groupVersions.map(([version]) => version).filter((version) => version !== apiVersion);
@@ -222,11 +223,7 @@ function listServedVersions(
   kind: string,
 ): readonly string[] | undefined {
   if (kindsByApiVersion.size < 2) return undefined;
-  const groupVersions = [...kindsByApiVersion].filter(([version]) => getGroup(version) === getGroup(apiVersion));
+  const groupVersions = [...kindsByApiVersion].filter(([version]) => getApiGroup(version) === getApiGroup(apiVersion));
   if (groupVersions.some(([, kinds]) => kinds === "stale")) return undefined;
   return groupVersions.filter(([, kinds]) => kinds !== "stale" && kinds.has(kind)).map(([version]) => version);
-}
-
-function getGroup(apiVersion: string): string {
-  return apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
 }

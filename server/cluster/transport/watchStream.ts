@@ -2,9 +2,11 @@
  * Keeps one watch open: resumes from the last resourceVersion, restarts if that expired, and reconnects with backoff.
  * Counterpart in Go: client-go RetryWatcher and the watch half of Reflector.
  */
+
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { computeBackoffMs } from "../../common/backoff.ts";
+import { waitAtMost } from "../../common/orAborted.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import { type ApiAnswer, defaultLimits } from "../model.ts";
 
@@ -113,7 +115,7 @@ export async function keepWatching(connection: ApiServerConnection, stream: Watc
     if (stream.restartsOnDisconnect) resourceVersion = undefined;
     // Wait out the connection's backoff, during which a retry would fail immediately.
     const backoffMs = "retryAfterMs" in response ? (response.retryAfterMs ?? 0) : 0;
-    await sleepUnlessAborted(backoffMs > 0 ? backoffMs + computeBackoffMs(0) : computeBackoffMs(failureCount++), signal);
+    await waitAtMost(backoffMs > 0 ? backoffMs + computeBackoffMs(0) : computeBackoffMs(failureCount++), signal);
   }
 }
 
@@ -152,16 +154,4 @@ function dispatchWatchEvent(
   if (object !== undefined && name !== undefined && eventType !== "BOOKMARK") stream.onObject(name, object, eventType === "DELETED");
   stream.onAnyEvent();
   return { resourceVersion: stringAt(object, "metadata", "resourceVersion") };
-}
-
-function sleepUnlessAborted(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(finishSleep, ms);
-    signal.addEventListener("abort", finishSleep, { once: true });
-    function finishSleep(): void {
-      clearTimeout(timer);
-      signal.removeEventListener("abort", finishSleep);
-      resolve();
-    }
-  });
 }

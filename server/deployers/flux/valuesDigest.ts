@@ -1,6 +1,8 @@
 /** The digest by which helm-controller recognizes a release's values. Counterpart in Go: `DigestValues` of Flux's pkg/chartutil. */
+
 import { createHash } from "node:crypto";
-import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { sortKeysRecursively } from "../../../shared/fieldpath/json.ts";
+import { isMap, mergeValues } from "../../../shared/fieldpath/value.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
 
@@ -9,16 +11,6 @@ export function computeValuesDigest(sources: readonly ValuesSource[]): string | 
   const layers = sources.flatMap((source) => (typeof source !== "string" && "part" in source ? [source.part.value] : []));
   if (layers.length < sources.length) return undefined;
   const values = layers.reduce(mergeValues, new Map());
-  const text = isMap(values) && values.size === 0 ? "" : printYaml(sortKeys(values), { indent: 2, indentSeq: false });
+  const text = isMap(values) && values.size === 0 ? "" : printYaml(sortKeysRecursively(values), { indent: 2, indentSeq: false });
   return `sha256:${createHash("sha256").update(text).digest("hex")}`;
-}
-
-function mergeValues(base: Value, override: Value): Value {
-  if (!isMap(base) || !isMap(override)) return override;
-  return new Map([...base, ...[...override].map(([key, value]) => [key, mergeValues(base.get(key) ?? null, value)] as const)]);
-}
-
-function sortKeys(value: Value): Value {
-  if (isList(value)) return value.map(sortKeys);
-  return isMap(value) ? new Map([...value].sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, child]) => [key, sortKeys(child)])) : value;
 }

@@ -1,6 +1,7 @@
 /** Compares an object from the plain run with the same object from the traced runs, to find the source of each field. */
+
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { toValueSource } from "../kustomize/sources.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { appendToPointer, type FieldSource } from "../model.ts";
@@ -169,10 +170,6 @@ function keepValuesChangedByTracing(tracedValues: readonly (Value | undefined)[]
 
 function toChartValueMatch(writtenValue: ChartValueNode | undefined, renderedValue: Value): ChartValueMatch | undefined {
   return writtenValue && { written: writtenValue, around: toValueSource(writtenValue.locatedValue, renderedValue).around };
-}
-
-function isCollection(value: Value): boolean {
-  return isMap(value) || isList(value);
 }
 
 function decodeBase64(value: Value): Value {

@@ -2,11 +2,11 @@
  * Finds the value that stops a chart from rendering an object, by reading the conditions around the templates of its kind. The result only
  * determines where a finding is shown. There is no result if two values are equally likely.
  */
+
 import path from "node:path";
-import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { isTruthy, listAt, stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { type LocatedValue, listFieldsAt, locateValue, locateWholeFile, parseLocatedDocuments } from "../locatedValues.ts";
-import { RenderError } from "../model.ts";
+import { type LocatedValue, listFieldsAt, locateValue, parseDocumentsIfValid } from "../locatedValues.ts";
 import type { Release } from "./release.ts";
 
 type TextsByFile = ReadonlyMap<string, string>;
@@ -147,22 +147,10 @@ function findEffectiveValue(layers: readonly LocatedValue[], keys: readonly stri
   return layers.flatMap((layer) => listFieldsAt(layer, ...keys.slice(0, -1)).get(keys.at(-1) ?? "") ?? []).at(-1);
 }
 
-/** Parses a YAML file. Returns no documents if it does not parse, as can happen while the user types. */
-function readYaml(files: TextsByFile, file: string): readonly LocatedValue[] {
-  const text = files.get(file) ?? "";
-  try {
-    return parseLocatedDocuments(text, locateWholeFile(file, text));
-  } catch (error) {
-    if (error instanceof RenderError) return [];
-    throw error;
-  }
-}
-
-function isTruthy(value: Value): boolean {
-  if (isMap(value)) return value.size > 0;
-  return isList(value) ? value.length > 0 : Boolean(value);
-}
-
 function splitWords(text: string): readonly string[] {
   return text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+}
+
+function readYaml(files: TextsByFile, file: string): readonly LocatedValue[] {
+  return parseDocumentsIfValid(file, files.get(file) ?? "");
 }

@@ -2,9 +2,11 @@
  * Finds the fields that a deployer with another major version of Helm may render differently. The versions disagree on whether templates
  * see a default that is null, so the chart is rendered once without those nulls, and once with them as a user's values, which both keep.
  */
+
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isList, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { removeSelectedFields } from "../../../shared/ownership/comparison/normalize.ts";
 import { appendToPointer } from "../model.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
@@ -29,7 +31,7 @@ export async function markNullDependentFields(
   const nullPaths = input === undefined ? [] : listNullDefaults(layers);
   if (input === undefined || nullPaths.length === 0) return manifest;
   const withoutNulls = layers.map((layer) => removeNulls(layer, nullPaths));
-  const content = printJson(nullPaths.reduce((values: Value, keys) => setNull(values, keys), new Map()));
+  const content = printJson(nullPaths.reduce((values: Value, keys) => withValueAtKeyPath(values, keys, null), new Map()));
   const { objects } = parseHelmOutput(manifest.output);
   const variants = await Promise.all(
     [withoutNulls, [...withoutNulls, { name: "nulls.yaml", content, file: "", text: "", documents: () => [] }]].map(async (variant) => {
@@ -82,10 +84,6 @@ function removeNulls(layer: ValuesLayer, nullPaths: readonly KeyPath[]): ValuesL
   );
   if (document === undefined || nextDocument !== undefined || ownPaths.length === 0) return layer;
   return { ...layer, content: printJson(ownPaths.map((keys) => keys.slice(prefix.length)).reduce(removeSelectedFields, document.value)) };
-}
-
-function setNull(value: Value, [key, ...remainingKeys]: KeyPath): Value {
-  return key === undefined ? null : new Map(isMap(value) ? value : []).set(key, setNull(valueAt(value, key) ?? null, remainingKeys));
 }
 
 function collectDifferences(own: Value, other: Value | undefined, pointer: string, found: Record<"fields" | "incomplete", string[]>): void {

@@ -4,7 +4,7 @@
  */
 
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isList, isMap, listScalars, type Value } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, listScalars, mergeValues, type Value } from "../../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../../shared/manifest/documents.ts";
 import { hasSecretKind } from "../../../shared/ownership/secrets.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
@@ -64,11 +64,6 @@ function createLayer(name: string, values: Value): ValuesLayer {
   const content = printJson(values);
   const file = { file: "", content: Buffer.from(content) };
   return { name, content, file: "", text: "", documents: () => parseChartYamlFile(file) };
-}
-
-function mergeValues(base: Value | undefined, override: Value): Value {
-  if (!isMap(base) || !isMap(override)) return override;
-  return new Map([...base, ...[...override].map(([key, value]) => [key, mergeValues(base.get(key), value)] as const)]);
 }
 
 /** Shorter values are not treated as secret, since they match other text by chance. */

@@ -2,7 +2,8 @@
 
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
 import { pathExists } from "../../files/repository.ts";
@@ -71,7 +72,9 @@ export async function readValuesLayers(release: Release, chart: Chart, { reader,
       const stringKeyPaths = (source.paths ?? []).filter(
         (keys) => typeof (findEffectiveChartValue(layers, keys)?.locatedValue.value ?? "") === "string",
       );
-      const content = printJson(stringKeyPaths.reduce<Value>(setPlaceholder, new Map()));
+      const content = printJson(
+        stringKeyPaths.reduce<Value>((values, keys) => withValueAtKeyPath(values, keys, unknownValuePlaceholder), new Map()),
+      );
       layers.push({ name, content, file: "", text: "", unknown: source, documents: () => [] });
     } else {
       try {
@@ -99,12 +102,6 @@ function createLayer(name: string, file: ChartFile, scope?: ChartScope): ValuesL
     scope,
     documents: () => parseChartYamlFile(file),
   };
-}
-
-function setPlaceholder(value: Value, [key, ...remainingKeys]: readonly string[]): Value {
-  if (key === undefined) return unknownValuePlaceholder;
-  const map = new Map(isMap(value) ? value : []);
-  return map.set(key, setPlaceholder(map.get(key) ?? null, remainingKeys));
 }
 
 export const listRootValues: (layer: ValuesLayer) => readonly ChartValueNode[] = memoize((layer) =>

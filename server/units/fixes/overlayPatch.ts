@@ -1,8 +1,9 @@
 /** Applies a fix to a single kustomize overlay by writing a patch, when the field is set in a local or remote base. */
+
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { comparePathElements } from "../../../shared/fieldpath/pathElement.ts";
-import { fromPlainJson, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson, isCollection, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import {
@@ -127,10 +128,6 @@ function canOverlayPatchSetField(
 
 function unwrapRemoteBaseSource(source: FieldSource | undefined): FieldSource | undefined {
   return source?.remoteBaseSource ?? source;
-}
-
-function isCollection(value: Value | undefined): boolean {
-  return isMap(value) || isList(value);
 }
 
 /** Adds the changes to the overlay's existing strategic merge patch for the object, if there is one. */

@@ -2,8 +2,9 @@
  * Represents a fix for a rendered object as a list of value changes, which the other modules in this folder write into the user's source
  * files.
  */
+
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
@@ -76,7 +77,7 @@ function listValueChanges(before: Value | undefined, after: Value | undefined, k
     );
   if (isList(before) && isList(after) && before.length === after.length)
     return before.flatMap((value, index) => listValueChanges(value, after[index], [...keys, index]));
-  return createChange([before, after].some((value) => isMap(value) || isList(value)));
+  return createChange([before, after].some(isCollection));
 }
 
 /**
@@ -100,7 +101,6 @@ export function doAllUsesMatchLiveValue(
   sourceValue: Value,
   isSameSource: (source: FieldSource, object: RenderedObject) => boolean,
 ): boolean {
-  const isCollection = (value: Value): boolean => isMap(value) || isList(value);
   const dependentFields = build.rendering.objects.flatMap((object, index) =>
     listValuesWithPointers(object.value, "").flatMap(([at, value]) => {
       const source = object.sources.get(at);

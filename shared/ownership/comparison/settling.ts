@@ -11,7 +11,7 @@ import { isList, isMap, type Value } from "../../fieldpath/value.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { findListsWithLostEdits } from "../fields/ignoredFields.ts";
 import { isEmptyGeneratorTemplate } from "../generatorTemplates.ts";
-import { argoSetManager, findKnownManager } from "../managers.ts";
+import { findKnownManager, isSetWriteBack } from "../managers.ts";
 import { memoize } from "../memoize.ts";
 import { getFinalApplyOutcome } from "../outcome.ts";
 import { isEntryOfApplier, readLastAppliedObject } from "../owners.ts";
@@ -92,7 +92,7 @@ export function mayBeRewritten(snapshot: Snapshot, { path, managers }: FieldConf
   if (snapshot.policy?.comparison === undefined || findUnsettledField(snapshot, path) !== undefined) return false;
   // The ApplicationSet controller owns a set's generators only because it once wrote them back with empty defaults.
   const arePrograms = managers.every(
-    (owner) => owner.manager !== argoSetManager && ["program", "platform"].includes(findKnownManager(owner)?.kind ?? "program"),
+    (owner) => !isSetWriteBack(owner) && ["program", "platform"].includes(findKnownManager(owner)?.kind ?? "program"),
   );
   return arePrograms && getDifferences(compareAsDeployer(snapshot)).some((difference) => isAtOrBelow(difference.path, path));
 }
@@ -184,7 +184,7 @@ function listRewrittenFields(snapshot: Snapshot, { wasJustCorrected }: Compariso
 function listGeneratorTemplates(snapshot: Snapshot, { method }: ComparisonPolicy): readonly RemainingDifference[] {
   const { live, object } = snapshot;
   if (object.kind !== "ApplicationSet" || method === "three-way" || live.state !== "live") return [];
-  const managers = live.live.managedFields.filter(({ manager, subresource }) => manager === argoSetManager && subresource === "");
+  const managers = live.live.managedFields.filter(isSetWriteBack);
   return getDifferences(compareAsDeployer(snapshot)).flatMap((difference) =>
     managers.length > 0 && isEmptyGeneratorTemplate(difference.live) ? { ...difference, cause: "defaulted" as const, managers } : [],
   );

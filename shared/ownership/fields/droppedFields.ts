@@ -4,8 +4,10 @@
  * item removed and another added. Invariant: only what the applier owns or adopts can be removed. Nothing is reported
  * for a partial manifest, a duplicate object or a deduced schema, nor for what a deployer adds by itself.
  */
+
 import { lastAppliedPath } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { groupByKey } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -313,11 +315,7 @@ function computeRekeyedItems(snapshot: Snapshot): readonly RekeyedListItem[] {
     ...removed.map(({ path, live, others }) => ({ from: path, old: live, keepers: [], losers: others })),
     ...keptByOtherOwners.map(({ path, live, remainingOwners }) => ({ from: path, old: live, keepers: remainingOwners, losers: [] })),
   ].filter(({ from }) => from.at(-1)?.kind === "key");
-  const itemsByListPath = new Map<string, typeof droppedItems>();
-  for (const item of droppedItems) {
-    const listPath = printPath(item.from.slice(0, -1));
-    itemsByListPath.set(listPath, [...(itemsByListPath.get(listPath) ?? []), item]);
-  }
+  const itemsByListPath = groupByKey(droppedItems, ({ from }) => printPath(from.slice(0, -1)));
   return [...itemsByListPath.values()].flatMap((items) => {
     const [firstItem] = items;
     if (firstItem === undefined) return [];

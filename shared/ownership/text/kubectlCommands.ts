@@ -74,7 +74,7 @@ export function composePatchCommand(target: KubectlObjectTarget, operations: rea
   return composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "-p", printJson(patch)]);
 }
 
-function getUid({ object }: LiveObject): string | undefined {
+export function getUid({ object }: LiveObject): string | undefined {
   return stringAt(object, "metadata", "uid");
 }
 

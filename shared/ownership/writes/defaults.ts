@@ -3,11 +3,12 @@
  * (test/cluster/tables); a custom resource's defaults come from its schema.
  * Invariant: "none" or a value is returned only if it was observed or declared. Everything else is "unknown".
  */
+
 import { equalValues } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { fromPlainJson, isList, isMap, stringAt, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
-import { findBundledKind } from "../../schema/bundled.ts";
+import { findBundledKind, getOwnProperty } from "../../schema/bundled.ts";
 import data from "../../schema/defaults.json" with { type: "json" };
 import { getGoSerializationRules } from "../../schema/goFields.ts";
 import type { SchemaType } from "../../schema/model.ts";
@@ -311,10 +312,6 @@ export interface RecordedServerDefaults {
 }
 
 const recordedServerDefaults = data as unknown as RecordedServerDefaults;
-
-function getOwnProperty<T>(record: Readonly<Record<string, T>>, key: string): T | undefined {
-  return Object.hasOwn(record, key) ? record[key] : undefined;
-}
 
 /** The default that a live field would get if it were unset, given its current siblings. */
 export function findDefaultOfLiveField(snapshot: Snapshot, path: FieldPath): FieldDefault {

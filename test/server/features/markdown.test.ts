@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { marked } from "marked";
 import { expect, test } from "vitest";
 import { buildHover } from "../../../server/features/hover.ts";
-import { escapeMarkdown, formatBold, formatCode } from "../../../server/features/markdown.ts";
+import { escapeMarkdown, formatCode } from "../../../server/features/markdown.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { applier, documentsOf, savedLive, snapshot } from "../../support/snapshots.ts";
@@ -67,7 +67,7 @@ test("untrusted text never produces a link", () => {
       expect(active(`${line}  \n${texts.map(escapeMarkdown).join(" ")}  \n${link}`)).toEqual([link]);
       expect(
         active(
-          `${texts.map((text) => `${escapeMarkdown(text)}${formatCode(text)}`).join(" ")}${formatBold(escapeMarkdown(texts[0] ?? ""))} ${link}`,
+          `${texts.map((text) => `${escapeMarkdown(text)}${formatCode(text)}`).join(" ")}**${escapeMarkdown(texts[0] ?? "")}** ${link}`,
         ),
       ).toEqual([link]);
     }),

@@ -4,8 +4,8 @@
  * no law holds there.
  */
 import fc from "fast-check";
-import { schemaFromSmd } from "../../../shared/schema/fromSmd.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
+import { schemaFromSmd } from "../../support/smdSchema.ts";
 import { value } from "./object.ts";
 
 export type Plain = Readonly<Record<string, unknown>>;

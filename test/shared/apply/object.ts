@@ -3,11 +3,12 @@ import { decodeManagedFields, encodeManagedFields } from "../../../shared/apply/
 import type { ApplyOutcome, ApplyRequest, ManagedFieldsEntry, ObjectWithManagedFields } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
 import { getResetFields } from "../../../shared/apply/resetFields.ts";
-import { parseFieldsV1, printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
+import { printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
+import { parseFieldsV1 } from "../../support/fieldsV1.ts";
 
 export function value(plain: unknown): Value {
   return parseJson(JSON.stringify(plain)).value;

@@ -1,20 +1,20 @@
 import { describe, expect, test } from "vitest";
 import { capManagers } from "../../../shared/apply/capManagers.ts";
-import { formatConflictCause, formatConflictMessage, kubectlConflictAdvice } from "../../../shared/apply/conflictText.ts";
-import { findEntriesOwningAllPaths } from "../../../shared/apply/csaUpgrade.ts";
+import { formatConflictCause, formatConflictMessage } from "../../../shared/apply/conflictText.ts";
 import { extractAppliedConfiguration } from "../../../shared/apply/extractApplied.ts";
 import { decodeManagedFields, encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
 import { createWritableFieldFilter, getResetFields } from "../../../shared/apply/resetFields.ts";
 import { fromScaleManagedFields, toScaleManagedFields } from "../../../shared/apply/scaleManagedFields.ts";
-import { parseFieldsV1, printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
+import { printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { emptySet } from "../../../shared/fieldpath/set.ts";
 import { findBundledKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import resets from "../../../shared/schema/resetFields.json" with { type: "json" };
+import { parseFieldsV1 } from "../../support/fieldsV1.ts";
 import { live, owners, owns, value } from "./object.ts";
 
 const configMap = (data: unknown, metadata: object = {}) => ({
@@ -78,8 +78,6 @@ test("a conflict's cause, and kubectl's advice", () => {
     field: ".spec.replicas",
   });
   expect(formatConflictMessage([conflict])).toContain("1 conflict: ");
-  expect(kubectlConflictAdvice.split("\n")).toHaveLength(11);
-  expect(kubectlConflictAdvice).toMatch(/^Please review the fields above--they currently have other managers. Here\n/);
 });
 
 describe("reset fields", () => {
@@ -276,9 +274,4 @@ describe("extracting a manager's fields", () => {
   test("a schema violation is reported", () => {
     expect(extractAppliedConfiguration(live({ ...object, x: 1 }, record), "me", "", service).problems).toHaveLength(1);
   });
-});
-
-test("finds the managers that own all given paths", () => {
-  const entries = [owns("a=Update", '{"f:x":{},"f:y":{}}'), owns("b=Update", '{"f:x":{}}'), owns("c", '{"f:x":{},"f:y":{}}')];
-  expect(findEntriesOwningAllPaths(entries, "Update", [fieldPath("x"), fieldPath("y")]).map(({ manager }) => manager)).toEqual(["a"]);
 });

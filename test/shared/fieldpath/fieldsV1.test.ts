@@ -1,9 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { parseFieldsV1, printFieldsV1, readFieldsV1FromValue } from "../../../shared/fieldpath/fieldsV1.ts";
+import { printFieldsV1, readFieldsV1FromValue } from "../../../shared/fieldpath/fieldsV1.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { equalSets } from "../../../shared/fieldpath/set.ts";
 import { maxNestingDepth } from "../../../shared/fieldpath/value.ts";
+import { parseFieldsV1 } from "../../support/fieldsV1.ts";
 import { anySet } from "./anySet.ts";
 
 /** Text on the left is read as the canonical text on the right, from text and from decoded JSON alike. */

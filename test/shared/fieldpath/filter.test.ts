@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
-import { parseFieldsV1, printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
+import { printFieldsV1 } from "../../../shared/fieldpath/fieldsV1.ts";
 import { type FieldPathPattern, filterByPatterns } from "../../../shared/fieldpath/filter.ts";
 import { field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { parseFieldsV1 } from "../../support/fieldsV1.ts";
 
 const set = '{"f:metadata":{},"f:spec":{".":{},"f:x":{".":{},"f:deep":{}},"f:y":{},"f:z":{"k:{\\"n\\":1}":{".":{},"f:r":{},"f:s":{}}}}}';
 

@@ -1,7 +1,13 @@
 import { expect, test } from "vitest";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { LiveSource, Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { describeLiveSource, formatAge, formatList, formatShortValue, getObjectDisplayName } from "../../../shared/ownership/words.ts";
+import {
+  describeLiveSource,
+  formatAge,
+  formatList,
+  formatShortValue,
+  getObjectNameWithoutContext,
+} from "../../../shared/ownership/words.ts";
 
 const now = Date.UTC(2026, 0, 5, 12);
 
@@ -28,7 +34,7 @@ const assumed = { ...named, namespaceAssumed: true } as const;
 
 test.each<[string, LiveSource, string, string]>([
   ["named", named, "Deployment shop/web", "context prod, namespace shop"],
-  ["of several contexts", { ...named, contextAssumed: true }, "Deployment shop/web in context prod", "context prod, namespace shop"],
+  ["of several contexts", { ...named, contextAssumed: true }, "Deployment shop/web", "context prod, namespace shop"],
   [
     "the context's",
     { ...assumed, namespaceFrom: "context" },
@@ -66,7 +72,7 @@ test.each<[string, LiveSource, string, string]>([
     live: { state: "absent", source },
     kind: { namespaced: true },
   } as unknown as Snapshot;
-  expect([getObjectDisplayName(snapshot), describeLiveSource(source)]).toEqual([object, place]);
+  expect([getObjectNameWithoutContext(snapshot), describeLiveSource(source)]).toEqual([object, place]);
 });
 
 test.each<[Value, string]>([

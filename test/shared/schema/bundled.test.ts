@@ -5,10 +5,10 @@ import { bundlePath, bundleSchemas } from "../../../scripts/bundleSchemas.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { bundledKubernetesVersion, findBundledKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
 import { schemaFromOpenApi, toKindKey } from "../../../shared/schema/fromOpenApi.ts";
-import { schemaToSmd } from "../../../shared/schema/fromSmd.ts";
 import { getFieldType, resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import { equalTypes } from "../../../shared/schema/sameType.ts";
 import { openApiDocument, openApiIndex } from "../../conformance/data.ts";
+import { schemaToSmd } from "../../support/smdSchema.ts";
 
 test("the committed bundle matches the generator's output", () => {
   expect(readFileSync(bundlePath, "utf8") === bundleSchemas()).toBe(true);

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 import { maxNestingDepth, type Value } from "../../../shared/fieldpath/value.ts";
 import { schemaFromDefinitions } from "../../../shared/schema/fromOpenApi.ts";
-import { schemaFromSmd, schemaToSmd } from "../../../shared/schema/fromSmd.ts";
+import { schemaFromSmd, schemaToSmd } from "../../support/smdSchema.ts";
 
 const value = (plain: unknown): Value => parseJson(JSON.stringify(plain)).value;
 const any = {

@@ -3,13 +3,12 @@ import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { maxNestingDepth, type Value } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
-import { schemaFromSmd } from "../../../shared/schema/fromSmd.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { compare } from "../../../shared/typed/compare.ts";
-import { merge } from "../../../shared/typed/merge.ts";
 import { printValidationProblems } from "../../../shared/typed/problem.ts";
-import { toFieldSet } from "../../../shared/typed/toFieldSet.ts";
 import { validate } from "../../../shared/typed/validate.ts";
+import { schemaFromSmd } from "../../support/smdSchema.ts";
+import { merge, toFieldSet } from "../../support/typedValues.ts";
 
 const read = (plain: unknown): Value => parseJson(JSON.stringify(plain)).value;
 const smd = (types: unknown): SchemaType => ({ schema: schemaFromSmd(read({ types })), type: { named: "t" } });

@@ -6,7 +6,7 @@
 import { isList, isMap, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { type KeyPath, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { FieldSelector } from "../../../../shared/ownership/fieldSelector.ts";
-import { argoSetManager } from "../../../../shared/ownership/managers.ts";
+import { isSetWriteBack } from "../../../../shared/ownership/managers.ts";
 import { type ApplyRequest, identifyObject } from "../../deployer.ts";
 import { maxFieldSelectors } from "../../fieldSelectors.ts";
 import { isVersionAtLeast } from "../version.ts";
@@ -15,7 +15,7 @@ import { isVersionAtLeast } from "../version.ts";
 export function listDiscardedFields(request: ApplyRequest, isOutOfSync: boolean): readonly FieldSelector[] {
   const { group, kind } = identifyObject(request);
   const { manifest, live } = request;
-  const isRewrittenSet = live?.managedFields.some(({ manager, subresource }) => manager === argoSetManager && subresource === "") === true;
+  const isRewrittenSet = live?.managedFields.some(isSetWriteBack) === true;
   if (group !== "argoproj.io" || !(kind === "Application" || (kind === "ApplicationSet" && isRewrittenSet))) return [];
   const specKeys = kind === "Application" ? ["spec"] : ["spec", "template", "spec"];
   const keepsFalseOptions = isVersionAtLeast(request, 3, 4) ?? !isOutOfSync;

@@ -2,6 +2,7 @@
  * Computes the parameter sets of an ApplicationSet's generators, as far as they can be determined from the repository.
  * Counterpart in Go: applicationset/generators.
  */
+
 import path from "node:path";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import {
@@ -9,6 +10,7 @@ import {
   isList,
   isMap,
   listAt,
+  mergeValues,
   stringAt,
   stringsAt,
   type Value,
@@ -113,7 +115,8 @@ async function expandMatrixGenerator(settings: Value, expansion: GeneratorContex
         rejectGenerator(settings, "generators", `has a matrix whose generators both set ${quoteBriefly(clashingKey)}`, nextStep);
       }
       parameterSets.push({
-        parameters: mergeParameters(innerSet.parameters, outerSet.parameters),
+        // Unlike a merge patch, this keeps a key whose value is null, which matters under missingkey=error.
+        parameters: mergeValues(innerSet.parameters, outerSet.parameters),
         isPartial: outerSet.isPartial || innerSet.isPartial,
       });
     }
@@ -125,12 +128,6 @@ function findClashingKey(outerParameters: Value, innerParameters: Value): string
   const outerValues = flattenToDottedPaths(outerParameters);
   const isClash = ([key, text]: readonly [string, string]): boolean => (outerValues.get(key) ?? text) !== text && !text.includes("{{");
   return [...flattenToDottedPaths(innerParameters)].find(isClash)?.[0];
-}
-
-/** Unlike a merge patch, this keeps a key whose value is null, which matters under missingkey=error. */
-function mergeParameters(base: Value, override: Value): Value {
-  if (!isMap(base) || !isMap(override)) return override;
-  return new Map([...base, ...[...override].map(([key, value]) => [key, mergeParameters(base.get(key) ?? null, value)] as const)]);
 }
 
 async function expandMergeGenerator(settings: Value, expansion: GeneratorContext): Promise<readonly TemplateData[]> {
@@ -160,7 +157,7 @@ async function expandMergeGenerator(settings: Value, expansion: GeneratorContext
   for (const overrideSet of overrideSets.flat()) {
     const baseParameters = parametersByMergeKey.get(getMergeKey(overrideSet));
     if (baseParameters !== undefined)
-      parametersByMergeKey.set(getMergeKey(overrideSet), mergeParameters(baseParameters, overrideSet.parameters));
+      parametersByMergeKey.set(getMergeKey(overrideSet), mergeValues(baseParameters, overrideSet.parameters));
   }
   return [...parametersByMergeKey.values()].map(toCompleteParameterSet);
 }

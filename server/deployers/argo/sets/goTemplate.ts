@@ -2,9 +2,9 @@
  * Evaluates the part of Go's text/template that ApplicationSets commonly use: fields, variables, pipelines, `if`, `with` and `range`.
  * Invariant: anything else gives "unknown", never a guess.
  */
-import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isList, isMap, isTruthy, type Value } from "../../../../shared/fieldpath/value.ts";
 import { GenerationError, quoteBriefly } from "./setRejection.ts";
-import { isTruthy, templateFunctions } from "./templateFunctions.ts";
+import { templateFunctions } from "./templateFunctions.ts";
 
 export interface TemplateData {
   readonly parameters: Value;

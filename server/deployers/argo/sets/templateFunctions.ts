@@ -1,7 +1,8 @@
 /** The functions of Go templates, Sprig and Argo CD that are evaluated in ApplicationSets. */
+
 import path from "node:path";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
-import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isList, isMap, isTruthy, type Value } from "../../../../shared/fieldpath/value.ts";
 
 /** A template function returns undefined for arguments that it does not support. */
 type TemplateFunction = (operands: readonly Value[]) => Value | undefined;
@@ -49,10 +50,6 @@ export const templateFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
     splitList: wrapStringFunction((separator, text) => text.split(separator)),
   }),
 );
-
-export function isTruthy(value: Value | undefined): boolean {
-  return isMap(value) ? value.size > 0 : isList(value) ? value.length > 0 : Boolean(value);
-}
 
 /**
  * Converts a name to a valid DNS name, as the `normalize` template function does.

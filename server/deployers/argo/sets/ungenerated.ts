@@ -1,11 +1,12 @@
 /** The Applications that an ApplicationSet owns and no longer generates. Counterpart in Go: `deleteInCluster` of its controller. */
+
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { isList, isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../../shared/ownership/applyPolicy.ts";
 import type { Repository } from "../../../files/declarations.ts";
 import type { NoLongerGeneratedObjects, ObjectGenerator } from "../../discovery.ts";
-import { hasNonZeroValue, isKind } from "../../locatedFields.ts";
+import { dropZeroValues, isKind } from "../../locatedFields.ts";
 import { findNoDeleteSyncPolicy } from "../cascade.ts";
 import { listSources } from "../sources/source.ts";
 import { expandApplicationSet } from "./applicationSet.ts";
@@ -93,12 +94,7 @@ function isOnlyDefinition(applicationSet: Value, liveSet: Value, repository: Rep
 
 /** Leaves out zero values, since the controller writes an empty template into each generator of the live object. */
 function readSpec(applicationSet: Value): Value {
-  function withoutZeroValues(value: Value): Value {
-    if (isList(value)) return value.map(withoutZeroValues);
-    if (!isMap(value)) return value;
-    return new Map([...value].filter(([, child]) => hasNonZeroValue(child)).map(([key, child]) => [key, withoutZeroValues(child)]));
-  }
-  return withoutZeroValues(valueAt(applicationSet, "spec") ?? null);
+  return dropZeroValues(valueAt(applicationSet, "spec"));
 }
 
 function serializeSourcePaths(application: Value): string {

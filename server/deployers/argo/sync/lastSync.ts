@@ -1,4 +1,5 @@
 /** Where a live Application does not follow the commit: its ApplicationSet leaves it alone, or it does not watch the changed files. */
+
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
@@ -8,7 +9,7 @@ import type { GitOpsObject } from "../../../files/gitOps.ts";
 import type { LastSyncFacts, UnitHistory } from "../../deployer.ts";
 import { maxFieldSelectors, parseJqPath, parseJsonPointer } from "../../fieldSelectors.ts";
 import { parsePathGlob } from "../../globs.ts";
-import { hasNonZeroValue } from "../../locatedFields.ts";
+import { dropZeroValues } from "../../locatedFields.ts";
 import { isDefaultBranch, looksPinned } from "../../sourceFolders.ts";
 import { generatePathsKey } from "../annotations.ts";
 import { isRegistrySource, listSources } from "../sources/source.ts";
@@ -55,13 +56,6 @@ function keepIgnoredFields(generated: Value, live: Value, selectors: readonly Fi
     const [wantedValue, currentValue] = [wanted, current].map((side) => valueAt(side, ...keys));
     return copyField(application, equalValues(dropZeroValues(wantedValue), dropZeroValues(currentValue)) ? live : wanted, keys);
   }, generated);
-}
-
-/** The controller compares Go structs, which do not tell an empty field from a missing one. */
-function dropZeroValues(value: Value | undefined): Value {
-  if (value === undefined || !hasNonZeroValue(value)) return null;
-  if (!isMap(value)) return isList(value) ? value.map(dropZeroValues) : value;
-  return new Map([...value].flatMap(([key, child]) => (hasNonZeroValue(child) ? [[key, dropZeroValues(child)]] : [])));
 }
 
 /** Copies a field, or its absence. */

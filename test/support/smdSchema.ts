@@ -3,9 +3,9 @@
  * Invariant: what is printed and read again is the same schema; unknown or malformed parts are read as absent.
  * Counterpart in Go: schema `Schema` with its YAML tags.
  */
-import { compareUtf8Strings } from "../fieldpath/compare.ts";
-import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../fieldpath/value.ts";
-import type { Atom, ListType, MapType, Schema, StructField, TypeRef } from "./model.ts";
+import { compareUtf8Strings } from "../../shared/fieldpath/compare.ts";
+import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import type { Atom, ListType, MapType, Schema, StructField, TypeRef } from "../../shared/schema/model.ts";
 
 /** Parses a schema in structured-merge-diff's notation. */
 export function schemaFromSmd(document: Value): Schema {
