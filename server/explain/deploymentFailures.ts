@@ -32,7 +32,8 @@ const clusterFailures: readonly KnownApplyError[] = [
     advice: "The manifest is not at fault. Check that the webhook's pods are ready and that its certificate is valid, then apply again",
   },
   {
-    pattern: /(?:admission webhook|ValidatingAdmissionPolicy) ["'](?<policy>[\w.-]{1,253})["'](?: with binding '[\w.-]{1,253}')? denied/g,
+    pattern:
+      /(?:admission webhook|ValidatingAdmissionPolicy) ["'](?<policy>[\w.-]{1,253})["'](?: with binding '[\w.-]{1,253}')? denied(?!.{0,700}is already (?:defined in ingress|managed by the))/g,
     reason: "The admission check {policy} denied the request",
     advice: "Change the manifest as its message says. Force does not help",
   },

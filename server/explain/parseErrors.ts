@@ -7,6 +7,7 @@ import type { ManagerIdentity } from "../../shared/apply/model.ts";
 import { deploymentFailures } from "./deploymentFailures.ts";
 import type { KnownApplyError } from "./knownError.ts";
 import { objectRefusals } from "./refusals.ts";
+import { relatedObjectErrors } from "./relatedObjects.ts";
 
 export interface ApplyError {
   readonly object: PartialObjectIdentity;
@@ -31,7 +32,7 @@ const maxErrors = 200;
 /** How many characters before an error are searched for the name of its object. */
 const objectNameLookbehindLength = 800;
 
-export const knownApplyErrors: readonly KnownApplyError[] = [...objectRefusals, ...deploymentFailures];
+export const knownApplyErrors: readonly KnownApplyError[] = [...relatedObjectErrors, ...objectRefusals, ...deploymentFailures];
 
 export function parseApplyFailures(output: string): readonly ApplyFailure[] {
   const text = stripPatchInputs(stripLogFormatting(output.slice(-maxOutputLength)));

@@ -32,6 +32,7 @@ import type { ComparisonFacts, Fate } from "../deployers/unitRun.ts";
 import type { Revision } from "../files/revision.ts";
 import type { FixDrawback } from "../fixes/fix.ts";
 import type { DisablingChartValue } from "../render/helm/disablingValue.ts";
+import type { UnitLinks } from "./links.ts";
 import type { FileEdits, LocatedUnownedField } from "./unowned.ts";
 
 export interface Plan {
@@ -70,6 +71,8 @@ export interface Plan {
  * in a commit, records that as each object's `fate`.
  */
 export interface PredictedUnit extends Plan {
+  /** Present only if `PlanOptions.links` is set. */
+  readonly links?: UnitLinks;
   /** Set if the objects were predicted for one deployer. `liveSpec` is the spec that its object has in the cluster. */
   readonly deployment?: { readonly settings: RuleSettings; readonly liveSpec: Value | undefined };
 }
@@ -209,6 +212,8 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   /** When the action happens, and why. Absent if it simply happens now. */
   readonly fate?: Fate | undefined;
   readonly handover?: Handover;
+  /** Set for an object and its predecessor that hold one exclusive key. */
+  readonly collides?: true;
   /** Set for an object that the unit no longer has. `owner`: the object whose deletion takes it along. */
   readonly removal?: {
     readonly owner: ObjectKey | undefined;
@@ -256,7 +261,7 @@ export interface PlannedFinding extends Finding, SourceLocation {
   readonly related: readonly { readonly message: string; readonly file: string; readonly range: Range }[];
   /** Set for a deletion that is located at the chart value that causes it. Code frames show only an empty value. */
   readonly causeValue?: DisablingChartValue["causeValue"] | undefined;
-  /** The finding's quick fixes, in menu order. Present only if `PlanOptions.fixes` is set. */
+  /** The finding's quick fixes, in menu order. Present if `PlanOptions.fixes` is set, and for a finding of the commit. */
   readonly fixes?: readonly PlannedFix[];
 }
 
@@ -316,6 +321,8 @@ export interface PlanOptions {
   readonly fixes?: boolean;
   readonly snapshots?: boolean;
   readonly rewrite?: RewriteKind;
+  /** Relates the objects to each other. With `unaffected`, the change does not touch the unit, whatever its predicted actions. */
+  readonly links?: "affected" | "unaffected";
   readonly earlierResults?: EarlierResults;
   /** Compares the unit with the cluster whatever its deployer object says, because other units prove the cluster or the user named it. */
   readonly runsHere?: boolean;

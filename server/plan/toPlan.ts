@@ -5,9 +5,9 @@ import { ignoredEdit } from "../rules/deployment/ignoredEdit.ts";
 import { sharedObject } from "../rules/deployment/sharedObject.ts";
 import { removesObject } from "../rules/removals/removesObject.ts";
 
-export function toPlan({ deployment, ...run }: PredictedUnit): Plan {
+export function toPlan({ deployment, links: _, ...run }: PredictedUnit): Plan {
   function toPlannedObject(object: PlannedObject): PlannedObject {
-    if (object.fate === undefined && object.handover === undefined) return object;
+    if (object.fate === undefined && object.handover === undefined && !object.collides) return object;
     const findings = object.findings.flatMap((finding) => wordFinding(object, finding, deployment?.settings.levels) ?? []);
     const isWaived =
       object.action === "fail" && object.fate?.cause === "suspended" && findings.every(({ severity }) => severity !== "error");
@@ -21,7 +21,8 @@ export function wordFinding<F extends Finding>(object: PlannedObject, finding: F
   const { handover } = object;
   // The other unit gives the object up in this commit, so the two do not compete for it.
   if (handover?.role === "arrives" && finding.code === sharedObject.code) return undefined;
-  if (handover?.role === "renamed" && finding.code === removesObject.code) return undefined;
+  // Keeping the predecessor would keep the collision, whose finding names the deletion.
+  if ((handover?.role === "renamed" || object.collides) && finding.code === removesObject.code) return undefined;
   const worded = wordByFate(object, finding, levels);
   if (worded === undefined || handover?.role !== "leaves") return worded;
   const { unit, isRecreated } = handover;

@@ -13,11 +13,13 @@ import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { DryRunReport, Gap, Plan, PlanOptions, PredictedUnit } from "../model/plan.ts";
 import type { EditorQueries, UnitPlanner } from "../model/session.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
+import { type LinkedObject, linkObjects } from "../plan/linkedObjects.ts";
 import { setAside } from "../plan/otherCluster.ts";
 import { createUnrenderedGap, listOmittedObjectGaps, planUnitRendering } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
 import { planRenderProblems } from "../plan/planRenderProblems.ts";
+import { relateObjects } from "../plan/relateObjects.ts";
 import { isDecidedByComparison, runComparedUnit, runUnit, type UnitFacts } from "../plan/runUnit.ts";
 import { applyScope } from "../plan/scope.ts";
 import { summarize } from "../plan/summary.ts";
@@ -49,6 +51,7 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
     objectKeyAt: (uri, offset) => withObjectAt(uri, offset, undefined, ({ summary }) => summary.key),
     async planUnit(unit, uris, options) {
       const fragments: PlanFragment[] = [];
+      const linked: LinkedObject[][] = [];
       let builtFile: OpenFile | undefined;
       for (const uri of uris) {
         const file = await getUpToDateFile(uri, true);
@@ -67,9 +70,11 @@ export function createPlanQueries(context: QueryContext): PlanQueries {
           : planBuildWithDeletions(planContext, build, options)) {
           const objects = await addRenderedFixes(context, file, build, fragment.objects ?? [], options.advisesByRendering === true);
           fragments.push({ ...fragment, objects });
+          if (options.links) linked.push(linkObjects(planContext, build?.file ?? file, build, objects));
         }
       }
-      const plan = assemblePlan(unit, fragments);
+      const assembled = assemblePlan(unit, fragments);
+      const plan = options.links ? await relateObjects(assembled, linked.flat(), context, options.links === "unaffected") : assembled;
       const wholeUnit = builtFile && (await builds.appliedBy(builtFile, undefined));
       const sentCount = plan.objects.filter(({ removal }) => removal === undefined).length;
       const rendering = typeof wholeUnit === "object" ? wholeUnit.rendering : undefined;

@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import path from "node:path";
 import type { Cluster } from "../cluster/ports.ts";
+import { hasOpenReferences, reportBrokenReferences, toLinkedRun } from "../commit/brokenReferences.ts";
 import type { CommitUnit, CommitView } from "../commit/model.ts";
 import { runCommit } from "../commit/runCommit.ts";
 import { createStoredControllers } from "../commit/storedControllers.ts";
@@ -24,6 +25,7 @@ import { listEntryFiles, openUnitTree, type ServiceOptions } from "./openUnitTre
 import { createUnitPlacer, type PlanInCluster } from "./placeUnits.ts";
 import { planGeneratorDeletions } from "./planGenerators.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
+import { createReferenceContext } from "./referenceContext.ts";
 import { selectReleasesUsingInputs } from "./selectConfigured.ts";
 import type { UnitSelection, Workspace } from "./selectUnits.ts";
 import { discoverChildUnits, isInShard, listShardContext } from "./shards.ts";
@@ -32,6 +34,9 @@ import { withSimulatedCluster } from "./simulation/simulatedCluster.ts";
 import { type FormerTexts, readCommittedVersions, readFormerTexts } from "./unitEvidence.ts";
 import type { UnitTree } from "./unitTree.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
+
+/** The view of a unit that is predicted only for what it offers and needs. */
+const otherUnitView: CommitView = { isProbe: true };
 
 export function createOwnershipService(workspace: Workspace, serviceOptions: ServiceOptions): OwnershipService {
   const { files } = workspace;
@@ -138,13 +143,19 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         view: CommitView,
         predictWith: (options: PlanOptions) => Promise<Result>,
       ): Promise<Result> {
+        const isPlanned = view !== otherUnitView;
+        const links = findClusterView === undefined || affectedIds?.has(id) ? "affected" : "unaffected";
         // The plan of what a generator deletes is made with that of its parent.
-        if (onlyUnitId === id || onlyUnitId?.endsWith(`@${id}`)) return predictWith(planOptions);
-        const options = isReported(id) && onlyUnitId === undefined ? planOptions : { ...(signal && { signal }) };
+        if (isPlanned && (onlyUnitId === id || onlyUnitId?.endsWith(`@${id}`))) return predictWith({ ...planOptions, links });
+        const hasDetails = isReported(id) && onlyUnitId === undefined && isPlanned;
+        const options: PlanOptions = { ...(hasDetails ? planOptions : signal && { signal }), links };
         return cache === undefined ? predictWith(options) : cache.getOrPredict(id, view, () => predictWith(options));
       }
       /** The units whose result depends on others. They are yielded last, once all are predicted. */
       const commitUnits: CommitUnit[] = [];
+      /** The other units: those that wait for what the rest offers and needs, and those that do not. */
+      const [openRuns, finishedRuns]: [PredictedUnit[], PredictedUnit[]] = [[], []];
+      const completeIds = new Set<string>();
       const { record, findStoredSpecs } = createStoredControllers();
       // Every shard takes the units in the same order, since the second one to create an object gets the warning.
       const positionsById = new Map([...seenUnitIds].map((id, position) => [id, position]));
@@ -167,22 +178,33 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
           totalCount += newChildren.length;
           onProgress?.(++doneCount, totalCount);
           const ownRun = runUnit(prediction);
+          if (selection.isWhole) completeIds.add(unit.id);
           if (findClusterView !== undefined && !affectedIds?.has(unit.id)) {
+            finishedRuns.push(toLinkedRun(ownRun));
             if (isReported(unit.id)) yield { ...toPlan(ownRun), isUnaffected: true };
             continue;
           }
           record(ownRun);
           const predictAgain: CommitUnit["predictAgain"] = async (view) =>
             (await predict(unit, view, (options) => predictInCommit(selection, view, options))).plan;
-          if (getUnitOrdering(prediction.unit) === undefined || isForOtherCluster(prediction)) yield* finish(ownRun);
-          else commitUnits.push({ prediction, prerequisites, predictAgain });
+          if (getUnitOrdering(prediction.unit) !== undefined && !isForOtherCluster(prediction))
+            commitUnits.push({ prediction, prerequisites, predictAgain });
+          else if (hasOpenReferences(ownRun)) openRuns.push(ownRun);
+          else {
+            finishedRuns.push(toLinkedRun(ownRun));
+            yield* finish(ownRun);
+          }
           // A generated unit of another name may take over what these delete.
           for (const deletions of generated)
             commitUnits.push({ prediction: deletions, prerequisites: [], predictAgain: async () => deletions });
         }
         currentLevel = nextLevel;
       }
-      for (const run of await runCommit(commitUnits, { ...createCommitContext(planner, getSession), findStoredSpecs }, maxUnitsAtOnce))
+      const runs = await runCommit(commitUnits, { ...createCommitContext(planner, getSession), findStoredSpecs }, maxUnitsAtOnce);
+      const referenceContext = createReferenceContext(planner, completeIds, async (selection) => {
+        return (await predict(selection.unit, otherUnitView, (options) => planWithGenerators(selection, options))).plan;
+      });
+      for (const run of await reportBrokenReferences([...openRuns, ...runs], finishedRuns, referenceContext))
         if (!signal?.aborted) yield* finish(run);
     },
     applyScope(plan, accepted = []) {

@@ -99,13 +99,13 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
     isSelectedObject(object) && !unchangedPaths.has(object.sources.get("")?.file);
 
   const sessionPlan = await withSession(planner.openSession(renderedUnit, options), unchangedInputs, options, async (session, uris) => {
-    const planRenderedUnit = (unitToPlan: RenderedUnit, planOptions: PlanOptions): Promise<Plan> =>
+    const planRenderedUnit = (unitToPlan: RenderedUnit, planOptions: PlanOptions): Promise<PredictedUnit> =>
       planAfterClusterReads(session, unit, [...uris, session.openRenderedUnit(unitToPlan, needsRenderedCheck)], planOptions, releaseReads);
     if (needsFieldTracing) return planRenderedUnit(renderedUnit, options);
     const { onDryRun, ...optionsWithoutDryRun } = options;
     const untracedPlan = await planRenderedUnit(renderedUnit, optionsWithoutDryRun);
     // Tracing each field to its source takes extra kustomize or Helm runs, so do it only if there are findings to locate.
-    if (listFindings([untracedPlan]).every(({ file }) => unchangedPaths.has(file)))
+    if (!untracedPlan.links?.isOpen && listFindings([untracedPlan]).every(({ file }) => unchangedPaths.has(file)))
       return onDryRun ? planRenderedUnit(renderedUnit, options) : untracedPlan;
     const tracedUnit = await render("fields");
     return planRenderedUnit(tracedUnit.rendering.refusal === undefined ? tracedUnit : renderedUnit, options);
@@ -237,7 +237,7 @@ async function planAfterClusterReads(
   uris: readonly string[],
   options: PlanOptions,
   releaseReads: HelmReleaseReader,
-): Promise<Plan> {
+): Promise<PredictedUnit> {
   const waitUntilSettled = (): Promise<unknown> => Promise.all(uris.map((uri) => session.waitForLiveReads(uri)));
   const resumeSearches = options.readReleases && session.pauseReleaseSearches();
   await waitUntilSettled();

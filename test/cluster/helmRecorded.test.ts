@@ -21,7 +21,7 @@ function openCase(name: string) {
 
 test.each([
   ["deleted-claim", "helm server-side", ["warning removes-object prod.yaml"]],
-  ["existing-claim", "helm helm3", ["warning removes-object prod.yaml"]],
+  ["existing-claim", "helm helm3", ["warning removes-object prod.yaml", "warning broken-reference prod.yaml"]],
   ["empty-map-helm3", "helm helm3", []],
   ["null-annotations-helm3", "helm helm3", ["warning null-value web.yaml"]],
   ["exists-unowned", "helm server-side", ["error release-ownership cm.yaml"]],

@@ -156,7 +156,7 @@ kind: HelmRelease
 metadata: {name: web, namespace: shop}
 spec:
   interval: 1h
-  chart: {spec: {chart: ./chart, sourceRef: {kind: GitRepository, name: flux-system}}}
+  chart: {spec: {chart: ./chart, sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}}}
 ${more}`,
   });
   const [line, error] = ["--helm chart --release web -n shop", "chart/templates/web.yaml:5 error release-blocked"];

@@ -11,20 +11,24 @@ export interface Wave {
   readonly number: number;
 }
 
+interface WaveStep extends Pick<ApplyStep, "object" | "role" | "getLiveObject"> {
+  readonly facts: Pick<NonNullable<ApplyStep["facts"]>, "annotations" | "definedKind"> | undefined;
+}
+
 const mainPhase = syncPhases.indexOf("Sync");
 
 export function compareWaves(a: Wave, b: Wave): number {
   return a.phase - b.phase || a.number - b.number;
 }
 
-export function assignWaves(steps: readonly ApplyStep[], prunesLast: boolean): ReadonlyMap<ApplyStep, Wave> {
-  const waves = new Map<ApplyStep, Wave>();
+export function assignWaves<Step extends WaveStep>(steps: readonly Step[], prunesLast: boolean): ReadonlyMap<Step, Wave> {
+  const waves = new Map<Step, Wave>();
   for (const step of steps) {
     const annotations = readAnnotations(step);
     const phase = step.role === "hook" ? syncPhases.indexOf(findHookPhase(annotations) ?? "") : mainPhase;
     waves.set(step, { phase, number: readWaveNumber(annotations) });
   }
-  const getNumber = (step: ApplyStep): number => waves.get(step)?.number ?? 0;
+  const getNumber = (step: Step): number => waves.get(step)?.number ?? 0;
   const removals = steps.filter(({ role }) => role === "removal");
   const pruneNumbers = [...new Set(removals.map(getNumber))].sort((a, b) => a - b);
   const reversedNumbers = new Map(pruneNumbers.map((number, index) => [number, pruneNumbers.at(-1 - index) ?? number]));
@@ -51,7 +55,7 @@ export function listPrunedUpTo(lastWave: Wave, steps: readonly ApplyStep[], prun
 }
 
 /** A Namespace or CRD joins the first wave that has an object which needs it. */
-function moveUpPrerequisites(waves: Map<ApplyStep, Wave>): void {
+function moveUpPrerequisites<Step extends WaveStep>(waves: Map<Step, Wave>): void {
   const sentEntries = [...waves].filter(([{ role }]) => role !== "removal").sort(([, a], [, b]) => compareWaves(b, a));
   // The entries are sorted from last to first, so the earliest wave overwrites the others.
   const firstWaveByNeed = new Map(
@@ -65,7 +69,7 @@ function moveUpPrerequisites(waves: Map<ApplyStep, Wave>): void {
 }
 
 /** The annotations of the manifest, or of the live object if the step prunes it. */
-export function readAnnotations({ role, facts, getLiveObject }: ApplyStep): Value | undefined {
+export function readAnnotations({ role, facts, getLiveObject }: WaveStep): Value | undefined {
   return role === "removal" ? valueAt(getLiveObject(), "metadata", "annotations") : facts?.annotations;
 }
 

@@ -1,0 +1,137 @@
+/**
+ * Resolves the references of a commit against what all its units leave. A reference is broken if it is new and its target is missing, or if
+ * the commit takes the target away. Whatever cannot be seen counts as present.
+ */
+import type { Offer, Target } from "../../shared/ownership/references.ts";
+import { isOperated } from "../../shared/ownership/references.ts";
+import { groupBy } from "../common/groupBy.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { describeController } from "../deployers/deployer.ts";
+import type { PredictedUnit } from "../model/plan.ts";
+import { isDeferred, isUncertain } from "../plan/fate.ts";
+import { withFinding } from "../plan/linkedObjects.ts";
+import { getTargetId, satisfies } from "../plan/unitLinks.ts";
+import { type BrokenReference, findNearestTarget, type Linked, wordBrokenReferences } from "./referenceFindings.ts";
+
+export interface ReferenceContext {
+  /** Whether the repository deploys both units to one cluster. */
+  sharesCluster(unit: ApplyUnit, other: ApplyUnit): boolean;
+  /** Lists the objects of a Flux kind as the repository writes them. */
+  listDeclared(kind: string): readonly Pick<Target, "name" | "namespace">[];
+  /** Predicts the units outside the run whose files offer or need these targets. `unsureNames`: targets that yet others may offer. */
+  predictOthers(
+    missing: readonly Target[],
+    lost: readonly Target[],
+  ): Promise<{ readonly runs: readonly PredictedUnit[]; readonly unsureNames: ReadonlySet<string> }>;
+}
+
+/** Whether the unit's findings depend on the units that are predicted after it. */
+export function hasOpenReferences(run: PredictedUnit): boolean {
+  return run.links?.isOpen === true || listLinked([run]).some(({ links }) => links.formerOffers.length > 0);
+}
+
+/** Keeps of a finished unit only what the others may ask about. */
+export function toLinkedRun(run: PredictedUnit): PredictedUnit {
+  return { ...run, objects: run.objects.map(({ states: _, snapshot: __, ...object }) => object) };
+}
+
+/** Adds the findings to `runs`. `otherRuns` are the units that are finished already. */
+export async function reportBrokenReferences(
+  runs: readonly PredictedUnit[],
+  otherRuns: readonly PredictedUnit[],
+  context: ReferenceContext,
+): Promise<readonly PredictedUnit[]> {
+  if (!runs.some(hasOpenReferences)) return runs;
+  const linked = listLinked([...runs, ...otherRuns]);
+  const suspects = findBrokenReferences(linked, context);
+  const missing = suspects.flatMap(({ reference, offer }) => (offer === undefined ? reference : []));
+  const others = await context.predictOthers(
+    missing,
+    linked.flatMap(listLosses).map(({ offer }) => offer),
+  );
+  const broken = others.runs.length === 0 ? suspects : findBrokenReferences([...linked, ...listLinked(others.runs)], context);
+  const findings = wordBrokenReferences(broken.filter(({ reference, loss }) => loss || !others.unsureNames.has(reference.name)));
+  return runs.map((run) =>
+    run.objects.some(({ object }) => findings.has(object))
+      ? { ...run, objects: run.objects.map((planned) => (findings.get(planned.object) ?? []).reduce(withFinding, planned)) }
+      : run,
+  );
+}
+
+function listLinked(runs: readonly PredictedUnit[]): readonly Linked[] {
+  return runs.flatMap((run) =>
+    run.objects.flatMap((planned) => {
+      const links = run.links?.objects.get(planned.object);
+      return links === undefined ? [] : { run, planned, links };
+    }),
+  );
+}
+
+function listLosses(owner: Linked): readonly NonNullable<BrokenReference["loss"]>[] {
+  const { planned, links } = owner;
+  const isCertain = ["delete", "update", "replace"].includes(planned.action) && !isDeferred(planned) && !isUncertain(planned);
+  if (!isCertain || planned.hook !== undefined || planned.handover?.role === "leaves") return [];
+  return links.formerOffers.flatMap((offer) => (offer.isKept ? [] : { ...owner, offer }));
+}
+
+/** A render problem may hide objects. A gap about the deletions, or about one object, does not. */
+function isFullyKnown({ objects, gaps, leftOut }: PredictedUnit): boolean {
+  const hidingCauses = ["not-fetched", "unsupported", "too-large", "tool-missing", "render-failed", "invalid-input", "encrypted"];
+  const hasUnknownName = objects.some(({ unnamed, action }) => unnamed !== undefined && action === "notChecked");
+  return (
+    objects.length > 0 &&
+    !hasUnknownName &&
+    !leftOut.some(({ broken }) => broken) &&
+    !gaps.some(({ cause }) => hidingCauses.includes(cause))
+  );
+}
+
+function findBrokenReferences(linked: readonly Linked[], context: ReferenceContext): readonly BrokenReference[] {
+  const offers = linked.flatMap((owner) => owner.links.offers.map((offer) => ({ ...owner, offer })));
+  const offersById = groupBy(offers, ({ offer }) => getTargetId(offer));
+  const lossesById = groupBy(linked.flatMap(listLosses), ({ offer }) => getTargetId(offer));
+  const offersByKind = groupBy(offers, ({ offer }) => offer.kind);
+  const knownRuns = new Set([...new Set(linked.map(({ run }) => run))].filter(isFullyKnown));
+  const renderedDeclarations = new Set([...knownRuns].map(({ unit }) => describeController(unit.deployer)));
+  const requesters = linked.filter(
+    ({ links, planned: { object } }) => links.requestedNames.length > 0 && !renderedDeclarations.has(`${object.kind} ${object.name}`),
+  );
+  const sharesCluster = ({ run: a }: Linked, { run: b }: Linked): boolean =>
+    a === b || (a.links?.context === b.links?.context && (a.links?.context !== undefined || context.sharesCluster(a.unit, b.unit)));
+
+  /** Whether an operator, a Job or a chart that is not rendered here may make the target in this commit. */
+  function mayBeMade(user: Linked, { name, user: family }: BrokenReference["reference"]): boolean {
+    if (!knownRuns.has(user.run)) return true;
+    if (family === "flux") return false;
+    return requesters.some(({ planned: { object }, links }) =>
+      object === user.planned.object ? false : links.requestedNames.includes(name) || (isOperated(object) && name.includes(object.name)),
+    );
+  }
+
+  function resolve(user: Linked, reference: BrokenReference["reference"]): BrokenReference | undefined {
+    const id = getTargetId(reference);
+    const allOffers = offersById.get(id) ?? [];
+    const ownOffers = allOffers.filter(({ run }) => run === user.run);
+    const nearOffers = ownOffers.length > 0 ? ownOffers : allOffers.filter((other) => sharesCluster(user, other));
+    if (nearOffers.some(({ offer }) => satisfies(offer, reference))) return undefined;
+    const loss = lossesById.get(id)?.find((other) => sharesCluster(user, other) && satisfies(other.offer, reference));
+    const liveOffer = reference.live === "absent" || loss ? undefined : reference.live;
+    const offer: Offer | undefined = nearOffers[0]?.offer ?? liveOffer;
+    if ((!loss && !reference.isNew) || (liveOffer && satisfies(liveOffer, reference))) return undefined;
+    // It is only a guess that another unit deploys elsewhere.
+    if (offer === undefined && allOffers.some(({ planned }) => !loss || planned.action === "create")) return undefined;
+    const isSeen = loss !== undefined || offer !== undefined || reference.live === "absent";
+    if ((!isSeen && reference.user !== "flux") || mayBeMade(user, reference)) return undefined;
+    const candidates = (offersByKind.get(reference.kind) ?? []).filter(
+      (other) => other.planned !== user.planned && sharesCluster(user, other),
+    );
+    const nearest = findNearestTarget(reference, offer, loss, candidates, context.listDeclared);
+    return isSeen || nearest ? { user, reference, offer, loss, nearest, isSeen } : undefined;
+  }
+
+  return linked.flatMap((user) => {
+    const isApplied =
+      !isDeferred(user.planned) && user.planned.action !== "fail" && (!user.planned.hook || user.planned.action !== "unchanged");
+    return isApplied ? user.links.references.flatMap((reference) => resolve(user, reference) ?? []) : [];
+  });
+}

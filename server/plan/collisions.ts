@@ -1,0 +1,118 @@
+/** Reports an object that is sent while its predecessor still holds an exclusive key. */
+import { asMap, listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { type ExclusiveKey, listExclusiveKeys, rivalsByKind, takesOverAutoscaler } from "../../shared/ownership/exclusiveKeys.ts";
+import { decodeLiveObject, getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
+import { composeKubectlCommand, formatResourceArgument } from "../../shared/ownership/text/kubectlCommands.ts";
+import { formatObjectKey } from "../../shared/ownership/words.ts";
+import type { ClusterTarget, ListableCustomResource } from "../cluster/ports.ts";
+import { getOrCompute, groupByEachKey } from "../common/maps.ts";
+import type { ApplySequence } from "../deployers/applySequence.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { deployers } from "../deployers/registry.ts";
+import { type LiveObjectStore, readObjectKey } from "../live/liveStore.ts";
+import type { LiveObjectListCache } from "../live/objectLists.ts";
+import type { PlannedFinding } from "../model/plan.ts";
+import { predecessorCollision } from "../rules/deployment/references.ts";
+import { createFindingAt, type LinkedObject } from "./linkedObjects.ts";
+
+export interface Collision {
+  readonly finding: PlannedFinding;
+  /** Undefined if the plan does not list the predecessor. */
+  readonly predecessor: LinkedObject | undefined;
+}
+
+interface Holder {
+  readonly live: Value;
+  readonly removal?: LinkedObject;
+}
+
+const ingressClasses = { apiVersion: "networking.k8s.io/v1", kind: "IngressClass", plural: "ingressclasses" };
+const holderKinds = new Set([...rivalsByKind.values()].flat().map(({ kind }) => kind));
+const identify = ({ description, scope }: ExclusiveKey): string => `${description}\n${scope}`;
+const listKeyIds = (live: Value | undefined): readonly string[] =>
+  listExclusiveKeys(live ?? null, stringAt(live, "metadata", "namespace")).map(identify);
+
+export async function findCollisions(
+  unit: ApplyUnit,
+  objects: readonly LinkedObject[],
+  getSequence: () => ApplySequence | undefined,
+  { live, objectLists }: { readonly live: LiveObjectStore; readonly objectLists: LiveObjectListCache },
+): Promise<readonly Collision[]> {
+  const removals = objects.filter(({ planned, key }) => planned.removal !== undefined && holderKinds.has(key.kind));
+  // kubectl keeps no inventory, so only the cluster knows the predecessor.
+  const hasInventory = unit.tool !== "kubectl";
+  if (hasInventory && removals.length === 0) return [];
+  const removalsByKey = groupByEachKey(removals, ({ getLive }) => listKeyIds(getLive()));
+  const plannedNames = new Set(objects.map(({ key }) => formatObjectKey(key)));
+  const lists = new Map<string, Promise<readonly Value[]>>();
+
+  function list(target: ClusterTarget, resource: Omit<ListableCustomResource, "usualNamespace">, namespace?: string) {
+    return getOrCompute(lists, `${resource.kind} ${namespace}`, async () => {
+      const savedKeys = live.findSavedObjectKeys(target, resource.kind, (object) => stringAt(object, "kind") === resource.kind);
+      if (savedKeys.length > 0) return savedKeys.flatMap((key) => getUpToDateLiveObject(live.answer(target, key)) ?? []);
+      const answer = await objectLists.listObjects(target, { ...resource, usualNamespace: "" }, namespace);
+      return "objects" in answer ? answer.objects : [];
+    });
+  }
+
+  async function listHolders({ file, key, getStep }: LinkedObject, id: string): Promise<readonly Holder[]> {
+    if (hasInventory)
+      return (removalsByKey.get(id) ?? [])
+        .filter((removal) => removal.planned.action !== "delete" || !getSequence()?.deletesFirst(removal.getStep(), getStep()))
+        .map((removal) => ({ live: removal.getLive() ?? null, removal }));
+    const listed = await Promise.all((rivalsByKind.get(key.kind) ?? []).map((resource) => list(file.target, resource, key.namespace)));
+    // Another tool may delete its object first, and KEDA's own autoscaler goes with its ScaledObject.
+    const isManaged = (object: Value): boolean =>
+      listAt(object, "metadata", "ownerReferences").length > 0 || deployers.some((deployer) => deployer.findTrackingOwner(object, {}));
+    const isOutsidePlan = (object: Value): boolean => !plannedNames.has(formatObjectKey(readObjectKey(object)));
+    return listed.flat().flatMap((one) => (listKeyIds(one).includes(id) && isOutsidePlan(one) && !isManaged(one) ? { live: one } : []));
+  }
+
+  async function isServedByNginx({ file, getStep }: LinkedObject, className: string | undefined): Promise<boolean> {
+    const isDefault = (one: Value) => stringAt(one, "metadata", "annotations", "ingressclass.kubernetes.io/is-default-class") === "true";
+    const found = (await list(file.target, ingressClasses)).find((one) =>
+      className ? readObjectKey(one).name === className : isDefault(one),
+    );
+    if (found !== undefined) return stringAt(found, "spec", "controller")?.startsWith("k8s.io/") === true;
+    const annotationNames = [...asMap(getStep().facts.annotations ?? null).keys()];
+    return className === undefined
+      ? false
+      : className.includes("nginx") || annotationNames.some((name) => name.startsWith("nginx.ingress."));
+  }
+
+  async function check(object: LinkedObject): Promise<Collision | readonly never[]> {
+    const { planned, key, source, isAbsent, getManifest } = object;
+    if (!rivalsByKind.has(key.kind) || source === undefined || !(isAbsent || (key.kind === "Service" && planned.action === "update")))
+      return [];
+    const heldIds = new Set(listKeyIds(object.getLive()));
+    for (const exclusive of listExclusiveKeys(getManifest(), key.namespace)) {
+      const { description, pointer, webhook, scope } = exclusive;
+      if (heldIds.has(identify(exclusive)) || !object.isKnown(pointer)) continue;
+      const holder = (await listHolders(object, identify(exclusive))).find(
+        (one) => !takesOverAutoscaler(getManifest(), readObjectKey(one.live).name),
+      );
+      if (holder === undefined || (webhook === "ingress-nginx" && !(await isServedByNginx(object, scope)))) continue;
+      const holderKey = readObjectKey(holder.live);
+      const isDeleted = holder.removal?.planned.action === "delete";
+      const holding = `${formatObjectKey(holderKey)} still ${webhook === "KEDA" ? "scales" : "has"} ${description}`;
+      const isSimulated = source.from === "cluster" && source.isSimulated === true;
+      // A controller restores an object that is deleted before the commit arrives.
+      const isRestored = unit.deployer !== undefined && isDeleted;
+      const args = ["delete", formatResourceArgument({ live: decodeLiveObject(holder.live) })];
+      const line = isSimulated ? undefined : composeKubectlCommand({ source, namespace: holderKey.namespace }, args);
+      const finding = createFindingAt(object.locate(pointer), predecessorCollision, planned.object, {
+        ...(webhook || (isSimulated && !hasInventory) ? { verdict: "possiblyFails", severity: "warning" } : { verdict: "fails" }),
+        ...(unit.source.kind !== "files" && { unitName: unit.name }),
+        detail: `${holding}, and ${isDeleted ? "is deleted only afterwards" : "is not deleted"}${webhook ? `. ${webhook}'s webhook refuses this ${key.kind} until then` : ""}`,
+        advice: isRestored
+          ? `Remove the old ${holderKey.kind} in a commit of its own, and add this one in the next`
+          : `Delete the old ${holderKey.kind} first, then apply at once`,
+        command:
+          isRestored || !line ? undefined : { line, purpose: `delete the old ${holderKey.kind}`, lacksContext: source.from === "file" },
+      });
+      if (finding !== undefined) return { finding, predecessor: holder.removal };
+    }
+    return [];
+  }
+  return (await Promise.all(objects.map(check))).flat();
+}

@@ -1,0 +1,53 @@
+/** Reports a hook or a wave that needs what its own apply creates only later. The tool waits for it, so that never happens. */
+import { listOffers } from "../../shared/ownership/references.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
+import { groupByEachKey } from "../common/maps.ts";
+import type { ApplySequence } from "../deployers/applySequence.ts";
+import type { LiveObjectStore } from "../live/liveStore.ts";
+import type { LinkedReference, UnitLinks } from "../model/links.ts";
+import type { PlannedFinding } from "../model/plan.ts";
+import { brokenReference, describeTarget } from "../rules/deployment/references.ts";
+import { createFindingAt, type LinkedObject } from "./linkedObjects.ts";
+import { fetchOnce, getTargetId, satisfies } from "./unitLinks.ts";
+
+export async function findEarlyReferences(
+  objects: readonly LinkedObject[],
+  links: UnitLinks,
+  getSequence: () => ApplySequence | undefined,
+  live: LiveObjectStore,
+  unitName: string,
+): Promise<readonly PlannedFinding[]> {
+  const providersById = groupByEachKey(objects, ({ planned }) => links.objects.get(planned.object)?.offers.map(getTargetId) ?? []);
+  const isFirstApply = objects.every(({ isAbsent }) => isAbsent);
+
+  async function isMissingNow(reference: LinkedReference, { file, planned, key, getStep }: LinkedObject): Promise<boolean> {
+    const { apiVersion, kind, namespace, name } = reference;
+    const isMade = key.kind !== kind;
+    // The base of a change has neither hooks nor what controllers make.
+    if (links.context === undefined && (isMade || getStep().role === "hook")) return isFirstApply;
+    const answer = await fetchOnce(live, file.target, isMade ? { apiVersion, kind, namespace, name } : planned.object);
+    return answer.state === "absent" || listOffers(getUpToDateLiveObject(answer) ?? null).some((offer) => !satisfies(offer, reference));
+  }
+
+  async function check({ planned, getStep }: LinkedObject, reference: LinkedReference): Promise<PlannedFinding | undefined> {
+    const [provider, otherProvider] = providersById.get(getTargetId(reference)) ?? [];
+    const isProvided = provider && links.objects.get(provider.planned.object)?.offers.some((offer) => satisfies(offer, reference));
+    if (!reference.isNew || reference.user !== "pod" || !isProvided || otherProvider || provider.planned.action === "unchanged") return;
+    const sequence = getSequence();
+    const advice = sequence?.findWait(getStep(), provider.getStep());
+    if (advice === undefined || !(await isMissingNow(reference, provider))) return;
+    const isHook = getStep().role === "hook";
+    // A cluster may override the health of a workload. Without one, it is not known whether Argo CD only adopts the target.
+    const isCertain = isHook && (links.context !== undefined || sequence?.operation !== "Sync");
+    const site = provider.isAbsent ? reference.site : (reference.partSite ?? reference.site);
+    return createFindingAt(site, brokenReference, planned.object, {
+      ...(isCertain ? { verdict: "fails", severity: "error" } : { verdict: "possiblyFails" }),
+      ...{ unitName, advice, operation: sequence?.operation },
+      detail: `${describeTarget(reference, !provider.isAbsent)} is created only after this ${isHook ? "hook, which" : "wave, whose pods"} cannot start without it`,
+    });
+  }
+
+  const findings = objects.flatMap((user) => links.objects.get(user.planned.object)?.references.map((one) => check(user, one)) ?? []);
+  const found = (await Promise.all(findings)).flatMap((finding) => finding ?? []);
+  return [...new Map(found.map((finding) => [`${finding.object.name} ${finding.detail}`, finding])).values()];
+}

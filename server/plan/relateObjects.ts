@@ -1,0 +1,43 @@
+/** Relates the objects of one unit to each other. It reports what the order of the apply breaks, and keeps the links for the commit. */
+
+import { groupBy } from "../common/groupBy.ts";
+import { type ApplySequence, createArgoSequence, createHelmSequence } from "../deployers/applySequence.ts";
+import { readDeployerConfig } from "../deployers/deployedBy.ts";
+import { startsNothing } from "../deployers/deployer.ts";
+import type { LiveObjectListCache } from "../live/objectLists.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../model/plan.ts";
+import { findCollisions } from "./collisions.ts";
+import { findEarlyReferences } from "./earlyReferences.ts";
+import type { PlanContext } from "./fragment.ts";
+import { type LinkedObject, withFinding } from "./linkedObjects.ts";
+import { readUnitLinks } from "./unitLinks.ts";
+
+export async function relateObjects(
+  plan: Plan,
+  objects: readonly LinkedObject[],
+  { sources: { live }, objectLists }: Pick<PlanContext, "sources"> & { readonly objectLists: LiveObjectListCache },
+  isUnaffected: boolean,
+): Promise<PredictedUnit> {
+  const links = await readUnitLinks(objects, live, isUnaffected);
+  const build = objects.find((object) => object.build !== undefined)?.build;
+  const config = build ? readDeployerConfig(live, build.file, build.deployer) : {};
+  if (isUnaffected || startsNothing(config.decision)) return { ...plan, links };
+  const { tool } = plan.unit;
+  let sequence: ApplySequence | undefined;
+  const listSteps = () => objects.map(({ getStep }) => getStep());
+  const getSequence = (): ApplySequence | undefined =>
+    (sequence ??= tool === "argo" ? createArgoSequence(config, listSteps()) : build?.release && createHelmSequence(listSteps()));
+  const collisions = await findCollisions(plan.unit, objects, getSequence, { live, objectLists });
+  const findings = [
+    ...collisions.map(({ finding }) => finding),
+    ...(await findEarlyReferences(objects, links, getSequence, live, plan.unit.name)),
+  ];
+  if (findings.length === 0) return { ...plan, links };
+  const findingsByName = groupBy(findings, ({ object }) => object.name);
+  const collidingKeys = new Set(collisions.flatMap(({ finding, predecessor }) => [finding.object, predecessor?.planned.object]));
+  const addFindings = (planned: PlannedObject): PlannedObject =>
+    (findingsByName.get(planned.object.name) ?? [])
+      .filter(({ object }) => object === planned.object)
+      .reduce(withFinding, collidingKeys.has(planned.object) ? { ...planned, collides: true } : planned);
+  return { ...plan, links, objects: plan.objects.map(addFindings) };
+}

@@ -1,0 +1,232 @@
+/** The table of references between objects: what an object needs, and what it offers. Findings and navigation both read it. */
+import { isList, isMap, listAt, listScalars, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+
+/** An object as a reference names it. `pointer` is the JSON pointer of the field that holds the name. */
+export interface Target {
+  readonly kind: string;
+  /** Undefined for the namespace of the object that names the target. */
+  readonly namespace: string | undefined;
+  readonly name: string;
+  readonly pointer: string;
+}
+
+export interface Reference extends Target {
+  readonly apiVersion: string;
+  readonly user: "pod" | "route" | "autoscaler" | "flux";
+  /** The key or port that the target must have. */
+  readonly part: { readonly name: string; readonly pointer: string } | undefined;
+  /** Set if the object works without the target, or if another rule reports it. */
+  readonly isOptional: boolean;
+}
+
+/** An object that exists because of a manifest: its own, or one that a controller makes from it. */
+export interface Offer extends Target {
+  /** The keys, or the numbers and names of the ports. Undefined if any may exist. */
+  readonly parts?: { readonly names: readonly string[]; readonly pointer: string } | undefined;
+  /** Set if the object stays when nothing offers it any more. */
+  readonly isKept?: boolean;
+}
+
+interface Row {
+  /** The maps that hold a reference. `*` stands for each item of a list. */
+  readonly at: string;
+  /** The target's kind. With `isTyped` it is a default, and the map may name a kind and a namespace. */
+  readonly kind?: string;
+  readonly isTyped?: true;
+  readonly name?: string;
+  /** The first of these fields that is set names the part. */
+  readonly parts?: readonly string[];
+  readonly isOptional?: true;
+}
+
+const containerRows: readonly Row[] = [
+  { at: "env/*/valueFrom/configMapKeyRef", kind: "ConfigMap", parts: ["key"] },
+  { at: "env/*/valueFrom/secretKeyRef", kind: "Secret", parts: ["key"] },
+  { at: "envFrom/*/configMapRef", kind: "ConfigMap" },
+  { at: "envFrom/*/secretRef", kind: "Secret" },
+];
+const podRows: readonly Row[] = [
+  ...["containers", "initContainers"].flatMap((list) => below(`${list}/*`, containerRows)),
+  { at: "", kind: "ServiceAccount", name: "serviceAccountName" },
+  { at: "imagePullSecrets/*", kind: "Secret", isOptional: true },
+  { at: "volumes/*/configMap", kind: "ConfigMap", parts: ["items/*/key"] },
+  { at: "volumes/*/secret", kind: "Secret", name: "secretName", parts: ["items/*/key"] },
+  { at: "volumes/*/projected/sources/*/configMap", kind: "ConfigMap", parts: ["items/*/key"] },
+  { at: "volumes/*/projected/sources/*/secret", kind: "Secret", parts: ["items/*/key"] },
+  { at: "volumes/*/persistentVolumeClaim", kind: "PersistentVolumeClaim", name: "claimName" },
+];
+const ingressRows: readonly Row[] = [
+  { at: "spec/defaultBackend/service", kind: "Service", parts: ["port/number", "port/name"] },
+  { at: "spec/rules/*/http/paths/*/backend/service", kind: "Service", parts: ["port/number", "port/name"] },
+  { at: "spec/tls/*", kind: "Secret", name: "secretName", isOptional: true },
+];
+const fluxRows = (kind: string): readonly Row[] => [
+  { at: "spec/dependsOn/*", kind, isTyped: true },
+  ...["spec/sourceRef", "spec/chartRef", "spec/chart/spec/sourceRef"].map((at): Row => ({ at, isTyped: true })),
+  ...["spec/valuesFrom/*", "spec/postBuild/substituteFrom/*"].map((at): Row => ({ at, isTyped: true, isOptional: true })),
+];
+
+/** By user, the kinds as "group/Kind" with their rows. */
+const table: readonly (readonly [Reference["user"], RegExp, readonly Row[]])[] = [
+  ["pod", /^\/Pod$/, below("spec", podRows)],
+  ["pod", /^(?:apps\/(?:Deployment|\w{1,8}Set)|batch\/Job|argoproj\.io\/Rollout)$/, below("spec/template/spec", podRows)],
+  ["pod", /^batch\/CronJob$/, below("spec/jobTemplate/spec/template/spec", podRows)],
+  ["route", /^networking\.k8s\.io\/Ingress$/, ingressRows],
+  [
+    "route",
+    /^gateway\.networking\.k8s\.io\/[A-Z]{3,4}Route$/,
+    [{ at: "spec/rules/*/backendRefs/*", kind: "Service", isTyped: true, parts: ["port"] }],
+  ],
+  ["route", /^route\.openshift\.io\/Route$/, [{ at: "spec/to", kind: "Service" }]],
+  [
+    "autoscaler",
+    /^(?:autoscaling\/HorizontalPodAutoscaler|keda\.sh\/ScaledObject)$/,
+    [{ at: "spec/scaleTargetRef", kind: "Deployment", isTyped: true }],
+  ],
+  ["autoscaler", /^autoscaling\.k8s\.io\/VerticalPodAutoscaler$/, [{ at: "spec/targetRef", isTyped: true }]],
+  ["flux", /^kustomize\.toolkit\.fluxcd\.io\/Kustomization$/, fluxRows("Kustomization")],
+  ["flux", /^helm\.toolkit\.fluxcd\.io\/HelmRelease$/, fluxRows("HelmRelease")],
+];
+
+/** The Secrets that controllers make, by the kind of their source. The first of the fields that is set names the Secret. */
+const secretNameFieldsByKind: ReadonlyMap<string, readonly string[]> = new Map([
+  ["ExternalSecret", ["spec/target/name", "metadata/name"]],
+  ["SealedSecret", ["metadata/name"]],
+  ["Certificate", ["spec/secretName"]],
+]);
+
+/** What every namespace gets from Kubernetes or from a common add-on. */
+const builtInTargetPattern = /^(?:ServiceAccount default|ConfigMap (?:kube-root-ca\.crt|openshift-service-ca\.crt|istio-ca-root-cert))$/;
+
+function below(prefix: string, rows: readonly Row[]): readonly Row[] {
+  return rows.map((row) => ({ ...row, at: row.at === "" ? prefix : `${prefix}/${row.at}` }));
+}
+
+function findTableEntry(apiVersion: string, kind: string): (typeof table)[number] | undefined {
+  const groupKind = `${apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/")))}/${kind}`;
+  return table.find(([, pattern]) => pattern.test(groupKind));
+}
+
+/** Whether the functions below read more of such an object than its name. */
+export function hasLinks({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
+  return ["ConfigMap", "Secret", "Service"].includes(kind) || secretNameFieldsByKind.has(kind) || !!findTableEntry(apiVersion, kind);
+}
+
+export interface SelectedField {
+  readonly value: Value;
+  readonly pointer: string;
+}
+
+/** Lists the fields at a path such as "spec/ports/*". */
+export function selectFields(root: Value, path: string, rootPointer = ""): readonly SelectedField[] {
+  let fields: readonly SelectedField[] = [{ value: root, pointer: rootPointer }];
+  for (const step of path.split("/"))
+    fields = fields.flatMap(({ value, pointer }) => {
+      if (step === "*") return isList(value) ? value.map((item, index) => ({ value: item, pointer: `${pointer}/${index}` })) : [];
+      const child = valueAt(value, step) ?? null;
+      return child === null ? [] : { value: child, pointer: `${pointer}/${step}` };
+    });
+  return fields;
+}
+
+/** A placeholder or an encrypted value is no name. */
+function readName(value: Value | undefined): string | undefined {
+  const text = typeof value === "string" || typeof value === "number" || typeof value === "bigint" ? String(value) : "";
+  return /^[\w.-]{1,253}$/.test(text) ? text : undefined;
+}
+
+export function listReferences(object: Value): readonly Reference[] {
+  const [apiVersion = "", ownKind = ""] = [stringAt(object, "apiVersion"), stringAt(object, "kind")];
+  const [user, , rows] = findTableEntry(apiVersion, ownKind) ?? [];
+  if (user === undefined || rows === undefined) return [];
+  const isIdle = valueAt(object, "spec", "suspend") === true || readName(valueAt(object, "spec", "replicas")) === "0";
+  return rows.flatMap((row) =>
+    selectFields(object, row.at).flatMap(({ value, pointer }): readonly Reference[] => {
+      const readTyped = (field: string): string | undefined => (row.isTyped && stringAt(value, field)) || undefined;
+      const [name, kind, namespace] = [readName(valueAt(value, row.name ?? "name")), readTyped("kind") ?? row.kind, readTyped("namespace")];
+      if (name === undefined || readName(kind) === undefined || kind === undefined || readTyped("group") !== undefined) return [];
+      if (readName(namespace) !== namespace || builtInTargetPattern.test(`${kind} ${name}`)) return [];
+      const parts = (row.parts ?? []).flatMap((path) => selectFields(value, path, pointer));
+      // The AWS load balancer controller takes such a backend from an annotation.
+      if (parts[0]?.value === "use-annotation") return [];
+      const reference = {
+        ...{ user, kind, namespace, name, pointer: `${pointer}/${row.name ?? "name"}` },
+        apiVersion: kind === ownKind ? apiVersion : (readTyped("apiVersion") ?? getUsualApiVersion(user, kind)),
+        isOptional: isIdle || row.isOptional === true || valueAt(value, "optional") === true || isUnused(object, pointer, value),
+      };
+      const namedParts = parts.flatMap((part) => (readName(part.value) ? { name: String(part.value), pointer: part.pointer } : []));
+      return namedParts.length === 0 ? [{ ...reference, part: undefined }] : namedParts.map((part) => ({ ...reference, part }));
+    }),
+  );
+}
+
+function getUsualApiVersion(user: Reference["user"], kind: string): string {
+  if (user === "autoscaler") return "apps/v1";
+  return user === "flux" && kind !== "ConfigMap" && kind !== "Secret" ? "source.toolkit.fluxcd.io/v1" : "v1";
+}
+
+/** A backend without weight gets no request. The kubelet skips a volume that no container mounts, but the scheduler waits for each claim. */
+function isUnused(object: Value, pointer: string, reference: Value): boolean {
+  const [podPath = "", volumePath] = pointer.slice(1).split("/volumes/");
+  if (volumePath === undefined || pointer.endsWith("Claim")) return readName(valueAt(reference, "weight")) === "0";
+  const pod = selectFields(object, podPath)[0]?.value;
+  const volumeName = stringAt(listAt(pod, "volumes")[Number.parseInt(volumePath, 10)], "name");
+  const containers = [...listAt(pod, "containers"), ...listAt(pod, "initContainers")];
+  return !containers.some((container) => listAt(container, "volumeMounts").some((mount) => stringAt(mount, "name") === volumeName));
+}
+
+export function listOffers(object: Value): readonly Offer[] {
+  const kind = stringAt(object, "kind") ?? "";
+  const toOffer = (offeredKind: string, paths: readonly string[], facts: Pick<Offer, "parts" | "isKept">): readonly Offer[] => {
+    const [field] = paths.flatMap((path) => selectFields(object, path));
+    const name = readName(field?.value);
+    return field && name ? [{ kind: offeredKind, namespace: undefined, name, pointer: field.pointer, ...facts }] : [];
+  };
+  // cert-manager leaves its Secret behind, and so does an ExternalSecret that does not own it.
+  const isKept = kind === "Certificate" || (stringAt(object, "spec", "target", "creationPolicy") ?? "Owner") !== "Owner";
+  return [
+    ...toOffer(kind, ["metadata/name"], { parts: readParts(object) }),
+    ...toOffer("Secret", secretNameFieldsByKind.get(kind) ?? [], { isKept }),
+  ];
+}
+
+function readParts(object: Value): Offer["parts"] {
+  const kind = stringAt(object, "apiVersion") === "v1" ? stringAt(object, "kind") : undefined;
+  if (kind === "Service" && stringAt(object, "spec", "type") !== "ExternalName") {
+    const ports = ["port", "name"].flatMap((field) => selectFields(object, `spec/ports/*/${field}`).map(({ value }) => readName(value)));
+    return ports.includes(undefined) ? undefined : { names: ports.map(String), pointer: "/spec/ports" };
+  }
+  if ((kind !== "ConfigMap" && kind !== "Secret") || stringAt(object, "type") === "kubernetes.io/service-account-token") return undefined;
+  const maps = ["data", "stringData", "binaryData"].flatMap((field) => selectFields(object, field));
+  const names = maps.flatMap(({ value }) => (isMap(value) ? [...value.keys()] : []));
+  // An empty one is there for a controller to fill.
+  return maps[0] && names.length > 0 ? { names, pointer: maps[0].pointer } : undefined;
+}
+
+/** Kinds whose controllers make nothing that another object refers to. */
+const passiveKindPattern = /(?:Monitor|Rule|Route|Policy|Autoscaler|ScaledObject|Repository|Definition)$/;
+
+/** Whether an unknown operator may make objects from this one, and name them after it. */
+export function isOperated({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
+  return /\.\w{1,63}(?<!\.k8s\.io)\//.test(apiVersion) && !passiveKindPattern.test(kind) && !secretNameFieldsByKind.has(kind);
+}
+
+const jobPaths = ["containers", "initContainers"].flatMap((list) =>
+  ["args", "command", "env/*/value"].map((field) => `spec/template/spec/${list}/*/${field}`),
+);
+
+/**
+ * Lists the words with which an object may ask for another that the table does not know: in the spec that an operator reads, in the
+ * arguments of a Job, as a claim template, or in an annotation such as OpenShift's for a serving certificate.
+ */
+export function listRequestedNames(object: Value): readonly string[] {
+  const key = { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "" };
+  const annotations = valueAt(object, "metadata", "annotations");
+  const requests = isMap(annotations) ? [...annotations].flatMap(([name, value]) => (/secret|config-?map/i.test(name) ? value : [])) : [];
+  const paths = isOperated(key) ? ["spec"] : key.kind === "Ingress" ? ["spec/tls/*/secretName"] : key.kind === "Job" ? jobPaths : [];
+  const fields = paths.flatMap((path) => selectFields(object, path));
+  const claims = selectFields(object, "spec/volumeClaimTemplates/*/metadata/name");
+  const firstClaims = claims.map(({ value }) => `${readName(value)}-${stringAt(object, "metadata", "name")}-0`);
+  const texts = [...requests, ...firstClaims, ...fields.map(({ value }) => value)].flatMap(listScalars);
+  return [...new Set(texts.flatMap((text) => String(text).match(/[a-z0-9][a-z0-9.-]*/g) ?? []))];
+}
