@@ -68,6 +68,7 @@ import { listWorkspaceRoots, readSettings, requestSettings, shareSettingsAcrossF
 import type { LspHandlerContext } from "./feature.ts";
 import { formatHoverLinks } from "./hoverLinks.ts";
 import { createConnectionLog } from "./log.ts";
+import { handleNavigation } from "./navigation.ts";
 import { registerFieldOwnerHandlers } from "./owners.ts";
 import {
   toBeforeAfterPreview,
@@ -149,6 +150,7 @@ export function registerHandlers(
     subscribeToLiveChanges: follow,
   };
   handleCodeActions(featureContext);
+  handleNavigation(featureContext, () => listWorkspaceRoots(folders));
   registerFieldOwnerHandlers(featureContext);
   const views = registerViewHandlers(featureContext);
 

@@ -63,6 +63,8 @@ export function runLanguageServer(connection: Connection, ports: ServerDependenc
       capabilities: {
         textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Incremental, save: { includeText: false } },
         hoverProvider: true,
+        definitionProvider: true,
+        referencesProvider: true,
         // Code lenses need the VS Code extension's commands. The extension draws owner notes itself, so only other editors get inlay hints.
         ...(isOwnVsCodeExtension(params.initializationOptions) ? { codeLensProvider: {} } : { inlayHintProvider: true }),
         codeActionProvider: { codeActionKinds: [...codeActionKinds] },
