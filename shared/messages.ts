@@ -29,7 +29,16 @@ export interface StatusBarState {
   readonly canMove?: true;
 }
 /** The icon of the status bar item. `question` means that user input is needed. */
-export type StatusIcon = "fails" | "changes" | "unchanged" | "question" | "notConnected" | "unreachable" | "information";
+export type StatusIcon =
+  | "dataLoss"
+  | "fails"
+  | "checking"
+  | "changes"
+  | "unchanged"
+  | "question"
+  | "notConnected"
+  | "unreachable"
+  | "information";
 
 /** Client to server: get the content of the status bar item's menu for a document. The cursor position selects the object. */
 export const statusMenuRequest = "fieldOwnership/menu";

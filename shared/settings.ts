@@ -8,6 +8,8 @@ export interface Settings {
   readonly "cluster.kubeconfig": string;
   readonly "cluster.context": string;
   readonly "cluster.namespace": string;
+  readonly "changes.enabled": boolean;
+  readonly "changes.base": string;
   readonly "verify.onSave": boolean;
   readonly "rules.severities": Readonly<Record<string, string>>;
   readonly "owners.inline": "currentLine" | "all" | "off";
@@ -88,6 +90,16 @@ export const settings: { readonly [Name in keyof Settings]: SettingDefinition<Se
     scope: "resource",
     description:
       "The namespace for objects that have none. Empty: the context's namespace. `.field-ownership.yaml` can name another for some paths.",
+  },
+  "changes.enabled": {
+    default: true,
+    description:
+      "In a trusted Git workspace, plan all your changes in the background, for the Changes view and the verdicts of open files.",
+  },
+  "changes.base": {
+    default: "",
+    description:
+      "The branch that your changes are compared with, such as `origin/staging`. Empty: the upstream branch if it has another name than yours, and otherwise the default branch.",
   },
   "verify.onSave": {
     default: false,

@@ -8,7 +8,15 @@ import type { ChartClusterLookupConsumer, RenderedUnit } from "./renderings.ts";
 /** Lists all objects of a kind in the file's target cluster. Resolves to an empty list if they cannot be read. */
 export type ListLiveObjects = (file: string, resource: ListableCustomResource) => Promise<readonly Value[]>;
 
-export interface DiscoveryContext extends RenderContext {
+/** The renderings of units that declare others, by unit ID. */
+export type ParentRenderings = Map<string, Promise<RenderedUnit>>;
+
+export interface UnitRenderContext extends RenderContext {
+  /** Keeps the parents' renderings beyond one run. The caller removes those that an edit outdates. */
+  readonly parents?: ParentRenderings | undefined;
+}
+
+export interface DiscoveryContext extends UnitRenderContext {
   readonly listLiveObjects?: ListLiveObjects;
 }
 
@@ -42,5 +50,5 @@ export interface UnitCatalog extends ChartClusterLookupConsumer {
    * Renders a unit. Bad input never rejects: `rendering.refusal` says why there are no objects. Calls with the same `open` map share the
    * renderings of parent units.
    */
-  render(unit: ApplyUnit, context: RenderContext): Promise<RenderedUnit>;
+  render(unit: ApplyUnit, context: UnitRenderContext): Promise<RenderedUnit>;
 }

@@ -29,6 +29,7 @@ import { createLocalRevisions, type LocalRevisions } from "../sources/localRevis
 import { recordStaleSources } from "../sources/staleSources.ts";
 import { listRenderedDeployerObjects, type RenderedDeployerObject } from "./builtObjects.ts";
 import { confirmFailures } from "./confirmFailures.ts";
+import type { UnitRenderContext } from "./model.ts";
 import type { ChartClusterLookup, RenderedUnit, UnitEdits } from "./renderings.ts";
 import { listRequiredObjects } from "./requiredObjects.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
@@ -36,7 +37,7 @@ import { getUnitEntryFile, toChartSource, withDeclaration } from "./units.ts";
 import { createUnitWorkspace, recordSourceTexts } from "./unitWorkspace.ts";
 import { createDeployerObjectReader, locateClusterOnlyObject } from "./writtenObjects.ts";
 
-export type RenderUnit = (unit: ApplyUnit, context: RenderContext) => Promise<RenderedUnit>;
+export type RenderUnit = (unit: ApplyUnit, context: UnitRenderContext) => Promise<RenderedUnit>;
 
 interface RenderOutcome extends RenderingWithRelease {
   /** The unit, with its deployer object as built. */
@@ -95,14 +96,14 @@ export function createUnitRenderer(
     const { repositoryRoots } = files.getWorkspaceScope();
     return repositoryRoots.find((root) => isWithin(target, root)) ?? repositoryRoots.find(findConfinedRoot) ?? target;
   };
-  const buildRenderOptions = (unit: ApplyUnit, context: RenderContext) => ({
+  const buildRenderOptions = (unit: ApplyUnit, context: UnitRenderContext) => ({
     ...context,
     roots: files.getWorkspaceScope().repositoryRoots,
     trusted: files.getWorkspaceScope().trusted,
     capabilities: async () => (await getChartTargets()?.findCapabilities(unit)) ?? {},
   });
 
-  function bindChartRenderer(unit: ApplyUnit, context: RenderContext, rootFolder?: string): UnitWorkspace["renderChart"] {
+  function bindChartRenderer(unit: ApplyUnit, context: UnitRenderContext, rootFolder?: string): UnitWorkspace["renderChart"] {
     const { deployer, declaredAt } = unit;
     return async (request) => {
       const entryFile = request.remote === undefined ? findChartFile(request.chart) : declaredAt.file;
@@ -129,7 +130,7 @@ export function createUnitRenderer(
   async function renderDeclaredUnit(
     unit: ApplyUnit,
     writtenDeclaration: ApplyDeclaration,
-    context: RenderContext,
+    context: UnitRenderContext,
     record: RenderRecord,
   ): Promise<RenderOutcome> {
     const { texts } = record;
@@ -137,7 +138,7 @@ export function createUnitRenderer(
     const runCache = getRunCache(context.open ?? context);
     const ancestors = await Promise.all(
       listUnitAndAncestors(unit.parent).map((ancestor) =>
-        getOrCompute(runCache.parents, ancestor.id, () => render(ancestor, { ...context, trace: "fields" })),
+        getOrCompute(context.parents ?? runCache.parents, ancestor.id, () => render(ancestor, { ...context, trace: "fields" })),
       ),
     );
     const repository = await files.index.getRepository(file);
@@ -248,7 +249,7 @@ export function createUnitRenderer(
     return renderFromDeployerObject(patchedObject.locate());
   }
 
-  async function renderUnitSource(unit: ApplyUnit, context: RenderContext, record: RenderRecord): Promise<RenderOutcome> {
+  async function renderUnitSource(unit: ApplyUnit, context: UnitRenderContext, record: RenderRecord): Promise<RenderOutcome> {
     const { source, declaration } = unit;
     throwIfUnavailable(unit);
     if (declaration !== undefined) return renderDeclaredUnit(unit, declaration, context, record);
@@ -262,7 +263,7 @@ export function createUnitRenderer(
     return { unit, rendering: await kustomizeRenderer.render(source.folder, options) };
   }
 
-  async function render(requestedUnit: ApplyUnit, context: RenderContext): Promise<RenderedUnit> {
+  async function render(requestedUnit: ApplyUnit, context: UnitRenderContext): Promise<RenderedUnit> {
     const texts = new Map<string, string>();
     const recorder = context.sources && recordStaleSources(context.sources);
     const record: RenderRecord = {
@@ -322,7 +323,7 @@ export function createUnitRenderer(
   /** Edits are tried by a renderer of their own, so that they do not displace the real rendering from the caches. */
   let renderTrial: RenderUnit | undefined;
 
-  function renderEdited(unit: ApplyUnit, context: RenderContext, { texts, trace, helmFlag }: UnitEdits): Promise<RenderedUnit> {
+  function renderEdited(unit: ApplyUnit, context: UnitRenderContext, { texts, trace, helmFlag }: UnitEdits): Promise<RenderedUnit> {
     if (texts.size === 0 && helmFlag === undefined) return render(unit, { ...context, trace });
     const { source } = unit;
     const editedSource =
@@ -330,11 +331,12 @@ export function createUnitRenderer(
         ? { ...source, release: { ...source.release, flags: [...source.release.flags, helmFlag] } }
         : source;
     renderTrial ??= createUnitRenderer(files, finder, defaults, getChartTargets);
-    return renderTrial({ ...unit, source: editedSource }, { ...context, trace, open: new Map([...(context.open ?? []), ...texts]) });
+    const open = new Map([...(context.open ?? []), ...texts]);
+    return renderTrial({ ...unit, source: editedSource }, { ...context, trace, open, parents: undefined });
   }
 
   return async (unit, context) => {
-    const { parents } = getRunCache(context.open ?? context);
+    const parents = context.parents ?? getRunCache(context.open ?? context).parents;
     const renderedUnit = await (parents.get(unit.id) ?? render(unit, { ...defaults, ...context }));
     const isParent = context.trace !== "objects" && listRenderedDeployerObjects(renderedUnit.rendering).length > 0;
     if (isParent) parents.set(unit.id, Promise.resolve(renderedUnit));

@@ -1,6 +1,5 @@
 /** Opens the revision of `--base` or `--changed-since`, and reads there what the command line names. */
 import path from "node:path";
-import type { Cluster } from "../cluster/ports.ts";
 import { findRepositoryRoot } from "../files/findFiles.ts";
 import { toMountPath, toWorkingTreePath } from "../files/mounts.ts";
 import { listSubmodules } from "../files/partialCheckout.ts";
@@ -11,8 +10,6 @@ import type { CheckOptions } from "./arguments.ts";
 import { splitAtCommas } from "./inputs.ts";
 import { findMergeTarget } from "./mergeCommit.ts";
 import type { CliEnvironment } from "./model.ts";
-import { createEmptySavedCluster } from "./saved/format.ts";
-import { createReplayCluster } from "./saved/replay.ts";
 import { readCheckInputs } from "./subject.ts";
 
 interface OpenBase extends BaseOfChange {
@@ -93,12 +90,6 @@ export async function openBase(
 /** A values file that the change adds was not passed to the base's release. */
 function listExistingValues(files: readonly string[]): readonly string[] {
   return files.filter((file) => file === "-" || pathExistsSync(file));
-}
-
-/** The cluster of a run with `--base`, before the base is applied to it. It knows nothing, and stands for any context. */
-export function createUnknownCluster(ref: string): Cluster {
-  const cluster = createReplayCluster(createEmptySavedCluster(ref), ref);
-  return { ...cluster, describe: ({ namespace }) => cluster.describe({ kubeconfig: undefined, context: undefined, namespace }) };
 }
 
 export function describeSimulation(ref: string): string {

@@ -9,7 +9,7 @@ import path from "node:path";
 import type { Readable } from "node:stream";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { type CrdWithFile, parseCrds } from "../files/customKinds.ts";
-import { kustomizationNames } from "../files/kustomization.ts";
+import { isInputName, manifestExtensions } from "../files/inputNames.ts";
 import {
   createErrorWithCode,
   type DirectoryEntry,
@@ -37,9 +37,6 @@ export interface InputReadResult {
   /** One message for each input that could not be read. */
   readonly problems: readonly string[];
 }
-
-/** The extensions that are looked for in folders, as kubectl does. */
-export const manifestExtensions: readonly string[] = [".yaml", ".yml", ".json"];
 
 /** The size limit of one input: larger than any manifest and most cluster dumps, yet small enough to hold in memory. */
 const maxMegabytes = 100;
@@ -184,14 +181,7 @@ async function listInputFiles(
     };
     const entries = await listFolderEntries(absolutePath, isSearched);
     const files = entries
-      .filter(
-        (entry) =>
-          !entry.isDirectory() &&
-          (manifestExtensions.includes(path.extname(entry.name)) ||
-            kustomizationNames.includes(entry.name) ||
-            isHelmfileTemplate(entry) ||
-            (onVendorFolder !== undefined && entry.name.endsWith(".jsonnet"))),
-      )
+      .filter((entry) => !entry.isDirectory() && isInputName(entry.name, entry.parentPath, onVendorFolder !== undefined))
       .map((entry) => path.join(name, path.relative(absolutePath, path.join(entry.parentPath, entry.name))))
       .sort();
     if (files.length > 0)
@@ -248,8 +238,3 @@ const notUtf8Message = "not UTF-8 text";
 export const describeUnreadable = (name: string, reason: string): string => `cannot read ${name}: ${reason}`;
 
 export const describePartlyUnreadable = (name: string, reason: string): string => `cannot read all of ${name}: ${reason}`;
-
-/** Whether a file is a helmfile Go template. kubectl skips such files, but they deploy releases, so the check must mention them. */
-function isHelmfileTemplate({ name, parentPath }: { readonly name: string; readonly parentPath: string }): boolean {
-  return name.endsWith(".gotmpl") && (name.startsWith("helmfile") || path.basename(parentPath) === "helmfile.d");
-}

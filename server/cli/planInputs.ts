@@ -11,8 +11,9 @@ import { countActions, listFindings, listSentObjects } from "../plan/summary.ts"
 import { buildFails } from "../rules/deployment/buildFails.ts";
 import { openOwnershipService } from "../service/factory.ts";
 import { isInShard } from "../service/shards.ts";
+import { createUnknownCluster } from "../service/simulation/unknownCluster.ts";
 import type { CheckOptions } from "./arguments.ts";
-import { createUnknownCluster, describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.ts";
+import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.ts";
 import { correctGuessedRelease, hintIfReleaseNotInCluster } from "./chart.ts";
 import { describePartlyUnreadable, describeUnreadable, type InputFile, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
 import type { CliEnvironment, PlanRun } from "./model.ts";

@@ -8,10 +8,10 @@ import type { WorkspaceFilesOptions } from "../files/files.ts";
 import { findRepositoryRoot, isWithin } from "../files/findFiles.ts";
 import { findProgramOutsideRoots } from "../files/findProgram.ts";
 import { toolPathEnvVariables } from "../files/findTool.ts";
-import type { WorkspaceOptions } from "../service/factory.ts";
+import { manifestExtensions } from "../files/inputNames.ts";
+import type { WorkspaceOptions } from "../service/workspaces.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { createCliSourceResolver } from "./fetchFlags.ts";
-import { manifestExtensions } from "./inputs.ts";
 import type { CliEnvironment } from "./model.ts";
 
 /**

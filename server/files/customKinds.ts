@@ -13,7 +13,7 @@ import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { type CustomKind, readCrdKindNames, readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { getDisplayName } from "./findFiles.ts";
-import { createParsedFileCache } from "./parsedFiles.ts";
+import { createParsedFileCache, type GetUnsavedText } from "./parsedFiles.ts";
 import { readRegularFile, type UnreadableFileHandler } from "./regularFile.ts";
 import { decodeText } from "./textEncoding.ts";
 
@@ -135,8 +135,8 @@ const crdKind = "CustomResourceDefinition";
 const crdPattern = new RegExp(crdKind);
 const maxCachedKinds = 64;
 
-export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler): WorkspaceCrdIndex {
-  const scannedFiles = createParsedFileCache({ parse: scanFile, maxBytes, maxTotalBytes, onUnread });
+export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsavedText?: GetUnsavedText): WorkspaceCrdIndex {
+  const scannedFiles = createParsedFileCache({ parse: scanFile, maxBytes, maxTotalBytes, onUnread, getUnsavedText });
   let roots: readonly string[] = [];
 
   /** Each unit of a run asks again, and an answer costs a pass over all files and the parse of a CRD. */
@@ -151,7 +151,7 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler): Worksp
       const definitions: CrdWithFile[] = [];
       for (const { file, name } of candidateFiles.filter((candidate) => rankCrdFile(candidate.name) === rank).slice(0, maxMergedCrds)) {
         // If the file was deleted meanwhile, the next scan will notice.
-        const text = await readRegularFile(file, maxBytes).then(decodeText, () => "");
+        const text = getUnsavedText?.(file) ?? (await readRegularFile(file, maxBytes).then(decodeText, () => ""));
         const documentTexts = selectMatchingDocuments(text, crdPattern).filter((documentText) =>
           findMentionedKinds(documentText).has(kind),
         );

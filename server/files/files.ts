@@ -58,12 +58,17 @@ export interface WorkspaceFilesOptions {
 
 export interface WorkspaceFiles {
   configure(options: Partial<WorkspaceFilesOptions>): void;
+  /** Lets these texts stand in for their files at the next refreshes, which look at the disk again even if it is assumed not to change. */
+  setUnsavedTexts(texts: ReadonlyMap<string, string>, touchedFiles: readonly string[]): void;
   /** Loads saved objects and these files' context, so that later lookups need no I/O. Returns true if a saved object changed. */
   refresh(manifestFiles?: readonly string[]): Promise<boolean>;
   findSavedLiveObject(query: SavedLiveObjectQuery): SavedLiveObject | undefined;
+  hasSavedLiveObjects(): boolean;
   readonly findSavedMentioning: SavedLiveObjectIndex["findObjectsContaining"];
   /** Scans the workspace (slow if it is large), or only `changedFiles`, for CRDs. Returns true if any changed. */
   refreshCustomKinds(changedFiles?: readonly string[]): Promise<boolean>;
+  /** Whether that scan covers the repository roots. */
+  scansRepositoryForCrds(): boolean;
   findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
   /** Looks up a kind in the explicitly passed CRDs. */
   findKindInExplicitCrds(apiVersion: string, kind: string): CustomKind | undefined;
@@ -130,8 +135,11 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     return isIndexedFileName(file) || !["EACCES", "EPERM", "ENOTDIR"].includes(code);
   };
   const isDiskFixed = initialOptions.assumesUnchangingDisk === true;
-  const kustomizations = createKustomizationIndex(createUnreadableRecorder(kustomizationGaps), isDiskFixed);
-  const customKinds = createWorkspaceCrdIndex(onUnread);
+  let [unsavedTexts, areKustomizationsCurrent] = [new Map<string, string>() as ReadonlyMap<string, string>, true];
+  const getUnsavedText = (file: string): string | undefined => unsavedTexts.get(file);
+  const isDiskUnchanged = (): boolean => isDiskFixed && areKustomizationsCurrent;
+  const kustomizations = createKustomizationIndex(createUnreadableRecorder(kustomizationGaps), isDiskUnchanged, getUnsavedText);
+  const customKinds = createWorkspaceCrdIndex(onUnread, getUnsavedText);
   const explicitKindCache = new Map<string, CustomKind | undefined>();
   const isSavedLive = (file: string): boolean =>
     matchesAnyGlob(file, options.liveGlobs.slice(0, maxSavedObjectGlobs), options.roots, getConfiningRoots());
@@ -141,6 +149,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     holdsSavedLiveObjects: isSavedLive,
     initialRoots: options.trusted === false ? undefined : options.repositoryRoots,
     onUnread: createUnreadableRecorder(indexGaps),
+    getUnsavedText,
   });
   const projectConfigs = createProjectConfigs(onUnread);
   const chartFiles = createParsedFileCache({ parse: () => true, maxBytes: 1024 * 1024, maxTotalBytes: 64 * 1024 * 1024, onUnread });
@@ -188,6 +197,10 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       explicitKindCache.clear();
       revision = {};
     },
+    setUnsavedTexts(texts, touchedFiles) {
+      unsavedTexts = texts;
+      if (touchedFiles.some((file) => kustomizationNames.includes(path.basename(file)))) areKustomizationsCurrent = false;
+    },
     async refresh(manifestFiles = []) {
       const files = new Set(manifestFiles.map((file) => path.resolve(file)));
       const allowedRoots = await resolveAllowedRoots();
@@ -196,8 +209,9 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       const hasDeployers = index.listUnrenderedDeclarations().length > 0;
       await kustomizationGaps.rescan(
         () => kustomizations.refresh(collectFolders(), getRepositoryRoots(), allowedRoots, hasDeployers),
-        () => !isDiskFixed,
+        () => !isDiskUnchanged(),
       );
+      areKustomizationsCurrent = true;
       revision = {};
       // Also load the configuration for the files of the deployer objects that apply these files, transitively.
       for (const file of index.listFilesNeedingRendering()) files.add(file);
@@ -209,10 +223,12 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       [loadedFolders, revision] = [folders, {}];
       return hasSavedChanged;
     },
+    hasSavedLiveObjects: () => !savedObjects.isEmpty(),
     findSavedMentioning: savedObjects.findObjectsContaining,
     findSavedLiveObject: (query) => savedObjects.find(query),
     refreshCustomKinds: async (changedFiles) =>
       options.definitions === undefined && customKinds.refresh(options.roots, await resolveAllowedRoots(), changedFiles),
+    scansRepositoryForCrds: () => options.definitions === undefined && options.repositoryRoots === undefined,
     findCustomKind: (apiVersion, kind) => customKinds.findCustomKind(apiVersion, kind),
     findKindInExplicitCrds(apiVersion, kind) {
       if (options.definitions === undefined) return undefined;

@@ -9,7 +9,7 @@ import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { getOrCompute } from "../common/maps.ts";
 import { findMatchingFiles, isWithin, listFolderAndAncestors } from "./findFiles.ts";
 import { findInnerOverlay, type InnerOverlay, type KustomizationGraph, type KustomizationSummary } from "./innerOverlays.ts";
-import { createParsedFileCache, type ParsedFile } from "./parsedFiles.ts";
+import { createParsedFileCache, type GetUnsavedText, type ParsedFile } from "./parsedFiles.ts";
 import { limitExceededCode, type UnreadableFileHandler } from "./regularFile.ts";
 
 export const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
@@ -71,9 +71,13 @@ const maxAncestorFolders = 12;
 const maxFiles = 50_000;
 const [maxBytes, maxTotalBytes] = [1024 * 1024, 64 * 1024 * 1024];
 
-/** If `assumesUnchangingDisk`, files are assumed not to change, so the repository is searched only once. */
-export function createKustomizationIndex(onUnread: UnreadableFileHandler, assumesUnchangingDisk: boolean): KustomizationIndex {
-  const kustomizations = createParsedFileCache({ parse: parseKustomization, maxBytes, maxTotalBytes, onUnread });
+/** While `isDiskUnchanged`, the repository is not searched again. */
+export function createKustomizationIndex(
+  onUnread: UnreadableFileHandler,
+  isDiskUnchanged: () => boolean,
+  getUnsavedText?: GetUnsavedText,
+): KustomizationIndex {
+  const kustomizations = createParsedFileCache({ parse: parseKustomization, maxBytes, maxTotalBytes, onUnread, getUnsavedText });
   let usagesByPath: ReadonlyMap<string, readonly KustomizationUsage[]> = new Map();
   let kustomizationsByFolder: ReadonlyMap<string, ParsedKustomization | undefined> = new Map();
   let disablersByPath: ReadonlyMap<string, string> = new Map();
@@ -100,7 +104,7 @@ export function createKustomizationIndex(onUnread: UnreadableFileHandler, assume
 
   return {
     async refresh(folders, repositoryRoots, allowedRoots, searchesAllRoots) {
-      if (assumesUnchangingDisk && allKustomizationFiles.length > 0) return;
+      if (isDiskUnchanged() && allKustomizationFiles.length > 0) return;
       const ancestorFolders = new Set([...folders].flatMap((folder) => listFolderAndAncestors(folder).slice(0, maxAncestorFolders)));
       const nearbyCandidates = [...ancestorFolders].flatMap((folder) => kustomizationNames.map((name) => path.join(folder, name)));
       if (!searchesAllRoots && allKustomizationFiles.length === 0) await kustomizations.refresh(nearbyCandidates, allowedRoots);

@@ -49,7 +49,11 @@ export interface ParsedFileCacheOptions<T> {
   readonly createUnreadableValue?: (reason: string) => T;
   /** As in `ReadScope`. */
   readonly isUserSupplied?: boolean;
+  readonly getUnsavedText?: GetUnsavedText | undefined;
 }
+
+/** Returns the text that stands in for a file's content on disk. */
+export type GetUnsavedText = (file: string) => string | undefined;
 
 /** Kept below the size of Node's thread pool, so that a hung disk leaves one thread for DNS lookups. */
 const maxConcurrentReads = 3;
@@ -64,6 +68,7 @@ export function createParsedFileCache<T>({
   onUnread,
   createUnreadableValue,
   isUserSupplied,
+  getUnsavedText,
 }: ParsedFileCacheOptions<T>): ParsedFileCache<T> {
   let cache: ReadonlyMap<string, ParsedFile<T>> = new Map();
 
@@ -81,9 +86,10 @@ export function createParsedFileCache<T>({
       if (refusal !== undefined)
         return { fingerprint: refusal.cause, size: 0, modifiedAt: 0, parsedContent: createUnreadableValue?.(refusal.message) };
       const { mtimeMs, size } = stats;
-      const fingerprint = `${mtimeMs}/${size}`;
+      const unsavedText = getUnsavedText?.(file);
+      const fingerprint = unsavedText ?? `${mtimeMs}/${size}`;
       if (cachedFile?.fingerprint === fingerprint) return cachedFile;
-      const text = decodeText(await readRegularFile(file, byteLimit, stats));
+      const text = unsavedText ?? decodeText(await readRegularFile(file, byteLimit, stats));
       return { fingerprint, size, modifiedAt: mtimeMs, parsedContent: parse(text, file) };
     } catch (error) {
       const code = getErrorCode(error);

@@ -11,7 +11,7 @@ import { countLevelsToCommonFolder, findMatchingFiles, isWithin, listFolderAndAn
 import { createIgnoreLookup } from "./ignoredFiles.ts";
 import { type IndexedObject, indexFile } from "./indexedFile.ts";
 import { type KustomizationIndex, kustomizationNames } from "./kustomization.ts";
-import { createParsedFileCache } from "./parsedFiles.ts";
+import { createParsedFileCache, type GetUnsavedText } from "./parsedFiles.ts";
 import { omitIgnored } from "./readPolicy.ts";
 import { limitExceededCode, type UnreadableFileHandler } from "./regularFile.ts";
 import { createRepositoryFinder } from "./repository.ts";
@@ -66,6 +66,7 @@ export interface RepositoryIndexOptions {
   /** The repository roots until the first `refresh`, which piped input does not cause. */
   readonly initialRoots?: readonly string[] | undefined;
   readonly onUnread: UnreadableFileHandler;
+  readonly getUnsavedText?: GetUnsavedText;
 }
 
 /** The file limit exceeds the largest bundles of CRDs, which repositories often hold and which must not count as gaps. */
@@ -81,12 +82,14 @@ export function createRepositoryIndex({
   holdsSavedLiveObjects,
   initialRoots = [],
   onUnread,
+  getUnsavedText,
 }: RepositoryIndexOptions): RepositoryIndex {
   const parsedFiles = createParsedFileCache({
     parse: (text, file) => indexFile(text, file, getDeclarationReaders()),
     maxBytes,
     maxTotalBytes,
     onUnread,
+    getUnsavedText,
   });
   let findRepository = createRepositoryFinder(initialRoots, undefined, async () => []);
   let writtenDeclarations: readonly ApplyDeclaration[] | undefined;
@@ -123,7 +126,8 @@ export function createRepositoryIndex({
     const repository = await findRepository(file);
     const findSetting = (name: string): readonly string[] =>
       (settingsByName.get(name) ?? []).flatMap((setting) => (isWithin(setting.file, repository.top) ? setting.value : []));
-    return { ...repository, folder: path.dirname(file), findObjects, findSetting };
+    const readText: Repository["readText"] = async (name) => getUnsavedText?.(name) ?? repository.readText(name);
+    return { ...repository, folder: path.dirname(file), findObjects, findSetting, readText };
   }
 
   const declare: RepositoryIndex["readDeclarations"] = async ({ value, key, range }, file) => {

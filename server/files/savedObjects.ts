@@ -34,6 +34,7 @@ export interface SavedLiveObjectQuery {
 export interface SavedLiveObjectIndex {
   /** Rereads changed files and returns true if there were any. Files outside `allowedRoots` are ignored. */
   refresh(globs: readonly string[], roots: readonly string[], allowedRoots: readonly string[] | undefined): Promise<boolean>;
+  isEmpty(): boolean;
   find(query: SavedLiveObjectQuery): SavedLiveObject | undefined;
   /** Returns the objects of all documents that contain this text. Other documents are not parsed. */
   findObjectsContaining(text: string): readonly Value[];
@@ -60,6 +61,7 @@ export function createSavedLiveObjectIndex(onUnread: UnreadableFileHandler): Sav
       if (hasChanged) mentionsByName = indexByMentionedName(files.all());
       return hasChanged;
     },
+    isEmpty: files.isEmpty,
     findObjectsContaining: (text) =>
       [...files.all()].flatMap(([, { parsedContent }]) =>
         (parsedContent ?? []).flatMap((savedDocument) => (savedDocument.text.includes(text) ? savedDocument.objects() : [])),

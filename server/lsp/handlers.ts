@@ -9,6 +9,8 @@ import {
   DidChangeWorkspaceFoldersNotification,
   type DocumentDiagnosticReport,
   DocumentDiagnosticReportKind,
+  FileChangeType,
+  type FileEvent,
   type Hover,
   MarkupKind,
   type WorkspaceFolder,
@@ -317,7 +319,9 @@ export function registerHandlers(
   connection.onDidChangeWatchedFiles(({ changes }) =>
     enqueue((session) => {
       const files = changes.flatMap((change) => toFilePath(change.uri) ?? []);
-      session.filesChanged(files);
+      const mayBeFolder = ({ type, uri }: FileEvent): boolean =>
+        type === FileChangeType.Deleted && !/\.\w+$|\/(?:\.git|node_modules)\//.test(uri);
+      session.filesChanged(changes.some(mayBeFolder) ? undefined : files);
       return views.filesChanged(files);
     }),
   );

@@ -10,8 +10,15 @@ import type { InputFileText, OwnershipService, Plan, PlanOptions, PredictionCach
 import type { Session } from "../model/session.ts";
 import { assemblePlan } from "../plan/fragment.ts";
 import { createPredictionCache } from "../service/predictionCache.ts";
+import { agreeOnObjects, listChangePlans, selectFilePlans } from "../views/changes/filePlans.ts";
 import { getViewObjectId } from "../views/identity.ts";
-import { mergeWorkspaceAndOpenFilePlans, type PlanWithOrigin, planIncludesManifestFile, type UnitWithPlans } from "../views/unitResults.ts";
+import {
+  mergeWorkspaceAndOpenFilePlans,
+  type PlanWithOrigin,
+  planIncludesManifestFile,
+  type UnitWithPlans,
+  withChangePlans,
+} from "../views/unitResults.ts";
 import { toFilePath } from "./editorSettings.ts";
 import type { LspHandlerContext } from "./feature.ts";
 
@@ -119,6 +126,19 @@ export function createPlanStore(session: Session, { documents, subscribeToLiveCh
     );
   }
 
+  /** Plans the target as part of the user's changes; undefined if those do not affect it, or if its open file has the same answer. */
+  async function planInChanges(target: PreviewTarget, ownPlans: readonly Plan[], chooseOptions: (plans: readonly Plan[]) => PlanOptions) {
+    const { changes } = session;
+    const allPlans = changes === undefined ? [] : listChangePlans(await changes.whenCurrent());
+    const file = toFilePath(target.uri) ?? "";
+    const plans = target.unit === undefined ? selectFilePlans(allPlans, file) : allPlans.filter(({ unit }) => unit.id === target.unit);
+    const isKnown = (plan: Plan): boolean =>
+      ownPlans.some((own) => agreeOnObjects(own, plan)) && containsTargetObjects(ownPlans, target, plan);
+    if (plans.every(isKnown)) return undefined;
+    const options = chooseOptions(plans);
+    return (await Promise.all(plans.map(({ unit }) => changes?.planUnit(unit.id, options)))).filter((plan) => plan !== undefined);
+  }
+
   return {
     planFiles,
     readText,
@@ -144,10 +164,16 @@ export function createPlanStore(session: Session, { documents, subscribeToLiveCh
       const openDocuments = [...mapOpenDocumentsByPath()];
       const isCurrent = ({ texts }: Plan): boolean =>
         openDocuments.every(([file, document]) => !texts.files.includes(file) || texts.isCurrent(file, document.getText()));
-      return mergeWorkspaceAndOpenFilePlans([...check.plansByUnit.values()], plans, isCurrent);
+      const results = mergeWorkspaceAndOpenFilePlans([...check.plansByUnit.values()], plans, isCurrent);
+      return withChangePlans(
+        results,
+        session.changes?.get().comparisons.flatMap(({ isSimulated, plans }) => (isSimulated ? [] : plans)) ?? [],
+      );
     },
     async planTarget(target, chooseOptions) {
       const plansWithoutDetails = await planOpenFile(target, {});
+      const changePlans = await planInChanges(target, plansWithoutDetails, chooseOptions);
+      if (changePlans !== undefined) return changePlans;
       const checkedPlan = check.plansByUnit.get(target.unit ?? "");
       if (checkedPlan === undefined || containsTargetObjects(plansWithoutDetails, target, checkedPlan))
         return planOpenFile(target, chooseOptions(plansWithoutDetails));

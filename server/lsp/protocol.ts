@@ -10,7 +10,7 @@ import {
   type Diagnostic,
   DiagnosticSeverity,
   type Position,
-  type Range as ProtocolRange,
+  Range as ProtocolRange,
   type TextEdit,
 } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
@@ -80,7 +80,14 @@ export function toDiagnostic(
     ...(ruleDocsUrl !== undefined && { codeDescription: { href: ruleDocsUrl } }),
     source: diagnosticSource,
     message: toSanitizedLine(finding.message),
-    relatedInformation: finding.related.flatMap(({ message, range, uri, closedFileText }) => {
+    relatedInformation: finding.related.flatMap(({ message, range, uri, closedFileText, positionAt }) => {
+      if (uri !== undefined && positionAt !== undefined) {
+        const [start, end] = [positionAt(range.start), positionAt(range.end)];
+        return {
+          message: toSanitizedLine(message),
+          location: { uri, range: ProtocolRange.create(start.line, start.column, end.line, end.column) },
+        };
+      }
       const relatedDocument =
         uri === undefined
           ? document

@@ -9,6 +9,7 @@ import {
   type InitializeParams,
   type InitializeResult,
   TextDocumentSyncKind,
+  WatchKind,
 } from "vscode-languageserver";
 import type { InitializationOptions } from "../../shared/messages.ts";
 import { type FetchHostNotAllowedParams, fetchHostNotAllowedNotification } from "../../shared/protocol/fetch.ts";
@@ -113,6 +114,7 @@ async function startSession(
     log,
     now: ports.now,
     keepsFresh: true,
+    followsChanges: true,
     onHostNeeded: onHostApprovalNeeded,
     ...ports.timing,
   });
@@ -149,8 +151,15 @@ export const watchedGlobs: readonly string[] = [
   "**/.env*",
 ];
 
+/** A commit, a fetch or a branch switch moves the base of the user's changes. */
+const gitStateGlobs = ["**/.git/{HEAD,packed-refs}", "**/.git/refs/{heads,remotes}/**"];
+
 function watchFiles(connection: Connection, log: Log): void {
-  const watchers = watchedGlobs.map((globPattern) => ({ globPattern }));
+  const watchers = [
+    ...[...watchedGlobs, ...gitStateGlobs].map((globPattern) => ({ globPattern })),
+    // For a folder that is deleted or renamed, editors report none of its files.
+    { globPattern: "**/*", kind: WatchKind.Delete },
+  ];
   connection.client.register(DidChangeWatchedFilesNotification.type, { watchers }).catch((error: unknown) => {
     log("warn", `Changes of files on disk are not noticed. ${formatStackWithoutMessage(error)}`);
   });

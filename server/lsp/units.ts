@@ -1,4 +1,5 @@
 /** Handles the requests of the Field Ownership view and the Check Workspace command, and lists the findings in closed files. */
+
 import type { CancellationToken } from "vscode-languageserver";
 import { deserializePath } from "../../shared/fieldpath/pathElement.ts";
 import type { LiveObjectResponse } from "../../shared/messages.ts";
@@ -17,6 +18,7 @@ import type { PlanFinding } from "../model/plan.ts";
 import type { Session, ShownFinding } from "../model/session.ts";
 import { foldProblems } from "../plan/foldProblems.ts";
 import { countActions, formatActionCounts } from "../plan/summary.ts";
+import { listChangePlans } from "../views/changes/filePlans.ts";
 import { listFindingsForEditor } from "../views/findings.ts";
 import { getViewFindingId, getViewObjectId, toFileLocation } from "../views/identity.ts";
 import { buildLiveObjectResponse } from "../views/liveObject.ts";
@@ -62,8 +64,12 @@ export function createUnitTreeHandlers(
         for (const finding of await session.getDiagnostics(uri))
           openFileFindingKeys.add(getFindingKey(finding, finding.unitName ?? toFilePath(uri) ?? uri));
       }
-      return foldProblems(results.flatMap(({ sourcedPlans }) => sourcedPlans.map(({ plan }) => plan))).flatMap((plan) =>
+      const changePlans = session.changes === undefined ? [] : listChangePlans(session.changes.get());
+      const [changedIds, tabFiles] = [new Set(changePlans.map(({ unit }) => unit.id)), new Set(tabs.map(toFilePath))];
+      const otherPlans = results.flatMap(({ unit, sourcedPlans }) => (changedIds.has(unit.id) ? [] : sourcedPlans.map(({ plan }) => plan)));
+      return foldProblems([...changePlans, ...otherPlans]).flatMap((plan) =>
         listFindingsForEditor(plan)
+          .filter(({ file }) => !tabFiles.has(file) || !changedIds.has(plan.unit.id))
           .filter((finding) => ![finding.unitName, finding.file].some((scope) => openFileFindingKeys.has(getFindingKey(finding, scope))))
           .map((finding): ApplyUnitDiagnostic => {
             const { code, severity, message } = finding;

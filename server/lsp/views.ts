@@ -1,19 +1,29 @@
 /** Routes the requests of the views that display plans. Their code is loaded on the first request, so that the server starts quickly. */
 
 import type { CancellationToken } from "vscode-languageserver";
-import { type LiveObjectsStaleParams, liveObjectsStaleNotification } from "../../shared/messages.ts";
+import {
+  type LiveObjectsStaleParams,
+  liveObjectsStaleNotification,
+  type StatusBarParams,
+  statusNotification,
+} from "../../shared/messages.ts";
 import { explainErrorRequest, liveObjectByNameRequest } from "../../shared/protocol/explain.ts";
 import { chooseResolutionRequest, previewApplyRequest } from "../../shared/protocol/preview.ts";
 import type { RequestType } from "../../shared/protocol/request.ts";
 import {
   applyUnitTreeRequest,
+  changesStatusUri,
+  changesTreeRequest,
   checkWorkspaceRequest,
   fieldManagerTreeRequest,
   type OwnershipTreeNode,
   treeNodeLiveObjectRequest,
   unitProblemsRequest,
 } from "../../shared/protocol/units.ts";
+import type { Changes } from "../model/changes.ts";
 import type { Session } from "../model/session.ts";
+import { describeHarmfulChanges } from "../queries/changeStatus.ts";
+import { buildChangesTree } from "../views/changes/tree.ts";
 import type { ExplainHandlers } from "./explain.ts";
 import { handleRequest, type LspHandlerContext } from "./feature.ts";
 import type { PlanStore } from "./planStore.ts";
@@ -51,6 +61,8 @@ export function registerViewHandlers(context: LspHandlerContext): { filesChanged
   routeRequest(explainErrorRequest, requestFailedResult, (views, { text, uris }, token) => views.explainError(text, uris, token));
   routeRequest(liveObjectByNameRequest, requestFailedResult, (views, params) => views.openLiveObjectByName(params));
   routeRequest(applyUnitTreeRequest, [requestFailedNode], (views, params) => views.listUnits(params));
+  handleRequest(context, changesTreeRequest, null, async ({ changes }) => (changes && buildChangesTree(changes.get())) ?? null);
+  void context.answer(undefined, undefined, async ({ changes }) => changes?.onChange(() => void announceChanges(context, changes.get())));
   routeRequest(fieldManagerTreeRequest, [], (views, params) => views.listManagers(params));
   routeRequest(unitProblemsRequest, [], (views, params) => views.listProblems(params));
   routeRequest(treeNodeLiveObjectRequest, requestFailedResult, (views, params) => views.printLiveObject(params));
@@ -64,6 +76,16 @@ export function registerViewHandlers(context: LspHandlerContext): { filesChanged
         await context.connection.sendNotification(liveObjectsStaleNotification, { uris: [] } satisfies LiveObjectsStaleParams);
     },
   };
+}
+
+/** Makes the extension's views ask again, and sends the status of all changes. */
+function announceChanges({ connection, clientAbilities, answer }: LspHandlerContext, changes: Changes): Promise<void> {
+  return answer(undefined, undefined, async () => {
+    if (!clientAbilities.supportsCopyCommand) return;
+    const status = describeHarmfulChanges(changes);
+    await connection.sendNotification(statusNotification, { uri: changesStatusUri, ...(status && { status }) } satisfies StatusBarParams);
+    await connection.sendNotification(liveObjectsStaleNotification, { uris: [] } satisfies LiveObjectsStaleParams);
+  });
 }
 
 async function loadViews(session: Session, context: LspHandlerContext): Promise<ViewHandlers> {

@@ -1,6 +1,7 @@
 /** The session's input and output types, shared by the language server and the CLI. */
 
 import type { GapCause } from "../../shared/manifest/gapCause.ts";
+import type { Position } from "../../shared/manifest/lineIndex.ts";
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { ProjectConfigProblem } from "../../shared/manifest/pathRules.ts";
 import type {
@@ -27,9 +28,11 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
+import type { ResolvedProjectConfig } from "../files/projectConfig.ts";
 import type { FixDrawback } from "../fixes/fix.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { RenderedObject } from "../render/model.ts";
+import type { ChangesQueries } from "./changes.ts";
 import type {
   DryRunReport,
   ObjectOutcome,
@@ -122,6 +125,8 @@ export interface RelatedLocation {
   readonly uri?: string;
   /** The text that the range refers to, where that file is not open. */
   readonly closedFileText?: string;
+  /** Converts the range's offsets, where a plan holds the text. */
+  readonly positionAt?: (offset: number) => Position;
 }
 
 /** A finding whose ranges are offsets in the file rather than in its document. */
@@ -200,7 +205,10 @@ export interface LocatedFix extends Pick<PlannedFix, "furtherFiles" | "isShared"
 }
 
 /** The analysis pipeline of the editor and of the commands that look at single objects. */
-export interface Session extends SessionHost, EditorQueries {}
+export interface Session extends SessionHost, EditorQueries {
+  /** The plan of the user's Git changes. Only the editor's session has one. */
+  readonly changes?: ChangesQueries;
+}
 
 /** The short-lived session in which a service plans a unit. */
 export interface PlanningSession extends UnitPlanner, Pick<SessionHost, "open" | "waitForLiveReads" | "dispose"> {}
@@ -228,6 +236,10 @@ export interface SessionHost {
   filesChanged(changedPaths?: readonly string[]): void;
   /** A service for files that are not open, with this session's settings and connections. The caller disposes it. */
   createService(): OwnershipService;
+  getServiceOptions(): SessionOptions;
+  /** Whether a file with these rules is compared with saved live objects, or with a cluster that the user has connected to. */
+  hasLiveObjects(file: string, rules: ResolvedProjectConfig | undefined): Promise<boolean>;
+  holdsLiveObjects(file: string): boolean;
   /** Invalidates all caches and rereads objects, schemas and files. */
   refresh(): void;
   /** Resolves when all permitted live reads for a visible file have succeeded or failed. */
@@ -323,6 +335,8 @@ export interface LocatedLens {
   /** `unit` (an ID) and `object` select what to preview. Both are absent to preview everything in the file. */
   readonly unit?: string;
   readonly object?: ObjectKey;
+  /** Set if the lens says that the apply fails. */
+  readonly isFailure?: true;
   /** What a click on the lens opens. */
   readonly opens: "preview" | "menu";
 }

@@ -1,5 +1,6 @@
 /** Summaries, counts and lists over plans. Every report and view uses these functions, so that they all give the same answer. */
 
+import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyExtent, Gap, ObjectOutcome, Plan, PlanAction, PlanFinding, PlannedObject, UnitFinding } from "../model/plan.ts";
 import { isDeferred } from "./fate.ts";
 
@@ -86,6 +87,13 @@ export function willUnitFail({ findings }: Plan): boolean {
 /** Lists each plan's findings about the unit, followed by those about its objects. */
 export function listFindings(plans: readonly Plan[]): readonly PlanFinding[] {
   return plans.flatMap((plan) => [...plan.findings, ...plan.objects.flatMap(({ findings }) => findings)]);
+}
+
+/** An object's key with the namespace that it has in the cluster, which its manifest may leave out. */
+export function getStoredKey({ object, live }: PlannedObject): ObjectKey {
+  return live !== undefined && "source" in live && live.source.from === "cluster"
+    ? { ...object, namespace: live.source.namespace }
+    : object;
 }
 
 /** An object that the apply sends and whose live object was looked up. This excludes hooks and objects with generated names. */

@@ -53,7 +53,7 @@ function joinVerdicts(file: OpenFile, objectVerdicts: readonly Verdict[], unitVe
     const titles = [...new Set(sorted.map(({ title }) => title))];
     const rest = titles.length > maxVerdictsPerLens ? [`${titles.length - maxVerdictsPerLens} more`] : [];
     const title = [...titles.slice(0, maxVerdictsPerLens), ...rest].join(" · ");
-    return sorted.slice(0, 1).map(({ outcome: _, ...lens }) => ({ ...lens, title }));
+    return sorted.slice(0, 1).map(({ outcome, ...lens }) => ({ ...lens, title, ...(outcome === "fail" && { isFailure: true as const }) }));
   });
 }
 

@@ -4,6 +4,7 @@ import type { StatusBarState, StatusIcon } from "../../shared/messages.ts";
 import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
 import { findMostCommonString, formatCount, formatList, pluralize, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { Plan, PlanAction, PlannedObject } from "../model/plan.ts";
+import { describeDataLoss, findDataLoss } from "../plan/dataLoss.ts";
 import { isUnitFailure, summarize } from "../plan/summary.ts";
 import {
   appendVerdict,
@@ -19,6 +20,21 @@ import {
 export interface PlanStatus extends StatusBarState {
   /** The status text without the cluster's name, such as "2 apply conflicts". Present only if some of the result is known. */
   readonly verdict?: string;
+}
+
+export const iconsByUrgency: readonly StatusIcon[] = [
+  "dataLoss",
+  "fails",
+  "question",
+  "changes",
+  "unreachable",
+  "notConnected",
+  "information",
+  "unchanged",
+];
+
+export function rankIcon({ icon }: StatusBarState): number {
+  return iconsByUrgency.indexOf(icon);
 }
 
 const iconByOutcome: Readonly<Record<PlanAction, StatusIcon>> = {
@@ -37,7 +53,11 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
   const summary = summarize(plans);
   const { outcome, counts } = summary;
   const objects = plans.flatMap((plan) => plan.objects);
-  const verdict = appendVerdict(describeSummary(summary), plans);
+  const loss = findDataLoss(plans);
+  const verdict =
+    loss === undefined
+      ? appendVerdict(describeSummary(summary), plans)
+      : describeDataLoss(loss).replace(/^./, (first) => first.toLowerCase());
   // An Application that stays OutOfSync gets no tick.
   const icon = outcome === "unchanged" && describeUnexpectedVerdict(plans) !== "" ? "information" : iconByOutcome[outcome];
   const leadingObjects = objects.filter(({ action, live }) => action === outcome && live !== undefined && "source" in live);
@@ -57,10 +77,10 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
     listVerdictLines(plans),
     detail ?? [],
   ];
-  const obstacle = outcome === "fail" ? undefined : findObstacle(objects, outcome === "notChecked");
-  const hasVerdict = obstacle?.text === undefined && (outcome !== "notChecked" || counts.unchanged > 0);
+  const obstacle = outcome === "fail" || loss !== undefined ? undefined : findObstacle(objects, outcome === "notChecked");
+  const hasVerdict = obstacle?.text === undefined && (loss !== undefined || outcome !== "notChecked" || counts.unchanged > 0);
   return {
-    icon: obstacle?.icon ?? icon,
+    icon: loss === undefined ? (obstacle?.icon ?? icon) : "dataLoss",
     text: toSanitizedLine(obstacle?.text ?? [verdict, ...(places.length === 1 ? places : [])].join(" · ")),
     tooltip: lines.flat().map(toSanitizedLine).join("\n"),
     ...(hasVerdict && { verdict }),

@@ -1,7 +1,7 @@
 /** The status of everything that is applied with an open file: its unit or each overlay that may apply it, and what it configures. */
 
 import path from "node:path";
-import type { StatusBarState, StatusIcon } from "../../shared/messages.ts";
+import type { StatusBarState } from "../../shared/messages.ts";
 import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { isLiveDumpWithoutFindings } from "../live/dumps.ts";
@@ -12,14 +12,13 @@ import { getUnitName, prefixUnitName } from "../plan/verdicts.ts";
 import { findUnitProblem, isOwnUnit } from "../units/fileUnits.ts";
 import type { QueryContext } from "./context.ts";
 import { outlineFileUnits, type PlannedFileUnit } from "./plans.ts";
-import { describePlanStatus, type PlanStatus } from "./statusItem.ts";
+import { describePlanStatus, iconsByUrgency, type PlanStatus, rankIcon } from "./statusItem.ts";
 
 interface UnitStatus extends PlanStatus, PlannedFileUnit {
   /** The text, prefixed with the unit's name. */
   readonly label: string;
 }
 
-const iconsByUrgency: readonly StatusIcon[] = ["fails", "question", "changes", "unreachable", "notConnected", "information", "unchanged"];
 const maxOverlaysInText = 2;
 
 export function describeFileStatus(context: QueryContext, file: OpenFile): StatusBarState | undefined {
@@ -64,13 +63,13 @@ export function listUnitStatuses(context: QueryContext, file: OpenFile, units: r
     const status = describePlanStatus([unit.plan], context.sources.pruning.describeDeletions(unit.build?.file ?? file));
     return { ...unit, ...status, label: toSanitizedLine(prefixUnitName(getUnitName(unit.plan), status.text)) };
   });
-  return statuses.sort((a, b) => iconsByUrgency.indexOf(a.icon) - iconsByUrgency.indexOf(b.icon));
+  return statuses.sort((a, b) => rankIcon(a) - rankIcon(b));
 }
 
 function combineUnitStatuses(context: QueryContext, file: OpenFile, units: readonly PlannedFileUnit[]): PlanStatus | undefined {
   const [ownUnits, otherUnits] = [units.filter(isOwnUnit), units.filter((unit) => !isOwnUnit(unit))];
   const otherStatuses = listUnitStatuses(context, file, otherUnits);
-  const affectedUnits = otherStatuses.filter(({ icon }) => icon === "fails" || icon === "changes");
+  const affectedUnits = otherStatuses.filter(({ icon }) => icon === "dataLoss" || icon === "fails" || icon === "changes");
   const ownStatus =
     ownUnits.length > 1
       ? combineOverlayStatuses(context, file, ownUnits, otherStatuses)
@@ -80,8 +79,8 @@ function combineUnitStatuses(context: QueryContext, file: OpenFile, units: reado
         ]);
   // What a HelmRelease or Application does to its unit matters more than the change to the resource itself.
   const [urgentUnit, ...furtherUnits] = affectedUnits;
-  if (urgentUnit === undefined || ownStatus?.icon === "fails" || (ownStatus?.icon === "question" && urgentUnit.icon !== "fails"))
-    return ownStatus;
+  const isOwnFirst = ownStatus !== undefined && ownStatus.icon !== "changes" && rankIcon(ownStatus) <= rankIcon(urgentUnit ?? ownStatus);
+  if (urgentUnit === undefined || isOwnFirst) return ownStatus;
   const { notChecked } = summarize(units.flatMap(({ plan }) => (plan === urgentUnit.plan ? [] : plan))).counts;
   const extras = [furtherUnits.length > 0 ? `${furtherUnits.length} more` : [], notChecked > 0 ? `${notChecked} not checked` : []];
   return {
@@ -104,7 +103,7 @@ function describeOwnUnit(context: QueryContext, file: OpenFile, units: readonly 
   }
   const plans = units.map((unit) => unit.plan);
   const status = describePlanStatus(plans, context.sources.pruning.describeDeletions(build?.file ?? file));
-  if (status.icon === "unchanged" || status.verdict === undefined) return status;
+  if (status.icon === "unchanged" || status.icon === "dataLoss" || status.verdict === undefined) return status;
   // The counts cover the whole unit and not only this file.
   return { ...status, text: toSanitizedLine(prefixUnitName(getUnitName(plan), status.text)) };
 }

@@ -341,11 +341,21 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     },
     listLiveObjects: (file, resource) => objectLists.listAccessibleObjects(targets.resolve(file, disk.getRules(file)), resource),
     createService() {
+      if (options.openService === undefined) throw new Error("Only a session from openSession can create a service");
+      return options.openService(session.getServiceOptions());
+    },
+    async hasLiveObjects(file, rules) {
+      await diskScanner.whenIdle();
+      if (disk.hasSavedLiveObjects()) return true;
+      const target = await clusters.resolveTarget(targets.resolve(file, rules));
+      return "connected" in target && target.connected;
+    },
+    holdsLiveObjects: (file) => disk.getRole(file).kind === "savedLive",
+    getServiceOptions() {
       const { settings, contexts, ...remainingConfig } = getConfig();
-      const { connected: _, cluster: __, renderings: ___, openService, ...inheritedOptions } = options;
-      if (openService === undefined) throw new Error("Only a session from openSession can create a service");
+      const { connected: _, cluster: __, renderings: ___, openService: ____, ...inheritedOptions } = options;
       const { loadClient } = clusters;
-      return openService({
+      return {
         ...inheritedOptions,
         ...remainingConfig,
         // This session enforces consent: the child session only gets the consent-gated cluster client.
@@ -353,7 +363,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
         contexts: Object.fromEntries(contexts),
         ...(loadClient && { cluster: async () => ({ ...(await loadClient()), dispose: () => undefined }) }),
         applySetMode: "found",
-      });
+      };
     },
     pauseReleaseSearches: inventories.pauseSearches,
     async waitForLiveReads(uri) {
@@ -394,5 +404,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
 
 /** Strips the settings whose change requires no new cluster reads: how objects are applied, checked and displayed. */
 function selectClusterReadSettings(config: SessionConfig): unknown {
-  return JSON.parse(JSON.stringify(config, (key, value: unknown) => (/^(apply|verify|rules|owners)\./.test(key) ? undefined : value)));
+  return JSON.parse(
+    JSON.stringify(config, (key, value: unknown) => (/^(apply|changes|verify|rules|owners)\./.test(key) ? undefined : value)),
+  );
 }

@@ -51,7 +51,9 @@ export function createUnitFilesFactory(
       refresh: async () => false,
       refreshRepositoryIndex: async () => false,
       refreshCustomKinds: async () =>
-        (await Promise.all([scanWorkspaceCrds(files), hasDeployer && scanRepositoryCrds(files)])).includes(true),
+        (
+          await Promise.all([scanWorkspaceCrds(files), hasDeployer && !files.scansRepositoryForCrds() && scanRepositoryCrds(files)])
+        ).includes(true),
       findCustomKind: async (apiVersion, kind) =>
         (await files.findCustomKind(apiVersion, kind)) ?? (hasDeployer ? repositoryKinds.findCustomKind(apiVersion, kind) : undefined),
       hasNamespace: (name) =>

@@ -3,6 +3,7 @@
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { getObjectId } from "../deployers/objectId.ts";
 import type { Plan } from "../model/plan.ts";
+import { agreeOnObjects } from "./changes/filePlans.ts";
 import { getViewObjectId } from "./identity.ts";
 
 export interface UnitWithPlans {
@@ -63,6 +64,15 @@ export function mergeWorkspaceAndOpenFilePlans(
     });
   }
   return [...resultsByUnitId.values()];
+}
+
+/** Gives the units that the user's changes affect the answer of the whole commit, where that differs. */
+export function withChangePlans(results: readonly UnitWithPlans[], changePlans: readonly Plan[]): readonly UnitWithPlans[] {
+  return results.map((result) => {
+    const plan = changePlans.find(({ unit }) => unit.id === result.unit.id);
+    const isSame = plan === undefined || result.sourcedPlans.some((sourced) => agreeOnObjects(sourced.plan, plan));
+    return isSame ? result : { ...result, sourcedPlans: [{ plan }] };
+  });
 }
 
 /**

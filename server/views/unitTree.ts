@@ -67,7 +67,7 @@ function buildUnitFailureNodes(plan: Plan): readonly OwnershipTreeNode[] {
   }));
 }
 
-function buildNotCheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
+export function buildNotCheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
   const gaps: readonly Omit<Gap, "cause">[] = [...plan.gaps, ...plan.leftOut.filter(({ broken }) => broken)];
   return gaps.map((gap) => ({
     id: "gap",

@@ -13,6 +13,22 @@ export interface OpenFilesParams {
 /** The units of the open files and of the last workspace check, with their objects. */
 export const applyUnitTreeRequest: RequestType<OpenFilesParams, readonly OwnershipTreeNode[]> = { method: "fieldOwnership/unitTree" };
 
+/** What the user's Git changes will do; null if the workspace has no Git history. Answers at once, with "Checking…" if need be. */
+export const changesTreeRequest: RequestType<Record<string, never>, ChangesTree | null> = { method: "fieldOwnership/changesTree" };
+
+export interface ChangesTree {
+  /** Such as "since origin/main · prod-eu". */
+  readonly header: string;
+  /** The number of failures and data losses. */
+  readonly harmCount: number;
+  readonly nodes: readonly OwnershipTreeNode[];
+}
+
+export const showChangesCommand = "fieldOwnership.showChanges";
+
+/** The `uri` of a status that is about all changes. It is sent while they fail or lose data. */
+export const changesStatusUri = "field-ownership:changes";
+
 /** The field managers of one object, with their fields. */
 export const fieldManagerTreeRequest: RequestType<PreviewTarget, readonly OwnershipTreeNode[]> = { method: "fieldOwnership/managerTree" };
 
@@ -24,6 +40,10 @@ export interface OwnershipTreeNode {
   readonly description: string;
   readonly tooltip?: string;
   readonly outcome?: "fail" | "create" | "update" | "replace" | "delete" | "unchanged" | "notChecked" | "outOfScope";
+  /** The icon of a node without an outcome. */
+  readonly icon?: "warning" | "checking" | "connect" | "run";
+  /** What a click does, in place of revealing `source`. */
+  readonly runs?: "preview" | "connect" | "download" | "checkWorkspace";
   readonly source?: FileLocation;
   readonly target?: PreviewTarget;
   /** For an object node: whether the object exists in the cluster, and so has field managers to list. */

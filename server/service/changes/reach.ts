@@ -84,7 +84,10 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
   let reachesEverything = [head, base].some(({ files }) => files.findFirstUnindexedPath() !== undefined);
   for (const file of hasDeployers ? changed.files : []) {
     if (!/\.(?:ya?ml|json)$/.test(file)) continue;
-    const [before = "", after = ""] = await Promise.all([toMountPath(revision, file), file].map(readText));
+    const [before = "", after = ""] = await Promise.all([
+      readText(toMountPath(revision, file)),
+      head.inputTexts.get(file) ?? readText(file),
+    ]);
     if (before === after) continue;
     const [objectsBefore = [], objectsAfter = []] = [before, after].map((text) =>
       referencedKindTextPattern.test(text) ? readDocumentsAsKubectl(text).documents : [],
@@ -99,7 +102,9 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
     if ([file, ...includingFolders].flatMap(listFolderAndAncestors).some((target) => listDeclaringFiles(target).length > 0)) continue;
     // The indexes lack rare kinds of references, such as a kustomization's `openapi` or an Application's `fileParameters`.
     if (includingFolders.length === 0) fileNames.add(getLastWord(file));
-    const isApplicable = includingFolders.length > 0 || (/\.(?:ya?ml|json)$/.test(file) && couldBeManifest(await readText(file)));
+    const isApplicable =
+      includingFolders.length > 0 ||
+      (/\.(?:ya?ml|json)$/.test(file) && couldBeManifest(head.inputTexts.get(file) ?? (await readText(file))));
     if (!hasDeployers || !isApplicable) continue;
     // A patch can point a deployer at a folder that no object names as written.
     for (const folder of includingFolders.length > 0 ? includingFolders : [path.dirname(file)]) fileNames.add(getLastWord(folder));

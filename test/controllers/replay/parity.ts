@@ -1,9 +1,12 @@
 /** Plans a recorded commit in each way that the product offers, since all of them must give the answer of the whole run. */
-import { join } from "node:path";
-import { manifestExtensions } from "../../../server/cli/inputs.ts";
+import { deepStrictEqual, doesNotMatch, match, strictEqual } from "node:assert";
+import { join, relative } from "node:path";
+import { manifestExtensions } from "../../../server/files/inputNames.ts";
 import type { LspHandlerContext } from "../../../server/lsp/feature.ts";
 import { createPlanStore } from "../../../server/lsp/planStore.ts";
-import type { Plan } from "../../../server/model/plan.ts";
+import type { Plan, PlanFinding } from "../../../server/model/plan.ts";
+import type { Session } from "../../../server/model/session.ts";
+import { losesData } from "../../../server/plan/dataLoss.ts";
 import { listFindings } from "../../../server/plan/summary.ts";
 import { openSession } from "../../../server/service/factory.ts";
 import { defaultSettings } from "../../../shared/settings.ts";
@@ -19,7 +22,7 @@ export function toAnswers(plans: readonly Plan[]): Answers {
   const toAnswer = (plan: Plan): readonly string[] => [
     [plan.decision?.action ?? "applies", plan.decision?.verdict ?? []].flat().join(" "),
     ...listFindings([plan])
-      .filter(({ severity, dataLoss }) => severity === "error" || dataLoss)
+      .filter(isErrorOrLoss)
       .map(({ severity, code, verdict, object }) => [severity, code, verdict, object?.kind, object?.name].join(" "))
       .sort(),
   ];
@@ -62,6 +65,11 @@ export const frontEnds: readonly FrontEnd[] = [
     name: "Check Workspace, before and after a refresh",
     plan: ({ commit }, withContext) => withContext((context) => checkWorkspace(commit, context)),
   },
+  {
+    name: "the editor, with the changed files open",
+    selects: true,
+    plan: (outcome, withContext) => withContext((context) => openChangedFiles(withHistory(outcome), context)),
+  },
 ];
 
 /** Gives a commit that was not played from Git its parent. */
@@ -72,29 +80,68 @@ function withHistory({ tool, recipe, commit, previousFiles }: Outcome): Commit {
   return { ...commit, repository: { parent: { ...Object.fromEntries(keptFiles), ...previousFiles } } };
 }
 
-function checkWorkspace(commit: Commit, context: PlanningContext): Promise<readonly Answers[]> {
+/** Runs `work` with the session of an editor that has the commit checked out. */
+function withSession<T>(
+  commit: Commit,
+  context: PlanningContext,
+  followsChanges: boolean,
+  work: (session: Session, root: string) => Promise<T>,
+): Promise<T> {
   return withCheckout(commit, context, console.log, async ({ cwd, variables, cluster, now }) => {
     const session = openSession({
-      settings: { ...defaultSettings, "cluster.connect": "auto", "cluster.kubeconfig": context.kubeconfig },
+      settings: { ...defaultSettings, "cluster.connect": "auto", "cluster.kubeconfig": context.kubeconfig, "changes.base": "HEAD~1" },
       disk: { roots: [cwd], liveGlobs: [] },
       catalog: { env: { ...process.env, ...variables } },
       trusted: true,
       cluster: () => cluster(undefined, undefined),
       now,
+      debounceMs: 0,
+      followsChanges,
     });
+    return work(session, cwd).finally(session.dispose);
+  });
+}
+
+function checkWorkspace(commit: Commit, context: PlanningContext): Promise<readonly Answers[]> {
+  return withSession(commit, context, false, async (session, root) => {
     const store = createPlanStore(session, { documents: new Map() } as Partial<LspHandlerContext> as LspHandlerContext);
     const files = Object.keys(commit.files).flatMap((name) =>
-      manifestExtensions.some((end) => name.endsWith(end)) ? join(cwd, name) : [],
+      manifestExtensions.some((end) => name.endsWith(end)) ? join(root, name) : [],
     );
-    try {
-      const plans = await store.planAndStoreFiles(files.sort(), {});
-      // A unit that is planned again must still see the others, so the one with the most to lose is refreshed.
-      const refreshed = plans.find(({ objects }) => objects.some(({ action }) => action !== "unchanged")) ?? plans[0];
-      if (!store.invalidate(refreshed?.texts.files.slice(-1) ?? [])) throw new Error("Nothing is outdated");
-      const results = await store.listUnitResults([]);
-      return [toAnswers(plans), toAnswers(results.flatMap(({ sourcedPlans }) => sourcedPlans.map(({ plan }) => plan)))];
-    } finally {
-      session.dispose();
-    }
+    const plans = await store.planAndStoreFiles(files.sort(), {});
+    // A unit that is planned again must still see the others, so the one with the most to lose is refreshed.
+    const refreshed = plans.find(({ objects }) => objects.some(({ action }) => action !== "unchanged")) ?? plans[0];
+    if (!store.invalidate(refreshed?.texts.files.slice(-1) ?? [])) throw new Error("Nothing is outdated");
+    const results = await store.listUnitResults([]);
+    return [toAnswers(plans), toAnswers(results.flatMap(({ sourcedPlans }) => sourcedPlans.map(({ plan }) => plan)))];
   });
+}
+
+/** Gives the answers of the background plan, once each open file has shown exactly its errors and losses, in squiggles and in the status. */
+function openChangedFiles(commit: Commit, context: PlanningContext): Promise<readonly Answers[]> {
+  return withSession(commit, context, true, async (session, root) => {
+    const [comparison] = (await session.changes?.whenCurrent())?.comparisons ?? [];
+    const { plans = [], changedFiles = [] } = comparison ?? {};
+    const harms = listFindings(plans).filter(isErrorOrLoss);
+    for (const file of new Set([...changedFiles, ...harms.map((finding) => finding.file)])) {
+      const text = commit.files[relative(root, file)];
+      if (text === undefined) continue;
+      session.open({ uri: file, path: file, text, version: 1 });
+      await session.waitForLiveReads(file);
+      await session.changes?.whenCurrent();
+      const expected = harms.filter((finding) => finding.file === file);
+      const describe = (findings: readonly Pick<PlanFinding, "severity" | "code" | "verdict">[]): readonly string[] =>
+        [...new Set(findings.map(({ severity, code, verdict }) => `${relative(root, file)}: ${severity} ${code} ${verdict}`))].sort();
+      deepStrictEqual(describe((await session.getDiagnostics(file)).filter(isErrorOrLoss)), describe(expected));
+      const icon = (await session.getStatus(file))?.icon;
+      if (expected.some(losesData)) strictEqual(icon, "dataLoss");
+      else if (expected.some(({ severity }) => severity === "error")) match(icon ?? "", /^(?:fails|dataLoss)$/);
+      else if (harms.length === 0) doesNotMatch(icon ?? "", /^(?:dataLoss|checking)$/);
+    }
+    return [toAnswers(plans)];
+  });
+}
+
+function isErrorOrLoss({ severity, dataLoss }: Pick<PlanFinding, "severity" | "dataLoss">): boolean {
+  return severity === "error" || dataLoss === true;
 }

@@ -1,0 +1,14 @@
+/** Decides by its name whether a file that is found in a folder is an input. */
+import path from "node:path";
+import { kustomizationNames } from "./kustomization.ts";
+
+/** The extensions that are looked for in folders, as kubectl does. */
+export const manifestExtensions: readonly string[] = [".yaml", ".yml", ".json"];
+
+/** kubectl skips a helmfile's templates, but they deploy releases, so a check must mention them. */
+export function isInputName(name: string, folder: string, includesJsonnet: boolean): boolean {
+  if (name.endsWith(".gotmpl")) return name.startsWith("helmfile") || path.basename(folder) === "helmfile.d";
+  return (
+    manifestExtensions.includes(path.extname(name)) || kustomizationNames.includes(name) || (includesJsonnet && name.endsWith(".jsonnet"))
+  );
+}

@@ -1,0 +1,110 @@
+/** The lenses of a file that the user's changes affect: one for each YAML document, with the verdict of all that follows from it. */
+import { findDocumentStarts } from "../../../shared/manifest/documents.ts";
+import type { SourceLocation } from "../../deployers/applyUnit.ts";
+import type { Plan, PlannedObject } from "../../model/plan.ts";
+import type { LocatedLens } from "../../model/session.ts";
+import { describeDataLoss, findDataLoss, losesData } from "../../plan/dataLoss.ts";
+import { listFindings, rankByUrgency, summarize } from "../../plan/summary.ts";
+import { appendVerdict, describeObjectVerdict, describeSummary, getUnitName, prefixUnitName } from "../../plan/verdicts.ts";
+import { agreeOnObjects, isHarm } from "./filePlans.ts";
+
+/** Lenses by the index of their document, which stays the same while the user types in it. */
+export type LensesByDocument = ReadonlyMap<number, readonly LocatedLens[]>;
+
+const checkingTitle = "Checking…";
+
+export function groupByDocument(lenses: readonly LocatedLens[], text: string): LensesByDocument {
+  const findDocument = createDocumentFinder(text);
+  const groups = new Map<number, readonly LocatedLens[]>();
+  for (const lens of lenses) groups.set(findDocument(lens.range.start), [...(groups.get(findDocument(lens.range.start)) ?? []), lens]);
+  return groups;
+}
+
+function createDocumentFinder(text: string): (offset: number) => number {
+  const starts = findDocumentStarts(text);
+  return (offset) => {
+    let [low, high] = [0, starts.length - 1];
+    while (low < high) {
+      const middle = Math.ceil((low + high) / 2);
+      if ((starts[middle] ?? 0) <= offset) low = middle;
+      else high = middle - 1;
+    }
+    return low;
+  };
+}
+
+/** Lists the lenses by the plans of the changes. `ownLenses` stay if `ownPlans` have the same answer, since they also tell of dry runs. */
+export function listChangeLenses(
+  { file, text }: { readonly file: string; readonly text: string },
+  plans: readonly Plan[],
+  ownLenses: readonly LocatedLens[],
+  ownPlans: readonly Plan[],
+): readonly LocatedLens[] {
+  const hasSameAnswer = plans.every((plan) => ownPlans.some((ownPlan) => agreeOnObjects(ownPlan, plan)));
+  const losses = listFindings(plans).filter(losesData);
+  if (hasSameAnswer && losses.length === 0 && ownLenses.length > 0) return ownLenses;
+
+  const findDocument = createDocumentFinder(text);
+  const lensesByDocument = new Map<number, LocatedLens>();
+  const objectStarts = new Map<number, number>();
+  for (const location of [
+    ...plans.flatMap(({ objects }) => objects.filter(({ removal }) => !removal)),
+    ...ownLenses.map(({ range }) => ({ file, range })),
+  ])
+    if (location.file === file) objectStarts.set(findDocument(location.range.start), location.range.start);
+  const documentStarts = findDocumentStarts(text);
+  /** The first verdict of a document is the most urgent. */
+  function add({ range }: Pick<SourceLocation, "range">, plan: Plan | undefined, title: string, planned?: PlannedObject): void {
+    const document = findDocument(range.start);
+    const start = objectStarts.get(document) ?? documentStarts[document] ?? 0;
+    const target = { ...(plan && plan.unit.source.kind !== "files" && { unit: plan.unit.id }), ...(planned && { object: planned.object }) };
+    if (!lensesByDocument.has(document))
+      lensesByDocument.set(document, { range: { start, end: start }, title, opens: "preview", ...target });
+  }
+  const describeUnit = (plan: Plan): string => prefixUnitName(getUnitName(plan), appendVerdict(describeSummary(summarize([plan])), [plan]));
+  const sortedPlans = [...plans].sort((a, b) => rankByUrgency(summarize([a]).outcome) - rankByUrgency(summarize([b]).outcome));
+
+  const ownLosses = losses.filter((finding) => finding.file === file);
+  for (const finding of ownLosses.length > 0 ? ownLosses : losses.slice(0, 1).map(() => ({ range: { start: 0, end: 0 } }))) {
+    const document = findDocument(finding.range.start);
+    if (lensesByDocument.has(document)) continue;
+    const documentLosses = ownLosses.length > 0 ? ownLosses.filter(({ range }) => findDocument(range.start) === document) : losses;
+    const [loss, plan] = [
+      findDataLoss(plans, documentLosses),
+      plans.find((one) => listFindings([one]).includes(documentLosses[0] as never)),
+    ];
+    if (loss !== undefined) add(finding, plan, `⚠ ${describeDataLoss(loss)} · Preview`);
+  }
+  const entries = sortedPlans.flatMap((plan) =>
+    plan.objects.flatMap((planned) => (planned.file === file && !planned.removal ? { plan, planned } : [])),
+  );
+  const describeObject = ({ plan, planned }: (typeof entries)[number]): string =>
+    describeObjectVerdict(planned, [plan, ...sortedPlans.filter((other) => other !== plan)], getUnitName(plan));
+  for (const entry of entries) if (entry.planned.action === "fail") add(entry.planned, entry.plan, describeObject(entry), entry.planned);
+  for (const plan of sortedPlans)
+    for (const finding of listFindings([plan])) if (finding.file === file && isHarm(finding)) add(finding, plan, describeUnit(plan));
+  for (const plan of sortedPlans) {
+    const { declaredAt, declaration } = plan.unit;
+    if (declaration !== undefined && declaredAt.file === file && summarize([plan]).outcome !== "unchanged")
+      add(declaredAt, plan, describeUnit(plan));
+  }
+  for (const entry of entries)
+    if (entry.planned.action !== "unchanged") add(entry.planned, entry.plan, describeObject(entry), entry.planned);
+  const [[entry], [urgentPlan]] = [entries, sortedPlans];
+  if (lensesByDocument.size === 0 && entry !== undefined) add(entry.planned, entry.plan, describeObject(entry), entry.planned);
+  if (lensesByDocument.size === 0 && urgentPlan !== undefined)
+    add({ range: { start: 0, end: 0 } }, urgentPlan, `Preview ${describeUnit(urgentPlan)}`);
+  return [...lensesByDocument.values()].sort((a, b) => a.range.start - b.range.start);
+}
+
+/** Keeps the lenses where they were, so that lines do not jump, but takes back their verdicts. A failure of the typed object stands. */
+export function listOutdatedLenses(ownLenses: readonly LocatedLens[], lastLenses: LensesByDocument, text: string): readonly LocatedLens[] {
+  const [ownByDocument, starts] = [groupByDocument(ownLenses, text), findDocumentStarts(text)];
+  const keptLenses = [...lastLenses].flatMap(([document, [lens]]) => {
+    const start = starts[document];
+    if (ownByDocument.has(document) || lens === undefined || start === undefined) return [];
+    const offset = Math.min(Math.max(start, lens.range.start), (starts[document + 1] ?? text.length) - 1);
+    return { ...lens, range: { start: offset, end: offset }, title: checkingTitle };
+  });
+  return [...ownLenses.map((lens) => (lens.isFailure ? lens : { ...lens, title: checkingTitle })), ...keptLenses];
+}

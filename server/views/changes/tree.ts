@@ -1,0 +1,166 @@
+/** The Changes view: the verdict, then failures and data loss, then what each unit deletes, replaces, updates and creates. */
+import path from "node:path";
+import { composeFindingHeadline, composeShortHeadline } from "../../../shared/ownership/finding.ts";
+import { formatCount, formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import type { ChangesTree, OwnershipTreeNode } from "../../../shared/protocol/units.ts";
+import { groupBy } from "../../common/groupBy.ts";
+import type { Changes } from "../../model/changes.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../model/plan.ts";
+import { describeDataLoss, findDataLoss, losesData } from "../../plan/dataLoss.ts";
+import { isDeferred } from "../../plan/fate.ts";
+import { isForOtherCluster } from "../../plan/otherCluster.ts";
+import { actionLabels, formatActionCounts, getStoredKey, listFindings, rankByUrgency, summarize } from "../../plan/summary.ts";
+import { appendVerdict, getPlaceName } from "../../plan/verdicts.ts";
+import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "../identity.ts";
+import { buildNotCheckedNodes } from "../unitTree.ts";
+import { isHarm, listChangePlans } from "./filePlans.ts";
+
+const toolNames: Readonly<Record<string, string>> = { argo: "Argo CD", flux: "Flux", helm: "Helm" };
+
+export function buildChangesTree(changes: Changes): ChangesTree | undefined {
+  const { comparisons, isOutdated } = changes;
+  if (comparisons.length === 0) return undefined;
+  const allPlans = listChangePlans(changes);
+  const plans = allPlans.filter((plan) => !isForOtherCluster(plan));
+  const isSimulated = comparisons.some((comparison) => comparison.isSimulated && comparison.plans.length > 0);
+  const places = isSimulated ? ["no cluster"] : new Set(plans.flatMap(({ objects }) => objects.flatMap((one) => getPlaceName(one) ?? [])));
+  const header = [`since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`, ...[...places].slice(0, 2)].join(" · ");
+  const harms = buildFindingNodes(plans, isHarm);
+  const notChecked = [
+    ...comparisons.flatMap(({ problem }) =>
+      problem === undefined ? [] : createNote("problem", "Changes", { description: problem, outcome: "notChecked" }),
+    ),
+    ...allPlans.flatMap(buildUncheckedNodes),
+  ];
+  const verdict = describeVerdict(changes, plans, notChecked.length);
+  const nodes = [
+    isOutdated ? createNote("verdict", "Checking…", { icon: "checking" }) : verdict,
+    ...harms,
+    ...plans.flatMap(buildUnitNode).sort((a, b) => rankByUrgency(a.outcome ?? "update") - rankByUrgency(b.outcome ?? "update")),
+    ...createGroup(
+      "warnings",
+      "warning",
+      buildFindingNodes(plans, (finding) => finding.severity === "warning" && !isHarm(finding)),
+    ),
+    ...createGroup("notChecked", "not checked", notChecked),
+    ...plans.slice(0, isSimulated ? 1 : 0).map((plan) => ({ ...connectNode, source: toFileLocation(plan, plan.unit.declaredAt) })),
+    ...(allPlans.length === 0 && !isOutdated ? [checkWorkspaceNode] : []),
+  ];
+  return { header: toSanitizedLine(header), harmCount: harms.length, nodes: makeIdsUnique(nodes) };
+}
+
+const connectNode = createNote("connect", "Connect to Cluster…", {
+  description: "other managers' fields were not seen",
+  tooltip: "Compared with what the base revision deploys, so other managers' fields were not seen. Click to connect",
+  icon: "connect",
+  runs: "connect",
+});
+const checkWorkspaceNode = createNote("check", "Check Workspace", { description: "plan every unit", icon: "run", runs: "checkWorkspace" });
+
+function createNote(id: string, label: string, properties: Partial<OwnershipTreeNode>): OwnershipTreeNode {
+  return { id, kind: "note", label: toSanitizedLine(label), ...properties, description: toSanitizedLine(properties.description ?? "") };
+}
+
+function createGroup(id: string, noun: string, children: readonly OwnershipTreeNode[]): readonly OwnershipTreeNode[] {
+  const isWarning = noun === "warning";
+  const label = isWarning ? formatCount(children.length, noun) : `${children.length} ${noun}`;
+  const look = isWarning
+    ? ({ icon: "warning" } as const)
+    : ({ outcome: "notChecked", description: children[0]?.description ?? "" } as const);
+  return children.length === 0 ? [] : [createNote(id, label, { ...look, children: makeIdsUnique(children) })];
+}
+
+function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCheckedCount: number): OwnershipTreeNode {
+  if (plans.length === 0 && notCheckedCount > 0) return createNote("verdict", "Not checked", { outcome: "notChecked" });
+  const fileCount = comparisons.reduce((count, { changedFiles }) => count + changedFiles.length, 0);
+  if (plans.length === 0) {
+    const description = fileCount === 0 ? "" : `in ${formatCount(fileCount, "changed file")}`;
+    return createNote("verdict", fileCount === 0 ? "No changes" : "No object changes", { description, outcome: "unchanged" });
+  }
+  const { outcome, counts } = summarize(plans);
+  const text =
+    formatActionCounts({ ...counts, unchanged: 0, notChecked: Math.max(counts.notChecked, notCheckedCount) }) || "No object changes";
+  return createNote("verdict", appendVerdict(text, plans), {
+    outcome: outcome === "unchanged" && notCheckedCount > 0 ? "notChecked" : outcome,
+  });
+}
+
+/** One node for each cause, which is one place in a file. */
+function buildFindingNodes(plans: readonly Plan[], isWanted: (finding: PlanFinding) => boolean): readonly OwnershipTreeNode[] {
+  const entries = plans.flatMap((plan) =>
+    listFindings([plan])
+      .filter(isWanted)
+      .map((finding) => ({ plan, finding })),
+  );
+  const causes = groupBy(entries, ({ finding }) => `${finding.file} ${finding.range.start} ${losesData(finding)}`);
+  const nodes = [...causes.values()].map((group) => {
+    const [{ plan, finding }] = group;
+    const findings = group.map((entry) => entry.finding);
+    const [source, loss] = [toFileLocation(plan, finding), findDataLoss(plans, findings)];
+    const headline =
+      isHarm(finding) && finding.verdict === "fails"
+        ? `${plan.unit.name} fails: ${composeShortHeadline(finding)}`
+        : composeShortHeadline(finding);
+    return createNote(`${finding.code} ${finding.file}`, loss === undefined ? headline : describeDataLoss(loss), {
+      description: `${path.basename(finding.file)}:${source.range.start.line + 1}`,
+      tooltip: [finding.message, ...findings.slice(1, 5).map(composeFindingHeadline)].map(toSanitizedLine).join("\n"),
+      source,
+      ...(loss === undefined && isHarm(finding) ? { outcome: "fail" } : { icon: "warning" }),
+    });
+  });
+  return nodes.sort((a, b) => Number(a.outcome === "fail") - Number(b.outcome === "fail"));
+}
+
+function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {
+  const { unit, objects } = plan;
+  const changing = objects.filter(({ action, hook }) => rankByUrgency(action) < rankByUrgency("notChecked") && hook?.isCounted !== false);
+  if (changing.length === 0) return [];
+  const children = changing
+    .sort((a, b) => rankByUrgency(a.action) - rankByUrgency(b.action))
+    .map((planned) => buildObjectNode(plan, planned));
+  const { outcome, counts } = summarize([plan]);
+  const summary = appendVerdict(formatActionCounts({ ...counts, unchanged: 0 }), [plan]);
+  return [
+    {
+      id: unit.id,
+      kind: "unit",
+      label: toSanitizedLine(unit.name),
+      description: [toolNames[unit.tool] ?? unit.tool, summary].join(" · "),
+      outcome,
+      target: { uri: toUri(unit.declaredAt.file), unit: unit.id },
+      runs: "preview",
+      children: makeIdsUnique(children),
+    },
+  ];
+}
+
+function buildObjectNode(plan: Plan, planned: PlannedObject): OwnershipTreeNode {
+  const { object, action, fate, notChecked } = planned;
+  const { namespace } = getStoredKey(planned);
+  const label = toSanitizedLine(`${object.kind} ${[namespace, object.name].filter(Boolean).join("/")}`);
+  const when = isDeferred(planned) ? "later" : fate?.when === "maybe" ? "maybe" : "";
+  const id = getViewObjectId(object);
+  return {
+    id,
+    kind: "object",
+    label,
+    description: toSanitizedLine(notChecked?.reason ?? when),
+    tooltip: toSanitizedLine(`${label}: ${[actionLabels[action], notChecked?.reason ?? when].filter(Boolean).join(", ")}`),
+    outcome: action,
+    source: toFileLocation(plan, planned),
+    target: { uri: toUri(plan.unit.declaredAt.file), unit: plan.unit.id, object: id },
+    ...(notChecked === undefined && { runs: "preview" }),
+  };
+}
+
+function buildUncheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
+  const label = toSanitizedLine(plan.unit.name);
+  const objects = plan.objects.filter(({ action }) => action === "notChecked").map((planned) => buildObjectNode(plan, planned));
+  const gaps = buildNotCheckedNodes(plan).map((node, index) => ({
+    ...node,
+    label,
+    ...(plan.gaps[index]?.cause === "not-fetched" && { runs: "download" as const }),
+  }));
+  // Another cluster's unit has the same reason for each of its objects.
+  return isForOtherCluster(plan) ? [...gaps, ...objects].slice(0, 1).map((node) => ({ ...node, label })) : [...gaps, ...objects];
+}
