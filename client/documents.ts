@@ -31,6 +31,19 @@ export async function mayBeHelmValues(document: vscode.TextDocument): Promise<bo
   return false;
 }
 
+/** Whether one of these files, or of the first YAML files in these folders, is a manifest, a kustomization or a chart. */
+export async function holdsManifest(uris: readonly vscode.Uri[]): Promise<boolean> {
+  for (const uri of uris.slice(0, maxFilesSampled)) {
+    const pattern = new vscode.RelativePattern(uri, "**/*.{yaml,yml}");
+    const files = /\.(?:ya?ml|json)$/.test(uri.path) ? [uri] : await vscode.workspace.findFiles(pattern, undefined, maxFilesSampled);
+    for (const file of files)
+      if (/\/(?:kustomization|Chart)\.ya?ml$/.test(file.path) || couldBeManifest((await readTextIfExists(file)) ?? "")) return true;
+  }
+  return false;
+}
+
+const maxFilesSampled = 20;
+
 export function readTextIfExists(file: vscode.Uri): Thenable<string | undefined> {
   return vscode.workspace.fs.readFile(file).then(
     (content) => new TextDecoder().decode(content),

@@ -1,5 +1,5 @@
 /**
- * The extension's entry point, activated by the first YAML or JSON document. The language client is slow to load, so it is loaded
+ * The extension's entry point, activated by a workspace with YAML files, or by the first YAML or JSON document. The language client is slow to load, so it is loaded
  * after activation and only when a document could be a manifest.
  */
 
@@ -7,7 +7,7 @@ import * as vscode from "vscode";
 import { treeNodeLiveObjectRequest, type WorkspaceCheckProgress } from "../shared/protocol/units.ts";
 import { registerCommands } from "./commands.ts";
 import { openConnectionStore } from "./connections.ts";
-import { isManifest, mayBeHelmValues } from "./documents.ts";
+import { holdsManifest, isManifest, mayBeHelmValues } from "./documents.ts";
 import { registerExplainError } from "./explain/applyError.ts";
 import { registerLiveObjectCommands } from "./explain/namedObject.ts";
 import type { FeatureHost } from "./feature.ts";
@@ -21,6 +21,7 @@ import { createDiffView } from "./preview/diffView.ts";
 import { isPreviewVisible, registerApplyPreviews } from "./preview/previews.ts";
 import { registerSample } from "./sample.ts";
 import type { LanguageServerProxy } from "./server.ts";
+import { registerChangesView } from "./units/changesView.ts";
 import { registerUnitView } from "./units/view.ts";
 
 export function activate(context: vscode.ExtensionContext): void {
@@ -80,6 +81,7 @@ export function activate(context: vscode.ExtensionContext): void {
     registerExplainError(host),
     registerLiveObjectCommands(host, liveObjects),
     registerUnitView(host, { getManagerColor: colors, previews, liveObjects, connections }),
+    registerChangesView(host),
     registerFixCommands(host),
     registerOwnerDecorations(host, colors),
   );
@@ -93,8 +95,14 @@ export function activate(context: vscode.ExtensionContext): void {
     startIfManifest(document);
     if (serverPromise === undefined) void mayBeHelmValues(document).then((isValuesFile) => isValuesFile && startInBackground());
   };
+  /** Deleting or renaming a manifest in the explorer is a change too, although no document need be open. */
+  const startIfHoldsManifest = async (uris: readonly vscode.Uri[]): Promise<void> => {
+    if (serverPromise === undefined && (await holdsManifest(uris))) startInBackground();
+  };
   context.subscriptions.push(
     vscode.workspace.onDidOpenTextDocument(onDocumentOpened),
+    vscode.workspace.onWillDeleteFiles((event) => event.waitUntil(startIfHoldsManifest(event.files))),
+    vscode.workspace.onWillRenameFiles((event) => event.waitUntil(startIfHoldsManifest(event.files.map(({ oldUri }) => oldUri)))),
     vscode.workspace.onDidChangeTextDocument(({ document }) => startIfManifest(document)),
   );
   vscode.workspace.textDocuments.forEach(onDocumentOpened);

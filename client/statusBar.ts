@@ -1,4 +1,5 @@
 /** Shows the server's status for the active document in the status bar, or hides the item if there is none. A click opens its menu. */
+
 import * as vscode from "vscode";
 import type { LanguageClient } from "vscode-languageclient/node";
 import {
@@ -8,12 +9,12 @@ import {
   showStatusMenuCommand,
   statusNotification,
 } from "../shared/messages.ts";
+import { changesStatusUri, showChangesCommand } from "../shared/protocol/units.ts";
 import { escapeUiText } from "./plainText.ts";
 
 export function registerStatusBarItem(client: LanguageClient): vscode.Disposable {
   const item = vscode.window.createStatusBarItem("fieldOwnership.status", vscode.StatusBarAlignment.Right, 100);
   item.name = "Field Ownership";
-  item.command = showStatusMenuCommand;
 
   const statusByUri = new Map<string, StatusBarState>();
   const updateStatusItem = (): void => {
@@ -23,7 +24,11 @@ export function registerStatusBarItem(client: LanguageClient): vscode.Disposable
     void vscode.commands.executeCommand("setContext", "fieldOwnership.isManifest", status !== undefined);
     // Show the Explorer's migration command only once there is something to migrate.
     if (status?.canMove) void vscode.commands.executeCommand("setContext", "fieldOwnership.canMoveSome", true);
-    if (status) renderStatus(item, status);
+    // A failure or a loss among the user's changes is shown wherever they are, unless the active file has one of its own.
+    const changesStatus = ["dataLoss", "fails", "checking"].includes(status?.icon ?? "") ? undefined : statusByUri.get(changesStatusUri);
+    const shownStatus = changesStatus ?? status;
+    item.command = changesStatus ? showChangesCommand : showStatusMenuCommand;
+    if (shownStatus) renderStatus(item, shownStatus);
     else item.hide();
   };
   const onStatusNotification = ({ uri, status }: StatusBarParams): void => {
@@ -44,12 +49,14 @@ function renderStatus(item: vscode.StatusBarItem, { icon, text, tooltip }: Statu
   item.text = `$(${codiconByStatus[icon]}) ${escapeUiText(text)}`;
   item.tooltip = tooltip;
   item.accessibilityInformation = { label: escapeUiText(`Field Ownership: ${text.replace(" · ", ", ")}. ${tooltip}`), role: "button" };
-  item.backgroundColor = icon === "question" ? new vscode.ThemeColor("statusBarItem.warningBackground") : undefined;
+  item.backgroundColor = icon === "question" || icon === "dataLoss" ? new vscode.ThemeColor("statusBarItem.warningBackground") : undefined;
   item.show();
 }
 
 const codiconByStatus: Readonly<Record<StatusIcon, string>> = {
+  dataLoss: "warning",
   fails: "error",
+  checking: "loading~spin",
   changes: "diff",
   unchanged: "check",
   question: "question",

@@ -5,6 +5,7 @@ import type { ManagerColorLookup } from "../owners/colors.ts";
 import { escapeUiText } from "../plainText.ts";
 
 export const revealNodeCommand = "fieldOwnership.revealNode";
+export const runNodeCommand = "fieldOwnership.runNode";
 
 const outcomeIcons: Readonly<Record<NonNullable<OwnershipTreeNode["outcome"]>, readonly [icon: string, color: string]>> = {
   fail: ["error", "list.errorForeground"],
@@ -17,24 +18,34 @@ const outcomeIcons: Readonly<Record<NonNullable<OwnershipTreeNode["outcome"]>, r
   unchanged: ["check", "descriptionForeground"],
 };
 
+const noteIcons: Readonly<Record<NonNullable<OwnershipTreeNode["icon"]>, readonly [icon: string, color: string]>> = {
+  warning: ["warning", "list.warningForeground"],
+  checking: ["loading~spin", "descriptionForeground"],
+  connect: ["plug", "textLink.foreground"],
+  run: ["play", "textLink.foreground"],
+};
+
 export function toTreeItem(node: OwnershipTreeNode, getColor: ManagerColorLookup): vscode.TreeItem {
-  const { id, kind, label, description, tooltip, source, livePath } = node;
+  const { id, kind, label, description, tooltip, source, livePath, runs } = node;
   return {
     id,
     // A tree item can dim only its description, so a field that exists only in the live object puts its label there.
     label: livePath === undefined ? escapeUiText(label) : "",
     description: escapeUiText(livePath === undefined ? description : `${label} · ${description}`),
-    tooltip: escapeUiText(tooltip ?? `${label}: ${description}`),
+    tooltip: escapeUiText(tooltip ?? [label, description].filter(Boolean).join(": ")),
     accessibilityInformation: { label: escapeUiText(`${label}, ${description}`) },
     contextValue: kind,
     iconPath: chooseIcon(node, getColor),
     collapsibleState: chooseCollapsibleState(node),
-    ...((source ?? livePath) && { command: { title: "Open", command: revealNodeCommand, arguments: [node] } }),
+    ...((runs ?? source ?? livePath) && {
+      command: { title: "Open", command: runs ? runNodeCommand : revealNodeCommand, arguments: [node] },
+    }),
   };
 }
 
-function chooseIcon({ kind, outcome, label, isOwn, livePath }: OwnershipTreeNode, getColor: ManagerColorLookup): vscode.ThemeIcon {
-  if (outcome !== undefined) return new vscode.ThemeIcon(outcomeIcons[outcome][0], new vscode.ThemeColor(outcomeIcons[outcome][1]));
+function chooseIcon({ kind, outcome, icon, label, isOwn, livePath }: OwnershipTreeNode, getColor: ManagerColorLookup): vscode.ThemeIcon {
+  const look = outcome === undefined ? icon && noteIcons[icon] : outcomeIcons[outcome];
+  if (look !== undefined) return new vscode.ThemeIcon(look[0], new vscode.ThemeColor(look[1]));
   if (kind === "manager") return new vscode.ThemeIcon("circle-filled", getColor(isOwn ? undefined : label));
   if (livePath !== undefined) return new vscode.ThemeIcon("cloud", new vscode.ThemeColor("disabledForeground"));
   return new vscode.ThemeIcon(kind === "field" ? "symbol-field" : "info");

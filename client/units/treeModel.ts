@@ -53,6 +53,6 @@ export function createTreeModel(host: FeatureHost): TreeModel {
 }
 
 /** Prefixes each child's ID with its parent's, since VS Code needs IDs that are unique in the whole tree. */
-function prefixIdsWithParent(parent: OwnershipTreeNode, children: readonly OwnershipTreeNode[]): OwnershipTreeNode[] {
+export function prefixIdsWithParent(parent: OwnershipTreeNode, children: readonly OwnershipTreeNode[]): OwnershipTreeNode[] {
   return children.map((child) => ({ ...child, id: `${parent.id}\n${child.id}` }));
 }

@@ -1,0 +1,62 @@
+/** The Changes view: what the user's Git changes will do. Its badge counts the failures and data losses. */
+import * as vscode from "vscode";
+import { connectCommand } from "../../shared/messages.ts";
+import { previewApplyCommand } from "../../shared/protocol/preview.ts";
+import { type ChangesTree, changesTreeRequest, type OwnershipTreeNode, showChangesCommand } from "../../shared/protocol/units.ts";
+import { debounce } from "../debounce.ts";
+import type { FeatureHost } from "../feature.ts";
+import { allowFetchingCommand } from "../fetchConsent.ts";
+import { runNodeCommand, toTreeItem } from "./treeItems.ts";
+import { prefixIdsWithParent } from "./treeModel.ts";
+
+const viewId = "fieldOwnership.changes";
+const debounceMs = 50;
+
+export function registerChangesView(host: FeatureHost): vscode.Disposable {
+  const changeEmitter = new vscode.EventEmitter<undefined>();
+  let tree: ChangesTree | null = null;
+  const view = vscode.window.createTreeView<OwnershipTreeNode>(viewId, {
+    treeDataProvider: {
+      getChildren: (parent) => (parent === undefined ? [...(tree?.nodes ?? [])] : prefixIdsWithParent(parent, parent.children ?? [])),
+      getTreeItem: (node) => toTreeItem(node, () => new vscode.ThemeColor("foreground")),
+      onDidChangeTreeData: changeEmitter.event,
+    },
+  });
+
+  async function refresh(isCurrent: () => boolean): Promise<void> {
+    const nextTree = await host.request(changesTreeRequest, {});
+    // VS Code drops clicks while it reloads a tree.
+    if (!isCurrent() || JSON.stringify(nextTree) === JSON.stringify(tree)) return;
+    tree = nextTree;
+    void vscode.commands.executeCommand("setContext", "fieldOwnership.hasChanges", tree !== null);
+    view.description = tree?.header ?? "";
+    view.badge = tree?.harmCount ? { value: tree.harmCount, tooltip: `Failures and data losses: ${tree.harmCount}` } : undefined;
+    changeEmitter.fire(undefined);
+  }
+  const debouncedRefresh = debounce(debounceMs, refresh, host.logError);
+
+  async function showChanges(): Promise<void> {
+    await refresh(() => true);
+    if (tree !== null) await vscode.commands.executeCommand(`${viewId}.focus`);
+    else void vscode.window.showInformationMessage("Changes are shown for a trusted workspace in a Git repository with a commit.");
+  }
+
+  return vscode.Disposable.from(
+    changeEmitter,
+    view,
+    debouncedRefresh,
+    vscode.commands.registerCommand(showChangesCommand, showChanges),
+    vscode.commands.registerCommand(runNodeCommand, runNode),
+    host.onDidChangeServerResults(debouncedRefresh.schedule),
+  );
+}
+
+async function runNode({ runs, target, source }: OwnershipTreeNode): Promise<unknown> {
+  const { executeCommand } = vscode.commands;
+  if (runs === "preview") return executeCommand(previewApplyCommand, target);
+  if (runs === "download") return executeCommand(allowFetchingCommand);
+  if (runs !== "connect" || source === undefined) return executeCommand("fieldOwnership.checkWorkspace");
+  // The file decides which cluster is meant, and the server knows only open files.
+  await vscode.workspace.openTextDocument(vscode.Uri.parse(source.uri));
+  return executeCommand(connectCommand, { uri: source.uri, position: source.range.start });
+}
