@@ -1,6 +1,8 @@
 /** The command line on a Flux repository, against a serial loop of `kubectl kustomize`. Charts are not fetched. */
+
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { changesRows } from "./changesRows.ts";
 import { deployRepository } from "./deployRepository.ts";
 import { type Row, readFlags } from "./figures.ts";
 import { createFluxRepository } from "./fluxRepository.ts";
@@ -23,7 +25,9 @@ export async function fluxRows(bench: Bench, wanted: readonly string[]): Promise
   if (repository === undefined) generate("flux", 100);
   else cpSync(repository, path.join(root, "flux"), { recursive: true, filter: (file) => path.basename(file) !== ".git" });
   await commit("flux");
-  const baseline = wanted.some((name) => name !== "large") ? (await time("flux", ["sh", "-c", loop, folder], /kind: /)).ms : 0;
+  const baseline = wanted.some((name) => name !== "large" && name !== "editor")
+    ? (await time("flux", ["sh", "-c", loop, folder], /kind: /)).ms
+    : 0;
   const rows: Row[] = [];
   const onEmptyCluster = wanted.includes("empty") ? await check("flux", /to create/) : undefined;
   if (onEmptyCluster)
@@ -37,28 +41,31 @@ export async function fluxRows(bench: Bench, wanted: readonly string[]): Promise
     const large = await check("flux1000", /to create/);
     rows.push(ratioRow("1,000 generated kustomizations there / 100", large.ms, small.ms, 11), memoryRow(large, 800));
   }
-  if (!wanted.includes("deployed") && !wanted.includes("changed")) return rows;
+  if (!["deployed", "editor", "changed"].some((name) => wanted.includes(name))) return rows;
   const refusedCount = await deployRepository(server, path.join(root, "flux"), folder, env);
   if (refusedCount > 0) console.log(`The server refused ${refusedCount} objects of the repository.`);
   if (wanted.includes("deployed")) {
     const ours = await check("flux", /\b\d{3,} unchanged/);
     rows.push(ratioRow("the repository deployed and untouched / that loop", ours.ms, baseline, 1), memoryRow(ours, 300));
   }
+  const file = await findFileWithTag(bench, folder);
+  if (wanted.includes("editor")) rows.push(...(await changesRows(bench, file, tagPattern, (await check("flux", /\b\d{3,} unchanged/)).ms)));
   if (wanted.includes("changed")) {
-    await changeImageTag(bench, folder);
+    writeFileSync(file, readFileSync(file, "utf8").replace(tagPattern, "$1v2-"));
     const ours = await check("flux", /\b1 to update/, "--changed-since", "HEAD");
     rows.push(ratioRow("one changed image tag there, with --changed-since / that loop", ours.ms, baseline, 0.4));
   }
   return rows;
 }
 
-/** Changes the tag that follows an image's repository, in the middle one of the files that have one. */
-async function changeImageTag({ root, time }: Bench, folder: string): Promise<void> {
-  const pattern = /(repository: .*\n *tag: "?)/;
+const tagPattern = /(repository: .*\n *tag: "?)/;
+
+/** Finds the middle one of the files in which a tag follows an image's repository. */
+async function findFileWithTag({ root, time }: Bench, folder: string): Promise<string> {
   const { stdout } = await time("flux", ["git", "grep", "-l", "repository: ", "--", folder], /yaml/);
   const candidates = stdout.trim().split("\n");
-  const files = candidates.map((file) => path.join(root, "flux", file)).filter((file) => pattern.test(readFileSync(file, "utf8")));
+  const files = candidates.map((file) => path.join(root, "flux", file)).filter((file) => tagPattern.test(readFileSync(file, "utf8")));
   const file = files[Math.floor(files.length / 2)];
   if (file === undefined) throw new Error(`no file below ${folder} has an image with a repository and a tag`);
-  writeFileSync(file, readFileSync(file, "utf8").replace(pattern, "$1v2-"));
+  return file;
 }

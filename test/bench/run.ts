@@ -35,7 +35,7 @@ const groups: Readonly<Record<string, Group>> = {
   views: { parts: [""], measure: previewAndViews },
   cluster: { parts: [""], measure: clusterRows },
   plans: inParts({ deployments: () => onServer(deploymentRows), overlays: () => onServer((bench) => overlayRows(bench, large)) }),
-  flux: { parts: ["empty", "large", "deployed", "changed"], measure: (parts) => onServer((bench) => fluxRows(bench, parts)) },
+  flux: { parts: ["empty", "large", "deployed", "editor", "changed"], measure: (parts) => onServer((bench) => fluxRows(bench, parts)) },
   chart: { parts: [""], measure: () => onServer(chartRows) },
   releases: { parts: [""], measure: () => onServer(remoteChartRows) },
 };

@@ -19,6 +19,8 @@ describe.concurrent("recorded commits", () => {
       const { comparison, answers, answersByFrontEnd } = await replayWithRenderings(recording, recording.renderings ?? {});
       expect(listDeviations(comparison)).toEqual(known[nameCase(recording)] ?? []);
       expect(comparison.applications.unexplained).toEqual([]);
+      const [selection, ...otherSelections] = frontEnds.flatMap(({ name, selects }) => (selects && answersByFrontEnd.get(name)) || []);
+      for (const other of otherSelections) expect(Object.keys(other).sort()).toEqual(Object.keys(selection ?? {}).sort());
       for (const { name, selects } of frontEnds)
         for (const other of answersByFrontEnd.get(name) ?? []) {
           const expected = Object.entries(answers).filter(([id]) => !selects || id in other);
