@@ -33,13 +33,14 @@ export function findCascadedRemovals(
   const adoptedKeys = indexObjectKeys(directCount === 0 ? [] : renderedKeys);
   const keysToRead: ObjectKey[] = [];
   const incompleteOwners = new Set<string>();
-  const unlistedGenerators: ObjectKey[] = [];
+  const unlistedGenerators: { name: string; managedCount: number }[] = [];
   for (const { key: ownerKey, live: owner, file, range, race } of deletions) {
     const cascade = findCascadingDeletion(owner);
     if (cascade === undefined) continue;
     const ownerName = formatObjectKey(ownerKey);
     if (cascade.managedObjectKeys === undefined) incompleteOwners.add(ownerName);
-    if (cascade.managedObjectKeys === undefined && findObjectGenerator(owner) !== undefined) unlistedGenerators.push(ownerKey);
+    if (cascade.managedObjectKeys === undefined && findObjectGenerator(owner) !== undefined)
+      unlistedGenerators.push({ name: ownerKey.name, managedCount: cascade.managedCount ?? 0 });
     for (const key of cascade.managedObjectKeys ?? []) {
       if (seenIds.has(toIdentityKey(key)) || (!cascade.ignoresTracking && adoptedKeys.has(key))) continue;
       const answer = keysToRead.length < maxObjects ? live.answer(target, key) : undefined;
@@ -68,7 +69,7 @@ export function findCascadedRemovals(
     cause: "unknown-input",
     reason: `not all objects that go with ${formatList([...incompleteOwners])} are known`,
     nextStep: "Look for volumes and other data among them before you apply",
-    ...(unlistedGenerators.length === incompleteOwners.size && { unlistedGenerators: unlistedGenerators.map(({ name }) => name) }),
+    ...(unlistedGenerators.length === incompleteOwners.size && { unlistedGenerators }),
   };
   return { objects: deletions.slice(directCount), keysToRead, gap: incompleteOwners.size === 0 ? undefined : gap };
 }

@@ -53,7 +53,7 @@ export interface NotCheckedReason {
   /** If known, the only kinds of objects that are affected. */
   readonly kinds?: readonly string[];
   /** Set if all that is missing are the objects of these deleted generators, which a list of the cluster can supply. */
-  readonly unlistedGenerators?: readonly string[];
+  readonly unlistedGenerators?: readonly { readonly name: string; readonly managedCount: number }[];
   readonly reason: string;
   readonly nextStep?: string;
 }

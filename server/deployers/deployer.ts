@@ -188,6 +188,8 @@ export interface CascadingDeletion {
   readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "race" | "preventPruneAdvice" | "sparedBy">;
   /** The objects that the owner manages. Undefined if it does not list them, or they are in another cluster. */
   readonly managedObjectKeys: readonly ObjectKey[] | undefined;
+  /** How many objects the owner manages, if it says so apart from that list. */
+  readonly managedCount?: number;
   /** Set if the objects are deleted even when another apply unit has taken them over. */
   readonly ignoresTracking?: true;
   /** Undefined if the live object does not show whether it is deleted. */

@@ -29,10 +29,11 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
       return name ? { apiVersion: "argoproj.io/v1alpha1", kind: "Application", namespace, name } : [];
     });
     // The controller cuts off a long list in the status, and records its real length.
-    const isComplete = applicationKeys.length > 0 && applicationKeys.length >= Number(valueAt(owner, "status", "resourcesCount") ?? 0);
+    const managedCount = Number(valueAt(owner, "status", "resourcesCount") ?? 0);
     return {
       policy: { ...cascadingDeletionPolicy, preventPruneAdvice: keepGeneratedAdvice },
-      managedObjectKeys: isComplete ? applicationKeys : undefined,
+      managedObjectKeys: applicationKeys.length > 0 && applicationKeys.length >= managedCount ? applicationKeys : undefined,
+      managedCount,
       // Applying an Application from another file does not remove its owner reference.
       ignoresTracking: true,
       deletesObject: (live) => isOwnedBy(live, owner),

@@ -176,3 +176,23 @@ test("an Application that replaces its ApplicationSet in the files keeps its own
   const files = { "root/app.yaml": "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: app, namespace: shop}\n" };
   expect((await check(createSet({}), generatedObjects, files)).deleted).toEqual(["data", "set", "app"]);
 });
+
+test.each([
+  [1, 0],
+  [2, 1],
+])("one saved Application of a deleted ApplicationSet that counts %i leaves %i gaps", async (resourcesCount, gapCount) => {
+  const set = createSet({ status: { resourcesCount } });
+  const root = kustomization("root", "root", [web, set]);
+  const managedFields = [{ manager: "kustomize-controller", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: {} }];
+  const savedWeb = create("v1", "ConfigMap", "web", { ...trackedBy("root"), managedFields });
+  const { root: cwd } = folderWith({
+    "flux.yaml": `apiVersion: ${root.apiVersion}\nkind: Kustomization\nmetadata: {name: root, namespace: shop}\nspec: {path: ./root, prune: true}\n`,
+    "root/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop}\n",
+    "live.txt": ["# saved", ...[root, savedWeb, set, ...generatedObjects].map((object) => JSON.stringify(object))].join("\n---\n"),
+  });
+  const { units }: JsonReport = JSON.parse((await cli("check -f flux.yaml --live live.txt -o json", { cwd })).stdout);
+  expect(units.flatMap(({ objects }) => objects.map(({ action, object }) => `${action} ${object.name}`))).toContain("delete app");
+  expect(units.flatMap(({ notChecked }) => notChecked).filter(({ reason }) => reason.includes("go with ApplicationSet"))).toHaveLength(
+    gapCount,
+  );
+});
