@@ -20,6 +20,7 @@ import type {
   StoredReleaseResult,
 } from "../cluster/ports.ts";
 import { type Derived, type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { type DeployerConfig, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../deployers/deployer.ts";
 import { helmCliDeployer } from "../deployers/helm/command.ts";
 import { findHelmStorageNamespace } from "../deployers/registry.ts";
@@ -194,10 +195,7 @@ function parseRelease(manifest: string, method: LastHelmRelease["method"]): Last
   const objectsById = new Map<string, Map<string | undefined, Value>>();
   for (const value of releaseObjects) {
     const key = readObjectKey(value);
-    objectsById.set(
-      getVersionlessId(key),
-      (objectsById.get(getVersionlessId(key)) ?? new Map<string | undefined, Value>()).set(key.namespace, value),
-    );
+    getOrCompute(objectsById, getVersionlessId(key), () => new Map()).set(key.namespace, value);
   }
   return {
     method,

@@ -8,7 +8,6 @@ import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fie
 import type { SchemaType, StructField, TypeRef } from "../schema/model.ts";
 import { sortLikeGoSort } from "./goSort.ts";
 import { dedupeScalarsInPlace, sortItemsByOrderList } from "./itemOrder.ts";
-import { requireNoConflictsWithLive } from "./patchConflicts.ts";
 import {
   catchPatchFailure,
   deleteDirectivePrefix,
@@ -40,12 +39,8 @@ export interface ThreeWayDiffInputs {
   readonly current: ValueMap;
 }
 
-/** Creates a three-way strategic merge patch. Without `overwrite`, it fails if changes to the live object conflict with the manifest's. */
-export function createStrategicPatch(
-  { original, modified, current }: ThreeWayDiffInputs,
-  { schema, type }: SchemaType,
-  overwrite = true,
-): PatchResult {
+/** Creates a three-way strategic merge patch. */
+export function createStrategicPatch({ original, modified, current }: ThreeWayDiffInputs, { schema, type }: SchemaType): PatchResult {
   return catchPatchFailure(() => {
     const createWalk = (options: DiffOptions): DiffTraversal => ({ schema, steps: [], ...options });
     const changes = diffMaps(
@@ -62,20 +57,11 @@ export function createStrategicPatch(
       type,
       false,
     );
-    const patch = mergePatches({ schema, steps: [] }, deletions, changes, type);
-    if (overwrite) return patch;
-    const liveChanges = diffMaps(
-      createWalk({ includeChanges: true, includeDeletions: true, includeListOrder: false }),
-      original,
-      current,
-      type,
-      false,
-    );
-    return requireNoConflictsWithLive({ schema, steps: [] }, patch, liveChanges, type);
+    return mergePatches({ schema, steps: [] }, deletions, changes, type);
   });
 }
 
-interface DiffOptions {
+export interface DiffOptions {
   /** Whether to include additions and changes. */
   readonly includeChanges: boolean;
   /** Whether to include deletions. */
@@ -84,10 +70,10 @@ interface DiffOptions {
   readonly includeListOrder: boolean;
 }
 
-type DiffTraversal = PatchTraversal & DiffOptions;
+export type DiffTraversal = PatchTraversal & DiffOptions;
 
 /** Creates the patch that turns `oldMap` into `newMap`; empty if they match. */
-function diffMaps(walk: DiffTraversal, oldMap: ValueMap, newMap: ValueMap, type: TypeRef, retainKeys: boolean): Map<string, Value> {
+export function diffMaps(walk: DiffTraversal, oldMap: ValueMap, newMap: ValueMap, type: TypeRef, retainKeys: boolean): Map<string, Value> {
   const patch = new Map<string, Value>();
   for (const [key, value] of newMap) {
     const oldValue = oldMap.get(key);

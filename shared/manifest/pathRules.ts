@@ -9,6 +9,7 @@ import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts"
 import { deducedType } from "../schema/deduced.ts";
 import { evaluateYaml } from "../yaml/evaluate.ts";
 import { type CollectionEntry, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
+import { applyEdits } from "./applyEdits.ts";
 import { parseDocumentTrees } from "./documents.ts";
 import { findEndAfterComments } from "./dropFields.ts";
 import { isScopeName, scopeNameHint } from "./gapCause.ts";
@@ -18,6 +19,7 @@ import { findFieldLocations } from "./locate.ts";
 import type { ManifestProblem, Range, TextEdit } from "./model.ts";
 import { describeDuplicateKey, toDiagnosticRange } from "./parseDocument.ts";
 import { printFlowStyleYaml } from "./printYaml.ts";
+import { detectNewline } from "./writeValues.ts";
 
 /** The settings for files that match a path glob. */
 export interface PathRule {
@@ -111,11 +113,7 @@ export function computeEditsToAddPathRule(text: string, rule: UserChosenPathRule
   const isBroken = parsePathRules(text).problems.some(({ severity }) => severity === "error");
   const edits = isBroken ? undefined : buildPathRuleEdits(text, rule);
   if (edits === undefined) return undefined;
-  const editedText = edits.reduceRight(
-    (currentText, { range, newText }) => currentText.slice(0, range.start) + newText + currentText.slice(range.end),
-    text,
-  );
-  const addedRule = parsePathRules(editedText).rules.at(-1);
+  const addedRule = parsePathRules(applyEdits(text, edits)).rules.at(-1);
   const addedValuesByKey = new Map(
     Object.entries({ ...addedRule, chart: addedRule?.chart?.reference, version: addedRule?.chart?.version }),
   );
@@ -124,7 +122,7 @@ export function computeEditsToAddPathRule(text: string, rule: UserChosenPathRule
 
 /** Builds the edits that write a rule into the config file, in text order. */
 function buildPathRuleEdits(text: string, rule: UserChosenPathRule): readonly TextEdit[] | undefined {
-  const newline = text.includes("\r\n") ? "\r\n" : "\n";
+  const newline = detectNewline(text);
   const printedEntries = Object.entries(rule).map(([key, value]) => `${key}: ${printFlowStyleYaml(value)}`);
   const printRuleItem = (column: number): string => `${" ".repeat(column)}- ${printedEntries.join(`${newline}${" ".repeat(column + 2)}`)}`;
   const createInsertion = (offset: number, newText: string, end = offset): readonly TextEdit[] => [

@@ -1,4 +1,5 @@
 /** The operations that a vector can request, each implemented by the library. */
+
 import { upgradeManagedFields } from "../../shared/apply/csaUpgrade.ts";
 import { applyJsonMergePatch, createJsonMergePatch } from "../../shared/clientside/jsonMerge.ts";
 import { applyJsonPatch } from "../../shared/clientside/jsonPatch.ts";
@@ -26,6 +27,7 @@ import { schemaFromSmd, schemaToSmd } from "../support/smdSchema.ts";
 import { merge, toFieldSet } from "../support/typedValues.ts";
 import type { Case } from "./data.ts";
 import { writeThroughChain } from "./fieldManager.ts";
+import { createPatchWithoutOverwrite } from "./patchConflicts.ts";
 import { runSequence } from "./sequence.ts";
 
 /** Runs a case; undefined for an unknown operation. An unreadable set is rejected. */
@@ -118,7 +120,8 @@ function reconcileSet(_value: Value, set: FieldSet, type: SchemaType): ValueMap 
 }
 
 function strategicPatch(input: ValueMap): ValueMap {
-  return patched("patch", createStrategicPatch(appliedIn(input), patchTypeOf(input, "modified"), input.get("overwrite") !== false));
+  const createPatch = input.get("overwrite") === false ? createPatchWithoutOverwrite : createStrategicPatch;
+  return patched("patch", createPatch(appliedIn(input), patchTypeOf(input, "modified")));
 }
 
 function appliedIn(input: ValueMap): ThreeWayDiffInputs {

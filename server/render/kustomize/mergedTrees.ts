@@ -6,8 +6,10 @@
  * prefixes its namespaces with its number. What kustomize still does at the top (name hashes, name references, sorting) works within one
  * namespace and ignores the namespace's name. `countMergeableObjects` excludes whatever reaches across namespaces.
  */
+
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { getOrCompute } from "../../common/maps.ts";
 import { listItems } from "../locatedValues.ts";
 import type { KustomizeFiles } from "./copies.ts";
 import { isClusterScoped } from "./inProcess.ts";
@@ -93,9 +95,7 @@ export function splitObjects(objects: readonly Value[]): ReadonlyMap<number, rea
     if (member === undefined || !isMap(object) || !isMap(metadata) || !staysInNamespace(object)) return new Map();
     const restoredMetadata = new Map(metadata).set("namespace", namespace);
     if (namespace === "") restoredMetadata.delete("namespace");
-    const memberObjects = objectsByMember.get(Number(member)) ?? [];
-    objectsByMember.set(Number(member), memberObjects);
-    memberObjects.push(new Map(object).set("metadata", restoredMetadata));
+    getOrCompute(objectsByMember, Number(member), (): Value[] => []).push(new Map(object).set("metadata", restoredMetadata));
   }
   return new Map([...objectsByMember].filter(([, memberObjects]) => isUnaffectedByPrefix(memberObjects)));
 }

@@ -7,6 +7,7 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { ValueMap } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
+import { createPatchWithoutOverwrite } from "../../conformance/patchConflicts.ts";
 
 const pod = findBundledKind("v1", "Pod")?.type as SchemaType;
 
@@ -49,7 +50,7 @@ test("without overwrite, another writer's change is a conflict", () => {
   ];
   expect(createStrategicPatch({ original, modified, current }, pod)).toEqual({ value: map('{"spec":{"nodeName":"b"}}') });
   const problem = ".spec.nodeName: the patch conflicts with changes made from original to current";
-  expect(problemOf(createStrategicPatch({ original, modified, current }, pod, false))).toBe(problem);
+  expect(problemOf(createPatchWithoutOverwrite({ original, modified, current }, pod))).toBe(problem);
 });
 
 function map(text: string): ValueMap {

@@ -1,31 +1,36 @@
 /**
  * Whether a patch undoes what others changed since the last apply: checked only by `kubectl apply --overwrite=false`.
+ * The product does not model that flag. This lets Go's answers with it test the diff all the same.
  * Counterpart in Go: strategicpatch `MergingMapsHaveConflicts`.
  */
-import { compareUtf8Strings, equalValues } from "../fieldpath/compare.ts";
-import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
-import type { StructField, TypeRef } from "../schema/model.ts";
-import { dedupeScalarsInPlace } from "./itemOrder.ts";
+
+import { dedupeScalarsInPlace } from "../../shared/clientside/itemOrder.ts";
 import {
   abortAsUnpredictable,
+  catchPatchFailure,
   failPatch,
   formatAsGoValue,
   getGoTypeName,
   getListItemType,
   getPatchStrategy,
   goMapTypeName,
+  type PatchResult,
   type PatchTraversal,
   patchDirectiveKey,
   requireDeclaredField,
   requireUniformItemType,
   retainKeysDirectiveKey,
-} from "./patching.ts";
+} from "../../shared/clientside/patching.ts";
+import { createStrategicPatch, diffMaps, type ThreeWayDiffInputs } from "../../shared/clientside/strategicDiff.ts";
+import { compareUtf8Strings, equalValues } from "../../shared/fieldpath/compare.ts";
+import { isList, isMap, type Value, type ValueList, type ValueMap } from "../../shared/fieldpath/value.ts";
+import type { SchemaType, StructField, TypeRef } from "../../shared/schema/model.ts";
 
 /**
  * Returns the patch if it agrees with other writers' changes on every field that both touch. Lists of scalars that both replace come out
  * sorted, because kubectl sorts them for the comparison.
  */
-export function requireNoConflictsWithLive(walk: PatchTraversal, patch: ValueMap, liveChanges: ValueMap, type: TypeRef): ValueMap {
+function requireNoConflictsWithLive(walk: PatchTraversal, patch: ValueMap, liveChanges: ValueMap, type: TypeRef): ValueMap {
   let result: Map<string, Value> | undefined;
   for (const [key, value] of patch) {
     const liveChange = liveChanges.get(key);
@@ -108,4 +113,15 @@ function mapItemsIfChanged(items: ValueList, mapItem: (item: Value, index: numbe
 
 function failWithConflict(walk: PatchTraversal): never {
   return failPatch(walk, "the patch conflicts with changes made from original to current");
+}
+
+export function createPatchWithoutOverwrite(inputs: ThreeWayDiffInputs, schemaType: SchemaType): PatchResult {
+  const { schema, type } = schemaType;
+  const result = createStrategicPatch(inputs, schemaType);
+  const patch = "value" in result ? result.value : undefined;
+  if (!isMap(patch)) return result;
+  return catchPatchFailure(() => {
+    const walk = { schema, steps: [], includeChanges: true, includeDeletions: true, includeListOrder: false };
+    return requireNoConflictsWithLive({ schema, steps: [] }, patch, diffMaps(walk, inputs.original, inputs.current, type, false), type);
+  });
 }
