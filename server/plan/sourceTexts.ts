@@ -18,6 +18,18 @@ export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: r
   };
 }
 
+/** Adds or replaces files. Their redaction follows the findings of `objects`. */
+export function addSourceTexts(source: SourceTexts, texts: ReadonlyMap<string, string>, objects: readonly PlannedObject[]): SourceTexts {
+  const added = createSourceTexts(texts, objects);
+  const select = (file: string): SourceTexts => (texts.has(file) ? added : source);
+  return {
+    files: [...new Set([...source.files, ...added.files])],
+    positionAt: (file, offset) => select(file).positionAt(file, offset),
+    isCurrent: (file, text) => select(file).isCurrent(file, text),
+    redactedLines: (file) => select(file).redactedLines(file),
+  };
+}
+
 function cacheByFile(compute: (file: string) => LineIndex): (file: string) => LineIndex {
   const cache = new Map<string, LineIndex>();
   return (file) => {

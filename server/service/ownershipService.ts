@@ -15,6 +15,8 @@ import { runUnit } from "../plan/runUnit.ts";
 import { applyScope } from "../plan/scope.ts";
 import { createDuplicateCreationCheck } from "../plan/sharedCreations.ts";
 import { toPlan } from "../plan/toPlan.ts";
+import type { ChangeSinceBase } from "./causes/findCause.ts";
+import { createCauseLocator } from "./causes/locateCauses.ts";
 import { findAffectedUnits } from "./changes/affectedUnits.ts";
 import { createCommitContext } from "./commitContext.ts";
 import { maxUnitsAtOnce } from "./concurrency.ts";
@@ -50,6 +52,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   /** The units that are predicted only because those of the run may depend on them. */
   let contextUnits: readonly ApplyUnit[] = [];
   let findClusterView: FindClusterView | undefined;
+  let change: ChangeSinceBase | undefined;
 
   const loadSharedCluster =
     loadCluster &&
@@ -113,6 +116,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         const sides = { head: planner, base: baseTree, revision: base.revision };
         const changes = await findAffectedUnits(sides);
         affectedIds = changes.affectedIds;
+        change = { ...sides, findFormerUnit: changes.findFormerUnit, formerTexts: await loadFormerTexts() };
         if (base.isSimulated) findClusterView = await simulateBase(sides, changes);
       }
       const keptIds = base?.keepsUnaffected ? undefined : affectedIds;
@@ -132,8 +136,9 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       const isReported = (unitId: string): boolean => !contextIds.has(unitId);
       const checkSharedCreations = createDuplicateCreationCheck(planner.getRuleConfig);
       const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
-      function* finish(run: PredictedUnit): Iterable<Plan> {
-        const plan = checkSharedCreations(toPlan(run));
+      const locateCauses = createCauseLocator(planner, change);
+      async function* finish(run: PredictedUnit): AsyncIterable<Plan> {
+        const plan = checkSharedCreations(toPlan(await locateCauses(run)));
         if (isReported(plan.unit.id) && (onlyUnitId ?? plan.unit.id) === plan.unit.id)
           yield hasOnlyEmptyInputs ? withEmptyInputGap(plan) : plan;
       }

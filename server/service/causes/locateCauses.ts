@@ -1,0 +1,86 @@
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ObjectId } from "../../deployers/objectId.ts";
+import { readRegularFile } from "../../files/regularFile.ts";
+import { decodeText } from "../../files/textEncoding.ts";
+import type { PlanFinding, PlannedObject, PredictedUnit } from "../../model/plan.ts";
+import { addSourceTexts } from "../../plan/sourceTexts.ts";
+import { listFindings } from "../../plan/summary.ts";
+import { predecessorCollision } from "../../rules/deployment/references.ts";
+import { removesObject } from "../../rules/removals/removesObject.ts";
+import type { UnitTree } from "../unitTree.ts";
+import { type Edit, listEdits, listSpecEdits } from "./edits.ts";
+import { type Cause, type ChangeSinceBase, createCauseFinder, isAt } from "./findCause.ts";
+
+const maxFileBytes = 1024 * 1024;
+
+export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | undefined): (run: PredictedUnit) => Promise<PredictedUnit> {
+  const texts = new Map<string, string>();
+  const causesByDeletedObject = new Map<ObjectId, Cause | undefined>();
+  const getEditsSinceBase = memoize(listEditsSinceBase);
+
+  async function readText(file: string): Promise<string | undefined> {
+    const text =
+      texts.get(file) ?? head.inputTexts.get(file) ?? (await readRegularFile(file, maxFileBytes).then(decodeText, () => undefined));
+    if (text !== undefined) texts.set(file, text);
+    return text;
+  }
+
+  async function listEditsSinceBase({ formerTexts }: ChangeSinceBase): Promise<readonly Edit[]> {
+    const edits: (readonly Edit[])[] = [];
+    for (const [file, formerText] of formerTexts) edits.push(listEdits(file, formerText, await readText(file)));
+    return edits.flat();
+  }
+
+  async function listEditsSinceSync({ unit: { declaredAt, deployer }, deployment }: PredictedUnit): Promise<readonly Edit[]> {
+    if (deployer === undefined || deployment?.liveSpec === undefined) return [];
+    const edits = listSpecEdits(declaredAt.file, (await readText(declaredAt.file)) ?? "", declaredAt.range.start, deployment.liveSpec);
+    // The file may hold a generator, and a parent may patch what it says.
+    const isAsBuilt = ({ keys, after }: Edit): boolean =>
+      keys.includes("sources") || equalValues(valueAt(deployer.value, ...keys) ?? null, after ?? null);
+    return edits.filter((edit) => stringAt(edit.document, "kind") === stringAt(deployer.value, "kind") && isAsBuilt(edit));
+  }
+
+  return async (run) => {
+    if (!listFindings([run]).some(hasCause)) return run;
+    const edits = await (change ? getEditsSinceBase(change) : listEditsSinceSync(run));
+    if (run.unit.declaration !== undefined) await readText(run.unit.declaredAt.file);
+    const findCause = await createCauseFinder(run, { change, edits, texts, causesByDeletedObject });
+    const causeFiles = new Set<string>();
+    function locate<F extends PlanFinding>(finding: F, planned?: PlannedObject): F {
+      const cause = hasCause(finding) || (planned?.removal && finding.severity === "warning") ? findCause(finding, planned) : undefined;
+      if (cause === undefined || (cause.file === finding.file && cause.range.start === finding.range.start && !cause.note)) return finding;
+      const { file, range, note, mayBeSecret } = cause;
+      causeFiles.add(file);
+      const related = [
+        ...(note === undefined ? [] : [{ message: note, file, range }]),
+        ...(planned === undefined || planned.removal || isAt(finding, file, range)
+          ? []
+          : [{ message: `it affects ${formatObjectKey(planned.object)}`, file: finding.file, range: finding.range }]),
+        ...finding.related,
+      ];
+      return { ...finding, file, range, related, causeValue: mayBeSecret ? "set" : undefined };
+    }
+
+    const findings = run.findings.map((finding) => locate(finding));
+    const objects = run.objects.map((planned) => {
+      const located = planned.findings.map((finding) => locate(finding, planned));
+      const { file, range } = (planned.removal && located[0]) ?? planned;
+      return { ...planned, file, range, findings: located };
+    });
+    if (causeFiles.size === 0) return run;
+    const newTexts = new Map<string, string>();
+    for (const file of causeFiles) newTexts.set(file, (await readText(file)) ?? "");
+    // A file that was saved meanwhile has other offsets than the plan.
+    if ([...newTexts].some(([file, text]) => run.texts.files.includes(file) && !run.texts.isCurrent(file, text))) return run;
+    return { ...run, findings, objects, texts: addSourceTexts(run.texts, newTexts, objects) };
+  };
+}
+
+/** A conflict or a collision stays at the contested value. */
+function hasCause({ code, severity, dataLoss, verdict, managers }: PlanFinding): boolean {
+  const isHarm = severity === "error" || dataLoss === true || code === removesObject.code || /fail/i.test(verdict);
+  return isHarm && managers.length === 0 && code !== predecessorCollision.code && (severity === "error" || severity === "warning");
+}
