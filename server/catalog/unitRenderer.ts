@@ -310,7 +310,9 @@ export function createUnitRenderer(
       ...(release && { release }),
       rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
       listOtherUnitNamesUsing(file) {
-        const ownIds = new Set(listUnitAndAncestors(unit).map(({ id }) => id));
+        // The only unit that applies the deployer object is a parent, even if it builds nothing into it.
+        const appliers = unit.declaration === undefined ? [] : finder.findAllUnitsUsing(unit.declaredAt.file);
+        const ownIds = new Set([...listUnitAndAncestors(unit), ...(appliers.length === 1 ? appliers : [])].map(({ id }) => id));
         return [...new Set(nameUnitsApart(finder.findAllUnitsUsing(file)).flatMap(({ id, name }) => (ownIds.has(id) ? [] : name)))];
       },
       isUsedByUndeployedOverlay: (file) =>

@@ -37,6 +37,8 @@ interface JsonPreexistingProblems extends Pick<JsonUnit, "id" | "name" | "notChe
 /** One apply and what it does to each object. */
 export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonLocation {
   readonly source: ApplyUnit["source"]["kind"];
+  /** The cluster that it deploys to, if the repository has several. */
+  readonly environment?: string;
   /** What the deployer starts; absent for an ordinary apply. */
   readonly decision?: Pick<UnitDecision, "action" | "cause" | "reason" | "verdict"> & { readonly manual?: true };
   readonly objects: readonly (JsonLocation &
@@ -160,6 +162,7 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
     name,
     tool,
     source: source.kind,
+    ...(plan.environment !== undefined && { environment: plan.environment }),
     ...(plan.decision && { decision: toJsonDecision(plan.decision) }),
     ...toJsonLocation(run, plan, declaredAt),
     objects: plan.objects.map((plannedObject) => ({

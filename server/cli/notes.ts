@@ -22,8 +22,10 @@ export function listStderrNotes({ plans: allPlans, getFileName, caveat }: PlanRu
     ...new Set(plans.flatMap(({ warnings }) => warnings.map((text) => `warning: ${text}`))),
     ...new Set(plans.flatMap((plan) => plan.notes ?? []).map((text) => `note: ${text}`)),
     ...groupNotes(
-      sentObjects.flatMap(({ object, applier, live }) =>
-        live.state === "live" && caveat === undefined ? noteInferredManager(formatObjectKey(object), applier) : [],
+      sentObjects.flatMap((sent) =>
+        sent.live.state === "live" && caveat === undefined && dependsOnApplier(sent)
+          ? noteInferredManager(formatObjectKey(sent.object), sent.applier)
+          : [],
       ),
     ),
     ...groupNotes(sentObjects.flatMap(noteMissingSchema)),
@@ -57,6 +59,12 @@ function groupNotes(notes: readonly StderrNote[]): string[] {
   return groups.map(([{ subject, text }, ...otherNotes]) =>
     text(otherNotes.length === 0 ? subject : `${subject} and ${otherNotes.length} more`),
   );
+}
+
+/** A client-side apply that has nothing to report is what plain kubectl does anyway, so that assumption goes without saying. */
+function dependsOnApplier({ applier, action, findings }: SentObject): boolean {
+  const isUneventful = (action === "unchanged" || action === "update") && findings.every(({ severity }) => severity === "hint");
+  return !(applier.decided && applier.with === "client-side" && isUneventful);
 }
 
 /** Only an inferred manager needs a note: the user already knows one set by a flag or comment. */

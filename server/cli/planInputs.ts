@@ -7,6 +7,7 @@ import { formatCount } from "../../shared/ownership/words.ts";
 import { parseCrds } from "../files/customKinds.ts";
 import { getDisplayName } from "../files/findFiles.ts";
 import type { Plan, PlanFinding, PlanOptions } from "../model/plan.ts";
+import { splitPreexisting } from "../plan/preexisting.ts";
 import { countActions, listFindings, listSentObjects } from "../plan/summary.ts";
 import { buildFails } from "../rules/deployment/buildFails.ts";
 import { openOwnershipService } from "../service/factory.ts";
@@ -31,11 +32,13 @@ export interface PlanRequest extends PlanOptions {
   readonly whole?: boolean;
   /** The plans are printed as a report: what the user has accepted is out of scope, and a named unit that does not render has a plan too. */
   readonly isForReport?: boolean;
+  /** Takes the notes on the finished run, which otherwise go to stderr at once. */
+  readonly onNote?: (line: string) => void;
   /** Called with each plan as it arrives. The returned plan is stored instead, so that large parts can be dropped early. */
   readonly transformPlan?: (plan: Plan, getFileName: PlanRun["getFileName"]) => Plan;
 }
 
-const largeRunFileCount = 2_000;
+const [largeRunFileCount, largeRunLength] = [2_000, 8_000_000];
 
 /** Plans the inputs, and prints on stderr how they are applied and what was not checked. Undefined where they cannot be read. */
 export async function planInputs(
@@ -143,12 +146,14 @@ async function planWithSavedLiveFiles(
   const getFileName = (file: string): string =>
     displayNamesByPath.get(file) ?? (path.isAbsolute(file) ? path.relative(cwd, file) || "." : file);
 
-  if (inputs.length > largeRunFileCount && options.changedSince === undefined) environment.limitHeapGrowth?.();
+  const isLargeRun = inputs.length > largeRunFileCount || inputs.reduce((sum, { text }) => sum + text.length, 0) > largeRunLength;
+  if (isLargeRun && options.changedSince === undefined) environment.limitHeapGrowth?.();
   const applyScope = (plan: Plan): Plan => (request.isForReport ? service.applyScope(plan, options.outOfScope) : plan);
   const plans: Plan[] = [];
-  const unaffectedPlans: Plan[] = [];
+  const [unaffectedPlans, plansOfOldFindings]: [Plan[], Plan[]] = [[], []];
   const caveat = base?.isSimulated ? { caveat: describeSimulation(base.name) } : {};
   try {
+    progress.start(inputs.length);
     const units = await service.findUnits(inputs, {
       only: unit,
       whole: request.whole === true,
@@ -180,7 +185,9 @@ async function planWithSavedLiveFiles(
       if (correctedChartFlags !== undefined)
         return await planWithSavedLiveFiles(savedLiveFiles, { ...options, chart: correctedChartFlags }, environment, request);
       if (isRequestedUnit && subject.isReleaseGuessed && options.base === undefined) hintIfReleaseNotInCluster(plan).forEach(printNote);
-      plans.push(applyScope(request.transformPlan?.(plan, getFileName) ?? plan));
+      const [changePlan, oldFindings] = splitPreexisting(applyScope(request.transformPlan?.(plan, getFileName) ?? plan));
+      plans.push(changePlan);
+      if (oldFindings !== undefined) plansOfOldFindings.push(oldFindings);
     }
   } finally {
     progress.clear();
@@ -198,10 +205,10 @@ async function planWithSavedLiveFiles(
     repositoryRoots,
     fileCount,
     isComplete: inputProblems.length + savedFileErrors.length === 0,
-    ...(base && { preexisting: unaffectedPlans.filter(hasProblems) }),
+    ...(base && { preexisting: [...plansOfOldFindings, ...unaffectedPlans.filter(hasProblems)] }),
     ...caveat,
   };
-  for (const line of [...savedFileErrors, ...listStderrNotes(planRun, options.live)]) printNote(line);
+  for (const line of [...savedFileErrors, ...listStderrNotes(planRun, options.live)]) (request.onNote ?? printNote)(line);
   return planRun;
 }
 

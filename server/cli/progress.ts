@@ -2,6 +2,8 @@
 import type { CliEnvironment } from "./model.ts";
 
 export interface ProgressLine {
+  /** Covers the time until the first unit is checked, which is long in a large repository. */
+  start(fileCount: number): void;
   show(done: number, total: number): void;
   /** Erases the line before other output. */
   clear(): void;
@@ -15,12 +17,14 @@ export function createProgressLine({
   variables,
 }: Pick<CliEnvironment, "stderr" | "stderrTerminal" | "variables">): ProgressLine {
   let isShown = false;
+  function print(line: string, isNeeded: boolean): void {
+    if (stderrTerminal !== true || variables.TERM === "dumb" || !isNeeded) return;
+    stderr(eraseLineSequence + line);
+    isShown = true;
+  }
   return {
-    show(done, total) {
-      if (stderrTerminal !== true || variables.TERM === "dumb" || total < 2) return;
-      stderr(`${eraseLineSequence}Checked ${done} of ${total} apply units`);
-      isShown = true;
-    },
+    start: (fileCount) => print(`Finding the apply units of ${fileCount} files`, fileCount >= 50),
+    show: (done, total) => print(`Checked ${done} of ${total} apply units`, total > 1),
     clear() {
       if (isShown) stderr(eraseLineSequence);
       isShown = false;

@@ -18,7 +18,7 @@ import {
   summarize,
   willUnitFail,
 } from "../plan/summary.ts";
-import { listVerdictLines } from "../plan/verdicts.ts";
+import { describeUnit, listVerdictLines } from "../plan/verdicts.ts";
 import { namespaceMissing } from "../rules/validity/namespaces.ts";
 import { unknownKind } from "../rules/validity/unknownKind.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
@@ -49,11 +49,20 @@ export function printTextReport(run: PlanRun, useColor: boolean): string {
       const group = groupsByFirstFinding.get(finding);
       return group === undefined ? [] : formatFindingGroup(run, group, styles, printedCommands);
     });
-  const blocks = plans.flatMap(({ findings }) => formatFindings(findings));
-  const plannedObjects = plans.flatMap(({ unit, objects }) => objects.map((plannedObject) => ({ ...plannedObject, tool: unit.tool })));
-  for (const { findings, object, serverMessage, verified, tool } of plannedObjects) {
+  const subjects: readonly (Pick<Partial<PlannedObject>, "object" | "serverMessage" | "verified"> & {
+    findings: readonly PlanFinding[];
+    tool?: string;
+  })[] = [
+    ...plans.flatMap(({ findings }) => findings.map((finding) => ({ findings: [finding] }))),
+    ...plans.flatMap(({ unit, objects }) => objects.map((plannedObject) => ({ ...plannedObject, tool: unit.tool }))),
+  ];
+  const blocks: string[] = [];
+  for (const { findings, object, serverMessage, verified, tool } of subjects.toSorted(
+    (a, b) => rankByHarm(a.findings) - rankByHarm(b.findings),
+  )) {
     const findingBlocks = formatFindings(findings);
     blocks.push(...findingBlocks);
+    if (object === undefined) continue;
     if (serverMessage !== undefined && (findingBlocks.length > 0 || !printedServerMessages.has(serverMessage))) {
       printedServerMessages.add(serverMessage);
       blocks.push(formatServerAnswer(object, `${tool === "kubectl" ? tool : "the API server"} will answer:`, serverMessage.split("\n")));
@@ -66,6 +75,14 @@ export function printTextReport(run: PlanRun, useColor: boolean): string {
     blocks.splice(0, blocks.length, lines.map(sanitizeLine).join("\n"));
   }
   return `${[...blocks, summary].join("\n\n")}\n`;
+}
+
+/** Sorts failures first, then data loss, then other warnings. */
+function rankByHarm(findings: readonly PlanFinding[]): number {
+  return findings.reduce(
+    (rank, { severity, dataLoss }) => Math.min(rank, severity === "error" ? 0 : dataLoss ? 1 : severity === "warning" ? 2 : 3),
+    3,
+  );
 }
 
 function formatServerAnswer(object: PlannedObject["object"], heading: string, lines: readonly string[]): string {
@@ -86,8 +103,8 @@ function formatFindingGroup(
   const prefix = `${styles.strong(`${formatLocation(run, plan, finding)}:`)} ${styles.severity(severity, `${severity}:`)}`;
   const listedCount = countedCodes.has(code) ? 0 : maxListedRepeatFindings;
   const formatRepeat = (repeat: FindingOccurrence): string => {
-    const unitSuffix = repeat.plan === plan || repeat.finding.unitName === undefined ? "" : ` of ${repeat.finding.unitName}`;
-    const subject = repeat.finding.object === undefined ? repeat.plan.unit.name : formatObjectKey(repeat.finding.object) + unitSuffix;
+    const unitSuffix = repeat.plan === plan || repeat.finding.unitName === undefined ? "" : ` of ${describeUnit(repeat.plan)}`;
+    const subject = repeat.finding.object === undefined ? describeUnit(repeat.plan) : formatObjectKey(repeat.finding.object) + unitSuffix;
     return `${formatLocation(run, repeat.plan, repeat.finding)}: note: the same for ${sanitizeLine(subject)}`;
   };
   return [
@@ -95,6 +112,7 @@ function formatFindingGroup(
     ...(finding.object === undefined
       ? []
       : [styles.faint(`  ${sanitizeLine(`${formatObjectKey(finding.object)} ${printPath(finding.path)}`)}`)]),
+    ...(plan.environment === undefined ? [] : [styles.faint(`  in ${sanitizeLine(plan.environment)}`)]),
     ...formatCodeFrame(plan.texts.redactedLines(file), range, {
       gutter: styles.faint,
       squiggle: (text) => styles.severity(severity, text),

@@ -37,6 +37,8 @@ import type { FileEdits, LocatedUnownedField } from "./unowned.ts";
 
 export interface Plan {
   readonly unit: ApplyUnit;
+  /** The cluster that the unit deploys to, such as "clusters/prod", if the repository has several. */
+  readonly environment?: string;
   /** Whether the unit runs in the compared cluster, if anything shows that. If it does not, none of its objects is compared. */
   readonly placement?: Placement;
   /** What the deployer starts. Absent if it simply applies, or if its decision cannot be known. */
@@ -56,6 +58,8 @@ export interface Plan {
   /** Assumptions made while rendering, such as the version that a version range resolved to. */
   readonly notes?: readonly string[];
   readonly texts: SourceTexts;
+  /** For a chart that was not fetched: the changed files that hold its version or values. */
+  readonly inputChanges?: readonly InputChange[];
   /** Proposed edits to the source files. Empty unless `PlanOptions.rewrite` is set. */
   readonly rewrites?: readonly FileRewrite[];
   /** True if the plan covers only those objects of the unit that one open file contributes to. */
@@ -76,6 +80,9 @@ export interface PredictedUnit extends Plan {
   /** Set if the objects were predicted for one deployer. `liveSpec` is the spec that its object has in the cluster. */
   readonly deployment?: { readonly settings: RuleSettings; readonly liveSpec: Value | undefined };
 }
+
+/** A file in base and head, as lines of "key: value" in which whatever may be secret is hidden. */
+export type InputChange = Readonly<Record<"name" | "before" | "after", string>>;
 
 export type RuleSettings = Pick<Snapshot, "levels" | "ignores">;
 
@@ -261,6 +268,8 @@ export interface PlannedFinding extends Finding, SourceLocation {
   readonly related: readonly { readonly message: string; readonly file: string; readonly range: Range }[];
   /** Set for a deletion that is located at the chart value that causes it. Code frames show only an empty value. */
   readonly causeValue?: DisablingChartValue["causeValue"] | undefined;
+  /** Set if the base of the change has this finding too. */
+  readonly isPreexisting?: true;
   /** The finding's quick fixes, in menu order. Present if `PlanOptions.fixes` is set, and for a finding of the commit. */
   readonly fixes?: readonly PlannedFix[];
 }

@@ -6,8 +6,9 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../shared/manifest/placeholders.ts";
 import { predict } from "../../shared/ownership/predict.ts";
+import { randomInputName } from "../../shared/ownership/renderFacts.ts";
 import { convertMaskedStringData } from "../../shared/ownership/secrets.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import { isSimulated, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findUnknownInputAffecting } from "../../shared/ownership/unknownInputs.ts";
 import { getUpdateManager } from "../../shared/ownership/writes/clientSideApply.ts";
 import { withDefaults } from "../../shared/ownership/writes/defaults.ts";
@@ -26,10 +27,15 @@ export function predictBeforeAfterStates(snapshot: Snapshot, locate: BeforeAfter
     type: kind.type,
     names,
     isUnknown: (path) =>
-      hasPlaceholderAtOrBelow(object, path, kind.type) ||
+      (hasPlaceholderAtOrBelow(object, path, kind.type) && !isAsInBase(snapshot, path)) ||
       (findUnknownInputAffecting(snapshot, path) !== undefined && differsFromLive(snapshot, path)),
     locate,
   };
+}
+
+/** A simulated base holds the same placeholder if the change leaves the value alone. A random value is new all the same. */
+function isAsInBase(snapshot: Snapshot, path: FieldPath): boolean {
+  return isSimulated(snapshot.live) && !differsFromLive(snapshot, path) && findUnknownInputAffecting(snapshot, path) !== randomInputName;
 }
 
 function predictStateAfter(snapshot: Snapshot, stateBefore: ObjectState | undefined): ObjectState | undefined {

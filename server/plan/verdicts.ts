@@ -29,7 +29,7 @@ export function groupUnitsByVerdict(plans: readonly Plan[]): readonly { readonly
     [false, true].flatMap((isManual) => {
       const names = plans
         .filter(({ decision }) => decision?.verdict === verdict && (decision.isManual === true && verdict === "syncs") === isManual)
-        .map(({ unit }) => unit.name);
+        .map(describeUnit);
       return names.length === 0 ? [] : { label: isManual ? "Needs a manual sync" : label, names };
     }),
   );
@@ -61,6 +61,11 @@ function joinWithCommas(...texts: readonly string[]): string {
 
 function listFailureCounts({ errors, conflicts }: ApplyExtent): readonly string[] {
   return [errors > 0 ? formatCount(errors, "error") : [], conflicts > 0 ? formatCount(conflicts, "apply conflict") : []].flat();
+}
+
+/** A unit's name with its cluster, as in "apps (clusters/prod)". */
+export function describeUnit({ unit, environment }: Plan): string {
+  return environment === undefined ? unit.name : `${unit.name} (${environment})`;
 }
 
 /** The name by which sentences refer to a plan's unit; undefined for plain manifests. */

@@ -52,6 +52,8 @@ export interface Rendering {
   readonly storedValues?: "read" | "unread" | "discarded";
   /** For a chart: lists the values that may stop its templates from printing a key. */
   readonly listFieldSwitches?: (key: string) => readonly ChartSwitch[];
+  /** For a chart: examines the user's values. The result renders again on demand. */
+  readonly probeValues?: () => ValuesProbe;
   /** The key paths of the last release's values that the upgrade discards. */
   readonly droppedValues?: readonly string[];
   /** The major version of the Helm that rendered the chart. */
@@ -65,6 +67,23 @@ export interface RequiredObject extends Pick<RenderProblem, "file" | "range"> {
   readonly doubt: string | undefined;
   /** The units above this one that delete the object if they applied it earlier. */
   readonly pruners: readonly Pick<ObjectKey, "name" | "namespace">[];
+}
+
+/** A chart value as a values file sets it. `range` is that of its key. */
+export interface GivenValue extends Pick<RenderProblem, "file" | "range"> {
+  readonly keys: readonly string[];
+  readonly value: Value;
+}
+
+export interface ValuesProbe {
+  /** The user's values at all depths, each map before its children. */
+  readonly given: readonly GivenValue[];
+  /** The same for the chart's defaults, by their keys joined with line breaks. */
+  readonly defaults: ReadonlyMap<string, GivenValue>;
+  /** Whether a template has the last two keys in a row. */
+  isMentioned(keys: readonly string[]): boolean;
+  /** Whether the output depends on the value; undefined if renderings cannot tell, or too many were needed. */
+  hasEffect(keys: readonly string[]): Promise<boolean | undefined>;
 }
 
 /** A chart value, with the setting that inverts the conditions on it. */

@@ -4,6 +4,7 @@ import { dropsValues, existingHook, releaseBlocked, removedApi, skippedCrds } fr
 import { projectRefuses } from "./deployment/projectRefuses.ts";
 import { unmatchedIgnoreRule } from "./deployment/unmatchedIgnoreRule.ts";
 import { unusedFile } from "./deployment/unusedFile.ts";
+import { unusedValue } from "./deployment/unusedValue.ts";
 import type { UnitRule } from "./rule.ts";
 
 /** The rules about a whole unit. `units/unitFindings.ts` holds the checks that report them. */
@@ -17,5 +18,6 @@ export const unitRules: readonly UnitRule[] = [
   dropsValues,
   skippedCrds,
   unusedFile,
+  unusedValue,
   unmatchedIgnoreRule,
 ];

@@ -18,10 +18,12 @@ import { toPlan } from "../plan/toPlan.ts";
 import type { ChangeSinceBase } from "./causes/findCause.ts";
 import { createCauseLocator } from "./causes/locateCauses.ts";
 import { findAffectedUnits } from "./changes/affectedUnits.ts";
+import { type BaseComparison, createBaseComparison } from "./changes/againstBase.ts";
 import { createCommitContext } from "./commitContext.ts";
 import { maxUnitsAtOnce } from "./concurrency.ts";
 import { confirmInnerOverlays } from "./confirmInnerOverlays.ts";
 import { areAllInputsEmpty, withEmptyInputGap } from "./emptyInputs.ts";
+import { createEnvironmentNamer } from "./environments.ts";
 import { narrowByCluster } from "./narrowByCluster.ts";
 import { listEntryFiles, openUnitTree, type ServiceOptions } from "./openUnitTree.ts";
 import { createUnitPlacer, type PlanInCluster } from "./placeUnits.ts";
@@ -52,6 +54,8 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   /** The units that are predicted only because those of the run may depend on them. */
   let contextUnits: readonly ApplyUnit[] = [];
   let findClusterView: FindClusterView | undefined;
+  let baseComparison: BaseComparison | undefined;
+  const nameEnvironment = createEnvironmentNamer(workspace);
   let change: ChangeSinceBase | undefined;
 
   const loadSharedCluster =
@@ -118,6 +122,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         affectedIds = changes.affectedIds;
         change = { ...sides, findFormerUnit: changes.findFormerUnit, formerTexts: await loadFormerTexts() };
         if (base.isSimulated) findClusterView = await simulateBase(sides, changes);
+        baseComparison = createBaseComparison(sides, changes, findClusterView);
       }
       const keptIds = base?.keepsUnaffected ? undefined : affectedIds;
       if (shard !== undefined && keptIds === undefined) await discoverChildUnits(planner);
@@ -139,15 +144,22 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       const locateCauses = createCauseLocator(planner, change);
       async function* finish(run: PredictedUnit): AsyncIterable<Plan> {
         const plan = checkSharedCreations(toPlan(await locateCauses(run)));
-        if (isReported(plan.unit.id) && (onlyUnitId ?? plan.unit.id) === plan.unit.id)
-          yield hasOnlyEmptyInputs ? withEmptyInputGap(plan) : plan;
+        if (!isReported(plan.unit.id) || (onlyUnitId ?? plan.unit.id) !== plan.unit.id) return;
+        const environment = nameEnvironment(plan.unit);
+        const finished = { ...((await baseComparison?.completePlan(plan)) ?? plan), ...(environment && { environment }) };
+        yield hasOnlyEmptyInputs ? withEmptyInputGap(finished) : finished;
       }
       /** A unit that only gives context needs no details. The details that one unit is asked for are not worth keeping. */
       function predict<Result extends { readonly plan: PredictedUnit }>(
-        { id }: ApplyUnit,
+        unit: ApplyUnit,
         view: CommitView,
-        predictWith: (options: PlanOptions) => Promise<Result>,
+        predictAlone: (options: PlanOptions) => Promise<Result>,
       ): Promise<Result> {
+        const { id } = unit;
+        async function predictWith(options: PlanOptions): Promise<Result> {
+          const result = await predictAlone(options);
+          return baseComparison === undefined || !isPlanned ? result : { ...result, plan: await baseComparison.refine(unit, result.plan) };
+        }
         const isPlanned = view !== otherUnitView;
         const links = findClusterView === undefined || affectedIds?.has(id) ? "affected" : "unaffected";
         // The plan of what a generator deletes is made with that of its parent.

@@ -1,7 +1,6 @@
 /** The hidden open files that hold rendered text, so that the rules see what is really applied. */
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
-import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDirectiveComments } from "../../shared/manifest/parseDocument.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import { type IncrementalGraph, isSameJson } from "../common/graph.ts";
@@ -90,8 +89,11 @@ function recoverDirectiveComments({ sources }: RenderedObject, { files }: Render
   const source = sources.get("");
   const text = source && files.get(source.file);
   if (source === undefined || text === undefined) return "";
-  const document = splitDocuments(text).findLast(({ start }) => start <= source.value.start);
-  const { manager, applyWith } = { ...parseDirectiveComments(text), ...parseDirectiveComments(document?.text ?? "") };
+  const documentStart = text.lastIndexOf("\n---", source.value.start - 1) + 1;
+  const { manager, applyWith } = {
+    ...parseDirectiveComments(text),
+    ...parseDirectiveComments(text.slice(documentStart, source.value.start)),
+  };
   return [
     ...(manager === undefined ? [] : [`# field-manager: ${manager}\n`]),
     ...(applyWith === undefined ? [] : [`# apply-with: ${applyWith}\n`]),

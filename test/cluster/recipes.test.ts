@@ -102,7 +102,7 @@ async function runWorkflow(github: MockGithub, inputOverrides: Variables = {}): 
       GITHUB_OUTPUT: path.join(runner.root, "output"),
       ...evaluate(env),
     });
-  const steps: readonly WorkflowStep[] = parse(findDocumentedBlock("runs-on:")).jobs.plan.steps;
+  const steps: readonly WorkflowStep[] = parse(findDocumentedBlock("PLAN_KUBECONFIG")).jobs.plan.steps;
   for (const step of steps.filter(({ run }) => run !== undefined)) expect(await runStep(step)).toMatchObject({ code: 0 });
   const defaults = Object.entries<{ readonly default: string }>(action.inputs).map(([name, input]) => [name, input.default]);
   const inputs = evaluate({ ...Object.fromEntries(defaults), ...steps.at(-1)?.with, ...inputOverrides });
@@ -136,7 +136,9 @@ test("the workflow keeps one comment while a pull request changes", async () => 
   commitOnBase(changeOfAll);
   const changed = await runWorkflow(github);
   expect(changed.code, changed.stdout + changed.stderr).toBe(0);
-  expect(changed.summary).toMatch(/^### Apply will lose data: 2 to update, 1 to delete, 1 unchanged, \d out of scope\n\n#### Data loss\n/);
+  expect(changed.summary).toMatch(
+    /^### Apply will lose data: 2 to update, 1 to delete, 1 unchanged, \d out of scope \(.*\)\n\n#### Data loss\n/,
+  );
   for (const line of ["+  replicas: 3", "+  mode: fast"]) expect(changed.summary).toContain(line);
   expect(JSON.stringify(changed)).not.toMatch(/planted|cGxhbnRlZ/);
 

@@ -51,13 +51,20 @@ async function runCheck(options: CheckCommandOptions, environment: CliEnvironmen
   const { markdownFile, output } = options;
   const needsDiffs = output === "markdown" || markdownFile !== undefined;
   const diffs: ObjectDiff[] = [];
+  const notes: string[] = [];
   const planRun = await planInputs(options, environment, {
+    onNote: (line) => notes.push(line),
     ...(needsDiffs && createDiffPlanRequest("blocks", (diff) => diffs.push(diff))),
     isForReport: true,
     advisesByRendering: true,
   });
   if (planRun === undefined) return exitCodes.usage;
-  environment.stdout(printReport(planRun, diffs, options, environment));
+  const report = printReport(planRun, diffs, options, environment);
+  // In a terminal the findings come first, then the notes, and last the summary, which follows the last blank line.
+  const summaryStart = output === "text" && report.includes("\n\n") ? report.lastIndexOf("\n\n") + 2 : 0;
+  if (summaryStart > 0) environment.stdout(report.slice(0, summaryStart));
+  for (const note of notes) printLine(environment.stderr, note);
+  environment.stdout(report.slice(summaryStart));
   logFindings(planRun, options, environment);
   try {
     if (markdownFile !== undefined) writeAtomically(path.resolve(environment.cwd, markdownFile), printMarkdown(planRun, diffs, options));

@@ -7,7 +7,10 @@ import { type CiAnnotation, toRepositoryPath } from "./annotations.ts";
 
 export function printBaseNotes({ preexisting = [], caveat }: PlanRun): string {
   const names = formatList([...new Set(preexisting.map(({ unit }) => unit.name))]);
-  const units = formatCount(preexisting.length, "unaffected apply unit");
+  const units = formatCount(
+    preexisting.length,
+    preexisting.every(({ isUnaffected }) => isUnaffected) ? "unaffected apply unit" : "apply unit",
+  );
   const lines = [
     preexisting.length > 0 && `Not counted: problems that the base already had, in ${units} (${names}); -o json lists them`,
     caveat,

@@ -6,10 +6,12 @@
 import { composeAdviceWithCommand, composeFindingHeadline } from "../../../shared/ownership/finding.ts";
 import { formatCount, formatObjectKey } from "../../../shared/ownership/words.ts";
 import { groupBy } from "../../common/groupBy.ts";
-import type { Plan, PlanFinding } from "../../model/plan.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../model/plan.ts";
 import { describeOtherClusters } from "../../plan/otherCluster.ts";
+import { describeOutOfScope } from "../../plan/scope.ts";
 import { countActions, describeDeferredChanges, formatActionCounts, listFindings, summarize } from "../../plan/summary.ts";
-import { groupUnitsByVerdict } from "../../plan/verdicts.ts";
+import { describeUnit, groupUnitsByVerdict } from "../../plan/verdicts.ts";
+import { invalidValues } from "../../rules/deployment/invalidValues.ts";
 import { removesObject } from "../../rules/removals/removesObject.ts";
 import type { CheckOptions } from "../arguments.ts";
 import type { PlanRun } from "../model.ts";
@@ -17,7 +19,7 @@ import { describeFailures } from "../textReport.ts";
 import { describeWrongCluster } from "../wrongCluster.ts";
 import { type CiAnnotation, listAnnotations, notCheckedCode, toRepositoryPath } from "./annotations.ts";
 import { type FindingGroup, type FindingOccurrence, groupFindingsByCause } from "./findingGroups.ts";
-import { listChangeItems } from "./markdownChanges.ts";
+import { listChangeItems, listImageItems } from "./markdownChanges.ts";
 import { listFirst, printSections, toCodeSpan } from "./markdownText.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
 
@@ -42,6 +44,7 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], option
     { title: "Errors", items: listTexts("errors") },
     { title: "Data loss", items: listTexts("dataLoss") },
     { title: "Deletions", items: listTexts("deletions") },
+    { title: "Images", items: listImageItems(diffs) },
     { title: "Changes", items: [...describeRestarts(run.plans), ...listChangeItems(diffs)] },
     { title: "Warnings", items: listTexts("warnings") },
     { title: `${countOf("notChecked")} not checked`, items: listTexts("notChecked"), isFolded: true },
@@ -60,7 +63,18 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], option
     text === undefined ? [] : `> ${toCodeSpan(text)}`,
   );
   const verdicts = groupUnitsByVerdict(run.plans).map(({ label, names }) => `**${label}:** ${listFirst(names)}`);
-  return `${[headline, ...caveat, ...verdicts, ...sections, ...(isEmpty ? [emptyPlanMarker] : [])].join("\n\n")}\n`;
+  return `${[headline, ...caveat, ...describeUnfetched(run.plans), ...verdicts, ...sections, ...(isEmpty ? [emptyPlanMarker] : [])].join("\n\n")}\n`;
+}
+
+/** Names the one flag that renders all that was not fetched, outside of the fold. */
+function describeUnfetched(plans: readonly Plan[]): readonly string[] {
+  const listHosts = ({ gaps }: Plan): readonly string[] =>
+    gaps.flatMap(({ nextStep = "" }) => /--fetch=(\S+)/.exec(nextStep)?.[1]?.split(",") ?? []);
+  const unfetched = plans.filter((plan) => listHosts(plan).length > 0);
+  const flag = `--fetch=${[...new Set(unfetched.flatMap(listHosts))].join(",")}`;
+  return unfetched.length === 0
+    ? []
+    : [`> To see the objects of ${listFirst([...new Set(unfetched.map(describeUnit))])}, add ${toCodeSpan(flag)}`];
 }
 
 function sumCounts(items: readonly CommentItem[]): number {
@@ -71,7 +85,7 @@ function printHeadline({ plans, isComplete }: PlanRun, errorCount: number, hasOn
   const { counts, outcome } = summarize(plans);
   const details = [
     counts.fail === 0 && errorCount > 0 && formatCount(errorCount, "error"),
-    formatActionCounts({ ...counts, fail: 0 }),
+    [formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }), describeOutOfScope(plans)].filter(Boolean).join(", "),
     describeDeferredChanges(plans),
     !isComplete && "some inputs could not be read",
   ]
@@ -98,7 +112,7 @@ function describeRestarts(plans: readonly Plan[]): readonly string[] {
       restartsPods && action === "update" && fate?.when !== "later" ? formatObjectKey(object) : [],
     ),
   );
-  return names.length === 0 ? [] : [`The pods of ${listFirst(names)} will restart.\n`];
+  return names.length === 0 ? [] : [`The pods of ${listFirst([...new Set(names)])} will restart.\n`];
 }
 
 function listItems(run: PlanRun): readonly CommentItem[] {
@@ -124,8 +138,13 @@ function toFindingItem({ repositoryRoots }: PlanRun, group: FindingGroup): Comme
 }
 
 function describeSubject({ plan, finding }: FindingOccurrence, firstPlan: Plan): string {
-  if (finding.object === undefined) return plan.unit.name;
-  return formatObjectKey(finding.object) + (plan === firstPlan || finding.unitName === undefined ? "" : ` of ${finding.unitName}`);
+  if (finding.object === undefined || finding.code === invalidValues.code) return describeUnit(plan);
+  // The deletion of a renamed object is reported at its successor.
+  const isReplaced = ({ removal }: PlannedObject): boolean =>
+    removal?.successor?.kind === finding.object.kind && removal.successor.name === finding.object.name;
+  const { object } = (finding.code === removesObject.code && plan.objects.find(isReplaced)) || finding;
+  const isUnitClear = plan.environment === undefined && (plan === firstPlan || finding.unitName === undefined);
+  return formatObjectKey(object) + (isUnitClear ? "" : ` of ${describeUnit(plan)}`);
 }
 
 function chooseTopic({ plan, finding }: FindingOccurrence): Topic {

@@ -1,8 +1,9 @@
 /** The diffs of a pull request comment. A change that several objects share is shown once. */
 import { groupBy } from "../../common/groupBy.ts";
 import type { PlanAction } from "../../model/plan.ts";
+import { sanitizeLine } from "../printable.ts";
 import { type DiffBlock, printBlocks } from "./diffBlocks.ts";
-import { fold, listFirst, toCodeBlock, toCodeElement } from "./markdownText.ts";
+import { fold, listFirst, toCodeBlock, toCodeElement, toCodeSpan } from "./markdownText.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
 
 /** The blocks that exactly these objects have, as they are in the first one. */
@@ -23,6 +24,27 @@ const labelsByAction = new Map<PlanAction, string>([
 ]);
 /** Updates and replacements are unfolded up to about one screen. */
 const [maxOpenLines, maxListedTitles] = [40, 100];
+
+export function listImageItems(diffs: readonly ObjectDiff[]): readonly string[] {
+  const occurrences = diffs.flatMap((diff) => (diff.images ?? []).map((image) => ({ image, diff })));
+  return Array.from(
+    groupBy(occurrences, ({ image }) => image),
+    ([image, group]) => `- ${toCodeSpan(image)} in ${listFirst(listTitles(group.map(({ diff }) => diff)))}`,
+  );
+}
+
+/** Names an object once with all its clusters, as in "Deployment shop/web of apps (clusters/prod, clusters/staging)". */
+function listTitles(diffs: readonly ObjectDiff[]): readonly string[] {
+  return Array.from(
+    groupBy(diffs, ({ title }) => title),
+    ([title, group]) => title + describeEnvironments(group),
+  );
+}
+
+function describeEnvironments(diffs: readonly ObjectDiff[]): string {
+  const names = [...new Set(diffs.flatMap(({ environment }) => environment ?? []))].sort();
+  return names.length === 0 ? "" : sanitizeLine(` (${names.join(", ")})`);
+}
 
 export function listChangeItems(diffs: readonly ObjectDiff[]): readonly string[] {
   const actions = [...labelsByAction.keys()];
@@ -57,10 +79,15 @@ function groupSharedChanges(diffs: readonly ObjectDiff[]): readonly SharedChange
 function printChange({ diffs }: SharedChange, lines: readonly string[], isOpen: boolean): string {
   const [{ action, qualifier }] = diffs;
   const label = `${labelsByAction.get(action)}${qualifier}`;
-  const titles = diffs.map(({ title }) => title);
+  const titles = listTitles(diffs);
   const diffBlock = toCodeBlock(lines, "diff");
   if (titles.length <= 3) return fold(`${label}: ${listFirst(titles, toCodeElement)}`, diffBlock, isOpen);
   const omission = titles.length > maxListedTitles ? [`and ${titles.length - maxListedTitles} more`] : [];
   const titleList = fold("Which objects", toCodeBlock([...titles.slice(0, maxListedTitles), ...omission]));
-  return fold(`${label}: the same in ${titles.length} objects`, `${diffBlock}\n\n${titleList}`, isOpen);
+  const environments = describeEnvironments(diffs).trim();
+  return fold(
+    `${label}: the same in ${titles.length} objects${environments && ` ${toCodeElement(environments)}`}`,
+    `${diffBlock}\n\n${titleList}`,
+    isOpen,
+  );
 }

@@ -4,17 +4,21 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { listFieldOwners } from "../../features/fieldOwners.ts";
 import { type PrintedObjectYaml, printBeforeAndAfter } from "../../features/stateDiff.ts";
-import type { BeforeAfterStates, Plan, PlanAction, PlannedObject } from "../../model/plan.ts";
+import type { BeforeAfterStates, InputChange, Plan, PlanAction, PlannedObject } from "../../model/plan.ts";
 import { isDeferred, isUncertain } from "../../plan/fate.ts";
 import type { PlanRequest } from "../planInputs.ts";
 import { sanitizeLine } from "../printable.ts";
 import { listDiffLines, printUnifiedDiff } from "../unifiedDiff.ts";
 import { type DiffBlock, splitIntoBlocks } from "./diffBlocks.ts";
+import { listImageChanges } from "./imageChanges.ts";
 
 export interface ObjectDiff {
   readonly action: PlanAction;
   /** The object and its unit, such as "Deployment shop/web of prod". */
   readonly title: string;
+  readonly environment?: string | undefined;
+  /** Each as "web:1.0 → 1.1". */
+  readonly images?: readonly string[];
   /** What follows the action's label, such as ", later". */
   readonly qualifier: string;
   /** The unified diff. In the format `blocks`, it is empty unless the object is too large to show. */
@@ -34,6 +38,7 @@ export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ObjectD
     // The plans of a Flux commit arrive together, so their unchanged objects must not hold states either.
     detailsFor: ({ action }) => action !== "unchanged",
     transformPlan(plan) {
+      for (const change of plan.inputChanges ?? []) if (change.before !== change.after) onDiff(printInputDiff(plan, change, format));
       for (const plannedObject of plan.objects) {
         const diff = printObjectDiff(plan, plannedObject, format);
         if (diff !== undefined) onDiff(diff);
@@ -41,6 +46,20 @@ export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ObjectD
       return { ...plan, objects: plan.objects.map(({ states: _, ...plannedObject }) => plannedObject) };
     },
   };
+}
+
+function printInputDiff({ unit, environment }: Plan, change: InputChange, format: DiffFormat): ObjectDiff {
+  const title = sanitizeLine(`${change.name} of ${unit.name}`);
+  const toSide = (side: "before" | "after") => ({ name: `${title} (${side})`, text: change[side].replace(/.+/g, sanitizeLine) });
+  return { action: "update", title, environment, qualifier: ", not rendered", ...compareTexts(toSide("before"), toSide("after"), format) };
+}
+
+type DiffSide = Parameters<typeof listDiffLines>[0];
+
+function compareTexts(before: DiffSide, after: DiffSide, format: DiffFormat): Pick<ObjectDiff, "text" | "blocks"> {
+  return format === "blocks"
+    ? { text: "", blocks: splitIntoBlocks(listDiffLines(before, after)) }
+    : { text: printUnifiedDiff(before, after, format === "color"), blocks: [] };
 }
 
 const labelByAction: Readonly<Record<Exclude<PlanAction, "unchanged">, string>> = {
@@ -53,27 +72,28 @@ const labelByAction: Readonly<Record<Exclude<PlanAction, "unchanged">, string>> 
   outOfScope: "uncertain",
 };
 
-function printObjectDiff({ unit }: Plan, plannedObject: PlannedObject, format: DiffFormat): ObjectDiff | undefined {
+function printObjectDiff({ unit, environment }: Plan, plannedObject: PlannedObject, format: DiffFormat): ObjectDiff | undefined {
   const { action, states, object, applier } = plannedObject;
   if (action === "unchanged" || states === undefined || (states.after === undefined && action !== "delete")) return undefined;
   const title = sanitizeLine(unit.source.kind === "files" ? formatObjectKey(object) : `${formatObjectKey(object)} of ${unit.name}`);
   const qualifier = isDeferred(plannedObject) ? ", later" : isUncertain(plannedObject) ? ", possibly" : "";
   const label = labelByAction[action] + qualifier;
+  const place = environment === undefined ? "" : sanitizeLine(` in ${environment}`);
   const printedStates = printBeforeAndAfter(states);
-  if (printedStates === undefined) return { action, title, qualifier, text: `# ${title} (${label}) is too large to show\n`, blocks: [] };
+  if (printedStates === undefined)
+    return { action, title, environment, qualifier, text: `# ${title}${place} (${label}) is too large to show\n`, blocks: [] };
   const lostOwnersByLine = findLostOwners(states, printedStates.before, applier?.decided ? applier.manager : undefined);
   const annotateLine = (line: number, text: string): string =>
     lostOwnersByLine.has(line) ? `${text}  # taken from ${lostOwnersByLine.get(line)}` : text;
   const before = {
-    name: `${title} (${states.before === undefined ? "absent" : "live"})`,
+    name: `${title}${place} (${states.before === undefined ? "absent" : "live"})`,
     text: printedStates.before.text,
     show: annotateLine,
   };
-  const after = { name: `${title} (${label})`, text: printedStates.after.text };
+  const after = { name: `${title}${place} (${label})`, text: printedStates.after.text };
   if (before.text === after.text) return undefined;
-  return format === "blocks"
-    ? { action, title, qualifier, text: "", blocks: splitIntoBlocks(listDiffLines(before, after)) }
-    : { action, title, qualifier, text: printUnifiedDiff(before, after, format === "color"), blocks: [] };
+  const images = action === "fail" || object.kind === "Secret" ? [] : listImageChanges(states.before?.object, states.after?.object);
+  return { action, title, environment, images, qualifier, ...compareTexts(before, after, format) };
 }
 
 /**

@@ -26,6 +26,7 @@ import { runHelm } from "./runHelm.ts";
 import { addStoredValues } from "./storedValues.ts";
 import { traceFieldSources } from "./trace.ts";
 import { readValuesLayers } from "./values.ts";
+import { createValuesProbe } from "./valuesProbe.ts";
 
 export interface ChartOptions extends RenderContext, Pick<ChartLoadOptions, "isHelmCommand">, Omit<IsolationOptions, "signal"> {
   /** The repository's root, which the chart's links and dependencies may not leave. */
@@ -122,8 +123,9 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         const target = mayBeDeployed ? await options.capabilities?.() : undefined;
         const helm = target?.helm && (await chooseHelm(target.helm, options));
         const capabilities = await resolveCapabilities(loadedInputs, target ? async () => target : options.capabilities);
+        const inputs = { ...loadedInputs, capabilities, release: { ...release, ...(helm && { helm }) } };
         const [rendering, helmMajor] = await Promise.all([
-          renderLoadedChart({ ...loadedInputs, capabilities, release: { ...release, ...(helm && { helm }) } }, options),
+          renderLoadedChart(inputs, options),
           release.operation === "template" || helm !== undefined ? undefined : findHelmMajor(options),
         ]);
         return {
@@ -131,6 +133,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
           files,
           ...storedValuesFacts,
           listFieldSwitches: (key) => listFieldSwitches(loadedInputs, key),
+          probeValues: () => createValuesProbe(inputs, (changes) => runHelm(inputs, changes, options)),
           ...(helmMajor !== undefined && { helmMajor }),
         };
       } catch (error) {

@@ -54,10 +54,10 @@ export function isValuesSchemaFailure(stderr: string): boolean {
 /** Parses the schema violations that Helm printed, and locates each at the value in the user's files. */
 export function parseValuesSchemaViolations(stderr: string, { chart, layers }: HelmInputs): NonNullable<Rendering["errors"]> {
   let subchartKeys: readonly string[] = [];
-  return stderr.split("\n").flatMap((line) => {
+  return stderr.split("\n").flatMap((line, lineIndex, lines) => {
     if (/^[\w.-]+:$/.test(line)) subchartKeys = chart.scopes.find(({ valuesPath }) => `${valuesPath.at(-1)}:` === line)?.valuesPath ?? [];
     // Before 3.18.5, Helm prints dotted paths.
-    const [, jsonPointer, dottedPath, problem] = /^- (?:at '([^']*)'|([^\s:]+)): (.*)$/.exec(line) ?? [];
+    const [, jsonPointer, dottedPath, problem] = /^- (?:at '([^']*)'|([^\s:]+)): (.*)$/.exec(findReasonLine(lines, lineIndex)) ?? [];
     if (problem === undefined) return [];
     const keysInChart =
       jsonPointer
@@ -84,6 +84,16 @@ export function parseValuesSchemaViolations(stderr: string, { chart, layers }: H
   });
 }
 
+/** Below a line such as "'oneOf' failed", Helm indents the reasons. The one about the deepest value is the most specific. */
+function findReasonLine(lines: readonly string[], index: number): string {
+  const line = lines[index] ?? "";
+  let end = index + 1;
+  while (line.startsWith("- at ") && /^ +- at '/.test(lines[end] ?? "")) end++;
+  const reasons = lines.slice(index + 1, end).flatMap((reason) => (/': (?:validation|'\w+') failed/.test(reason) ? [] : reason.trim()));
+  const measureDepth = (reason: string): number => (reason.split("'")[1] ?? "").split("/").length;
+  return reasons.sort((a, b) => measureDepth(b) - measureDepth(a))[0] ?? line;
+}
+
 /**
  * Describes a schema violation without the offending value, which may be a password. Only messages that never quote the value are passed on
  * unchanged.
@@ -91,6 +101,9 @@ export function parseValuesSchemaViolations(stderr: string, { chart, layers }: H
 function describeSchemaViolation(problem: string): string {
   if (/^(?:got \w+, want |missing propert|value must be |Invalid type\.|\S+ is required$|\S+ must be one of)/.test(problem))
     return problem.slice(0, 200);
+  if (/^(?:false schema|'\w+' failed[, \w]*)$/.test(problem)) return problem === "false schema" ? "not allowed here" : problem;
+  const [, format] = / is not valid ([\w-]{1,30})(?::|$)/.exec(problem) ?? [];
+  if (format !== undefined) return `not a valid ${format}`;
   const [, keyword, limit] = /^(\w+): got [^ ]+ want (.*)$/.exec(problem) ?? [];
   return keyword !== undefined
     ? `${keyword} is ${limit}`

@@ -34,9 +34,12 @@ export interface TransformedObject {
 /** Thrown to abandon in-process rendering and fall back to running kustomize. */
 const needsKustomizeError = new Error("kustomize is needed");
 
-/** Renders the objects without running kustomize; undefined if the kustomization needs kustomize. */
-export function renderWithoutKustomize(root: KustomizeLayer): readonly RenderedObject[] | undefined {
-  return tryRender(() => renderLayer(root, [], false));
+/**
+ * Renders the objects without running kustomize; undefined if the kustomization needs kustomize. Unless `tracesSchemas`, the fields in a
+ * CRD's schema get no sources: they are most of the fields of many repositories.
+ */
+export function renderWithoutKustomize(root: KustomizeLayer, tracesSchemas = true): readonly RenderedObject[] | undefined {
+  return tryRender(() => renderLayer(root, [], false, tracesSchemas));
 }
 
 /**
@@ -119,14 +122,21 @@ function getResourceId(object: Value): string {
 }
 
 /** Renders one kustomization. For a component, `parentObjects` are the including layer's objects, which the component also modifies. */
-function renderLayer(layer: KustomizeLayer, parentObjects: readonly TransformedObject[], onlyCrds: boolean): readonly TransformedObject[] {
+function renderLayer(
+  layer: KustomizeLayer,
+  parentObjects: readonly TransformedObject[],
+  onlyCrds: boolean,
+  tracesSchemas = true,
+): readonly TransformedObject[] {
   if (!isKnownKustomization(layer, onlyCrds ? fieldsNotAffectingCrds : new Set())) throw needsKustomizeError;
   const ownObjects = layer.resources.flatMap((resource) => {
-    if (isLayer(resource)) return renderLayer(resource, [], onlyCrds);
-    return onlyCrds && !containsOnlyCrds(resource.documents) ? [] : resource.documents.map(toTransformedObject);
+    if (isLayer(resource)) return renderLayer(resource, [], onlyCrds, tracesSchemas);
+    return onlyCrds && !containsOnlyCrds(resource.documents)
+      ? []
+      : resource.documents.map((document) => toTransformedObject(document, tracesSchemas));
   });
   let objects: readonly TransformedObject[] = [...parentObjects, ...ownObjects];
-  for (const component of layer.components) objects = renderLayer(component, objects, onlyCrds);
+  for (const component of layer.components) objects = renderLayer(component, objects, onlyCrds, tracesSchemas);
   for (const [name, field] of layer.fields) {
     if (name === "namespace" && field.value) for (const object of objects) setNamespace(object, field);
     if (name === "labels") for (const entry of listItems(field)) setLabels(objects, entry, onlyCrds);
@@ -135,12 +145,12 @@ function renderLayer(layer: KustomizeLayer, parentObjects: readonly TransformedO
   return objects;
 }
 
-function toTransformedObject(document: LocatedValue): TransformedObject {
+function toTransformedObject(document: LocatedValue, tracesSchemas: boolean): TransformedObject {
   const duplicateKeys = listDuplicateKeys(document);
   const problem = duplicateKeys.find(({ isRefused }) => isRefused)?.problem;
   if (!isKnownManifest(document) || (duplicateKeys.length > 0 && problem === undefined)) throw needsKustomizeError;
   const sources = new Map<string, FieldSource>();
-  recordFieldSources(document, "", sources);
+  recordFieldSources(document, "", sources, tracesSchemas ? undefined : "openAPIV3Schema");
   return { value: dropEmptyAnnotations(document.value), sources, problem };
 }
 
@@ -150,10 +160,11 @@ function dropEmptyAnnotations(object: Value): Value {
   return new Map([...object, ["metadata", new Map([...metadata].filter(([name]) => name !== "annotations"))]]);
 }
 
-function recordFieldSources(locatedValue: LocatedValue, pointer: string, sources: Map<string, FieldSource>): void {
+function recordFieldSources(locatedValue: LocatedValue, pointer: string, sources: Map<string, FieldSource>, skippedKey?: string): void {
   sources.set(pointer, toValueSource(locatedValue, locatedValue.value));
-  for (const [name, field] of getFields(locatedValue)) recordFieldSources(field, appendToPointer(pointer, name), sources);
-  for (const [index, item] of listItems(locatedValue).entries()) recordFieldSources(item, `${pointer}/${index}`, sources);
+  for (const [name, field] of getFields(locatedValue))
+    if (name !== skippedKey) recordFieldSources(field, appendToPointer(pointer, name), sources, skippedKey);
+  for (const [index, item] of listItems(locatedValue).entries()) recordFieldSources(item, `${pointer}/${index}`, sources, skippedKey);
 }
 
 /** The kinds that kustomize knows to have no namespace. It sets one on all others, which the API server ignores where there is none. */

@@ -2,10 +2,9 @@
  * Applies the base of a change, and gives each unit of the head its view of the result. Environments often name the same objects, so a
  * unit sees its own former objects first, and otherwise only those of deployers with the same root and destination.
  */
-import path from "node:path";
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
-import { getOrCompute, groupByEachKey } from "../../common/maps.ts";
+import { groupByEachKey } from "../../common/maps.ts";
 import { createAppliedStatus } from "../../deployers/appliedState.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { isOwnedBy, toControllerObject } from "../../deployers/deployer.ts";
@@ -15,7 +14,8 @@ import { toWorkingTreePath } from "../../files/mounts.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
-import { getOrAddSelection, traverseUnits, type UnitTree } from "../unitTree.ts";
+import { createRootFinder } from "../environments.ts";
+import { getOrAddSelection, traverseUnits } from "../unitTree.ts";
 import { applyUnit } from "./applyBase.ts";
 import { describeUnrendered, mayHideDeclaration } from "./baseGaps.ts";
 import { applyLastBuilds } from "./lastBuilds.ts";
@@ -126,19 +126,4 @@ function getDestinationId({ deployer }: ApplyUnit): string | undefined {
 
 function withStatus({ key, value }: AppliedObject, status: Value | undefined): AppliedObject {
   return { key, value: isMap(value) && status !== undefined ? new Map(value).set("status", status) : value };
-}
-
-/** Returns a function that lists the folders of a unit's outermost ancestors. Each such folder stands for one cluster. */
-function createRootFinder({ catalog }: UnitTree): (unit: ApplyUnit) => readonly string[] {
-  const rootsById = new Map<string, readonly string[]>();
-  function findRoots(unit: ApplyUnit): readonly string[] {
-    return getOrCompute(rootsById, unit.id, () => {
-      // Cache an empty result first, to end the recursion where deployer objects apply each other.
-      rootsById.set(unit.id, []);
-      const parents = unit.parent ? [unit.parent] : unit.deployer ? catalog.findUnitsUsing(unit.declaredAt.file) : [];
-      const roots = [...new Set(parents.flatMap(findRoots))];
-      return roots.length > 0 ? roots : [path.dirname(unit.declaredAt.file)];
-    });
-  }
-  return findRoots;
 }

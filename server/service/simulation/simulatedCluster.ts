@@ -64,7 +64,7 @@ export function withSimulatedCluster(planner: Planner, selection: UnitSelection,
     readLastRelease: async (_unit, { name }) => view.own?.release && { name: undefined, answer: findRelease(view, name) },
     openSession: (rendered, options) =>
       planner.openSession(rendered, { ...options, runsHere: true }, (cluster) =>
-        simulate(cluster, view, listSentNames(selection, rendered)),
+        simulate(cluster, withoutSharedGaps(view, rendered), listSentNames(selection, rendered)),
       ),
   };
 }
@@ -81,6 +81,17 @@ function addBaseGaps(rendered: RenderedUnit, own: AppliedUnit | undefined): Rend
   }));
   const noted = own.note === undefined ? rendering : { ...rendering, notes: [...(rendering.notes ?? []), own.note] };
   return noted === rendering && omissions.length === 0 ? rendered : { ...rendered, rendering: addRenderOmissions(noted, omissions) };
+}
+
+/** A chart or generator that is missing on both sides is one gap of the unit, and does not hide the new objects beside it. */
+function withoutSharedGaps(view: ClusterView, rendered: RenderedUnit | undefined): ClusterView {
+  const { own } = view;
+  const sharedCodes = new Set(
+    rendered?.rendering.leftOut?.map(({ code }) => code).filter((code) => code === "remote" || code === "plugin"),
+  );
+  return own?.outcome === "built"
+    ? { ...view, own: { ...own, gaps: own.gaps.filter(({ code }) => !(sharedCodes as ReadonlySet<string>).has(code)) } }
+    : view;
 }
 
 /** Lists "Deployment web" for each object that the unit sends, and for its deployer object. */

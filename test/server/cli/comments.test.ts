@@ -72,6 +72,10 @@ test("an image bump shows the image, unfolded, below the keys that lead to it", 
   expect(await comment([deployment("web:1.4"), configMap("a")], [deployment("web:1.5"), configMap("a")])).toMatchInlineSnapshot(`
     "### Apply plan: 1 to update, 1 unchanged
 
+    #### Images
+
+    - \` web:1.4 → 1.5 \` in \` Deployment shop/web \`
+
     #### Changes
 
     The pods of \` Deployment shop/web \` will restart.
@@ -102,6 +106,10 @@ test("a chart bump shows its labels once, after what else changes", async () => 
   expect(text.length).toBeLessThan(4_000);
   expect(text.replace(/^ConfigMap shop\/part-\d+\n/gm, "")).toMatchInlineSnapshot(`
     "### Apply plan: 100 to update
+
+    #### Images
+
+    - \` web:1.0.0 → 1.1.0 \` in \` Deployment shop/web \`
 
     #### Changes
 
@@ -165,6 +173,7 @@ test("failures and data loss come first, and doubts are folded below the changes
     [
       "### Apply will fail for 1 object; 1 to update, 5 not checked",
       "#### Errors",
+      "#### Images",
       "#### Changes",
       "5 not checked",
     ]

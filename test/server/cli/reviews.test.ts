@@ -2,8 +2,10 @@
 import { cpSync, readFileSync, rmSync, utimesSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
+import { pathWithHelm } from "../../support/helm.ts";
 import { repositoryIn, repositoryWith } from "../../support/repository.ts";
 
 const identity = ["-c", "user.name=Tester", "-c", "user.email=tester@example.org"];
@@ -46,6 +48,83 @@ test("a deletion is not reported at an unrelated new object", async () => {
   rmSync(path.join(root, "all/metrics/old.yaml"));
   write("all/shop/prices.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: prices, namespace: shop}\n");
   expect((await review()).stdout).toMatch(/Apply will delete ConfigMap metrics\/old.*<br>` ConfigMap metrics\/old ` at/);
+});
+
+test("each change and failure names its cluster, and the image comes first", async () => {
+  const { edit, review } = open("environments-not-named");
+  edit("base/deployment.yaml", "1.0.0", "1.1.0");
+  const { stdout } = await review();
+  expect(stdout).toContain(
+    "- ` registry.example.com/web:1.0.0 → 1.1.0 ` in ` Deployment shop/web of apps (clusters/prod, clusters/staging) `",
+  );
+  expect(stdout.match(/^```diff/gm)).toHaveLength(1);
+  edit("staging/kustomization.yaml", /$/, "  - ../base/deployment.yaml\n");
+  expect((await review()).stdout).toMatch(/will fail.*<br>` apps \(clusters\/staging\) ` at/);
+});
+
+test("only the warnings that the base had are folded", async () => {
+  const { edit, review } = open("old-warnings-fill-comment");
+  edit("all/deployment.yaml", "1.0.0", "1.1.0");
+  const { code, stdout } = await review("-o markdown --fail-on warning");
+  expect([code, stdout]).toEqual([0, expect.stringContaining("<summary>4 problems that the base already had")]);
+  edit("all/roles.yaml", "dns_role", "new_role");
+  const { findings, preexisting } = JSON.parse((await review("-o json")).stdout);
+  expect(findings).toMatchObject([{ message: expect.stringContaining("new_role") }]);
+  expect(preexisting[0].findings).toHaveLength(3);
+});
+
+test("an unknown value is no gap while its object stays the same", async () => {
+  const { edit, write, commit, review } = open("old-warnings-fill-comment");
+  edit("cluster/all.yaml", /substitute:.*/s, "substituteFrom: [{kind: Secret, name: settings}]\n");
+  edit("all/deployment.yaml", "spec:\n", "spec:\n  replicas: $" + "{count}\n");
+  write("parts/kustomization.yaml", "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nresources: [a.yaml]\n");
+  commit();
+  write("parts/a.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: $" + "{app}\n");
+  write("all/new.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: new, namespace: shop}\n");
+  expect(await review("--strict")).toMatchObject({ code: 0, stdout: expect.stringContaining("1 to create, 5 unchanged") });
+  edit("all/deployment.yaml", "{count}", "{other}");
+  expect((await review("--strict")).code).toBe(1);
+});
+
+test("a chart that was not fetched shows its version and values, and the flag that renders it", async () => {
+  const kustomization = "helmCharts:\n- {name: web, repo: https://charts.example.com, version: 1.0.0, valuesFile: values.yaml}\n";
+  const values = "replicas: 1\npassword: planted-one\n";
+  const { edit, review } = open("phantom-diff", { "web/kustomization.yaml": kustomization, "web/values.yaml": values });
+  edit("web/kustomization.yaml", "1.0.0", "1.1.0");
+  edit("web/values.yaml", /.*/s, "replicas: 2\npassword: planted-two\n");
+  const { stdout } = await review();
+  expect(stdout).toContain("add ` --fetch=charts.example.com `");
+  expect(stdout).toContain("-helmCharts[0].version: 1.0.0\n+helmCharts[0].version: 1.1.0");
+  expect(stdout).toContain("+replicas: 2\n+password: (hidden, changed)");
+  expect(stdout).not.toContain("planted");
+});
+
+describe("a chart value", () => {
+  const PATH = `${pathWithHelm()}${path.delimiter}${process.env.PATH}`;
+  const chart = (version: string, key: string) => ({
+    "chart/Chart.yaml": `apiVersion: v2\nname: shop\nversion: ${version}\n`,
+    "chart/values.yaml": JSON.stringify({ dns: "None", [key]: "info", spare: "a" }),
+    "chart/templates/web.yaml": `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  level: {{ .Values.${key} }}\n`,
+  });
+  async function listWarnings(change: Readonly<Record<string, string>>): Promise<readonly string[]> {
+    const { root, write } = repositoryWith({ ...chart("1.0.0", "loglevel"), "prod.yaml": '{"loglevel": "debug", "old": 1}' });
+    for (const [file, text] of Object.entries(change)) write(file, text);
+    const line = "check --helm chart --release shop --values prod.yaml --base HEAD -o json";
+    const { findings }: JsonReport = JSON.parse((await cli(line, { cwd: root, variables: { PATH } })).stdout);
+    return findings.flatMap(({ code, file, message }) => (code === "unused-value" ? `${file}: ${message}` : []));
+  }
+
+  test("that the new chart no longer reads is reported", async () => {
+    expect(await listWarnings(chart("2.0.0", "logLevel"))).toEqual([
+      "prod.yaml: shop: loglevel has no effect in chart shop 2.0.0, although it had one in 1.0.0. The nearest key is logLevel",
+    ]);
+  });
+
+  test("that is new and misspelled is reported, unlike one that is old or that the chart declares", async () => {
+    expect(await listWarnings({ "prod.yaml": '{"loglevl": "debug", "old": 1, "spare": "b"}' })).toEqual([
+      "prod.yaml: shop: loglevl has no effect in chart shop 1.0.0. The nearest key is loglevel",
+    ]);
+  });
 });
 
 describe("a clusters generator", () => {

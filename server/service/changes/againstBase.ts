@@ -1,0 +1,74 @@
+/** What only the base can tell about an affected unit: which of its values lost their effect, and which gaps and findings are old. */
+import { getOrCompute } from "../../common/maps.ts";
+import type { ApplyUnit } from "../../deployers/applyUnit.ts";
+import type { Plan, PredictedUnit, UnitFinding } from "../../model/plan.ts";
+import { markPreexisting, mayBePreexisting } from "../../plan/preexisting.ts";
+import { runUnit } from "../../plan/runUnit.ts";
+import { listFindings } from "../../plan/summary.ts";
+import { toPlan } from "../../plan/toPlan.ts";
+import { createUnitFinding } from "../../units/unitFindings.ts";
+import { planSelectedUnit } from "../planSelection.ts";
+import type { FindClusterView } from "../simulation/simulateBase.ts";
+import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
+import { settleUnchangedUnknowns } from "../simulation/unchangedUnknowns.ts";
+import { getOrAddSelection } from "../unitTree.ts";
+import type { UnitChanges } from "./affectedUnits.ts";
+import type { Sides } from "./changedInputs.ts";
+import { listInputChanges } from "./inputChanges.ts";
+import { findUnusedValues } from "./unusedValues.ts";
+
+export interface BaseComparison {
+  /** Completes the prediction of a unit, before it is run. */
+  refine(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit>;
+  /** Sets `inputChanges`, and `isPreexisting` on the findings that the base has too. */
+  completePlan(plan: Plan): Promise<Plan>;
+}
+
+/** `findClusterView` is set if the base stands in for the cluster. A real cluster may differ from the base, so nothing is old there. */
+export function createBaseComparison(
+  { head, base, revision }: Sides,
+  { affectedIds, findFormerUnit }: UnitChanges,
+  findClusterView: FindClusterView | undefined,
+): BaseComparison {
+  const valueFindingsById = new Map<string, Promise<readonly UnitFinding[]>>();
+  const renderFormer = (unit: ApplyUnit) => {
+    const former = findFormerUnit(unit);
+    return former && former.source.kind !== "files" ? base.render(former, { trace: "objects" }) : undefined;
+  };
+
+  async function checkValues(unit: ApplyUnit): Promise<readonly UnitFinding[]> {
+    const rendered = await head.render(unit, { trace: "objects" });
+    const drafts = rendered.rendering.probeValues ? await findUnusedValues(rendered, await renderFormer(unit)) : [];
+    return drafts.flatMap(
+      (draft) => createUnitFinding(draft, head.getRuleConfig(draft.file), rendered.rendering.files.get(draft.file)) ?? [],
+    );
+  }
+
+  async function settleUnknowns(unit: ApplyUnit, plan: PredictedUnit): Promise<PredictedUnit> {
+    const hasUnknowns = plan.gaps.some(({ cause }) => cause === "encrypted") || plan.objects.some(({ action }) => action === "notChecked");
+    const own = hasUnknowns ? findClusterView?.(unit).own : undefined;
+    // With a note, the cluster has an earlier commit than the base.
+    if (own?.outcome !== "built" || own.note !== undefined) return plan;
+    if (unit.source.kind === "files") return settleUnchangedUnknowns(plan, revision, undefined);
+    const [before, after] = await Promise.all([renderFormer(unit), head.render(unit, { trace: "objects" })]);
+    return before === undefined ? plan : settleUnchangedUnknowns(plan, revision, { before, after });
+  }
+
+  return {
+    async refine(unit, prediction) {
+      if (!affectedIds.has(unit.id) || prediction.placement?.runsHere === false) return prediction;
+      const plan = await settleUnknowns(unit, prediction);
+      if (plan.unit.source.kind !== "chart" || plan.objects.length === 0) return plan;
+      return { ...plan, findings: [...plan.findings, ...(await getOrCompute(valueFindingsById, unit.id, () => checkValues(unit)))] };
+    },
+    async completePlan(ownPlan) {
+      const inputChanges = await listInputChanges({ head, base, revision }, ownPlan);
+      const plan = inputChanges.length === 0 ? ownPlan : { ...ownPlan, inputChanges };
+      const former = findFormerUnit(plan.unit);
+      if (findClusterView === undefined || former === undefined || !listFindings([plan]).some(mayBePreexisting)) return plan;
+      const selection = getOrAddSelection(base, former);
+      const planned = await planSelectedUnit(withSimulatedCluster(base, selection, findClusterView(plan.unit)), selection, {});
+      return markPreexisting(plan, toPlan(runUnit(planned.plan)));
+    },
+  };
+}

@@ -1,0 +1,61 @@
+/** What a change does to the version and values of a chart that was not fetched, since no rendering can show it. */
+
+import { basename } from "node:path";
+import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { getRepositoryRelativeName } from "../../deployers/applyUnit.ts";
+import { kustomizationNames } from "../../files/kustomization.ts";
+import { toMountPath } from "../../files/mounts.ts";
+import { readTextWithin } from "../../files/repository.ts";
+import type { InputChange, Plan } from "../../model/plan.ts";
+import { locateWholeFile, parseLocatedDocuments } from "../../render/locatedValues.ts";
+import type { Sides } from "./changedInputs.ts";
+
+const [maxFiles, maxValues] = [10, 10_000];
+/** Any value may end up in a Secret, so only booleans and the values of these keys are shown. */
+const publicKeyPattern = /(?:^|\.)(?:version|tag|image|repository|chart|replicas|replicaCount|cpu|memory|size|port|storageClass(?:Name)?)$/;
+
+/** Leaves out Kubernetes objects, such as a HelmRelease: the unit that applies them shows their diff. */
+export async function listInputChanges({ head, revision }: Sides, { unit, gaps }: Plan): Promise<readonly InputChange[]> {
+  if (!gaps.some(({ cause }) => cause === "not-fetched")) return [];
+  const isInput = (file: string): boolean =>
+    gaps.some((gap) => gap.file === file) || head.catalog.findUnitsUsing(file).some(({ id }) => id === unit.id);
+  const changes: InputChange[] = [];
+  for (const file of revision.changedFiles.filter((file) => /\.ya?ml$/.test(file) && isInput(file)).slice(0, maxFiles)) {
+    const [before, after] = await Promise.all([
+      readScalars(toMountPath(revision, file), revision.folder),
+      readScalars(file, revision.root),
+    ]);
+    if (before === undefined || after === undefined) continue;
+    const print = (scalars: ReadonlyMap<string, Value>): string =>
+      Array.from(scalars, ([key, value]) => {
+        const isPublic =
+          typeof value === "boolean" || (publicKeyPattern.test(key) && /^[\w.:/+^~*<>= -]{0,200}(?:@sha256:\w+)?$/.test(String(value)));
+        return `${key}: ${isPublic ? value : scalars === after && before.has(key) && before.get(key) !== value ? "(hidden, changed)" : "(hidden)"}\n`;
+      }).join("");
+    changes.push({ name: getRepositoryRelativeName(file, [revision.root]), before: print(before), after: print(after) });
+  }
+  return changes;
+}
+
+/** Reads a file's scalars by their dotted paths. A missing file has none. */
+async function readScalars(file: string, root: string): Promise<ReadonlyMap<string, Value> | undefined> {
+  const text = (await readTextWithin(file, root).catch(() => undefined)) ?? "";
+  let documents: readonly Value[];
+  try {
+    documents = parseLocatedDocuments(text, locateWholeFile(file, text)).map(({ value }) => value);
+  } catch {
+    return undefined;
+  }
+  if (kustomizationNames.includes(basename(file))) documents = [new Map([["helmCharts", listAt(documents[0], "helmCharts")]])];
+  else if (documents.some((document) => stringAt(document, "metadata", "name") !== undefined)) return undefined;
+  const scalars = new Map<string, Value>();
+  let visitCount = 0;
+  function visit(value: Value, path: string): void {
+    if (++visitCount > maxValues) return;
+    if (isMap(value)) for (const [key, child] of value) visit(child, path === "" ? key : `${path}.${key}`);
+    else if (isList(value)) for (const [index, item] of value.entries()) visit(item, `${path}[${index}]`);
+    else scalars.set(path, value);
+  }
+  for (const document of documents.filter(isMap)) visit(document, "");
+  return scalars;
+}
