@@ -18,6 +18,8 @@ export interface ReferenceContext {
   sharesCluster(unit: ApplyUnit, other: ApplyUnit): boolean;
   /** Lists the objects of a Flux kind as the repository writes them. */
   listDeclared(kind: string): readonly Pick<Target, "name" | "namespace">[];
+  /** Lists the files that may have a manifest of the target. */
+  listFilesWith(target: Target): readonly string[];
   /** Predicts the units outside the run whose files offer or need these targets. `unsureNames`: targets that yet others may offer. */
   predictOthers(
     missing: readonly Target[],
@@ -50,7 +52,11 @@ export async function reportBrokenReferences(
     linked.flatMap(listLosses).map(({ offer }) => offer),
   );
   const broken = others.runs.length === 0 ? suspects : findBrokenReferences([...linked, ...listLinked(others.runs)], context);
-  const findings = wordBrokenReferences(broken.filter(({ reference, loss }) => loss || !others.unsureNames.has(reference.name)));
+  const gaps = [...runs, ...otherRuns, ...others.runs].flatMap((run) => run.gaps);
+  const encryptedFiles = new Set(gaps.flatMap(({ cause, file }) => (cause === "encrypted" ? file : [])));
+  const mayExist = (target: Target): boolean =>
+    others.unsureNames.has(target.name) || context.listFilesWith(target).some((file) => encryptedFiles.has(file));
+  const findings = wordBrokenReferences(broken.filter(({ reference, loss }) => loss || !mayExist(reference)));
   return runs.map((run) =>
     run.objects.some(({ object }) => findings.has(object))
       ? { ...run, objects: run.objects.map((planned) => (findings.get(planned.object) ?? []).reduce(withFinding, planned)) }
@@ -74,15 +80,15 @@ function listLosses(owner: Linked): readonly NonNullable<BrokenReference["loss"]
   return links.formerOffers.flatMap((offer) => (offer.isKept ? [] : { ...owner, offer }));
 }
 
-/** A render problem may hide objects. A gap about the deletions, or about one object, does not. */
-function isFullyKnown({ objects, gaps, leftOut }: PredictedUnit): boolean {
+/** Whether the plan has all of the unit's objects of a kind. A render problem or an encrypted document may hide some. */
+function listsAll({ objects, gaps, leftOut }: PredictedUnit, kind: string): boolean {
   const hidingCauses = ["not-fetched", "unsupported", "too-large", "tool-missing", "render-failed", "invalid-input", "encrypted"];
   const hasUnknownName = objects.some(({ unnamed, action }) => unnamed !== undefined && action === "notChecked");
   return (
     objects.length > 0 &&
     !hasUnknownName &&
     !leftOut.some(({ broken }) => broken) &&
-    !gaps.some(({ cause }) => hidingCauses.includes(cause))
+    !gaps.some(({ cause, kinds }) => hidingCauses.includes(cause) && (!kinds?.length || kinds.includes(kind)))
   );
 }
 
@@ -91,8 +97,8 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
   const offersById = groupBy(offers, ({ offer }) => getTargetId(offer));
   const lossesById = groupBy(linked.flatMap(listLosses), ({ offer }) => getTargetId(offer));
   const offersByKind = groupBy(offers, ({ offer }) => offer.kind);
-  const knownRuns = new Set([...new Set(linked.map(({ run }) => run))].filter(isFullyKnown));
-  const renderedDeclarations = new Set([...knownRuns].map(({ unit }) => describeController(unit.deployer)));
+  const renderedRuns = [...new Set(linked.map(({ run }) => run))].filter((run) => listsAll(run, "Service"));
+  const renderedDeclarations = new Set(renderedRuns.map(({ unit }) => describeController(unit.deployer)));
   const requesters = linked.filter(
     ({ links, planned: { object } }) => links.requestedNames.length > 0 && !renderedDeclarations.has(`${object.kind} ${object.name}`),
   );
@@ -100,8 +106,8 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
     a === b || (a.links?.context === b.links?.context && (a.links?.context !== undefined || context.sharesCluster(a.unit, b.unit)));
 
   /** Whether an operator, a Job or a chart that is not rendered here may make the target in this commit. */
-  function mayBeMade(user: Linked, { name, user: family }: BrokenReference["reference"]): boolean {
-    if (!knownRuns.has(user.run)) return true;
+  function mayBeMade(user: Linked, { kind, name, user: family }: BrokenReference["reference"]): boolean {
+    if (!listsAll(user.run, kind)) return true;
     if (family === "flux") return false;
     return requesters.some(({ planned: { object }, links }) =>
       object === user.planned.object ? false : links.requestedNames.includes(name) || (isOperated(object) && name.includes(object.name)),

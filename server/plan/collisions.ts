@@ -4,7 +4,7 @@ import { type ExclusiveKey, listExclusiveKeys, rivalsByKind, takesOverAutoscaler
 import { decodeLiveObject, getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { composeKubectlCommand, formatResourceArgument } from "../../shared/ownership/text/kubectlCommands.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
-import type { ClusterTarget, ListableCustomResource } from "../cluster/ports.ts";
+import type { ListableCustomResource } from "../cluster/ports.ts";
 import { getOrCompute, groupByEachKey } from "../common/maps.ts";
 import type { ApplySequence } from "../deployers/applySequence.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
@@ -46,45 +46,46 @@ export async function findCollisions(
   const plannedNames = new Set(objects.map(({ key }) => formatObjectKey(key)));
   const lists = new Map<string, Promise<readonly Value[]>>();
 
-  function list(target: ClusterTarget, resource: Omit<ListableCustomResource, "usualNamespace">, namespace?: string) {
+  function list({ file: { target }, planned }: LinkedObject, resource: Omit<ListableCustomResource, "usualNamespace">, namespace?: string) {
     return getOrCompute(lists, `${resource.kind} ${namespace}`, async () => {
       const savedKeys = live.findSavedObjectKeys(target, resource.kind, (object) => stringAt(object, "kind") === resource.kind);
-      if (savedKeys.length > 0) return savedKeys.flatMap((key) => getUpToDateLiveObject(live.answer(target, key)) ?? []);
+      if (savedKeys.length > 0 || planned.action === "notChecked")
+        return savedKeys.flatMap((key) => getUpToDateLiveObject(live.answer(target, key)) ?? []);
       const answer = await objectLists.listObjects(target, { ...resource, usualNamespace: "" }, namespace);
       return "objects" in answer ? answer.objects : [];
     });
   }
 
-  async function listHolders({ file, key, getStep }: LinkedObject, id: string): Promise<readonly Holder[]> {
+  async function listHolders(object: LinkedObject, id: string): Promise<readonly Holder[]> {
+    const { key, getStep } = object;
     if (hasInventory)
       return (removalsByKey.get(id) ?? [])
         .filter((removal) => removal.planned.action !== "delete" || !getSequence()?.deletesFirst(removal.getStep(), getStep()))
         .map((removal) => ({ live: removal.getLive() ?? null, removal }));
-    const listed = await Promise.all((rivalsByKind.get(key.kind) ?? []).map((resource) => list(file.target, resource, key.namespace)));
+    const listed = await Promise.all((rivalsByKind.get(key.kind) ?? []).map((resource) => list(object, resource, key.namespace)));
     // Another tool may delete its object first, and KEDA's own autoscaler goes with its ScaledObject.
-    const isManaged = (object: Value): boolean =>
-      listAt(object, "metadata", "ownerReferences").length > 0 || deployers.some((deployer) => deployer.findTrackingOwner(object, {}));
-    const isOutsidePlan = (object: Value): boolean => !plannedNames.has(formatObjectKey(readObjectKey(object)));
+    const isManaged = (one: Value): boolean =>
+      listAt(one, "metadata", "ownerReferences").length > 0 || deployers.some((deployer) => deployer.findTrackingOwner(one, {}));
+    const isOutsidePlan = (one: Value): boolean => !plannedNames.has(formatObjectKey(readObjectKey(one)));
     return listed.flat().flatMap((one) => (listKeyIds(one).includes(id) && isOutsidePlan(one) && !isManaged(one) ? { live: one } : []));
   }
 
-  async function isServedByNginx({ file, getStep }: LinkedObject, className: string | undefined): Promise<boolean> {
+  async function isServedByNginx(object: LinkedObject, className: string | undefined): Promise<boolean> {
     const isDefault = (one: Value) => stringAt(one, "metadata", "annotations", "ingressclass.kubernetes.io/is-default-class") === "true";
-    const found = (await list(file.target, ingressClasses)).find((one) =>
-      className ? readObjectKey(one).name === className : isDefault(one),
-    );
+    const found = (await list(object, ingressClasses)).find((one) => (className ? readObjectKey(one).name === className : isDefault(one)));
     if (found !== undefined) return stringAt(found, "spec", "controller")?.startsWith("k8s.io/") === true;
-    const annotationNames = [...asMap(getStep().facts.annotations ?? null).keys()];
+    const annotationNames = [...asMap(object.getStep().facts.annotations ?? null).keys()];
     return className === undefined
       ? false
       : className.includes("nginx") || annotationNames.some((name) => name.startsWith("nginx.ingress."));
   }
 
   async function check(object: LinkedObject): Promise<Collision | readonly never[]> {
-    const { planned, key, source, isAbsent, getManifest } = object;
-    if (!rivalsByKind.has(key.kind) || source === undefined || !(isAbsent || (key.kind === "Service" && planned.action === "update")))
-      return [];
-    const heldIds = new Set(listKeyIds(object.getLive()));
+    const { planned, key, getLive, getManifest } = object;
+    if (!rivalsByKind.has(key.kind) || planned.action === "unchanged" || planned.removal !== undefined) return [];
+    // A webhook may have accepted the overlap of two objects that exist.
+    if (key.kind !== "Service" && getLive() !== undefined) return [];
+    const heldIds = new Set(listKeyIds(getLive()));
     for (const exclusive of listExclusiveKeys(getManifest(), key.namespace)) {
       const { description, pointer, webhook, scope } = exclusive;
       if (heldIds.has(identify(exclusive)) || !object.isKnown(pointer)) continue;
@@ -95,17 +96,20 @@ export async function findCollisions(
       const holderKey = readObjectKey(holder.live);
       const isDeleted = holder.removal?.planned.action === "delete";
       const holding = `${formatObjectKey(holderKey)} still ${webhook === "KEDA" ? "scales" : "has"} ${description}`;
+      const source = holder.removal?.source ?? object.source ?? { from: "file", file: "" };
       const isSimulated = source.from === "cluster" && source.isSimulated === true;
+      // A person may sync with pruning, and without a cluster nothing shows that it is kubectl that applies the files.
+      const isCertain = webhook === undefined && (isDeleted || (unit.tool !== "argo" && (hasInventory || !isSimulated)));
       // A controller restores an object that is deleted before the commit arrives.
       const isRestored = unit.deployer !== undefined && isDeleted;
       const args = ["delete", formatResourceArgument({ live: decodeLiveObject(holder.live) })];
       const line = isSimulated ? undefined : composeKubectlCommand({ source, namespace: holderKey.namespace }, args);
       const finding = createFindingAt(object.locate(pointer), predecessorCollision, planned.object, {
-        ...(webhook || (isSimulated && !hasInventory) ? { verdict: "possiblyFails", severity: "warning" } : { verdict: "fails" }),
+        ...(isCertain ? { verdict: "fails" } : { verdict: "possiblyFails", severity: "warning" }),
         ...(unit.source.kind !== "files" && { unitName: unit.name }),
         detail: `${holding}, and ${isDeleted ? "is deleted only afterwards" : "is not deleted"}${webhook ? `. ${webhook}'s webhook refuses this ${key.kind} until then` : ""}`,
         advice: isRestored
-          ? `Remove the old ${holderKey.kind} in a commit of its own, and add this one in the next`
+          ? `Remove the old ${holderKey.kind} in a commit of its own, and add this one once that is applied`
           : `Delete the old ${holderKey.kind} first, then apply at once`,
         command:
           isRestored || !line ? undefined : { line, purpose: `delete the old ${holderKey.kind}`, lacksContext: source.from === "file" },

@@ -124,6 +124,8 @@ export function withFinding(object: PlannedObject, finding: PlannedFinding | und
     ...outcome,
     findings,
     action: "fail",
+    verdict: "refused",
+    notJudged: [],
     ...(object.hook && { hook: { isCounted: true } }),
     ...(isWaived && { isFailureWaived: true }),
   };

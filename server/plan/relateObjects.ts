@@ -15,19 +15,27 @@ import { readUnitLinks } from "./unitLinks.ts";
 export async function relateObjects(
   plan: Plan,
   objects: readonly LinkedObject[],
-  { sources: { live }, objectLists }: Pick<PlanContext, "sources"> & { readonly objectLists: LiveObjectListCache },
+  { sources: { live, placements }, objectLists }: Pick<PlanContext, "sources"> & { readonly objectLists: LiveObjectListCache },
   isUnaffected: boolean,
 ): Promise<PredictedUnit> {
-  const links = await readUnitLinks(objects, live, isUnaffected);
   const build = objects.find((object) => object.build !== undefined)?.build;
   const config = build ? readDeployerConfig(live, build.file, build.deployer) : {};
-  if (isUnaffected || startsNothing(config.decision)) return { ...plan, links };
   const { tool } = plan.unit;
+  // Without a change of another object, Argo CD starts no sync that would run the hooks.
+  const isInSync =
+    tool === "argo" &&
+    objects.some(({ planned }) => planned.action === "unchanged") &&
+    objects.every(({ planned }) => planned.action === "unchanged" || planned.unnamed !== undefined);
+  const isAtRest =
+    isUnaffected || isInSync || startsNothing(config.decision) || (build && placements.findOtherCluster(build.file)) !== undefined;
+  const links = await readUnitLinks(objects, live, isAtRest);
+  if (isAtRest) return { ...plan, links };
   let sequence: ApplySequence | undefined;
   const listSteps = () => objects.map(({ getStep }) => getStep());
   const getSequence = (): ApplySequence | undefined =>
     (sequence ??= tool === "argo" ? createArgoSequence(config, listSteps()) : build?.release && createHelmSequence(listSteps()));
-  const collisions = await findCollisions(plan.unit, objects, getSequence, { live, objectLists });
+  // An uninstall deletes the predecessors first.
+  const collisions = config.decision?.uninstall ? [] : await findCollisions(plan.unit, objects, getSequence, { live, objectLists });
   const findings = [
     ...collisions.map(({ finding }) => finding),
     ...(await findEarlyReferences(objects, links, getSequence, live, plan.unit.name)),

@@ -39,9 +39,9 @@ export async function fetchOnce(live: LiveObjectStore, target: ClusterTarget, ke
   return live.answer(target, key);
 }
 
-/** With `isUnaffected`, no reference counts as new, although the unit is planned as a first install. */
-export async function readUnitLinks(objects: readonly LinkedObject[], live: LiveObjectStore, isUnaffected: boolean): Promise<UnitLinks> {
-  const linked = objects.map((object) => ({ object, links: readObjectLinks(object, objects, isUnaffected) }));
+/** With `isAtRest`, nothing counts as new or removed, whatever the predicted actions. */
+export async function readUnitLinks(objects: readonly LinkedObject[], live: LiveObjectStore, isAtRest: boolean): Promise<UnitLinks> {
+  const linked = objects.map((object) => ({ object, links: readObjectLinks(object, objects, isAtRest) }));
   const offersById = groupBy(
     linked.flatMap(({ links }) => links.offers),
     getTargetId,
@@ -73,11 +73,11 @@ export async function readUnitLinks(objects: readonly LinkedObject[], live: Live
   return { objects: new Map(entries), isOpen, context: source?.from === "file" ? "" : source?.isSimulated ? undefined : source?.context };
 }
 
-function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[], isUnaffected: boolean): ObjectLinks {
+function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[], isAtRest: boolean): ObjectLinks {
   const { planned, key, isKnown, locate } = object;
   const inNamespace = <T extends Target>(target: T): T => ({ ...target, namespace: target.namespace ?? key.namespace });
   const readOffers = (value: Value | undefined): readonly Offer[] => listOffers(value ?? null).map(inNamespace);
-  const isChanged = !isUnaffected && planned.action !== "unchanged";
+  const isChanged = !isAtRest && planned.action !== "unchanged";
   const nothing = { references: [], offers: [], formerOffers: [], requestedNames: [] };
   if (planned.removal !== undefined) {
     const offers = readOffers(object.getLive());

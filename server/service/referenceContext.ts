@@ -44,6 +44,7 @@ export function createReferenceContext(
 
   return {
     sharesCluster: (a, b) => getDestinationId(a) === getDestinationId(b) && findRoots(a).some((root) => findRoots(b).includes(root)),
+    listFilesWith: ({ kind, name }) => files.index.findFilesWithObject(kind, name),
     listDeclared(kind) {
       const listKeys = () => files.index.listUnrenderedObjects().map(({ value }) => readObjectKey(value));
       declaredByKind ??= groupBy(listKeys(), (key) => key.kind);

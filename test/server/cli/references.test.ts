@@ -160,6 +160,16 @@ describe("without a cluster", () => {
   });
 });
 
+test("a saved Service shows the collision, although the file cannot show that its successor is absent", async () => {
+  const { root } = folderWith({
+    "live.yaml": printObjects(service("a", { nodePort: 30080 })),
+    "web.yaml": printObjects(service("b", { nodePort: 30080 })),
+  });
+  expect(await check(root, "-f web.yaml --live live.yaml")).toEqual([
+    expect.stringMatching(/^error .*Service shop\/a still has node port/),
+  ]);
+});
+
 describe("with a cluster that lacks the target", () => {
   const checkObjects = (objects: readonly object[], client = createFakeCluster().cluster) =>
     check(folderWith({ "app/all.yaml": printObjects(...objects) }).root, "-f app", client);
@@ -222,7 +232,20 @@ describe("with a cluster that lacks the target", () => {
       "web/web.yaml": printObjects(deployment(fromConfigMap("settings"))),
       "config/settings.yaml": printObjects(configMap("settings")),
     });
-    expect((await check(root, flags, createFakeCluster().cluster)).filter((finding) => !finding.includes("GitRepository"))).toEqual([]);
+    expect(await check(root, flags, createFakeCluster().cluster)).toEqual([]);
+  });
+
+  test("an encrypted Secret is a target, and hides no other kind", async () => {
+    const secret = createObject("v1", "Secret", "login", { data: { a: "ENC[AES256_GCM,data:AA==]" }, sops: { version: "3.9.0" } });
+    const { root } = folderWith({
+      ".git/HEAD": "",
+      "cluster/all.yaml": `${kustomization("web")}---\n${kustomization("config")}`,
+      "web/web.yaml": printObjects(secretUser),
+      "config/all.yaml": printObjects(secret, job(fromConfigMap("settings"))),
+    });
+    expect(await check(root, "-R -f .", createFakeCluster().cluster)).toEqual([
+      expect.stringContaining("ConfigMap shop/settings does not exist"),
+    ]);
   });
 
   const wave = (number: number): object => ({ "argocd.argoproj.io/sync-wave": `${number}` });
