@@ -52,3 +52,7 @@ export function createEnvironmentNamer(workspace: Workspace): (unit: ApplyUnit) 
     return hasSeveralClusters ? nameRoots(unit).join(", ") : undefined;
   };
 }
+
+export function getDestinationId({ deployer }: ApplyUnit): string | undefined {
+  return deployer && findDestination(deployer.value)?.id;
+}

@@ -7,7 +7,7 @@ import { generatedSourceKind } from "../files/providedNames.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import type { PredictedUnit } from "../model/plan.ts";
 import { listWrittenLinks, type WrittenLink } from "../queries/writtenLinks.ts";
-import { createRootFinder, getDestinationId } from "./clusterRoots.ts";
+import { createRootFinder, getDestinationId } from "./environments.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 import type { UnitTree } from "./unitTree.ts";
 

@@ -9,12 +9,12 @@ import { createAppliedStatus } from "../../deployers/appliedState.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { isOwnedBy, toControllerObject } from "../../deployers/deployer.ts";
 import { getObjectId } from "../../deployers/objectId.ts";
-import { findDestination, findObjectGenerator } from "../../deployers/registry.ts";
+import { findObjectGenerator } from "../../deployers/registry.ts";
 import { toWorkingTreePath } from "../../files/mounts.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { Sides } from "../changes/changedInputs.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
-import { createRootFinder } from "../environments.ts";
+import { createRootFinder, getDestinationId } from "../environments.ts";
 import { getOrAddSelection, traverseUnits } from "../unitTree.ts";
 import { applyUnit } from "./applyBase.ts";
 import { describeUnrendered, mayHideDeclaration } from "./baseGaps.ts";
@@ -118,10 +118,6 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       listControllers,
     };
   };
-}
-
-function getDestinationId({ deployer }: ApplyUnit): string | undefined {
-  return deployer && findDestination(deployer.value)?.id;
 }
 
 function withStatus({ key, value }: AppliedObject, status: Value | undefined): AppliedObject {
