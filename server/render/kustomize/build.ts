@@ -8,7 +8,7 @@ import { explainCertainFailure } from "./certainFailures.ts";
 import { collectFieldsUsedInSelectors, createSanitizedTree, type KustomizeFiles } from "./copies.ts";
 import { restoreFileNames } from "./errorText.ts";
 import { containsOnlyCrds, renderCrdFiles } from "./inProcess.ts";
-import { isLayer, type KustomizeLayer } from "./layerModel.ts";
+import { type KustomizeLayer, listKustomizeLayers } from "./layerModel.ts";
 import { countMergeableObjects } from "./mergedTrees.ts";
 import { locateByOriginAnnotation, locateObjectsByKindAndName } from "./origins.ts";
 import type { KustomizeOutput, KustomizeRunOptions } from "./runKustomize.ts";
@@ -115,9 +115,4 @@ function listNamespaceSettings(layers: readonly KustomizeLayer[]): readonly Name
   });
 }
 
-/** All layers, each once, the outermost first. */
-export function listKustomizeLayers(root: KustomizeLayer): ReadonlySet<KustomizeLayer> {
-  const layers = new Set([root]);
-  for (const layer of layers) for (const child of [...layer.resources, ...layer.components]) if (isLayer(child)) layers.add(child);
-  return layers;
-}
+export { listKustomizeLayers };

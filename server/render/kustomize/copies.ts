@@ -8,7 +8,7 @@ import { isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts"
 import { extractEmbeddedText, getFields, type LocatedValue, listItems, parseLocatedDocuments } from "../locatedValues.ts";
 import { RenderError } from "../model.ts";
 import { isInlinePatch, parseGeneratorFileEntry } from "./kustomizationFields.ts";
-import { isLayer, type KustomizeLayer, type ReferencedFile } from "./layerModel.ts";
+import { isLayer, type KustomizeLayer, listKustomizeLayers, listTreePaths, type ReferencedFile } from "./layerModel.ts";
 import type { Sentinels } from "./sentinels.ts";
 
 const maxJsonPatchCopyOperations = 12;
@@ -46,6 +46,8 @@ function buildSanitizedTree(
   const files = new Map<string, string | Buffer>();
   const originalsByPath = new Map<string, KustomizeLayer | ReferencedFile>();
   const writtenLayers = new Set<KustomizeLayer>();
+  const numbers = new Map(listTreePaths(listKustomizeLayers(root)).map((original, index) => [original, index]));
+  const getFolderName = ({ file }: KustomizeLayer): string => `layer${numbers.get(path.dirname(file))}`;
   let copyOperationCount = 0;
 
   /** Counts JSON patch `copy` operations, each of which can double an object's size. */
@@ -67,7 +69,7 @@ function buildSanitizedTree(
 
   function regenerateKustomization(layer: KustomizeLayer): Value {
     const addFile = (file: ReferencedFile, kind: string, addSentinels: ((sentinels: Sentinels) => string) | undefined): string => {
-      const name = `${kind}${file.id}.yaml`;
+      const name = `${kind}${numbers.get(file.file)}.yaml`;
       const copyPath = `${getFolderName(layer)}/${name}`;
       originalsByPath.set(copyPath, file);
       if (!files.has(copyPath))
@@ -136,8 +138,8 @@ function buildSanitizedTree(
     };
     /** Regenerate transformers too, so that kustomize sees only what we parsed. */
     const copyTransformer = ({ value }: LocatedValue): Value => {
-      const { id, documents = [] } = layer.inputs.get(String(value)) ?? {};
-      const name = `transformer${id}.yaml`;
+      const { file = "", documents = [] } = layer.inputs.get(String(value)) ?? {};
+      const name = `transformer${numbers.get(file)}.yaml`;
       files.set(
         `${getFolderName(layer)}/${name}`,
         documents.map((document) => `${printJson(mapFieldValues(document, copyTransformerField))}\n`).join("---\n"),
@@ -261,10 +263,6 @@ function canConcatenate({ text, documents }: ReferencedFile): boolean {
 function mapFieldValues(locatedMap: LocatedValue, transform: (field: LocatedValue, name: string) => Value): Value {
   if (!isMap(locatedMap.value)) return locatedMap.value;
   return new Map([...getFields(locatedMap)].map(([name, field]) => [name, transform(field, name)]));
-}
-
-function getFolderName({ id }: KustomizeLayer): string {
-  return `layer${id}`;
 }
 
 /** Collects the fields and delimiters that sentinels must preserve because the tree matches on them. */

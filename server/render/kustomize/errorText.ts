@@ -1,7 +1,7 @@
 /** Rewrites kustomize's errors, which name the files of our copy and quote whole inputs. */
 import path from "node:path";
 import { toSlashes } from "../../files/findFiles.ts";
-import type { KustomizeLayer } from "./layerModel.ts";
+import { type KustomizeLayer, listTreePaths } from "./layerModel.ts";
 
 const tempFileNamePattern =
   /(?:\.\.?[\\/])?(?:layer\d+[\\/])?\b(?:object|patch|other|content|variables|transformer)(\d+)\.yaml|(?:\.\.[\\/])?\blayer(\d+)\b/g;
@@ -39,13 +39,9 @@ function removeTextBetween(text: string, start: string, end: string): string {
 }
 
 export function restoreFileNames(message: string, layers: readonly KustomizeLayer[], repositoryRoot: string): string {
-  const files = layers.flatMap(({ resources, inputs }) => [...resources, ...inputs.values()]);
-  const pathsById = new Map([
-    ...files.map(({ id, file }) => [id, file] as const),
-    ...layers.map(({ id, file }) => [id, path.dirname(file)] as const),
-  ]);
+  const paths = listTreePaths(layers);
   return message.replace(tempFileNamePattern, (name, fileId: string | undefined, layerId: string | undefined) => {
-    const originalPath = pathsById.get(Number(fileId ?? layerId));
+    const originalPath = paths[Number(fileId ?? layerId)];
     return originalPath === undefined ? name : toSlashes(path.relative(repositoryRoot, originalPath)) || ".";
   });
 }

@@ -20,7 +20,6 @@ export interface KustomizeInputReader {
   read(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<ReferencedFile>;
   /** Adds a file that exists only in memory. */
   addInMemoryFile(file: string, text: string): ReferencedFile;
-  nextId(): number;
   /** Resolves symlinks in the path of a folder in the repository, since kustomize resolves `..` from the real location. */
   resolveSymlinks(folder: string): Promise<string>;
 }
@@ -39,7 +38,7 @@ export async function createKustomizeInputReader(
   const readCache = new Map<string, Promise<ReferencedFile>>();
   // Limits concurrent reads. Time spent waiting here does not count against the disk timeout.
   const readSemaphore = createSemaphore(8);
-  let [idCounter, totalBytes, totalValues] = [0, 0, 0];
+  let [totalBytes, totalValues] = [0, 0];
 
   async function readInputFile(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<ReferencedFile> {
     const unsavedText = open.get(file);
@@ -59,7 +58,7 @@ export async function createKustomizeInputReader(
     const documents = isYaml ? parseLocatedDocuments(text, locateWholeFile(file, text)) : [];
     for (const { value } of documents) totalValues += countExpandedYamlValues(value, maxExpandedValues - totalValues);
     if (totalValues >= maxExpandedValues) throwInputFileError("tooLarge", "with its aliases this file is too large", undefined, file);
-    return { file, id: idCounter++, content, text, documents };
+    return { file, content, text, documents };
   }
 
   return {
@@ -68,15 +67,8 @@ export async function createKustomizeInputReader(
       getOrCompute(readCache, `${isYaml} ${file}`, () => readSemaphore.run(() => readInputFile(file, isYaml, referrer))),
     addInMemoryFile(file, text) {
       texts.set(file, text);
-      return {
-        file,
-        id: idCounter++,
-        content: Buffer.from(text),
-        text,
-        documents: parseLocatedDocuments(text, locateWholeFile(file, text)),
-      };
+      return { file, content: Buffer.from(text), text, documents: parseLocatedDocuments(text, locateWholeFile(file, text)) };
     },
-    nextId: () => idCounter++,
     async resolveSymlinks(folder) {
       const realPath = isWithin(folder, top) ? await resolveRealPath(folder).catch(() => undefined) : undefined;
       return realPath !== undefined && isWithin(realPath, realRepositoryRoot)

@@ -1,5 +1,6 @@
 /** A tree of kustomizations as it was read from disk. */
 
+import path from "node:path";
 import type { GitSource } from "../../files/readPolicy.ts";
 import type { LocatedValue } from "../locatedValues.ts";
 
@@ -8,8 +9,6 @@ export type KustomizationFields = ReadonlyMap<string, LocatedValue>;
 /** One kustomization in the tree, such as an overlay, a base or a component. */
 export interface KustomizeLayer {
   readonly file: string;
-  /** The number that names the layer's folder in the sanitized copy; unique among layers and files. */
-  readonly id: number;
   /** The kustomization's fields, with the deployer's edits. */
   readonly fields: KustomizationFields;
   /** True if the deployer's edits changed a field. */
@@ -24,7 +23,6 @@ export interface KustomizeLayer {
 
 export interface ReferencedFile {
   readonly file: string;
-  readonly id: number;
   readonly content: Buffer;
   readonly text: string;
   /** Empty unless kustomize reads the file as YAML. */
@@ -58,4 +56,20 @@ export interface DeployerBuildOptions extends Pick<KustomizeReadOptions, "loadsO
 
 export function isLayer(resource: KustomizeLayer | ReferencedFile): resource is KustomizeLayer {
   return "inputs" in resource;
+}
+
+/** All layers, each once, the outermost first. */
+export function listKustomizeLayers(root: KustomizeLayer): ReadonlySet<KustomizeLayer> {
+  const layers = new Set([root]);
+  for (const layer of layers) for (const child of [...layer.resources, ...layer.components]) if (isLayer(child)) layers.add(child);
+  return layers;
+}
+
+/** The folders and files of a tree. In the sanitized copy each is named by its index, which depends on nothing but the tree. */
+export function listTreePaths(layers: Iterable<KustomizeLayer>): readonly string[] {
+  const paths = [...layers].flatMap(({ file, inputs, resources }) => [
+    path.dirname(file),
+    ...[...inputs.values(), ...resources].flatMap((part) => (isLayer(part) ? [] : part.file)),
+  ]);
+  return [...new Set(paths)];
 }

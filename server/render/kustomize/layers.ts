@@ -56,15 +56,17 @@ export async function readKustomizationTree(
 }> {
   const reader = await createLayerReader(options, external);
   const unresolvedByFolder = new Map<string, UnresolvedLayer>();
+  let firstLeftOut: RenderError | undefined;
   for (let pendingFolders = new Map<string, LocatedValue | undefined>([[folder, undefined]]); pendingFolders.size > 0; ) {
-    const readResults = await Promise.all(
+    const readResults = await awaitInOrder(
       [...pendingFolders].map(
         async ([layerFolder, referrer]) =>
           [layerFolder, await reader.readLayer(layerFolder, referrer, layerFolder === folder ? options.overrides : undefined)] as const,
       ),
     );
     pendingFolders = new Map();
-    for (const [layerFolder, { layer, folders }] of readResults) {
+    for (const [layerFolder, { layer, folders, leftOut }] of readResults) {
+      firstLeftOut ??= leftOut;
       unresolvedByFolder.set(layerFolder, layer);
       for (const [childFolder, referrer] of folders) pendingFolders.set(childFolder, referrer);
     }
@@ -97,20 +99,35 @@ export async function readKustomizationTree(
     return assembledLayer;
   };
   const generatorGaps = reader.generatorGaps.toSorted((a, b) => (a.file + a.message < b.file + b.message ? -1 : 1));
-  return { root: assembleLayer(folder, []), files: reader.texts, leftOut: reader.leftOut[0], generatorGaps };
+  return { root: assembleLayer(folder, []), files: reader.texts, leftOut: firstLeftOut, generatorGaps };
 }
 
 interface LayerReader {
   readonly texts: ReadonlyMap<string, string>;
-  /** The reasons why remote resources were omitted. */
-  readonly leftOut: readonly RenderError[];
   readonly generatorGaps: readonly RenderProblem[];
   /** Reads the kustomization in a folder, and lists the folders that it references. */
   readLayer(
     folder: string,
     referrer: LocatedValue | undefined,
     overrides: DeployerBuildOptions | undefined,
-  ): Promise<{ readonly layer: UnresolvedLayer; readonly folders: readonly (readonly [folder: string, by: LocatedValue])[] }>;
+  ): Promise<{
+    readonly layer: UnresolvedLayer;
+    readonly folders: readonly (readonly [folder: string, by: LocatedValue])[];
+    /** Why the first chart, or else the first resource, was omitted. */
+    readonly leftOut: RenderError | undefined;
+  }>;
+}
+
+/** Like `Promise.all`, but of several errors it gives the first in the list, not the fastest. */
+async function awaitInOrder<T>(promises: readonly Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(promises);
+  return Promise.all(promises);
+}
+
+/** A remote or encrypted resource is a gap, so that the other resources are still checked. Rethrows any other error. */
+function toGap(error: unknown): RenderError {
+  if (error instanceof RenderError && ["remote", "encrypted"].includes(error.refusal.code)) return error;
+  throw error;
 }
 
 async function createLayerReader(options: KustomizeReadOptions, { remoteResolver, charts }: ExternalInputs): Promise<LayerReader> {
@@ -119,13 +136,11 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
     texts,
     read: readOnce,
     addInMemoryFile,
-    nextId,
     resolveSymlinks,
   } = await createKustomizeInputReader(options, remoteResolver.findFetchedRoot);
   /** The namespace that each folder's `helmCharts` inherit from the including kustomization. */
   const namespaceByFolder = new Map<string, string | undefined>();
   const namespaceConflictFolders = new Set<string>();
-  const missingRemoteErrors: RenderError[] = [];
   const generatorGaps: RenderProblem[] = [];
 
   async function resolveReference({ path: name, entry }: PathReference, folder: string): Promise<string> {
@@ -137,30 +152,24 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
     return target;
   }
 
-  /** Records a remote or encrypted resource as a gap, so that the other resources are still checked. Rethrows any other error. */
-  function recordMissingRemote(error: unknown): undefined {
-    if (!(error instanceof RenderError) || !["remote", "encrypted"].includes(error.refusal.code)) throw error;
-    missingRemoteErrors.push(error);
-  }
-
   async function inflateCharts(
     fields: KustomizeLayer["fields"],
     folder: string,
     namespace: string | undefined,
-  ): Promise<readonly ReferencedFile[]> {
+  ): Promise<readonly (ReferencedFile | RenderError)[]> {
     const helmChartsField = fields.get("helmCharts");
     const chartHomePath = stringAt(fields.get("helmGlobals")?.value, "chartHome") || "charts";
     const resolveValuesFile = async (valuesFileEntry: LocatedValue): Promise<string> =>
       (await readInput({ path: String(valuesFileEntry.value), role: "raw", entry: valuesFileEntry }, folder))[1].file;
-    const files: ReferencedFile[] = [];
+    const files: (ReferencedFile | RenderError)[] = [];
     for (const entry of helmChartsField === undefined ? [] : listItems(helmChartsField)) {
       if (charts === undefined) throwInputFileError("helm", "its Helm charts are not rendered", entry);
       if (namespaceConflictFolders.has(folder) && !stringAt(entry.value, "namespace"))
         throwInputFileError("helm", "the chart inherits several namespaces in one build", entry);
       const chartHome = await resolveReference({ path: chartHomePath, role: "raw", entry }, folder);
       const [text = "", top = options.top] = [texts.get(entry.text.file), remoteResolver.findFetchedRoot(folder)];
-      const generatedFile = await charts.inflate({ entry, text, chartHome, top, namespace, resolveValuesFile }).catch(recordMissingRemote);
-      if (generatedFile !== undefined) files.push(addInMemoryFile(generatedFile.file, generatedFile.text));
+      const generatedFile = await charts.inflate({ entry, text, chartHome, top, namespace, resolveValuesFile }).catch(toGap);
+      files.push(generatedFile instanceof RenderError ? generatedFile : addInMemoryFile(generatedFile.file, generatedFile.text));
     }
     return files;
   }
@@ -185,6 +194,12 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
     return [reference.path, await readOnce(file, reference.role !== "raw", reference.entry)];
   }
 
+  /** Returns a file, or the path of a nested kustomization's folder. */
+  async function readResource(reference: PathReference, folder: string): Promise<ReferencedFile | string> {
+    const resourcePath = await resolveReference(reference, folder);
+    return open.has(resourcePath) || (await isFile(resourcePath)) ? (await readInput(reference, folder))[1] : resourcePath;
+  }
+
   async function assertNotPluginTransformer(transformerEntry: LocatedValue, folder: string): Promise<void> {
     const reference: PathReference = { path: String(transformerEntry.value), role: "yaml", entry: transformerEntry };
     const isOneFile =
@@ -205,7 +220,7 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
     folder: string,
     referrer: LocatedValue | undefined,
     overrides: DeployerBuildOptions | undefined,
-  ): Promise<Pick<KustomizeLayer, "file" | "id" | "fields">> {
+  ): Promise<Pick<KustomizeLayer, "file" | "fields">> {
     // Flux generates a kustomization in place of one that it does not get.
     const scope = { root: options.top, gitSource: overrides?.listResources && options.gitSource };
     const isPresent = async (file: string): Promise<boolean> => (await isFile(file)) && !(await isLackedByDeployer(file, scope));
@@ -224,23 +239,21 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
       );
       return {
         file: path.join(folder, "kustomization.yaml"),
-        id: nextId(),
         fields: generatedDocument === undefined ? new Map() : getFields(generatedDocument),
       };
     }
     if (secondName !== undefined)
       throwInputFileError("broken", `${path.basename(folder)} has both ${name} and ${secondName}`, referrer, folder, {});
     const file = path.join(folder, name);
-    const { id, documents } = await readOnce(file, true, referrer);
+    const { documents } = await readOnce(file, true, referrer);
     const [document] = documents;
     if (document === undefined || documents.length > 1 || !isMap(document.value))
       throw new RenderError("broken", "a kustomization is one YAML document", file);
-    return { file, id, fields: getFields(document) };
+    return { file, fields: getFields(document) };
   }
 
   return {
     texts,
-    leftOut: missingRemoteErrors,
     generatorGaps,
     async readLayer(folder, referrer, overrides) {
       const { fields: originalFields, ...kustomization } = await readKustomization(folder, referrer, overrides);
@@ -265,20 +278,14 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
         for (const result of await replaceGenerator(entry, async (name, role) => (await readInput({ path: name, role, entry }, folder))[1]))
           if ("code" in result) generatorGaps.push(result);
           else generatedFiles.push(result);
-      const resources = references
-        .filter(({ role }) => role === "resource")
-        .map(async (reference) => {
-          const resourcePath = await resolveReference(reference, folder).catch(recordMissingRemote);
-          if (resourcePath === undefined) return [];
-          if (open.has(resourcePath) || (await isFile(resourcePath)))
-            return (await readInput(reference, folder).catch(recordMissingRemote))?.[1] ?? [];
-          folders.push([resourcePath, reference.entry]);
-          return resourcePath;
-        });
+      const resourceReferences = references.filter(({ role }) => role === "resource");
+      const resources = resourceReferences.map((reference) => readResource(reference, folder).catch(toGap));
       const inputs = references.filter(({ role }) => role === "yaml" || role === "raw").map((reference) => readInput(reference, folder));
       const isComponent = fields.get("kind")?.value === "Component";
-      // Awaited together, so that no rejection goes unhandled.
-      const [resolvedResources, inputEntries] = await Promise.all([Promise.all(resources), Promise.all(inputs)]);
+      await awaitInOrder<unknown>([...resources, ...inputs]);
+      const parts = [...(await Promise.all(resources)), ...generatedFiles];
+      for (const [index, { entry }] of resourceReferences.entries())
+        if (typeof parts[index] === "string") folders.push([parts[index], entry]);
       for (const [childFolder] of folders) inheritNamespace(folder, childFolder, namespace);
       // kustomize would run programs for these.
       const safeFields = new Map([...fields].filter(([name]) => !["helmCharts", "helmGlobals", "generators"].includes(name)));
@@ -288,11 +295,12 @@ async function createLayerReader(options: KustomizeReadOptions, { remoteResolver
           fields: safeFields,
           isEditedByDeployer: [...fields].some(([name, field]) => originalFields.get(name) !== field),
           isComponent,
-          resources: [...resolvedResources.flat(), ...generatedFiles],
+          resources: parts.flatMap((part) => (part instanceof RenderError ? [] : part)),
           components,
-          inputs: new Map(inputEntries),
+          inputs: new Map(await Promise.all(inputs)),
         },
         folders,
+        leftOut: [...generatedFiles, ...parts].find((part) => part instanceof RenderError),
       };
     },
   };
