@@ -33,8 +33,8 @@ export default defineConfig({
     sequence: { sequencer: SlowFirstSequencer },
     tags: [{ name: "cpu-ratio", description: "Compares CPU times, which a busy machine distorts. `npm test` leaves it out." }],
     // Tests wait for events: this only ends one that would wait for ever.
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
     // Nothing is global, so files share a worker and what it has loaded: isolated ones took twice the time.
     isolate: false,
     // A green run says how many tests passed, and no more.

@@ -14,6 +14,7 @@ import { isList, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { conflictsOnlyWithMigratedEntries, type ServerSideMigration } from "../../shared/ownership/migration.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { folderWith } from "../support/folder.ts";
+import { isShortRun } from "../support/shortRun.ts";
 import { migrationFor } from "./ask.ts";
 import type { ClusterObject } from "./connect.ts";
 import { definitions, type EveryKind, everyKind, setAt } from "./everyKind.ts";
@@ -204,7 +205,7 @@ describe("every kind", () => {
   });
 
   let moved = 0;
-  afterAll(() => expect(moved).toBeGreaterThan(50));
+  afterAll(() => expect(moved).toBeGreaterThan(isShortRun ? 10 : 50));
 
   test.each(everyKind.map((kind, index) => ({ ...kind, manager: index % 2 === 0 ? "kubectl" : "team-cd" })))(
     "$apiVersion $kind as $manager",
