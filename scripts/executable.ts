@@ -53,10 +53,10 @@ function buildExecutable(folder: string, name: string): void {
   if (answer !== `kubectl-ownership ${packageInfo.version}`) throw new Error(`the executable answers --version with "${answer}"`);
 }
 
-/** The licence lies beside Node's executable or its folder, or in the platform's package of the devDependency `node`. */
+/** The licence lies beside Node's executable or its folder. */
 function readNodeLicense(): string {
   const binFolder = path.dirname(process.execPath);
-  const files = globSync(["LICENSE", "../LICENSE", "../node_modules/*/LICENSE"], { cwd: binFolder });
+  const files = globSync(["LICENSE", "../LICENSE"], { cwd: binFolder });
   const text = files.map((file) => readFileSync(path.resolve(binFolder, file), "utf8")).find((license) => license.startsWith("Node.js is"));
   if (text === undefined) throw new Error(`the licence of Node.js was not found near ${binFolder}: use npm run package:executable`);
   return text;
