@@ -131,6 +131,8 @@ function sectionParts(name: string, options: readonly string[], lines: readonly 
       return ["What applies the folder:", yaml(lines)];
     case "replaced":
       return ["What it applied last time:", yaml(lines)];
+    case "warned":
+      return [`The server answers the dry run with the warning \`${lines.join("")}\`.`];
     case "policy":
       return ["In the cluster or in the same commit:", yaml(lines)];
     case "project":

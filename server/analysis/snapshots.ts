@@ -26,6 +26,7 @@ import type { LiveObjectStore, SavedObjectOrLiveAnswer } from "../live/liveStore
 import type { HelmReleaseStore } from "../live/releases.ts";
 import type { ApplierResolver } from "./appliers.ts";
 import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } from "./applySet.ts";
+import type { DryRunFactStore } from "./dryRunFacts.ts";
 import { explainUncompared, getHookAnswer, isCreatedHook, withHookName } from "./hooks.ts";
 import { withLiteralTexts } from "./literalTexts.ts";
 import { collectPodPolicies, isSamePodPolicies, type PodPolicySources } from "./podPolicies.ts";
@@ -37,6 +38,7 @@ export interface SnapshotDependencies extends PodPolicySources {
   readonly documentCache: DocumentCache;
   readonly appliers: ApplierResolver;
   readonly history: ObjectHistory;
+  readonly dryRunFacts: DryRunFactStore;
   /** See `Snapshot.namespaceFlag`. */
   readonly namespaceFlag: string | undefined;
   readonly releases: Pick<HelmReleaseStore, "complete" | "findLast" | "getRevisions" | "isListingUnavailable" | "fetchRevisions">;
@@ -55,7 +57,7 @@ export interface ResolvedApplier {
 export interface SnapshotFacts
   extends Pick<
     Snapshot,
-    "applier" | "namespaceProblem" | "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "podPolicies"
+    "applier" | "namespaceProblem" | "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "podPolicies" | "dryRun"
   > {
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
@@ -154,6 +156,7 @@ export function collectSnapshotFacts(
     formattedAges: timestamps.map((time) => formatAge(time, now)).join(),
     config,
     podPolicies,
+    dryRun: sources.dryRunFacts.get(object, storedAnswer),
     storageClass: judgeStorageClass(sources, object),
     ...(uncomparedReason !== undefined && { isHook: true }),
     ...(replacedObjects.length > 0 && { replaces: replacedObjects }),
@@ -210,6 +213,7 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
     a.isHook === b.isHook &&
     a.storageClass === b.storageClass &&
     isSamePodPolicies(a.podPolicies, b.podPolicies) &&
+    a.dryRun === b.dryRun &&
     a.keepsLiveCrd === b.keepsLiveCrd &&
     a.installsCrdFirst === b.installsCrdFirst &&
     isSameDuplicate(a.duplicate, b.duplicate)
@@ -256,6 +260,7 @@ export function buildSnapshot(
     ...(facts.keepsLiveCrd && { keepsLiveCrd: true }),
     ...(facts.storageClass && { storageClass: facts.storageClass }),
     ...(facts.podPolicies && { podPolicies: facts.podPolicies }),
+    ...(facts.dryRun && { dryRun: facts.dryRun }),
     ...resolveDeployerFields(facts, manifestObject.value, effectiveAnswer),
     ...(rendered !== undefined && { rendered }),
     ...(renderFacts !== undefined && { renderFacts }),

@@ -7,6 +7,7 @@ import type { HelmCapabilities } from "../cluster/ports.ts";
 import type { UnitFilter } from "../model/plan.ts";
 import type { Release, UpgradeFlags } from "../render/helm/release.ts";
 import type { FetchPolicy } from "../sources/policy.ts";
+import type { ReleaseOptions } from "./helmFlags.ts";
 
 /** Where live objects and schemas come from. */
 export interface ClusterOptions {
@@ -68,6 +69,7 @@ export interface ChartFlags {
   /** The chart: a folder, a `.tgz`, `REPO/NAME` or a URL. */
   readonly folder: string;
   readonly version?: string | undefined;
+  readonly options: ReleaseOptions;
   readonly valuesPolicy?: Release["valuesPolicy"];
   /** If true, infers from the live objects whether Helm applies the chart or kubectl applies the output of `helm template`. */
   readonly detectsTool?: boolean;

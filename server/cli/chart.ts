@@ -35,11 +35,14 @@ export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckO
   // flag takes precedence.
   const namespace = configuredRelease === undefined ? options.namespace : configuredRelease.rules.namespace;
   const name = flags.release ?? configuredRelease?.name;
+  const { fileValuePaths: paths, ...releaseOptions } = flags.options;
+  const fileValues = paths.length === 0 ? [] : [{ unknown: "values from --set-file", paths, nextStep: "Pass them with --set-literal" }];
   const release: ReleaseRequest = {
     ...chart,
+    ...releaseOptions,
     name: name ?? chart.name,
     namespace,
-    values: valuesFiles.length > 0 ? valuesFiles : (configuredRelease?.values ?? []),
+    values: [...(valuesFiles.length > 0 ? valuesFiles : (configuredRelease?.values ?? [])), ...fileValues],
     flags: flags.passed,
     ...(configuredRelease && { rules: configuredRelease.rules }),
     ...(flags.valuesPolicy && { valuesPolicy: flags.valuesPolicy }),

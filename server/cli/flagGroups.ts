@@ -5,6 +5,7 @@ import type { CheckOptions, ClusterOptions } from "./arguments.ts";
 import { parseTimeout } from "./duration.ts";
 import { fetchFlags } from "./fetchFlags.ts";
 import { type CliFlag, type FlagGroup, type ParsedFlags, UsageError } from "./flags.ts";
+import { hiddenHelmFlags, listRefusableFlags, readReleaseOptions } from "./helmFlags.ts";
 
 /** The `--set` flags, which are passed to `helm template` unchanged. */
 const helmSetFlags: readonly CliFlag[] = [
@@ -20,7 +21,7 @@ const capabilityFlags: readonly CliFlag[] = [
 ];
 
 const chartFlags: readonly CliFlag[] = [
-  { name: "helm", value: "CHART", description: "a Helm chart: a folder, a .tgz, REPO/NAME or oci://…" },
+  { name: "helm", value: "CHART", description: "a Helm chart: a folder, a .tgz, REPO/NAME or oci://…; accepts the flags of helm upgrade" },
   { name: "chart-version", value: "VERSION", description: "the version or range of a remote chart (default: the latest)" },
   { name: "values", value: "FILE", description: "a values file of the chart (repeatable)" },
   { name: "release", value: "NAME", description: "the release name (default: detected)" },
@@ -28,6 +29,7 @@ const chartFlags: readonly CliFlag[] = [
   { name: "reuse-values", description: "the upgrade uses --reuse-values" },
   { name: "reset-then-reuse-values", description: "the upgrade uses --reset-then-reuse-values" },
   ...helmSetFlags,
+  ...hiddenHelmFlags,
 ];
 
 /** The flags that select what is applied: files, a kustomization, a chart or a helmfile. */
@@ -66,7 +68,14 @@ export const inputFlags: FlagGroup<
       folder === undefined
         ? undefined
         : {
-            folder,
+            folder: [
+              ...parsedFlags
+                .list("repo")
+                .slice(-1)
+                .map((url) => url.replace(/\/$/, "")),
+              folder,
+            ].join("/"),
+            options: readReleaseOptions(parsedFlags),
             values: parsedFlags.list("values"),
             release: parsedFlags.getString("release"),
             passed: passthroughArgs,
@@ -161,7 +170,9 @@ export const applyMethodFlags: FlagGroup<Pick<CheckOptions, "applyWith" | "relea
     // For a Helm release, `--server-side=false` means the Helm 3 method: Helm 4 has the same flag, and then patches as Helm 3 does.
     const clientSideMethod = hasRelease || parsedFlags.getString("helm") !== undefined ? "helm3" : "client-side";
     const impliedMethod = serverSide ? "server-side" : serverSide === false ? clientSideMethod : undefined;
+    const passed = parsedFlags.getString("helm") === undefined ? [] : listRefusableFlags(parsedFlags);
     const upgradeFlags = {
+      ...(passed.length > 0 && { passed }),
       ...(parsedFlags.getBoolean("take-ownership") && { takeOwnership: true }),
       ...(parsedFlags.getBoolean("create-namespace") && { createNamespace: true }),
     };

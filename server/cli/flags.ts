@@ -8,6 +8,7 @@ export interface CliFlag {
   readonly value?: string;
   /** The value may be omitted, so it is only accepted as `--name=VALUE`. An omitted value reads as "". */
   readonly isValueOptional?: boolean;
+  /** Empty for a flag that the help leaves out. */
   readonly description: string;
 }
 

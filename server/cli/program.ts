@@ -1,8 +1,10 @@
 /** Builds the commander program from the list of commands, and parses a command line with it. */
+
 import { Command, CommanderError, Option } from "commander";
 import { findMostSimilarName } from "../../shared/ownership/text/nearestName.ts";
 import type { CliCommand } from "./command.ts";
 import { type CliFlag, ParsedFlags, UsageError } from "./flags.ts";
+import { translateHelmSpellings } from "./helmFlags.ts";
 import { findPositionals, normalizeFlags } from "./kubectlSyntax.ts";
 
 export type ParsedCommandLine =
@@ -18,7 +20,8 @@ const globalFlags: readonly CliFlag[] = [
 ];
 
 /** Parses the arguments after the program's name. */
-export function parseCommandLine(args: readonly string[], commands: readonly CliCommand[]): ParsedCommandLine {
+export function parseCommandLine(givenArgs: readonly string[], commands: readonly CliCommand[]): ParsedCommandLine {
+  const args = translateHelmSpellings(givenArgs);
   const allFlags = [...commands.flatMap(({ flags }) => flags), ...globalFlags];
   const [commandName, helpTopic] = findPositionals(args, allFlags);
   const command = commands.find((candidate) => candidate.name === (commandName === "help" ? helpTopic : commandName));
@@ -72,7 +75,13 @@ function formatTopLevelHelp(commands: readonly CliCommand[]): string {
 
 function formatHelp({ name, summary, usage, examples, notes, flags }: CliCommand): string {
   const exampleTexts = Object.entries(examples).map(([purpose, args]) => `  # ${purpose}\n  kubectl ownership ${name} ${args}\n`);
-  const help = createHelpCommand(`${programName} ${name}`, flags).usage(usage).description(summary).helpInformation();
+  const help = createHelpCommand(
+    `${programName} ${name}`,
+    flags.filter(({ description }) => description !== ""),
+  )
+    .usage(usage)
+    .description(summary)
+    .helpInformation();
   return [help, `Examples:\n${exampleTexts.join("\n")}`, ...(notes === undefined ? [] : [`${notes}\n`])].join("\n");
 }
 

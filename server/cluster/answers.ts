@@ -28,7 +28,7 @@ export function parseApiResponse(
   if (problem === tooManyValuesMessage)
     return { state: "unreachable", message: `${serverName} sent more than ${maxValues} values`, status };
   if (isSuccess) {
-    if (problem === undefined) return { state: "ok", body: value };
+    if (problem === undefined) return { state: "ok", body: value, ...readWarnings(response.headers.warning) };
     return { state: "unreachable", message: `${serverName} sent no valid JSON${describeNonJson(response)}`, status };
   }
   const serverMessage = stringAt(value, "message")?.slice(0, maxMessageLength) ?? extractPlainError(response, text);
@@ -46,6 +46,17 @@ export function parseApiResponse(
     redactedMessage,
     ...failureFields,
   };
+}
+
+/** Reads headers such as `299 - "text"`, which Node has joined with commas. */
+function readWarnings(header: string | undefined): { readonly warnings?: readonly string[] } {
+  if (header === undefined) return {};
+  const texts = [
+    ...Buffer.from(header, "latin1")
+      .toString()
+      .matchAll(/(?:^|, )299 - "((?:[^"\\]|\\.)*)"/g),
+  ].map(([, text = ""]) => text);
+  return { warnings: [...new Set(texts)].slice(0, 20).map((text) => text.replace(/\\(.)/g, "$1").slice(0, maxMessageLength)) };
 }
 
 /** Returns the `Retry-After` delay of a 429 or 5xx response, capped at ten minutes; undefined if there is none. */

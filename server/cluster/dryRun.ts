@@ -82,7 +82,11 @@ export function createDryRunClient(connection: ApiServerConnection, openApi: Pic
 }
 
 function toDryRunAnswer(response: ApiAnswer): DryRunAnswer {
-  if (response.state === "ok") return { state: "answered", outcome: { kind: "accepted", object: response.body } };
+  if (response.state === "ok")
+    return {
+      state: "answered",
+      outcome: { kind: "accepted", object: response.body, ...(response.warnings && { warnings: response.warnings }) },
+    };
   if (response.state === "notFound")
     return { state: "answered", outcome: { kind: "refused", code: 404, message: response.message, causes: [] } };
   const outcome = readObjectRejection(response);

@@ -22,7 +22,7 @@ export type BodyParser = (text: string, maxValues: number) => ParsedJson;
 
 /** A response body or a failure state. */
 export type ApiAnswer =
-  | { readonly state: "ok"; readonly body: Value }
+  | { readonly state: "ok"; readonly body: Value; readonly warnings?: readonly string[] }
   /** `name` is the object that the server reports missing; undefined if the server doesn't know the request path at all. */
   | { readonly state: "notFound"; readonly name: string | undefined; readonly message: string }
   | RequestFailure;

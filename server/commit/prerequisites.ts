@@ -105,10 +105,8 @@ function createNeedTest({ crd, name, podPolicy }: Prerequisite): Need["isNeededB
     live !== undefined && kinds.some(({ apiVersion, kind }) => object.apiVersion === apiVersion && object.kind === kind);
 }
 
-export type EarlierResultsWithPolicies = EarlierResults & { readonly podPolicies?: readonly PodPolicyChange[] };
-
 /** What the unit must be planned with again; undefined if that would change nothing. */
-export function collectEarlierResults(plan: Plan, needs: readonly Need[]): EarlierResultsWithPolicies | undefined {
+export function collectEarlierResults(plan: Plan, needs: readonly Need[]): EarlierResults | undefined {
   const earlier = needs.filter(({ timing }) => timing !== "after");
   const crds = earlier.flatMap(({ crd, isNew, provider }) => (crd === undefined ? [] : { crd, isNew, isOwn: provider === plan }));
   const namespaces = earlier.flatMap(({ crd, name, podPolicy }) => (crd === undefined && podPolicy === undefined ? name : []));

@@ -13,7 +13,10 @@ export interface PreflightRequest {
   readonly rendering: Rendering;
   /** Where the release's live objects were read; undefined if none was. */
   readonly source: LiveSource | undefined;
-  /** The namespace of the release's Secrets, if that is not the release's own. */
+  /** See `UpgradeFlags.passed`. */
+  readonly passedFlags: readonly string[];
+  /** How Helm last applied the release; undefined if it is new, or if that is not known. */
+  readonly lastMethod: ApplyMethod | undefined;
   /** Undefined if the release's Secrets could not be listed. */
   readonly revisions: readonly ReleaseRevision[] | undefined;
   /** One object of the last release for each API version and kind that the cluster does not serve. */

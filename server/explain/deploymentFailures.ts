@@ -114,6 +114,7 @@ const toolFailures: readonly KnownApplyError[] = [
     pattern: /(?:(?:execution|parse) error at \(|template: (?!.{1,900}unable to get apiresource))(?<template>[\w./-]{1,400}:\d{1,6})[:)]/g,
     reason: "The chart does not render: it stops at {template}",
     advice: "Set the value that the error asks for, or correct the template",
+    ruleCodes: ["build-fails"],
   },
   {
     pattern: /but missing in charts\/ directory/g,
@@ -147,11 +148,39 @@ const toolFailures: readonly KnownApplyError[] = [
     pattern: /forceConflicts enabled when serverSideApply disabled/g,
     reason: "Helm's --force-conflicts needs server-side apply",
     advice: "Use --server-side=true --force-conflicts together",
+    ruleCodes: ["refused-flag"],
   },
   {
     pattern: /cannot use server-side apply and force replace together/g,
     reason: "Helm's --force-replace does not work with server-side apply",
     advice: "To overwrite conflicting fields, use --force-conflicts instead",
+    ruleCodes: ["refused-flag"],
+  },
+  {
+    pattern: /flags in the group \[force(?:-replace)? force-conflicts\]/g,
+    reason: "Helm refuses --force together with --force-conflicts",
+    advice: "Drop --force, which is also called --force-replace",
+    ruleCodes: ["refused-flag"],
+  },
+  {
+    pattern:
+      /(?:unknown flag: |invalid argument "\w{1,20}" for ")(?<flag>--(?:force-replace|force-conflicts|server-side|rollback-on-failure|recreate-pods|wait))\b/g,
+    reason: "This version of Helm does not accept {flag} as it was passed",
+    advice: "Helm 3 and 4 have different flags: compare helm version with helm upgrade --help",
+    ruleCodes: ["refused-flag"],
+  },
+  {
+    pattern: /create: failed to create: Request entity too large|chart file "[^"]{1,400}" is larger than the maximum file size/g,
+    reason: "The chart or its release is too large for Helm",
+    advice: "List the files that no template needs, and .git, in .helmignore",
+    ruleCodes: ["release-too-large"],
+  },
+  {
+    pattern:
+      /(?:is not permitted (?:in|to use)|of the allowed destinations in|Application referencing) project '?(?<project>[\w.-]{0,252}\w)/g,
+    reason: "AppProject {project} does not exist, or does not allow this repository, destination or kind",
+    advice: "Extend the AppProject, or move the Application to another one",
+    ruleCodes: ["project-refuses"],
   },
 ];
 

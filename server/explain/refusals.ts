@@ -104,11 +104,17 @@ const metadataErrors: readonly KnownApplyError[] = [
     pattern: /: (?<kind>[a-z0-9]{1,63})(?:\.[\w.-]{1,253})? "(?<name>[\w.:-]{1,253})" already exists/g,
     reason: "already exists",
     advice: "If the same object is declared twice, merge the two. Otherwise apply it instead of creating it",
-    ruleCodes: ["same-object-twice"],
+    ruleCodes: ["same-object-twice", "existing-hook"],
   },
 ];
 
 const validationErrors: readonly KnownApplyError[] = [
+  {
+    pattern: /: Too long(?<="sh\.helm\.release\.v1\.[\w.-]{1,80}" is invalid: data: Too long)/g,
+    reason: "exceeds 1 MiB: the Helm release is too large",
+    advice: "Helm stores every file of the chart's folder. List those that no template needs, and .git, in .helmignore",
+    ruleCodes: ["release-too-large"],
+  },
   {
     pattern:
       /is immutable|may not change once set|may not be changed in an update|cannot change roleRef|updates to \w{1,40} are forbidden|pod updates may not/g,
@@ -170,7 +176,32 @@ const validationErrors: readonly KnownApplyError[] = [
   },
 ];
 
+const adviceOnResources = "Set the container's resources as the error says, or change that policy of the namespace";
+
+/** A workload's controller gets these when it creates a pod, and records them in an event. */
+const podRefusals: readonly KnownApplyError[] = [
+  {
+    pattern: /violates? PodSecurity "(?<level>baseline|restricted):/g,
+    reason: "The pod violates the Pod Security level {level}. Where that is enforced, it does not start",
+    advice: "Change the fields that the error lists, or use a namespace whose pod-security.kubernetes.io/enforce label allows them",
+    ruleCodes: ["pod-security"],
+  },
+  {
+    pattern: /is forbidden: (?:failed|exceeded) quota: (?<quota>[\w.-]{1,253})/g,
+    reason: "ResourceQuota {quota} refuses the object: it lacks a request or limit, or there is no room for it",
+    advice: adviceOnResources,
+    ruleCodes: ["pod-resources"],
+  },
+  {
+    pattern: /is forbidden: \[?(?:m(?:in|ax)imum [\w./-]{1,317} usage|[\w./-]{1,317} max limit to request ratio) per (?:Container|Pod)/g,
+    reason: "A LimitRange of the namespace refuses the pod's resources",
+    advice: adviceOnResources,
+    ruleCodes: ["pod-resources"],
+  },
+];
+
 export const objectRefusals: readonly KnownApplyError[] = [
+  ...podRefusals.map((error): KnownApplyError => ({ ...error, isSentence: true })),
   ...decodingErrors,
   ...metadataErrors,
   ...validationErrors.map((error): KnownApplyError => ({ ...error, fieldPathFormat: "validation" })),

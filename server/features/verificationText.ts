@@ -21,8 +21,10 @@ export function describeDryRunVerification({ outcome, answer, differences }: Dry
   const differenceLines = differences.slice(0, maxDifferences).map(describeDryRunDifference);
   const details =
     differences.length > maxDifferences ? [...differenceLines, `and ${differences.length - maxDifferences} more`] : differenceLines;
+  const warningCount = (answer.kind === "accepted" && answer.warnings?.length) || 0;
+  const warningText = warningCount === 0 ? "" : `, with ${formatCount(warningCount, "warning")}`;
   return {
-    summary: summarizeVerification(outcome, describeDryRunResponse(answer), differences),
+    summary: summarizeVerification(outcome, describeDryRunResponse(answer), differences) + warningText,
     details: outcome === "decided" && answer.kind === "refused" ? [] : details,
   };
 }

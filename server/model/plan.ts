@@ -9,6 +9,7 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import type { LineIndex, Position } from "../../shared/manifest/lineIndex.ts";
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { PlannedDryRun } from "../../shared/messages.ts";
+import type { PodPolicyChange } from "../../shared/ownership/admission/model.ts";
 import type { PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { FinalApplyOutcome } from "../../shared/ownership/outcome.ts";
@@ -320,6 +321,8 @@ export interface EarlierResults {
   /** The CRDs that are created or changed. They take the place of the cluster's schemas. `isOwn`: the unit applies it itself. */
   readonly crds: readonly { readonly crd: Value; readonly isNew: boolean; readonly isOwn: boolean }[];
   readonly namespaces: readonly string[];
+  /** What other units change about the policies for this unit's pods. */
+  readonly podPolicies: readonly PodPolicyChange[];
 }
 
 /** Enables the optional parts of a plan, which cost time or memory and which only some callers need. */

@@ -4,7 +4,7 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
-import { formatObjectKey } from "../../shared/ownership/words.ts";
+import { formatCount, formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import { explainUncompared } from "../analysis/hooks.ts";
 import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
@@ -99,11 +99,24 @@ export function planFile(
       ),
       ...objects.filter(({ caveats }) => caveats?.length).flatMap(listCaveatGaps),
     ],
-    notes: objects.some(({ release, live }) => release?.isKnown === false && live?.state === "live") ? [estimatedRemovalsNote] : [],
+    notes: [
+      ...(objects.some(({ release, live }) => release?.isKnown === false && live?.state === "live") ? [estimatedRemovalsNote] : []),
+      ...noteMissingSchemas(objects),
+    ],
     leftOut: skippedDocuments.filter(({ cause }) => cause === undefined),
     warnings: file.configWarnings,
     texts: sourceMap.texts,
   };
+}
+
+/** A cluster would have supplied the schemas, and the base of a change does not. */
+function noteMissingSchemas(objects: readonly PlannedObject[]): readonly string[] {
+  const kinds = objects.flatMap(({ object, action, schemaSource, live }) => {
+    const isSimulated = live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated;
+    return isSimulated && schemaSource === "deduced" && action === "create" ? object.kind : [];
+  });
+  const subject = `${formatCount(kinds.length, "new object")} had no schema (${formatList([...new Set(kinds)])})`;
+  return kinds.length === 0 ? [] : [`${subject}, so only metadata was checked. Pass the CRDs with --crds`];
 }
 
 function listCaveatGaps({ caveats = [], object, file, range }: PlannedObject): readonly Gap[] {

@@ -10,9 +10,10 @@ import type { PlannedDryRun } from "../../shared/messages.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import type { DecidedApplier, DryRunOutcome, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { type DryRunVerification, verifyPrediction } from "../../shared/ownership/verification.ts";
-import { describeLiveSource, describeUnknownApplier, getObjectNameWithoutContext } from "../../shared/ownership/words.ts";
+import { describeLiveSource, describeUnknownApplier, getObjectNameWithoutContext, toSanitizedLine } from "../../shared/ownership/words.ts";
 import { getSentObject } from "../../shared/ownership/writes/sentObject.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
+import type { DryRunFactStore } from "../analysis/dryRunFacts.ts";
 import type { Cluster, ClusterTarget, ObjectKey, TargetDescription } from "../cluster/ports.ts";
 import { hasSameElements, isSameJson } from "../common/graph.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
@@ -39,6 +40,7 @@ export interface DryRuns {
 
 export interface DryRunsOptions {
   readonly analysis: FileAnalyzer;
+  readonly facts: DryRunFactStore;
   readonly live: LiveObjectStore;
   /** Returns undefined if cluster access is not allowed. */
   readonly cluster: () => Promise<Cluster> | undefined;
@@ -57,7 +59,7 @@ interface CachedDryRun {
   readonly reportPromise: Promise<DryRunReport>;
 }
 
-export function createDryRuns({ analysis, live, cluster, isHeld, maxDryRunsPerFile, onChange }: DryRunsOptions): DryRuns {
+export function createDryRuns({ analysis, facts, live, cluster, isHeld, maxDryRunsPerFile, onChange }: DryRunsOptions): DryRuns {
   const dryRunCache = new WeakMap<YamlDocument, Map<number, CachedDryRun>>();
   const abortController = new AbortController();
 
@@ -102,9 +104,11 @@ export function createDryRuns({ analysis, live, cluster, isHeld, maxDryRunsPerFi
     const plan = planDryRun(subject, client.describe(subject.target));
     if ("problem" in plan) return createFailedDryRunReport(plan.problem);
     if (!isConfirmed(plan)) return createFailedDryRunReport("the object or its cluster changed after you confirmed");
+    const liveAnswer = live.stored(subject.target, subject.key);
     const result = await sendDryRunAndCompare(subject, client, abortController.signal);
     if ("problem" in result) return { ...createFailedDryRunReport(result.problem), ...(result.isUnreachable && { unreachable: true }) };
     const { outcome, answer } = result.verification;
+    facts.set(object, liveAnswer, collectFacts(result.verification));
     const accepted = answer.kind === "accepted";
     return { outcome, accepted, ...describeDryRunVerification(result.verification), ...(accepted && { object: answer.object }) };
   }
@@ -151,6 +155,13 @@ export function createDryRuns({ analysis, live, cluster, isHeld, maxDryRunsPerFi
       abortController.abort();
     },
   };
+}
+
+function collectFacts({ answer, differences }: DryRunVerification): Snapshot["dryRun"] {
+  if (answer.kind !== "accepted") return undefined;
+  const warnings = (answer.warnings ?? []).map(toSanitizedLine);
+  const changedPaths = differences.flatMap((difference) => (difference.cause === "changed" ? [difference.path] : []));
+  return warnings.length + changedPaths.length === 0 ? undefined : { warnings, changedPaths, object: answer.object };
 }
 
 /** Builds the report for a dry run that gave no result to compare. */
@@ -225,8 +236,12 @@ function explainWhyNoDryRun({ applier, live, object, document, definesKind }: Sn
 
 /** Masks Secret values that the server echoes in its response. */
 function maskEchoedSecrets(outcome: DryRunOutcome, sentObject: Value): DryRunOutcome {
-  if (outcome.kind === "accepted") return { kind: "accepted", object: maskSecret(outcome.object, hashWithProcessKey) };
-  if (maskSecret(sentObject, hashWithProcessKey) === sentObject || outcome.code === 409) return outcome;
+  const hasSecrets = maskSecret(sentObject, hashWithProcessKey) !== sentObject;
+  if (outcome.kind === "accepted") {
+    const warnings = (outcome.warnings ?? []).map((warning) => (hasSecrets ? "(hidden, since it may quote a Secret value)" : warning));
+    return { kind: "accepted", object: maskSecret(outcome.object, hashWithProcessKey), warnings };
+  }
+  if (!hasSecrets || outcome.code === 409) return outcome;
   const fields = [...new Set(outcome.causes.map(({ field }) => field))].join(", ");
   return { ...outcome, message: `HTTP ${outcome.code}${fields === "" ? "" : `: ${fields}`}`, causes: [] };
 }

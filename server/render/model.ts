@@ -56,8 +56,18 @@ export interface Rendering {
   readonly probeValues?: () => ValuesProbe;
   /** The key paths of the last release's values that the upgrade discards. */
   readonly droppedValues?: readonly string[];
+  /** Set if the release does not fit into the Secret in which Helm stores it. */
+  readonly oversizedRelease?: OversizedRelease;
   /** The major version of the Helm that rendered the chart. */
   readonly helmMajor?: number;
+}
+
+export interface OversizedRelease {
+  readonly bytes: number;
+  /** False if the estimate is too close to the limit, or if Flux may leave files out of the chart. */
+  readonly isCertain: boolean;
+  /** The largest parts, with their share of the record: files, the manifest or the values. */
+  readonly parts: readonly { readonly name: string; readonly bytes: number; readonly isFile: boolean }[];
 }
 
 /** `file` and `range` locate the reference. */

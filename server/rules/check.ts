@@ -86,7 +86,7 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
       const position = findDiagnosticRange(snapshot, ruleFinding);
       const pathText = printPath(ruleFinding.path);
       // Findings about the whole object are keyed by rule, so they do not displace each other.
-      const key = pathText === ".kind" ? code : `${position.ordinal} ${pathText}`;
+      const key = pathText === ".kind" ? `${code} ${ruleFinding.ordinal ?? 0}` : `${position.ordinal} ${pathText}`;
       const existingFinding = findingsByField.get(key);
       if (existingFinding?.severity === "error") return;
       const qualifiedFinding = softenFindingForUnknownInputs(

@@ -52,6 +52,7 @@ import { namespaceMismatch, namespaceMissing, namespaceRequired, namespaceTermin
 import { nullValue } from "./validity/nullValue.ts";
 import { podResources, podSecurity } from "./validity/podAdmission.ts";
 import { serverSetField } from "./validity/serverSetField.ts";
+import { serverWarning } from "./validity/serverWarning.ts";
 import { spelling } from "./validity/spelling.ts";
 import { staleResourceVersion } from "./validity/staleResourceVersion.ts";
 import { statusIgnored } from "./validity/statusIgnored.ts";
@@ -133,5 +134,6 @@ export const rules: readonly Rule[] = [
   firstApply,
   generateName,
   whoApplies,
+  serverWarning,
   applyFails,
 ];

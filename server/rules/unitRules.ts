@@ -1,6 +1,14 @@
 import { buildFails } from "./deployment/buildFails.ts";
 import { deferredApply } from "./deployment/deferredApply.ts";
-import { dropsValues, existingHook, releaseBlocked, removedApi, skippedCrds } from "./deployment/helmRelease.ts";
+import {
+  dropsValues,
+  existingHook,
+  refusedFlag,
+  releaseBlocked,
+  releaseTooLarge,
+  removedApi,
+  skippedCrds,
+} from "./deployment/helmRelease.ts";
 import { projectRefuses } from "./deployment/projectRefuses.ts";
 import { unmatchedIgnoreRule } from "./deployment/unmatchedIgnoreRule.ts";
 import { unusedFile } from "./deployment/unusedFile.ts";
@@ -13,6 +21,8 @@ export const unitRules: readonly UnitRule[] = [
   deferredApply,
   projectRefuses,
   releaseBlocked,
+  releaseTooLarge,
+  refusedFlag,
   removedApi,
   existingHook,
   dropsValues,

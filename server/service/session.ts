@@ -166,6 +166,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     objectsPerFile,
   });
   const verifications = createDryRuns({
+    facts: snapshotSources.dryRunFacts,
     analysis,
     live: liveStore,
     cluster: clusters.loadAllowed,

@@ -1,8 +1,8 @@
 import { createApplierResolver } from "../analysis/appliers.ts";
+import { createDryRunFactStore } from "../analysis/dryRunFacts.ts";
 import { createPlacementResolver } from "../analysis/placements.ts";
 import { createPruneAnalyzer } from "../analysis/pruning.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
-import type { EarlierResultsWithPolicies } from "../commit/prerequisites.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
 import { createDocumentCache } from "../documents/documentCache.ts";
 import { createObjectHistory } from "../documents/history.ts";
@@ -102,7 +102,6 @@ export function createSessionState(graph: IncrementalGraph, options: SessionOpti
     placements,
     renderUnit: hooks.renderUnit,
   });
-  const earlierResults: EarlierResultsWithPolicies | undefined = options.earlierResults;
   const snapshotSources = {
     live: liveStore,
     kinds,
@@ -111,10 +110,11 @@ export function createSessionState(graph: IncrementalGraph, options: SessionOpti
     placements,
     namespaces,
     resourcePolicies: createResourcePolicyStore(graph, async () => clusters.loadAllowed(), now),
-    earlierPodPolicies: [...(earlierResults?.podPolicies ?? []), ...(options.podPolicies ?? [])],
+    earlierPodPolicies: [...(options.earlierResults?.podPolicies ?? []), ...(options.podPolicies ?? [])],
     pruning,
     crds,
     history: objectHistory,
+    dryRunFacts: createDryRunFactStore(graph),
     releases,
     namespaceFlag,
     clock,

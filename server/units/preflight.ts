@@ -5,7 +5,7 @@ import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import { type DeployerConfig, startsNothing } from "../deployers/deployer.ts";
-import { helmCliDeployer } from "../deployers/helm/command.ts";
+import { findLastHelmApplyMethod, helmCliDeployer } from "../deployers/helm/command.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { Gap } from "../model/plan.ts";
@@ -28,7 +28,13 @@ export function runPreflight(build: UnitBuild, sources: PreflightDependencies): 
       ? findBundledKind(key.apiVersion, key.kind) === undefined &&
         sources.crds.findCustomKind(key.apiVersion, key.kind)?.isUnserved === true
       : sources.live.answer(file.target, key).state === "noSuchKind";
+  const [key] = listRenderedKeys(build, sources);
+  const { upgradeFlags, lastRelease } = key === undefined ? config : sources.releases.complete(config, { target: file.target, key });
+  const liveMethods = answers.flatMap((answer) => ("live" in answer && findLastHelmApplyMethod(answer.live)) || []);
   return preflight({
+    passedFlags: upgradeFlags?.passed ?? [],
+    // A client-side upgrade leaves no trace in the objects that it does not change.
+    lastMethod: lastRelease?.method ?? liveMethods.find((method) => method === "helm3") ?? liveMethods[0],
     release,
     rendering,
     source,

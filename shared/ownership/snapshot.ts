@@ -66,6 +66,10 @@ export interface Snapshot {
    * does.
    */
   readonly storageClass?: "expands" | "fixed" | "missing" | "pending" | "unread" | undefined;
+  /** What an accepted dry run of this text has shown. `changedPaths`: the sent values that admission changed in its `object`. */
+  readonly dryRun?:
+    | { readonly warnings: readonly string[]; readonly changedPaths: readonly FieldPath[]; readonly object: Value }
+    | undefined;
   /** For a workload: what restricts the pods of its namespace, if anything is known to. */
   readonly podPolicies?: PodPolicies | undefined;
   /** Set if the object's namespace is missing, and the apply creates it only after sending the object. */
@@ -267,7 +271,7 @@ export type DecidedApplier = Extract<Applier, { readonly decided: true }>;
 /** What the server answered to the dry run of an apply. */
 export type DryRunOutcome =
   /** The object as it would be stored. */
-  | { readonly kind: "accepted"; readonly object: Value }
+  | { readonly kind: "accepted"; readonly object: Value; readonly warnings?: readonly string[] }
   /** `causes`: for a conflict, the fields and their managers as the server reports them. */
   | { readonly kind: "refused"; readonly code: number; readonly message: string; readonly causes: readonly StatusCause[] };
 

@@ -17,6 +17,7 @@
  *     //- deployer                       the Flux Kustomization or Argo CD Application that applies the manifest
  *     //- replaced                       a live object that this applied, and whose place the manifest takes
  *     //- policy                         a Namespace, ResourceQuota or LimitRange that judges the manifest's pods
+ *     //- warned                         a warning of the server, in its answer to a dry run
  *     //- before                         what a document before this one says of the object
  *     //- schema                         of a custom kind, in structured-merge-diff's notation; its root is the type "root"
  *     //- definition                     or the OpenAPI schema of it, as a CustomResourceDefinition has it
@@ -95,6 +96,7 @@ export function readFixture(source: string): Fixture {
     const [unset, ...keys] = sections.get("unset")?.text.trim().split(" ") ?? [];
     const randomField = sections.get("random")?.text.trim();
     const [reason, advice = ""] = sections.get("undeployed")?.text.trim().split(". ") ?? [];
+    const warning = sections.get("warned")?.text.trim();
     const rejected = sections.get("rejected");
     const replaced = sections.get("replaced");
     const levels = levelsOf(manifest.options.get("levels"));
@@ -115,6 +117,7 @@ export function readFixture(source: string): Fixture {
       ),
       sharedWith: "live" in live ? findOtherTrackingUnit(config, live.live) : undefined,
       ...(unset !== undefined && { renderFacts: { unsetVariables: [{ names: [unset], keys }] } }),
+      ...(warning && { dryRun: { warnings: [warning], changedPaths: [], object: object.value } }),
       ...(reason && { undeployed: { reason, advice, isInSource: true } }),
       ...(randomField && { renderFacts: { unknownInputs: [{ name: randomInputName, fields: [randomField], incomplete: [] }] } }),
       ...(rejected && { renderFacts: { rejections: [{ keys: [], message: rejected.text.trim() }] } }),

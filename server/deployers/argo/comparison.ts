@@ -1,6 +1,6 @@
 /** How Argo CD decides whether an object is Synced. Counterpart in Go: its `CompareAppState`. */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { isMap, listAt, stringAt, type Value, type ValueList, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isMap, listAt, stringAt, stringsAt, type Value, type ValueList, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ComparisonPolicy } from "../../../shared/ownership/comparison/model.ts";
 import type { FieldSelector } from "../../../shared/ownership/fieldSelector.ts";
 import { argoManager } from "../../../shared/ownership/managers.ts";
@@ -44,6 +44,8 @@ export function getArgoComparison(request: ApplyRequest): ComparisonPolicy | und
     reportedState,
     wasJustCorrected: wasHealedLast(request),
     dryRunOption: "server-side diff",
+    unsettledApply: reportedState === "differs" ? findUnsettledSync(request) : undefined,
+    admissionAdvice: `annotate the Application with ${compareOptionsKey}: ServerSideDiff=true,IncludeMutationWebhook=true`,
   };
 }
 
@@ -70,6 +72,21 @@ function readReportedState(request: ApplyRequest): ComparisonPolicy["reportedSta
   const { group, kind, namespace, name } = identifyObject(request);
   const status = indexResourceStatuses(listAt(liveController, "status", "resources")).get([group, kind, namespace, name].join("/"));
   return status === "Synced" ? "same" : status === "OutOfSync" ? "differs" : undefined;
+}
+
+/** The last sync, if it applied the object from the sources that the Application is still compared with. */
+function findUnsettledSync(request: ApplyRequest): ComparisonPolicy["unsettledApply"] {
+  const status = valueAt(request.liveController, "status");
+  const result = valueAt(status, "operationState", "syncResult");
+  const isSame = (key: string, ...parents: readonly string[]): boolean =>
+    equalValues(valueAt(result, key) ?? null, valueAt(status, "sync", ...parents, key) ?? null);
+  const hasSameInputs = isSame("revision") && isSame("revisions") && isSame("source", "comparedTo") && isSame("sources", "comparedTo");
+  if (stringAt(status, "operationState", "phase") !== "Succeeded" || !hasSameInputs) return undefined;
+  const identity = identifyObject(request);
+  const resource = listAt(result, "resources").find((one) =>
+    (["group", "kind", "namespace", "name"] as const).every((key) => (stringAt(one, key) ?? "") === (identity[key] ?? "")),
+  );
+  return resource === undefined ? undefined : { images: stringsAt(resource, "images") };
 }
 
 /** Whether the last sync was a successful self-heal of this object. It names its objects without their namespaces. */

@@ -21,7 +21,7 @@ import {
 } from "../deployer.ts";
 import { findLastHelmApplyMethod, readHelmResourcePolicy } from "../helm/command.ts";
 import { helmHooks } from "../helm/hooks.ts";
-import { findRemovedApis } from "../helm/preflight.ts";
+import { findOversizedRecord, findRemovedApis } from "../helm/preflight.ts";
 import { isDeletedByUninstall } from "../helm/uninstall.ts";
 import { isKind } from "../locatedFields.ts";
 import { getHelmReleaseComparison } from "./comparison.ts";
@@ -54,7 +54,7 @@ export const fluxHelmRelease: Deployer = {
   // Flux unlocks a pending release, sends all its values, and has its own policy for `crds/`.
   preflight(request) {
     const { value, namespace } = request.release.deployer ?? {};
-    return findRemovedApis(request, stringAt(value, "spec", "storageNamespace") ?? namespace);
+    return [...findRemovedApis(request, stringAt(value, "spec", "storageNamespace") ?? namespace), ...findOversizedRecord(request)];
   },
   hooks: helmHooks,
   listRequiredObjects: (controller) => listRequiredSources(controller, "spec", "valuesFrom"),

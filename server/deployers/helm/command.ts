@@ -45,6 +45,8 @@ function createApplyPolicy({ release, lastRelease, upgradeFlags, live }: ApplyRe
     createdNamespace: upgradeFlags?.createNamespace ? release?.namespace : undefined,
     managerAdoption: migratesToServerSide && readReleaseAnnotations(live?.object) !== undefined ? serverSideMigration : undefined,
     advice: { takeOwnership: "Pass --take-ownership", createNamespace: "Pass --create-namespace, or correct its name" },
+    ...(method === "helm3" &&
+      upgradeFlags?.passed?.some((flag) => /^--force(?:-replace)?$/.test(flag)) && { unmodelled: ["--force replaces the whole object"] }),
     ...(upgradeFlags?.forceConflicts && method === "helm3" && { unmodelled: [`Helm rejects --force-conflicts ${clientSideCause}`] }),
   };
 }

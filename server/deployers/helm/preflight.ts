@@ -1,13 +1,17 @@
 /** What Helm checks or discards before it applies any object of a release. Counterpart in Go: `prepareUpgrade` and `performUpgrade`. */
+
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../shared/ownership/words.ts";
-import { dropsValues, releaseBlocked, removedApi } from "../../rules/deployment/helmRelease.ts";
+import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../rules/deployment/helmRelease.ts";
 import type { PreflightFinding, PreflightRequest } from "../preflight.ts";
+import { findRefusedFlags } from "./refusedFlags.ts";
 import { findSkippedCrds } from "./skippedCrds.ts";
 
 export function runHelmPreflight(request: PreflightRequest): readonly PreflightFinding[] {
-  return [findBlockedRelease, findRemovedApis, findDroppedValues, findSkippedCrds].flatMap((check) => check(request));
+  return [findRefusedFlags, findBlockedRelease, findRemovedApis, findOversizedRecord, findDroppedValues, findSkippedCrds].flatMap((check) =>
+    check(request),
+  );
 }
 
 function findBlockedRelease(request: PreflightRequest): readonly PreflightFinding[] {
@@ -58,6 +62,26 @@ export function findRemovedApis(request: PreflightRequest, storageNamespace?: st
             advice: "Rewrite the stored release with the mapkubeapis plugin",
             command: buildHelmCommand(request, "rewrite the stored release", ["mapkubeapis", release.name], storageNamespace),
           }),
+    },
+  ];
+}
+
+/** Also applies to tools that embed Helm. */
+export function findOversizedRecord({ rendering: { oversizedRelease } }: PreflightRequest): readonly PreflightFinding[] {
+  if (oversizedRelease === undefined) return [];
+  const { bytes, isCertain, parts } = oversizedRelease;
+  const formatSize = (size: number): string => `${Math.round(size / 1024)} KiB`;
+  const largestParts = formatList(parts.map((part) => `${part.name} (${formatSize(part.bytes)})`));
+  const isStrayFile = parts[0]?.isFile && !/^(?:templates|crds)\//.test(parts[0].name);
+  return [
+    {
+      rule: releaseTooLarge,
+      ...(isCertain ? { verdict: "fails" } : { verdict: "possiblyFails", severity: "warning" }),
+      operation: "Upgrade",
+      detail: `the release needs about ${formatSize(bytes)}, and Helm's Secret holds 1 MiB. Largest: ${largestParts}`,
+      advice: isStrayFile
+        ? "List the files that no template needs in .helmignore"
+        : "Split the release, and list unused files in .helmignore",
     },
   ];
 }

@@ -75,6 +75,8 @@ export interface UpgradeFlags {
   readonly forceConflicts?: boolean;
   /** Undefined for `--server-side=auto`, which keeps the method of the last release. */
   readonly serverSide?: boolean | undefined;
+  /** The flags of the command line that some Helm refuses, such as "--force". */
+  readonly passed?: readonly string[];
 }
 
 export interface RemoteChart {

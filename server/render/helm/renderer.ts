@@ -22,6 +22,7 @@ import { type ReleaseManifest, renderManifest, runAlongsideFirstHelmRun } from "
 import type { HelmInputs, HelmRunner } from "./model.ts";
 import { markNullDependentFields } from "./nullDefaults.ts";
 import type { Release } from "./release.ts";
+import { findOversizedRelease } from "./releaseSize.ts";
 import { runHelm } from "./runHelm.ts";
 import { addStoredValues } from "./storedValues.ts";
 import { traceFieldSources } from "./trace.ts";
@@ -46,6 +47,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
   const fetchedChartCache: ChartLoadOptions["fetchedChartCache"] = createLruCache(maxFetchedCharts);
   const manifestCache = createLruCache<string, CachedResult<ReleaseManifest>>(maxCachedReleases);
   const traceCache = createLruCache<string, CachedResult<readonly RenderedObject[]>>(maxCachedReleases);
+  const sizeCache = createLruCache<string, CachedResult<Rendering["oversizedRelease"]>>(maxCachedReleases);
   const lookupCache = createLruCache<string, { readonly digest: string; readonly resolution: LookupResolution }>(maxCachedReleases);
 
   async function addLookups(inputs: HelmInputs, key: string, digest: string, options: ChartOptions): Promise<HelmInputs> {
@@ -76,6 +78,9 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         : getOrComputeByDigest(traceCache, key, digest, () => traceObjectFieldSources(manifestPromise, inputs, run));
     const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
     const { errors, crds = [] } = manifest;
+    const isInSecret = release.deployer !== undefined || (options.env ?? process.env).HELM_DRIVER !== "sql";
+    const oversizedRelease =
+      isInSecret && (await getOrComputeByDigest(sizeCache, key, digest, () => findOversizedRelease(inputs, manifest.output)));
     const leftOut = [...chart.leftOut, ...manifest.leftOut];
     const notes = [...chart.notes, ...manifest.notes];
     const metadata = readChartMetadata(chart.files, "");
@@ -86,6 +91,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
       ...(errors.length > 0 && { errors }),
       ...(notes.length > 0 && { notes }),
       ...(crds.length > 0 && { crds }),
+      ...(oversizedRelease && { oversizedRelease }),
     };
   }
 

@@ -54,3 +54,24 @@ export const skippedCrds: UnitRule = { code: "skipped-crds", severity: "warning"
  * What to do: delete the leftover Job. An object that holds data should be a hook of the first install at most.
  */
 export const existingHook: UnitRule = { code: "existing-hook", severity: "warning" };
+
+/**
+ * Helm stores each revision in one Secret, which holds at most 1 MiB. That record has the manifest, the values and every file of the chart
+ * outside `charts/`, compressed. The upgrade fails with "data: Too long", although Helm's own dry run passes.
+ *
+ * It is a warning close to the limit, and for a chart that Flux packs from Git. With `HELM_DRIVER=sql` it is not reported. `.git` and
+ * `node_modules` in the chart's folder are not counted here, but Helm stores them too.
+ *
+ * What to do: list the files that the templates do not need in `.helmignore`. Move large CRDs or dashboards to a subchart or another release.
+ */
+export const releaseTooLarge: UnitRule = { code: "release-too-large", severity: "error" };
+
+/**
+ * Helm refuses a flag that was given to the check. Helm 4 refuses `--force` with server-side apply, which it keeps using once a release was
+ * applied that way, and `--force-conflicts` without it. Helm 3 lacks Helm 4's new flags, and Helm 4 lacks `--recreate-pods`.
+ *
+ * It is a warning where the pipeline may have another Helm than the check.
+ *
+ * What to do: drop the flag, or pass the one that the message names.
+ */
+export const refusedFlag: UnitRule = { code: "refused-flag", severity: "error" };

@@ -28,6 +28,8 @@ import type { Rule } from "../rule.ts";
  * `ServerSideApply=true`; a value that the server does not store, such as `preserveUnknownFields: false`; an empty value that Argo CD removes from a child Application, such as `directory.recurse: false`; and an empty value that the
  * server fills in, such as `clusterIP: ""`.
  *
+ * An admission webhook that changed a value at the last sync will probably change its next value too, so that is a warning as well.
+ *
  * If the field has another warning, such as `takes-over` for a field that a controller keeps rewriting, that warning says so instead.
  * A value that only may differ again, such as a random one, is information. Nothing is reported for a difference that already exists while the live Application calls the object Synced.
  *
@@ -56,6 +58,10 @@ export const staysOutOfSync: Rule = {
     const isCompared = snapshot.policy?.comparison?.decidesApply && describeHelmOrArgoHook(snapshot.object.value) === undefined;
     const risk = isCompared && ["live", "absent"].includes(snapshot.live.state) ? findSettlingRisk(snapshot) : undefined;
     if (risk === undefined) return;
+    if (risk.isByAdmission) {
+      const detail = `${consequence.replace(" will ", " may ")}: ${risk.reason}`;
+      return report({ path: risk.path, verdict: "unsettled", detail, advice: `Ignore the field${adviseOnAdmission(snapshot)}` });
+    }
     const detail = `${snapshot.object.kind} ${snapshot.object.name} may become OutOfSync again: ${risk.reason}`;
     report({ path: risk.path, severity: "information", verdict: "unsettled", detail, isAboutUnknownInput: true });
   },
@@ -94,7 +100,7 @@ function explainDifference(snapshot: Snapshot, field: UnsettledField): Omit<Find
     case "mutated":
       return {
         detail: `an admission webhook changes ${name}${describeValues(snapshot, field)}`,
-        advice: isSecretData(snapshot, path) ? "Ignore the field" : "Write the live value, or ignore the field",
+        advice: `${isSecretData(snapshot, path) ? "Ignore the field" : "Write the live value, or ignore the field"}${adviseOnAdmission(snapshot)}`,
       };
     case "kept":
       return {
@@ -114,6 +120,11 @@ export function findDryRunOption({ applier, policy }: Snapshot): string | undefi
   return applier.decided && applier.with === "server-side" && policy?.comparison?.method !== "dry-run"
     ? policy?.comparison?.dryRunOption
     : undefined;
+}
+
+function adviseOnAdmission({ policy }: Snapshot): string {
+  const advice = policy?.comparison?.admissionAdvice;
+  return advice === undefined ? "" : `, or ${advice}`;
 }
 
 function formatLastKey(path: FieldPath): string {

@@ -1,4 +1,5 @@
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import {
   describeSchemaSource,
@@ -21,12 +22,23 @@ import type { Rule } from "../rule.ts";
  * An error if the cluster's own schema lacks the field. A warning if only the built-in schema or a CustomResourceDefinition in the
  * workspace does, since the cluster may be newer.
  *
+ * Of a kind without a schema, only `metadata` is checked, and its keys are looked for at the top level.
+ *
  * What to do: rename the field where a similar name is known, move it, or remove it.
  */
 export const unknownField: Rule = {
   code: "unknown-field",
   severity: "error",
   check(snapshot, _prediction, report) {
+    for (const key of listStrayMetadataKeys(snapshot))
+      report({
+        path: fieldPath(key),
+        severity: "warning",
+        verdict: "possiblyFails",
+        detail: `${key} is beside metadata, not in it (no schema found for ${snapshot.object.kind})`,
+        advice: "Move it into metadata",
+        certainty: { kind: "serverDecides", reason: "the kind has no schema here" },
+      });
     for (const problem of findValidationErrors(snapshot)) {
       const { kind, path } = problem;
       if (kind !== "undeclared") continue;
@@ -45,6 +57,14 @@ export const unknownField: Rule = {
     }
   },
 };
+
+/** A few kinds do have such fields, as OpenShift's Template has `labels`. The live object shows that. */
+function listStrayMetadataKeys({ kind, object, live }: Snapshot): readonly string[] {
+  if (kind.schemaSource !== "deduced" || object.kind === "Template" || valueAt(object.value, "metadata") === undefined) return [];
+  const isStray = (key: string): boolean =>
+    valueAt(object.value, key) != null && !("live" in live && valueAt(live.live.object, key) != null);
+  return ["name", "namespace", "labels", "annotations"].filter((key) => !object.apiVersion.startsWith("kustomize.config.") && isStray(key));
+}
 
 function describeUnknownField({ object }: Snapshot, path: FieldPath): string {
   const parentPath = path.slice(0, -1);

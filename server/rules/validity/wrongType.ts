@@ -8,6 +8,7 @@ import {
   describeSchemaSource,
   findValidationErrors,
   getSchemaErrorCertainty,
+  selectTypedPart,
 } from "../../../shared/ownership/validation/schemaProblems.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
 import { resolveSchemaType, selectTypeMatchingValue } from "../../../shared/schema/resolve.ts";
@@ -75,7 +76,7 @@ const typeDescriptions = {
 } as const;
 
 function describeExpectedType({ kind, object }: Pick<Snapshot, "kind" | "object">, path: FieldPath): string {
-  const schemaType = typeAtPath(kind.type, path);
+  const schemaType = typeAtPath(selectTypedPart({ kind }, null).type, path);
   const atom = schemaType === undefined ? undefined : resolveSchemaType(schemaType);
   const shape = atom === undefined ? undefined : selectTypeMatchingValue(atom, valueAtPath(object.value, path, kind.type));
   return typeDescriptions[shape?.kind === "scalar" ? shape.scalar : shape?.kind === "list" ? "list" : "map"];

@@ -35,6 +35,10 @@ export interface ComparisonPolicy {
   readonly reportedState?: "same" | "differs" | undefined;
   /** Set if the deployer's last apply corrected the object by itself. Whoever has changed it since has done so twice. */
   readonly wasJustCorrected?: boolean;
+  /** Set if the object still differed from the very manifest that the last apply sent. `images` are those that it sent, if reported. */
+  readonly unsettledApply?: { readonly images: readonly string[] } | undefined;
+  /** How to make the comparison include what admission changes, as a clause. */
+  readonly admissionAdvice?: string;
   /** The option that switches to the method `dry-run`, by its name: "server-side diff". */
   readonly dryRunOption?: string;
 }

@@ -2,13 +2,15 @@
  * Whether an apply settles: runs the deployer's comparison again on the predicted result, and says why a difference remains.
  * Invariant: what the deployer reports about the live object outweighs this model of it.
  */
+
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { has } from "../../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../fieldpath/value.ts";
-import { valueAtPath } from "../../typed/atPath.ts";
+import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
+import { findScalarNotationDifference } from "../compareValues.ts";
 import { findListsWithLostEdits } from "../fields/ignoredFields.ts";
 import { isEmptyGeneratorTemplate } from "../generatorTemplates.ts";
 import { findKnownManager, isSetWriteBack } from "../managers.ts";
@@ -16,7 +18,7 @@ import { memoize } from "../memoize.ts";
 import { getFinalApplyOutcome } from "../outcome.ts";
 import { isEntryOfApplier, readLastAppliedObject } from "../owners.ts";
 import { type FieldConflict, listOverwrittenFields } from "../predict.ts";
-import type { Snapshot } from "../snapshot.ts";
+import { decodeLiveObject, type Snapshot } from "../snapshot.ts";
 import { getDecisiveSnapshot } from "../writes/decisiveWrite.ts";
 import { compareAsDeployer, compareWithObject } from "./compareAsDeployer.ts";
 import type { ComparisonPolicy, DeployerComparison, FieldDifference } from "./model.ts";
@@ -190,18 +192,52 @@ function listGeneratorTemplates(snapshot: Snapshot, { method }: ComparisonPolicy
   );
 }
 
-/** Admission runs after ownership is recorded. So a value that only the applier owns, and that it did not send, comes from a webhook. */
-function listMutatedFields(snapshot: Snapshot, { reportedState, method }: ComparisonPolicy): readonly RemainingDifference[] {
-  const { live, applier, kind } = snapshot;
-  if (reportedState !== "differs" || method !== "three-way" || live.state !== "live" || !applier.decided) return [];
+/** The fields in which admission changes the manifest's present value, as a dry run or the last apply has shown. */
+function listMutatedFields(snapshot: Snapshot, comparison: ComparisonPolicy): readonly RemainingDifference[] {
+  const { dryRun } = snapshot;
+  const differences =
+    dryRun === undefined || comparison.method === "dry-run"
+      ? listSuspectedMutations(snapshot).flatMap(({ difference, isSameValue }) => (isSameValue ? difference : []))
+      : getDifferences(compareWithObject(snapshot, decodeLiveObject(dryRun.object), comparison)).filter(({ path }) =>
+          dryRun.changedPaths.some((changedPath) => isAtOrBelow(path, changedPath)),
+        );
+  return differences.map((difference) => ({ ...difference, cause: "mutated", managers: [] }));
+}
+
+/**
+ * Admission runs after ownership is recorded. So a value that only the applier owns, and that it did not send, comes from a webhook.
+ * `isSameValue` is set if the manifest is known to still have the value that was sent.
+ */
+export function listSuspectedMutations(
+  snapshot: Snapshot,
+): readonly { readonly difference: FieldDifference; readonly isSameValue: boolean }[] {
+  const { live, applier, kind, object, policy } = snapshot;
+  const { reportedState, method, unsettledApply } = policy?.comparison ?? {};
+  if (reportedState !== "differs" || method === "dry-run" || live.state !== "live" || !applier.decided) return [];
   const lastApplied = applier.with === "client-side" ? readLastAppliedObject(live.live) : undefined;
-  return getDifferences(compareAsDeployer(snapshot)).flatMap((difference) => {
-    const { path, live: liveValue, expected } = difference;
-    const sent = valueAtPath(lastApplied, path, kind.type);
-    if (liveValue === undefined || expected === undefined || sent === undefined || !equalValues(sent, expected)) return [];
+  const differences = getDifferences(compareAsDeployer(snapshot));
+  const ownDifferences = differences.filter(({ path, live: liveValue, expected }) => {
     const owners = live.live.managedFields.filter((entry) => ownsField(entry, path));
-    const isOnlyAppliers = owners.length > 0 && owners.every((entry) => isEntryOfApplier(snapshot, entry));
-    return isOnlyAppliers ? { ...difference, cause: "mutated" as const, managers: [] } : [];
+    return (
+      liveValue !== undefined && expected !== undefined && owners.length > 0 && owners.every((entry) => isEntryOfApplier(snapshot, entry))
+    );
+  });
+  return ownDifferences.flatMap((difference) => {
+    const { path, live: liveValue = null, expected = null } = difference;
+    const sent = valueAtPath(lastApplied, path, kind.type);
+    if (sent !== undefined && equalValues(sent, expected)) return { difference, isSameValue: true };
+    if (typeof liveValue === "object" || object.hasMaskedValues) return [];
+    if (applier.with !== "server-side") {
+      const isRewritten =
+        sent !== undefined && sent !== liveValue && !findScalarNotationDifference(sent, liveValue, typeAtPath(kind.type, path));
+      return isRewritten ? { difference, isSameValue: false } : [];
+    }
+    if (unsettledApply === undefined) return [];
+    const { images } = unsettledApply;
+    if (images.length > 0 && printPath(path.slice(-1)) === ".image")
+      return images.includes(`${liveValue}`) ? [] : { difference, isSameValue: images.includes(`${expected}`) };
+    // Nothing records what a server-side apply sent, but something must have differed after it.
+    return differences.length === 1 ? { difference, isSameValue: false } : [];
   });
 }
 

@@ -1,16 +1,19 @@
 /** Why an object that an apply brings in line may soon differ again. */
+
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { findIgnoredField } from "../fields/ignoredFields.ts";
 import { listOverwrittenFields } from "../predict.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { listRandomFields } from "../unknownInputs.ts";
 import { findValidationErrors } from "../validation/schemaProblems.ts";
-import { mayBeRewritten } from "./settling.ts";
+import { formatShortFieldPath } from "../words.ts";
+import { findUnsettledField, listSuspectedMutations, mayBeRewritten } from "./settling.ts";
 
 export interface SettlingRisk {
   readonly path: FieldPath;
   /** A clause about the object. */
   readonly reason: string;
+  readonly isByAdmission?: true;
 }
 
 export function findSettlingRisk(snapshot: Snapshot): SettlingRisk | undefined {
@@ -19,6 +22,10 @@ export function findSettlingRisk(snapshot: Snapshot): SettlingRisk | undefined {
   if (randomPath !== undefined) return { path: randomPath, reason: "each new rendering of its chart has another random value" };
   const rewritten = listOverwrittenFields(snapshot).find((conflict) => mayBeRewritten(snapshot, conflict));
   if (rewritten !== undefined) return { path: rewritten.path, reason: "another program may write to it again" };
+  const { path } =
+    listSuspectedMutations(snapshot).find(({ difference }) => !findUnsettledField(snapshot, difference.path))?.difference ?? {};
+  if (path !== undefined)
+    return { path, reason: `admission seems to have changed ${formatShortFieldPath(path)} at the last sync`, isByAdmission: true };
   // For some seconds after a CRD changes, the server's open watches still drop the fields that the old schema lacks.
   const { kind, live } = snapshot;
   if (kind.typeBeforeApply === undefined || live.state !== "live") return undefined;

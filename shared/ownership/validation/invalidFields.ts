@@ -26,16 +26,17 @@ import {
   isUnset,
   listItemsToValidate,
 } from "./model.ts";
+import { selectTypedPart } from "./schemaProblems.ts";
 
 /** All fields that fail validation, in the server's order. Memoized. */
 export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] = memoize((snapshot) => {
   const { object, kind, live, duplicates } = snapshot;
   const objectAfter = predictObjectAfterApply(snapshot) ?? predictClientSideCreation(snapshot);
-  if (objectAfter === undefined || kind.schemaSource === "deduced" || duplicates !== undefined) return [];
+  if (objectAfter === undefined || duplicates !== undefined) return [];
   const liveObject = live.state === "live" ? live.live.object : undefined;
   const isCustomKind = findBundledKind(object.apiVersion, object.kind) === undefined;
-  const storedObject = withDefaults(snapshot, [], objectAfter, liveObject).value;
-  const root = { path: [], name: "", type: kind.type };
+  const { value: storedObject, type } = selectTypedPart(snapshot, withDefaults(snapshot, [], objectAfter, liveObject).value);
+  const root = { path: [], name: "", type };
   const allInvalidFields = [
     ...(live.state === "absent" ? validateObjectName(object) : []),
     ...walkInvalidFields({ ...root, value: storedObject, live: liveObject }, isCustomKind),
@@ -46,7 +47,9 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
   const namesInvalidInLive =
     liveObject === undefined
       ? []
-      : [...walkInvalidFields({ ...root, value: liveObject, live: undefined }, isCustomKind)].map(getPathWithoutIndexes);
+      : [...walkInvalidFields({ ...root, value: selectTypedPart(snapshot, liveObject).value, live: undefined }, isCustomKind)].map(
+          getPathWithoutIndexes,
+        );
   const isAllowed = (invalidField: InvalidField): boolean =>
     namesInvalidInLive.some((name) => getPathWithoutIndexes(invalidField).startsWith(name));
   // Fields of the wrong type were stripped from the object validated here, so do not report them as missing.

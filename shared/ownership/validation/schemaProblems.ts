@@ -1,14 +1,17 @@
 /**
  * Finds schema violations, which the API server rejects regardless of ownership, and suggests the intended field.
- * Invariant: nothing is reported for a deduced schema, at or above a placeholder, or for strategic merge directives (`$patch`) and test
+ * Invariant: nothing is reported outside the metadata of a kind without a schema, at or above a placeholder, or for strategic merge directives (`$patch`) and test
  * assertion keys (`(replicas > 1)`).
  */
+
 import { findUnparsableValues } from "../../apply/goValues.ts";
 import { withoutNulls } from "../../clientside/jsonMerge.ts";
 import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
-import { isMap } from "../../fieldpath/value.ts";
+import { isMap, type Value, valueAt } from "../../fieldpath/value.ts";
+import { findMetadataTypeError } from "../../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { bundledKubernetesVersion, findBundledKind } from "../../schema/bundled.ts";
+import type { SchemaType } from "../../schema/model.ts";
 import { resolveSchemaType } from "../../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import type { ValidationProblem } from "../../typed/problem.ts";
@@ -39,17 +42,30 @@ function isAtPlaceholder({ object, kind }: Snapshot, validationError: SchemaProb
 
 const validateWithPlaceholders = memoize((snapshot: Snapshot): readonly SchemaProblem[] => {
   const { object, kind } = snapshot;
-  if (kind.schemaSource === "deduced") return [];
+  // kubectl refuses such metadata by itself, which `yaml-problem` reports.
+  if (kind.schemaSource === "deduced" && findMetadataTypeError(object.value) !== undefined) return [];
   // In a client-side patch, null only deletes a field, so nulls are not validated.
-  const sentObject = isServerSideOrUnknownApplier(snapshot) ? object.value : withoutNulls(object.value);
+  const { value: sentObject, type } = selectTypedPart(
+    snapshot,
+    isServerSideOrUnknownApplier(snapshot) ? object.value : withoutNulls(object.value),
+  );
   const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
-  const unparsableValues = isBuiltIn ? findUnparsableValues(sentObject, kind.type) : [];
+  const unparsableValues = isBuiltIn ? findUnparsableValues(sentObject, type) : [];
   const problems = [
-    ...listValidationErrors(sentObject, kind.type),
+    ...listValidationErrors(sentObject, type),
     ...unparsableValues.map(({ path, reason }): SchemaProblem => ({ kind: "unreadable", path, message: reason })),
   ];
   return problems.slice(0, maxValidationErrors).filter((validationError) => !isUnderPatchDirective(validationError.path));
 });
+
+/** Without a schema, only an object's metadata has a known type: the same as in any built-in kind. */
+export function selectTypedPart({ kind }: Pick<Snapshot, "kind">, value: Value): { readonly value: Value; readonly type: SchemaType } {
+  if (kind.schemaSource !== "deduced") return { value, type: kind.type };
+  return {
+    value: new Map([["metadata", valueAt(value, "metadata") ?? null]]),
+    type: findBundledKind("v1", "ServiceAccount")?.type ?? kind.type,
+  };
+}
 
 /** The violations that make the apply fail. A patch may contain duplicate items, and unknown fields from Helm 3 are dropped. */
 export function findFatalValidationErrors(snapshot: Snapshot): readonly SchemaProblem[] {
@@ -137,7 +153,7 @@ export function isServerSideOrUnknownApplier({ applier }: Snapshot): boolean {
 export function suggestFieldName({ object, kind }: Snapshot, path: FieldPath): string | undefined {
   const lastElement = path.at(-1);
   const parentPath = path.slice(0, -1);
-  const type = typeAtPath(kind.type, parentPath);
+  const type = typeAtPath(selectTypedPart({ kind }, null).type, parentPath);
   const fields = type === undefined ? undefined : resolveSchemaType(type)?.map?.fields;
   if (lastElement?.kind !== "field" || fields === undefined) return undefined;
   const parentValue = valueAtPath(object.value, parentPath, kind.type);

@@ -57,6 +57,7 @@ describe("parseCommandLine", () => {
           values: ["a.yaml", "b.yaml"],
           release: "store",
           passed: ["--set=a=1,b=2"],
+          options: { fileValuePaths: [] },
         },
         capabilities: { apiVersions: ["example.org/v1"] },
       },
@@ -116,6 +117,10 @@ describe("parseCommandLine", () => {
 test.each([
   ["check a.yaml --server-side", { applyWith: "server-side" }],
   ["check a.yaml --server-side=false", { applyWith: "client-side" }],
+  [
+    "check --helm web -i --wait --kube-context prod -f a.yaml --values b.yaml --repo https://example.test --version 1.2 --server-side=auto",
+    { context: "prod", chart: { folder: "https://example.test/web", version: "1.2", values: ["a.yaml", "b.yaml"] } },
+  ],
   ["check --helm web --server-side=false", { applyWith: "helm3" }],
   ["-n check check -Rf a.yaml -- --odd.yaml", { namespace: "check", recursive: true, inputs: ["--odd.yaml", "a.yaml"] }],
 ])("kubectl's spelling: %s", (line, options) => {
@@ -125,7 +130,8 @@ test.each([
 test.each(commands)("the help of $name lists its flags, and its examples parse", ({ name, flags, examples }) => {
   const help = parse([name, "--help"]);
   expect(parse(["help", name])).toEqual(help);
-  for (const flag of flags) expect(help).toMatchObject({ text: expect.stringContaining(`--${flag.name}`) });
+  for (const flag of flags.filter(({ description }) => description !== ""))
+    expect(help).toMatchObject({ text: expect.stringContaining(`--${flag.name}`) });
   for (const example of Object.values(examples)) {
     const [args = ""] = example.split(/ [<>|] /);
     expect(parse([name, ...args.split(" ")])).toMatchObject({ kind: "run" });

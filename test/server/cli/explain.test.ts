@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { knownApplyErrors } from "../../../server/explain/parseErrors.ts";
+import { knownApplyErrors, parseApplyFailures } from "../../../server/explain/parseErrors.ts";
 import { rules } from "../../../server/rules/rules.ts";
+import { unitRules } from "../../../server/rules/unitRules.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
@@ -14,7 +15,7 @@ const conflict =
 
 test("every known error format is explained, also with a CI log's timestamps, colours and line endings", async () => {
   const shapes = readFileSync(path.join(data, "applyErrors.txt"), "utf8").split(/^### /m).slice(1);
-  expect(shapes).toHaveLength(79);
+  expect(shapes).toHaveLength(93);
   const explained: string[] = [];
   for (const [title, ...lines] of shapes.map((shape) => shape.split("\n"))) {
     const { code, stdout } = await cli("explain", { stdin: lines.join("\n") });
@@ -43,9 +44,16 @@ test("an error that names no object is matched by manager and path", async () =>
   expect((await cli("explain -f apps --live live/web.json", { cwd, stdin: conflict })).stdout).toMatch(/possibly at .*api\.yaml:7/);
 });
 
-test("every rule that predicts a failure has an error text that is explained", () => {
-  const explainedCodes = ["apply-conflict", "self-conflict", ...knownApplyErrors.flatMap(({ ruleCodes = [] }) => ruleCodes)];
-  expect(rules.filter(({ code, severity }) => severity === "error" && !explainedCodes.includes(code)).map(({ code }) => code)).toEqual([]);
+test("every rule that predicts a failure has a real error text that leads to it", () => {
+  const texts = readFileSync(path.join(data, "applyErrors.txt"), "utf8").split(/^### /m);
+  const errors = texts.flatMap((text) => (text.startsWith("REAL") ? parseApplyFailures(text) : [])).flatMap((failure) => failure.errors);
+  const explainedCodes = errors.flatMap(({ cause }) =>
+    "manager" in cause ? ["apply-conflict", "self-conflict"] : (cause.ruleCodes ?? []),
+  );
+  const failureRules = [...rules, ...unitRules].filter(({ code, severity }) => severity === "error" || code.startsWith("pod-"));
+  // Flux's error for an ignore rule has a pattern, but no recorded text.
+  expect(failureRules.map(({ code }) => code).filter((code) => !explainedCodes.includes(code))).toEqual(["ignored-field"]);
+  expect(knownApplyErrors.flatMap(({ ruleCodes = [] }) => ruleCodes)).toContain("ignored-field");
 });
 
 const settings = (name: string, data: string): string =>

@@ -49,8 +49,8 @@ const ofText = [
 const ofValues = ["being-deleted", "controlled-object", "null-value", "partial-key", "reinstalls-release", "stale-resource-version"];
 /** Rules about tracking labels and annotations. They need neither managedFields nor a schema. */
 const ofTracking = ["release-ownership", "shared-object"];
-/** Rules about the namespace or file of an absent object, and about an unknown kind. */
-const ofPlace = ["namespace-missing", "namespace-terminating", "undeployed-file"];
+/** Rules about the namespace or file of an absent object, and about the answer to its dry run. */
+const ofPlace = ["server-warning", "namespace-missing", "namespace-terminating", "undeployed-file"];
 /** Rules about a pod template. A workload that is absent, or is not looked up, counts as new. */
 const ofNewPods = ["pod-security", "pod-resources"];
 

@@ -1,0 +1,59 @@
+/** The further flags of `helm upgrade`, so that a pipeline can give the check what it gives Helm. The help does not list them. */
+import type { Release } from "../render/helm/release.ts";
+import { type CliFlag, type ParsedFlags, UsageError } from "./flags.ts";
+
+const switches = [
+  ...["wait-for-jobs", "atomic", "rollback-on-failure", "cleanup-on-fail", "dependency-update", "hide-notes", "hide-secret", "debug"],
+  ...["render-subchart-notes", "disable-openapi-validation", "enable-dns", "recreate-pods", "force", "force-replace"],
+  ...["no-hooks", "skip-crds", "skip-schema-validation"],
+];
+const flagsWithValue = ["timeout", "history-max", "description", "burst-limit", "qps", "repo", "set-file", "post-renderer"];
+
+export const hiddenHelmFlags: readonly CliFlag[] = [
+  ...switches.map((name) => ({ name })),
+  ...flagsWithValue.map((name) => ({ name, value: "VALUE" })),
+  ...["wait", "dry-run"].map((name) => ({ name, value: "MODE", isValueOptional: true })),
+  { name: "install", short: "i" },
+  { name: "labels", short: "l", value: "LABELS" },
+].map((flag) => ({ ...flag, description: "" }));
+
+const ownSpellings: ReadonlyMap<string, string> = new Map([
+  ["-f", "--values"],
+  ["--version", "--chart-version"],
+  ["--kube-context", "--context"],
+]);
+
+/** Beside `--helm`, these flags mean what they mean to Helm. */
+export function translateHelmSpellings(args: readonly string[]): readonly string[] {
+  if (!args.some((arg) => /^--helm(?:=|$)/.test(arg))) return args;
+  return args.flatMap((arg) => (arg === "--server-side=auto" ? [] : arg.replace(/^[^=]+/, (name) => ownSpellings.get(name) ?? name)));
+}
+
+export type ReleaseOptions = Pick<Release, "skipsCrds" | "skipsHooksOn" | "skipSchemaValidation"> & {
+  /** The values that `--set-file` sets. Those files are not read. */
+  readonly fileValuePaths: readonly (readonly string[])[];
+};
+
+export function readReleaseOptions(parsedFlags: ParsedFlags): ReleaseOptions {
+  if (parsedFlags.getString("post-renderer") !== undefined)
+    throw new UsageError("a post-renderer is not run here: pipe the output of helm template into check -f -");
+  return {
+    ...(parsedFlags.getBoolean("skip-crds") && { skipsCrds: true }),
+    ...(parsedFlags.getBoolean("no-hooks") && { skipsHooksOn: ["install", "upgrade"] }),
+    ...(parsedFlags.getBoolean("skip-schema-validation") && { skipSchemaValidation: true }),
+    fileValuePaths: parsedFlags
+      .list("set-file")
+      .flatMap((list) => list.split(","))
+      .map((entry) => (entry.split(/[=[]/, 1)[0] ?? "").split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."))),
+  };
+}
+
+/** Lists the passed flags that some Helm refuses. */
+export function listRefusableFlags(parsedFlags: ParsedFlags): readonly string[] {
+  const names = ["force", "force-replace", "force-conflicts", "server-side", "rollback-on-failure", "recreate-pods"];
+  return [
+    ...names.flatMap((name) => (parsedFlags.getBoolean(name) ? `--${name}` : [])),
+    ...(parsedFlags.getString("server-side") === "false" ? ["--server-side=false"] : []),
+    ...(/^(?:|true|false)$/.test(parsedFlags.getString("wait") ?? "") ? [] : ["--wait=STRATEGY"]),
+  ];
+}
