@@ -61,6 +61,7 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
       "same-object-twice",
     ],
   ],
+  "Related objects": ["broken-reference", "predecessor-collision"],
   Lists: ["duplicate-item", "missing-merge-key", "partial-key", "lost-item", "moved-item", "reorders-list"],
   "Apply methods": [
     "who-applies",

@@ -10,6 +10,7 @@ import {
   skippedCrds,
 } from "./deployment/helmRelease.ts";
 import { projectRefuses } from "./deployment/projectRefuses.ts";
+import { brokenReference, predecessorCollision } from "./deployment/references.ts";
 import { unmatchedIgnoreRule } from "./deployment/unmatchedIgnoreRule.ts";
 import { unusedFile } from "./deployment/unusedFile.ts";
 import { unusedValue } from "./deployment/unusedValue.ts";
@@ -27,6 +28,8 @@ export const unitRules: readonly UnitRule[] = [
   existingHook,
   dropsValues,
   skippedCrds,
+  brokenReference,
+  predecessorCollision,
   unusedFile,
   unusedValue,
   unmatchedIgnoreRule,
