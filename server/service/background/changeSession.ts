@@ -4,6 +4,8 @@
  */
 
 import path from "node:path";
+import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import type { Plan } from "../../model/plan.ts";
@@ -30,7 +32,9 @@ interface FollowedFile {
 
 export function withChanges(session: Session, getOptions: () => WorkspaceOptions, liveReads: LiveReads): Session {
   const filesByUri = new Map<string, FollowedFile>();
+  let editedText = "";
   const tracker = createChangeTracker({
+    isHalfTyped: () => !editedText.includes("{{") && splitDocuments(editedText).some(({ text }) => parseDocument(text).kind === "broken"),
     getOptions,
     liveReads,
     listOpenTexts: () => new Map([...filesByUri.values()].map(({ file, text }) => [file, text])),
@@ -117,6 +121,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       const followed = filesByUri.get(uri);
       if (followed === undefined) return;
       Object.assign(followed, { text, version });
+      editedText = text;
       tracker.invalidate("edit");
     },
     save(uri) {

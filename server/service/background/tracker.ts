@@ -23,10 +23,14 @@ export interface ChangeTracker extends ChangesQueries {
 interface TrackerOptions extends Pick<ComparisonRequest, "hasLiveObjects"> {
   getOptions(): WorkspaceOptions;
   listOpenTexts(): ComparisonRequest["openTexts"];
+  /** Whether the text that was edited last is not valid YAML. */
+  isHalfTyped(): boolean;
   readonly liveReads: LiveReads;
 }
 
-export function createChangeTracker({ getOptions, listOpenTexts, hasLiveObjects, liveReads }: TrackerOptions): ChangeTracker {
+const halfTypedPauses = 8;
+
+export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, hasLiveObjects, liveReads }: TrackerOptions): ChangeTracker {
   const { debounceMs = 300, log } = getOptions();
   const listeners: (() => void)[] = [];
   const plannersByRoot = new Map<string, ComparisonPlanner>();
@@ -99,6 +103,12 @@ export function createChangeTracker({ getOptions, listOpenTexts, hasLiveObjects,
     for (const resolve of waiting.splice(0)) resolve();
   }
 
+  /** Someone who stops in the middle of a line is more likely thinking than done, and should not be told of a syntax error at once. */
+  function runUnlessHalfTyped(): void {
+    if (isHalfTyped()) timer = setTimeout(run, halfTypedPauses * debounceMs);
+    else void run();
+  }
+
   function invalidate(cause: Parameters<ChangeTracker["invalidate"]>[0]): void {
     // Typing costs nothing in a workspace that has nothing to compare with.
     if (isDisposed || (cause === "edit" && changes.comparisons.length === 0 && running === undefined && !due.plan)) return;
@@ -108,7 +118,7 @@ export function createChangeTracker({ getOptions, listOpenTexts, hasLiveObjects,
     if (cause === "edit" ? changes.comparisons.length > 0 : cause !== "disk" && changes.comparisons.some(hasChangedFiles)) markOutdated();
     // A stream of file events must not put the plan off for ever.
     if (cause === "edit") clearTimeout(timer);
-    if (cause === "edit" || timer === undefined) timer = setTimeout(run, debounceMs);
+    if (cause === "edit" || timer === undefined) timer = setTimeout(cause === "edit" ? runUnlessHalfTyped : run, debounceMs);
   }
 
   async function whenCurrent(): Promise<Changes> {
