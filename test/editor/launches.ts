@@ -198,17 +198,35 @@ const first: Launch = {
   prepare: async ({ aside }) => ({ env: { KUBECONFIG: path.join(aside, "none") }, opens: "nothing" }),
 };
 
+/** Argo CD's Applications in a Git repository, with saved live objects that are not in use at first. */
+const changes: Launch = {
+  suite: "changes",
+  trusted: true,
+  prepare: async ({ workspace, aside }) => {
+    cpSync(path.join(repository, "test/data/causes"), workspace, { recursive: true });
+    commitAll(workspace);
+    execFileSync("git", ["remote", "add", "origin", "https://git.example.com/acme/gitops.git"], { cwd: workspace });
+    execFileSync("git", ["update-ref", "refs/remotes/origin/main", "HEAD"], { cwd: workspace });
+    return { env: { KUBECONFIG: path.join(aside, "none") } };
+  },
+};
+
+function commitAll(cwd: string): void {
+  for (const args of [
+    ["init", "--quiet", "--initial-branch=main"],
+    ["add", "."],
+    ["commit", "--quiet", "--message=First"],
+  ])
+    execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@example.test", ...args], { cwd });
+}
+
 /** The examples in a Git repository with a change, beside the language server of the YAML extension. */
 const neighbours: Launch = {
   suite: "neighbours",
   trusted: true,
   prepare: async ({ workspace, aside }) => {
     cpSync(path.join(repository, "examples"), workspace, { recursive: true });
-    const git = (...args: string[]): unknown =>
-      execFileSync("git", ["-c", "user.name=t", "-c", "user.email=t@example.test", ...args], { cwd: workspace });
-    git("init", "--quiet");
-    git("add", ".");
-    git("commit", "--quiet", "--message=First");
+    commitAll(workspace);
     const changed = path.join(workspace, "shop/storefront.yaml");
     writeFileSync(changed, readFileSync(changed, "utf8").replace("runAsNonRoot: true", "runAsNonRoot: false"));
     return { env: { KUBECONFIG: path.join(aside, "none"), EDITOR_TEST_YAML_SERVER: yamlServer() } };
@@ -260,6 +278,7 @@ export const launches: readonly Launch[] = [
   withExamples("liveObject"),
   withExamples("pictures"),
   neighbours,
+  changes,
   folders,
   restricted,
   withCluster("cluster"),

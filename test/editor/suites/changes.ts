@@ -1,0 +1,67 @@
+/** The user's Git changes: first without a cluster and without an open file, then with saved live objects. */
+import assert from "node:assert/strict";
+import * as vscode from "vscode";
+import { open, pictures, placeOf, settle, squiggles, statusItem, workspaceFile } from "./editor.ts";
+import { click, shows, statusBar, textsOf } from "./page.ts";
+import { eventually, suite } from "./suite.ts";
+
+const treeRow = ".sidebar .monaco-list-row";
+const lens = ".codelens-decoration";
+const { executeCommand } = vscode.commands;
+
+async function replace(document: vscode.TextDocument, from: string, to: string): Promise<void> {
+  const [edit, start] = [new vscode.WorkspaceEdit(), document.offsetAt(placeOf(document, from))];
+  edit.replace(document.uri, new vscode.Range(document.positionAt(start), document.positionAt(start + from.length)), to);
+  assert.ok(await vscode.workspace.applyEdit(edit));
+}
+
+async function rename(from: string, to: string): Promise<void> {
+  const edit = new vscode.WorkspaceEdit();
+  edit.renameFile(workspaceFile(from), workspaceFile(to));
+  assert.ok(await vscode.workspace.applyEdit(edit));
+}
+
+export const run: () => Promise<void> = suite({
+  "renaming a listed file with no file open fails the sync, and the status bar leads to the view": async () => {
+    await rename("wiki/claim.yaml", "wiki/pvc.yaml");
+    await eventually("the failure", async () => assert.equal(await statusBar(), "wiki: apply will fail"));
+    await click(statusItem, "will fail");
+    await shows(treeRow, "claim.yaml is not there");
+    await shows(".activitybar .badge-content", "1");
+    await pictures("changes-rename");
+    await rename("wiki/pvc.yaml", "wiki/claim.yaml");
+    await shows(treeRow, "No changes");
+  },
+
+  "without a cluster, an unsaved namespace shows its data loss at that line, in the lens, the status bar and the view": async () => {
+    const document = await open("apps/wiki.yaml");
+    await replace(document, "namespace: wiki", "namespace: docs");
+    await eventually("the status", async () => assert.equal(await statusBar(), "data loss: claim wiki/wiki-data · origin/main"));
+    await eventually("the squiggle", () => assert.match(squiggles(document).join(), /^16: /));
+    await settle(document);
+    assert.deepEqual(
+      (await textsOf(lens)).map((text) => text.replaceAll("\u00a0", " ").trim()),
+      ["⚠ Data loss: claim wiki/wiki-data · Preview"],
+    );
+    await shows(".sidebar .pane-header", "since origin/main · no cluster");
+    await shows(treeRow, "Connect to Cluster");
+    await pictures("changes");
+    await click(treeRow, "PersistentVolumeClaim wiki/wiki-data");
+    await shows(".monaco-diff-editor", "would delete it");
+    await pictures("changes-preview");
+    await executeCommand("workbench.action.closeActiveEditor");
+    await replace(await open("apps/wiki.yaml"), "namespace: docs", "namespace: wiki");
+    await shows(treeRow, "No changes");
+    await document.save();
+  },
+
+  "with live objects, deleting a file loses its claim": async () => {
+    await vscode.workspace.getConfiguration().update("fieldOwnership.live.files", ["live.json"], vscode.ConfigurationTarget.Workspace);
+    const edit = new vscode.WorkspaceEdit();
+    edit.deleteFile(workspaceFile("files/claim.yaml"));
+    assert.ok(await vscode.workspace.applyEdit(edit));
+    await eventually("the status", async () => assert.equal(await statusBar(), "data loss: claim files/uploads · live.json"));
+    await shows(treeRow, "PersistentVolumeClaim files/uploads");
+    await pictures("changes-delete");
+  },
+});
