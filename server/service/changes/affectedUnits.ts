@@ -5,7 +5,7 @@
 import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
-import { createDeclaredUnit } from "../../catalog/units.ts";
+import { createDeclaredUnit, getUnitEntryFile } from "../../catalog/units.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { getSettingsObjectKeys } from "../../deployers/registry.ts";
@@ -172,7 +172,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   // A build can change an object that no changed file holds. The units that refer to it are then visited in another round.
   do {
     // Parents go first, so that their children are compared as built.
-    const reachedRoots = roots.filter(needsComparison);
+    const reachedRoots = roots.filter((root) => needsComparison(root) && !isAbandoned(sides, root));
     await traverseUnits(
       reachedRoots.filter(({ isAsBuilt }) => isAsBuilt),
       indexLevel,
@@ -222,6 +222,12 @@ function createKubectlUnitMatcher({ head, base, revision }: Sides): (unit: Apply
 function findFormerOfLiveUnit({ selections }: UnitTree, { declaration, tool, name }: ApplyUnit): ApplyUnit | undefined {
   if (declaration?.isLive !== true) return undefined;
   return [...selections.values()].find(({ unit }) => unit.tool === tool && unit.name === name)?.unit;
+}
+
+/** A kustomization that has lost its deployer looks like a new one for kubectl, but nothing applies it. */
+function isAbandoned({ base, revision }: Sides, { unit, former }: UnitPair): boolean {
+  if (former !== undefined || unit.tool !== "kubectl" || unit.source.kind !== "kustomization" || unit.deployer !== undefined) return false;
+  return base.catalog.findUnitsUsing(toMountPath(revision, getUnitEntryFile(unit))).some(({ deployer }) => deployer !== undefined);
 }
 
 /** Such a unit need not be new if the base lacks it: the change may only have removed what used its files. */
