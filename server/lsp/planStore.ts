@@ -165,10 +165,7 @@ export function createPlanStore(session: Session, { documents, subscribeToLiveCh
       const isCurrent = ({ texts }: Plan): boolean =>
         openDocuments.every(([file, document]) => !texts.files.includes(file) || texts.isCurrent(file, document.getText()));
       const results = mergeWorkspaceAndOpenFilePlans([...check.plansByUnit.values()], plans, isCurrent);
-      return withChangePlans(
-        results,
-        session.changes?.get().comparisons.flatMap(({ isSimulated, plans }) => (isSimulated ? [] : plans)) ?? [],
-      );
+      return session.changes === undefined ? results : withChangePlans(results, listChangePlans(session.changes.get()));
     },
     async planTarget(target, chooseOptions) {
       const plansWithoutDetails = await planOpenFile(target, {});

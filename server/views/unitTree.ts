@@ -1,4 +1,5 @@
 /** The upper levels of the Field Ownership view: units, and their objects with what the apply does to each. */
+import { memoize } from "../../shared/ownership/memoize.ts";
 import { formatCount, formatObjectKey, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
 import type { Gap, Plan, PlannedObject } from "../model/plan.ts";
@@ -51,9 +52,14 @@ function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: stri
     outcome: action,
     source,
     target: { uri: openUri ?? source.uri, unit: plan.unit.id, object: id },
-    isLive: live === undefined || live.state === "live",
+    isLive: !isSimulated(plan) && (live === undefined || live.state === "live"),
   };
 }
+
+/** Whether the plan compares with what a revision deploys, whose field managers are not the real ones. */
+const isSimulated = memoize(({ objects }: Plan): boolean =>
+  objects.some(({ live }) => live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated),
+);
 
 function buildUnitFailureNodes(plan: Plan): readonly OwnershipTreeNode[] {
   return plan.findings.filter(isUnitFailure).map((finding) => ({

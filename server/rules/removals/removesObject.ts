@@ -16,8 +16,8 @@ import type { Rule } from "../rule.ts";
  * A Flux `Kustomization` or `HelmRelease`, or an Argo CD `Application` or `ApplicationSet`, may take along all that it deployed. The plan lists
  * those objects too, and each that holds data gets a finding of its own.
  *
- * The finding appears at the chart value that turns the object off, or at the name of the object that takes its place. Otherwise it appears
- * at the chart's version, name or dependency, at the kustomization's `resources` or at the folder's first object, and in the file from which you have just removed it.
+ * The finding appears at the changed line that causes the deletion, or for a deleted file at what listed or applies it. If no single change
+ * explains it, it appears at the chart's version, the kustomization's `resources` or the folder's first object.
  *
  * If one commit changes both the files and the spec of a `Kustomization`, `HelmRelease` or `Application`, its controller can deploy the new
  * files with the old spec. What that would delete with its data is reported as "may", at that object.

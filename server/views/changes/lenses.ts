@@ -88,8 +88,12 @@ export function listChangeLenses(
     if (declaration !== undefined && declaredAt.file === file && summarize([plan]).outcome !== "unchanged")
       add(declaredAt, plan, describeUnit(plan));
   }
-  for (const entry of entries)
-    if (entry.planned.action !== "unchanged") add(entry.planned, entry.plan, describeObject(entry), entry.planned);
+  const deletingPlans = plans.filter((plan) => summarize([plan]).outcome === "delete");
+  for (const { plan, planned } of entries) {
+    // "Would create it" is half of the story for a renamed or generated object.
+    if (planned.action === "create" && deletingPlans.includes(plan)) add(planned, plan, describeUnit(plan));
+    else if (planned.action !== "unchanged") add(planned, plan, describeObject({ plan, planned }), planned);
+  }
   const [[entry], [urgentPlan]] = [entries, sortedPlans];
   if (lensesByDocument.size === 0 && entry !== undefined) add(entry.planned, entry.plan, describeObject(entry), entry.planned);
   if (lensesByDocument.size === 0 && urgentPlan !== undefined)

@@ -137,15 +137,16 @@ function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {
 function buildObjectNode(plan: Plan, planned: PlannedObject): OwnershipTreeNode {
   const { object, action, fate, notChecked } = planned;
   const { namespace } = getStoredKey(planned);
-  const label = toSanitizedLine(`${object.kind} ${[namespace, object.name].filter(Boolean).join("/")}`);
+  // The name comes first, since a long kind would push it out of the view.
+  const label = toSanitizedLine([namespace, object.name].filter(Boolean).join("/"));
   const when = isDeferred(planned) ? "later" : fate?.when === "maybe" ? "maybe" : "";
   const id = getViewObjectId(object);
   return {
     id,
     kind: "object",
     label,
-    description: toSanitizedLine(notChecked?.reason ?? when),
-    tooltip: toSanitizedLine(`${label}: ${[actionLabels[action], notChecked?.reason ?? when].filter(Boolean).join(", ")}`),
+    description: toSanitizedLine([object.kind, notChecked?.reason ?? when].filter(Boolean).join(" · ")),
+    tooltip: toSanitizedLine(`${object.kind} ${label}: ${[actionLabels[action], notChecked?.reason ?? when].filter(Boolean).join(", ")}`),
     outcome: action,
     source: toFileLocation(plan, planned),
     target: { uri: toUri(plan.unit.declaredAt.file), unit: plan.unit.id, object: id },

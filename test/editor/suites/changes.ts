@@ -23,6 +23,7 @@ async function rename(from: string, to: string): Promise<void> {
 
 export const run: () => Promise<void> = suite({
   "renaming a listed file with no file open fails the sync, and the status bar leads to the view": async () => {
+    await vscode.workspace.getConfiguration().update("workbench.activityBar.location", "default", vscode.ConfigurationTarget.Global);
     await rename("wiki/claim.yaml", "wiki/pvc.yaml");
     await eventually("the failure", async () => assert.equal(await statusBar(), "wiki: apply will fail"));
     await click(statusItem, "will fail");
@@ -46,7 +47,7 @@ export const run: () => Promise<void> = suite({
     await shows(".sidebar .pane-header", "since origin/main · no cluster");
     await shows(treeRow, "Connect to Cluster");
     await pictures("changes");
-    await click(treeRow, "PersistentVolumeClaim wiki/wiki-data");
+    await click(treeRow, "wiki/wiki-dataPersistentVolumeClaim");
     await shows(".monaco-diff-editor", "would delete it");
     await pictures("changes-preview");
     await executeCommand("workbench.action.closeActiveEditor");
@@ -61,7 +62,7 @@ export const run: () => Promise<void> = suite({
     edit.deleteFile(workspaceFile("files/claim.yaml"));
     assert.ok(await vscode.workspace.applyEdit(edit));
     await eventually("the status", async () => assert.equal(await statusBar(), "data loss: claim files/uploads · live.json"));
-    await shows(treeRow, "PersistentVolumeClaim files/uploads");
+    await shows(treeRow, "files/uploadsPersistentVolumeClaim");
     await pictures("changes-delete");
   },
 });

@@ -75,11 +75,17 @@ describe.each([
   test("an update is listed by unit, and previewed", async () => {
     const { type, viewWith, getLenses, editor, uriOf } = await start(options);
     await type("wiki/deployment.yaml", "wiki:5", "wiki:6");
-    expect(await viewWith("to update")).toContain("1 to update\nwiki (Argo CD · 1 to update)\n  update Deployment wiki/wiki");
+    expect(await viewWith("to update")).toContain("1 to update\nwiki (Argo CD · 1 to update)\n  update wiki/wiki (Deployment)");
     expect(await getLenses("wiki/deployment.yaml")).toEqual(["1: Apply of wiki would change 1 field and restart pods"]);
     const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest.method, { uri: uriOf("wiki/deployment.yaml") });
     expect(diffs).toMatchObject([{ before: expect.stringContaining("wiki:5"), after: expect.stringContaining("wiki:6") }]);
   });
+});
+
+test("a folder that loses its Application is not taken for a new one", async () => {
+  const { remove, viewWith } = await start();
+  await remove("apps/wiki.yaml");
+  expect(await viewWith("Data loss: claim wiki/wiki-data")).toMatch(/^.*\n3 to delete\n/);
 });
 
 test("without a cluster, the view and the status say what was not seen", async () => {
@@ -152,7 +158,7 @@ test("a Secret's value is in no answer", async () => {
   const secret = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: login\nstringData:\n  password: planted-old\n";
   const { type, viewWith, getLenses, getStatus, getTree, editor, uriOf } = await start({}, { ...applications, "files/login.yaml": secret });
   await type("files/login.yaml", "planted-old", "planted-new");
-  await viewWith("update Secret files/login");
+  await viewWith("update files/login (Secret)");
   const preview = await editor.connection.sendRequest(previewApplyRequest.method, { uri: uriOf("files/login.yaml") });
   const answers = [preview, await getTree(), await getLenses("files/login.yaml"), await getStatus("files/login.yaml")];
   expect(JSON.stringify(answers)).toContain("password");
