@@ -88,6 +88,21 @@ test("a folder that loses its Application is not taken for a new one", async () 
   expect(await viewWith("Data loss: claim wiki/wiki-data")).toMatch(/^.*\n3 to delete\n/);
 });
 
+test("a finding that only the commit has offers its fix", async () => {
+  const { type, viewWith, editor, uriOf } = await start();
+  await type("wiki/claim.yaml", "wiki-data", "wiki-data2");
+  await viewWith("Data loss");
+  const diagnostics = await editor.diagnostics(uriOf("wiki/claim.yaml"));
+  const fixes = await editor.fixes(
+    uriOf("wiki/claim.yaml"),
+    { start: { line: 3, character: 3 }, end: { line: 3, character: 3 } },
+    diagnostics,
+  );
+  expect(fixes.find(({ title }) => title.startsWith("Change the reference to"))?.edit?.documentChanges).toMatchObject([
+    { textDocument: { uri: uriOf("wiki/deployment.yaml") }, edits: [{ newText: "wiki-data2" }] },
+  ]);
+});
+
 test("without a cluster, the view and the status say what was not seen", async () => {
   const { type, viewWith, getStatus } = await start();
   await type("wiki/deployment.yaml", "wiki:5", "wiki:6");
