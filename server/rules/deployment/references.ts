@@ -5,12 +5,8 @@ import type { UnitRule } from "../rule.ts";
 /**
  * The change adds a reference that has no target, or removes a target that is still needed. The apply succeeds, and the object does not work.
  *
- * | This | needs |
- * |---|---|
- * | A workload | its ServiceAccount, ConfigMaps, Secrets, their keys, and its claims |
- * | An Ingress or route | its Service and port |
- * | An autoscaler | its target |
- * | A Flux `Kustomization` or `HelmRelease` | its source and `dependsOn` |
+ * A workload needs its ServiceAccount, ConfigMaps, Secrets, their keys and its claims. An Ingress or route needs its Service and port, an
+ * autoscaler its target, and a Flux `Kustomization` or `HelmRelease` its source and what it depends on.
  *
  * A hook or an Argo CD wave cannot use what comes later. For a hook that is an error, since the tool waits for it in vain.
  *
