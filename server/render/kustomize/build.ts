@@ -114,5 +114,3 @@ function listNamespaceSettings(layers: readonly KustomizeLayer[]): readonly Name
     return [{ namespaceField, appliesTo: (file: string) => layer.isComponent || files.has(file) }];
   });
 }
-
-export { listKustomizeLayers };

@@ -14,12 +14,12 @@ import { RenderError, type RenderedObject, type Rendering, type RenderProblem } 
 import { addRenderOmissions, throwRenderError, toRenderProblem, withoutCertainty } from "../refusals.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
-import { createKustomizeBuild, listKustomizeLayers } from "./build.ts";
+import { createKustomizeBuild } from "./build.ts";
 import { createBuildQueue } from "./buildQueue.ts";
 import { markGeneratedReferences } from "./generators.ts";
 import { createChartInflater } from "./helmCharts.ts";
 import { renderWithoutKustomize } from "./inProcess.ts";
-import type { KustomizeLayer, KustomizeReadOptions } from "./layerModel.ts";
+import { type KustomizeLayer, type KustomizeReadOptions, listKustomizeLayers } from "./layerModel.ts";
 import { type ExternalInputs, readKustomizationTree } from "./layers.ts";
 import { extractTreeWithoutRemotes, type TreeWithoutRemotes } from "./localPart.ts";
 import { createRemoteResourceResolver } from "./remoteEntries.ts";
