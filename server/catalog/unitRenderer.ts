@@ -180,15 +180,15 @@ export function createUnitRenderer(
     const isDeclaringObject = (builtObject: RenderedDeployerObject): boolean => builtObject.file === file && builtObject.key === key;
 
     async function renderFromDeployerObject(writtenObject: LocatedValue | undefined): Promise<RenderOutcome> {
-      const stored = unit.deployer?.stored;
+      const commit = unit.deployer?.commit;
       // The stored spec of a generated object is not that of the generator, which declares it.
       const isGenerated = writtenDeclaration.deployer?.generatedBy !== undefined;
-      const object = isGenerated ? writtenObject : withSpec(writtenObject, stored?.own);
+      const object = isGenerated ? writtenObject : withSpec(writtenObject, commit?.spec);
       const declarations =
         object &&
         (await getOrCompute(runCache.declared, object, () => files.index.readDeclarations({ value: object.value, key, range }, file)));
       const declared = declarations?.find(({ variant }) => variant === writtenDeclaration.variant);
-      const declaration = declared && isGenerated ? withGeneratedSpec(declared, stored?.own) : declared;
+      const declaration = declared && isGenerated ? withGeneratedSpec(declared, commit?.spec) : declared;
       const discovery = declaration && unitDiscoveries.find((candidate) => candidate.canRender(declaration));
       // An overlay deletes the object, so it applies nothing.
       if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), mayBeIncomplete: true } };
@@ -200,7 +200,7 @@ export function createUnitRenderer(
         ...writtenDeclaration,
         ...declaration,
         ...(declaration.deployer && {
-          deployer: { ...declaration.deployer, ...(stored && { stored }), ...(ignoreLines.length > 0 && { ignoreLines }) },
+          deployer: { ...declaration.deployer, ...(commit && { commit }), ...(ignoreLines.length > 0 && { ignoreLines }) },
         }),
       });
       throwIfUnavailable(builtUnit);

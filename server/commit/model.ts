@@ -2,8 +2,8 @@
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { UnitHistory } from "../deployers/deployer.ts";
-import type { StoredSpecs } from "../files/gitOps.ts";
-import type { EarlierResults, Plan, PredictedUnit, RuleSettings } from "../model/plan.ts";
+import type { CommitView } from "../files/gitOps.ts";
+import type { Plan, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import type { Prerequisite } from "./prerequisites.ts";
 import type { StoredControllers } from "./storedControllers.ts";
 
@@ -12,16 +12,6 @@ export interface CommitUnit {
   readonly prediction: PredictedUnit;
   readonly prerequisites: readonly Prerequisite[];
   predictAgain(view: CommitView): Promise<PredictedUnit>;
-}
-
-/** What the rest of the commit has done when a unit starts, as far as that changes its prediction. */
-export interface CommitView {
-  readonly earlierResults?: EarlierResults | undefined;
-  readonly stored?: StoredSpecs | undefined;
-  /** See `DeployerObject.changesFolder`. */
-  readonly changesFolder?: boolean;
-  /** Set if the prediction only answers a question, and is not the unit's plan. Nothing is sent as a dry run for it. */
-  readonly isProbe?: true;
 }
 
 export interface CommitContext extends Pick<StoredControllers, "findStoredSpecs"> {

@@ -6,8 +6,9 @@ import { findTemplateKeys, isPodPolicy, type PodPolicyChange, toPodPolicyChange 
 import { enforceLabel } from "../../shared/ownership/admission/podSecurity.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
+import type { CommitView } from "../files/gitOps.ts";
 import { formatKindAndName } from "../files/indexedFile.ts";
-import type { EarlierResults, Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
+import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { runUnit } from "../plan/runUnit.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
 import { namespaceMissing } from "../rules/validity/namespaces.ts";
@@ -106,7 +107,7 @@ function createNeedTest({ crd, name, podPolicy }: Prerequisite): Need["isNeededB
 }
 
 /** What the unit must be planned with again; undefined if that would change nothing. */
-export function collectEarlierResults(plan: Plan, needs: readonly Need[]): EarlierResults | undefined {
+export function collectEarlierResults(plan: Plan, needs: readonly Need[]): CommitView | undefined {
   const earlier = needs.filter(({ timing }) => timing !== "after");
   const crds = earlier.flatMap(({ crd, isNew, provider }) => (crd === undefined ? [] : { crd, isNew, isOwn: provider === plan }));
   const namespaces = earlier.flatMap(({ crd, name, podPolicy }) => (crd === undefined && podPolicy === undefined ? name : []));

@@ -2,12 +2,13 @@
 
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { compareWithLastSync, isApplication } from "../deployers/registry.ts";
+import type { CommitView } from "../files/gitOps.ts";
 import type { Plan, PredictedUnit } from "../model/plan.ts";
 import { runUnit } from "../plan/runUnit.ts";
 import { findBlockedUnits, findMissingDependencies } from "./blockedUnits.ts";
 import { reportDeletedPrerequisites } from "./deletedPrerequisites.ts";
 import { withoutAnsweredGaps } from "./generatorGaps.ts";
-import type { CommitContext, CommitUnit, CommitView, PredictWithLiveSpec } from "./model.ts";
+import type { CommitContext, CommitUnit, PredictWithLiveSpec } from "./model.ts";
 import { listAdoptedObjects, resolveMovedObjects } from "./movedObjects.ts";
 import { addLossesOfOldSpec } from "./oldSpecs.ts";
 import { markUnpackagedEdits } from "./packagedCharts.ts";
@@ -33,8 +34,8 @@ export async function runCommit(
   }
   const unitsById = new Map(units.map((unit) => [unit.prediction.unit.id, unit]));
   const predictWithLiveSpec: PredictWithLiveSpec = async (unit, options) => {
-    const own = await context.fetchLiveSpec(unit);
-    return own === undefined ? undefined : unitsById.get(unit.unit.id)?.predictAgain({ ...options, stored: { own, project: undefined } });
+    const spec = await context.fetchLiveSpec(unit);
+    return spec === undefined ? undefined : unitsById.get(unit.unit.id)?.predictAgain({ ...options, spec });
   };
 
   // Each unit sees the CRDs, Namespaces and specs that the others leave.
@@ -89,16 +90,17 @@ function createCommitPredictor(
     const run = ownRuns[index] ?? prediction;
     const { deployer: controller, declaredAt } = run.unit;
     const needs = listNeeds(run, provided, order);
-    const { gap, ...kept } =
+    const { gap, ...lastSync } =
       controller && isApplication(controller.value) ? await compareWithLastSync(controller, await getHistory(run)) : {};
     const adoptedObjects = listAdoptedObjects(run, ownRuns, order);
-    const facts = { ...findStoredSpecs(run), ...kept, ...(adoptedObjects.length > 0 && { adoptedObjects }) };
     const view: CommitView = {
-      earlierResults: collectEarlierResults(run, needs),
-      changesFolder: isPointedAtOtherFolder(run, order),
-      stored: Object.keys(facts).length === 0 ? undefined : { own: undefined, project: undefined, ...facts },
+      ...collectEarlierResults(run, needs),
+      ...(isPointedAtOtherFolder(run, order) && { changesFolder: true }),
+      ...findStoredSpecs(run),
+      ...lastSync,
+      ...(adoptedObjects.length > 0 && { adoptedObjects }),
     };
-    const current = Object.values(view).some(Boolean) ? await predictAgain(view) : prediction;
+    const current = Object.keys(view).length > 0 ? await predictAgain(view) : prediction;
     const { decision: _, ...undecided } = current;
     const checked = gap === undefined ? current : { ...undecided, gaps: [...current.gaps, { ...gap, ...declaredAt }] };
     return reportLatePrerequisites(checked, needs, getSettings);

@@ -6,7 +6,7 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../common/maps.ts";
 import { getSettingsObjectKeys } from "../deployers/registry.ts";
-import type { StoredSpecs } from "../files/gitOps.ts";
+import type { CommitView } from "../files/gitOps.ts";
 import type { Plan } from "../model/plan.ts";
 import { projectRefuses } from "../rules/deployment/projectRefuses.ts";
 
@@ -14,7 +14,7 @@ export interface StoredControllers {
   /** Remembers the controller objects and projects that a plan applies. */
   record(plan: Plan): void;
   /** Undefined if planning the unit with them would change nothing. */
-  findStoredSpecs(plan: Plan): StoredSpecs | undefined;
+  findStoredSpecs(plan: Plan): CommitView | undefined;
 }
 
 interface StoredObject {
@@ -52,7 +52,7 @@ export function createStoredControllers(): StoredControllers {
       const project = projectKey && findOnly(`${projectKey.kind} ${projectKey.name}`, () => true);
       const own = ownSpec !== undefined && !isSameSpec(ownSpec, valueAt(deployer.value, "spec") ?? null) ? ownSpec : undefined;
       const needsProject = project !== undefined && (project.isChanged || findings.some(({ code }) => code === projectRefuses.code));
-      return own !== undefined || needsProject ? { own, project: project?.spec } : undefined;
+      return own !== undefined || needsProject ? { spec: own, projectSpec: project?.spec } : undefined;
     },
   };
 }

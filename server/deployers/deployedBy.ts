@@ -110,7 +110,7 @@ export function getControllerKey({ value, name, namespace }: DeployerObject): Ob
 export function readLiveController(liveObjects: LiveObjectLookup, target: ClusterTarget, controller: DeployerObject): Value | undefined {
   const key = getControllerKey(controller);
   const liveController = key && getUpToDateLiveObject(liveObjects.answer(target, key));
-  if (liveController === undefined || controller.changesFolder) return liveController;
+  if (liveController === undefined || controller.commit?.changesFolder) return liveController;
   return joinSourcePaths(liveController) === joinSourcePaths(controller.value) || isMoved(controller, liveController)
     ? liveController
     : undefined;

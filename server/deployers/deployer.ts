@@ -6,7 +6,7 @@ import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../shared/ow
 import type { ComparisonPolicy } from "../../shared/ownership/comparison/model.ts";
 import type { ApplyMethod, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { DeployerObject, StoredSpecs } from "../files/gitOps.ts";
+import type { CommitView, DeployerObject } from "../files/gitOps.ts";
 import type { ChartIdentity } from "../render/chartIdentity.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { NotCheckedReason } from "./applyUnit.ts";
@@ -85,7 +85,7 @@ export interface UnitHistory {
   lacksRef(name: string): Promise<boolean>;
 }
 
-export interface LastSyncFacts extends Partial<Pick<StoredSpecs, "own" | "unwatchedEdits">> {
+export interface LastSyncFacts extends Pick<CommitView, "spec" | "unwatchedEdits"> {
   /** Why the working tree may not be what is deployed. */
   readonly gap?: NotCheckedReason;
 }
@@ -196,7 +196,7 @@ export interface CascadingDeletion {
   deletesObject(liveObject: Value): boolean | undefined;
 }
 
-export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value" | "writtenProjects" | "stored" | "ignoreLines">;
+export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value" | "writtenProjects" | "commit" | "ignoreLines">;
 
 /** What is known of the deployer's configuration for a unit. It is empty where the tool is only inferred from managedFields. */
 export interface DeployerConfig {

@@ -12,23 +12,35 @@ export interface DeployerObject {
   readonly value: Value;
   /** All objects with this name in the workspace, including this one. There may be one per cluster. */
   readonly sameName: ReadonlySet<Value>;
-  /** Set if the commit points the live object at this folder, so that another path there does not mean another cluster. */
-  readonly changesFolder?: true;
   /** Set if several overlays or releases build the object, each perhaps for another cluster. */
   readonly isBuiltRepeatedly?: true;
-  readonly stored?: StoredSpecs;
+  /** Set while the unit is predicted as part of a commit. */
+  readonly commit?: CommitView;
   /** "FILE:LINE" of each entry of its ignore list. Known once its unit is rendered. */
   readonly ignoreLines?: readonly string[];
   /** The repository's definitions of the project that the object belongs to; absent if it has none. */
   readonly writtenProjects?: readonly Value[];
 }
 
-/** What the cluster will hold after the commit, where that cannot be told from the object as it is written. */
-export interface StoredSpecs {
-  /** The object's own `spec`. */
-  readonly own: Value | undefined;
+/** What the rest of a commit has done when a unit starts, as far as that changes its prediction. An empty view changes nothing. */
+export interface CommitView {
+  /** The `spec` that the cluster holds for the unit's object, if that is not the written one. */
+  readonly spec?: Value | undefined;
   /** The `spec` of its project. */
-  readonly project: Value | undefined;
+  readonly projectSpec?: Value | undefined;
+  /** Set if the commit points the live object at this folder, so that another path there does not mean another cluster. */
+  readonly changesFolder?: true;
+  /** The CRDs that are created or changed first. They take the place of the cluster's schemas. `isOwn`: the unit applies it itself. */
+  readonly crds?: readonly { readonly crd: Value; readonly isNew: boolean; readonly isOwn: boolean }[];
+  /** The Namespaces that are created first. */
+  readonly namespaces?: readonly string[];
+  /** See `PodPolicyChange`. */
+  readonly podPolicies?: readonly {
+    readonly kind: string;
+    readonly name: string;
+    readonly namespace: string | undefined;
+    readonly value: Value | undefined;
+  }[];
   /** The objects that the unit no longer has and does not delete, and that another unit of the commit takes over. */
   readonly adoptedObjects?: readonly {
     readonly apiVersion: string;
@@ -38,6 +50,8 @@ export interface StoredSpecs {
   }[];
   /** Set if the commit changes none of the paths that the object watches. Lists the unit's inputs that it changes all the same. */
   readonly unwatchedEdits?: readonly string[];
+  /** Set if the prediction only answers a question, and is not the unit's plan. Nothing is sent as a dry run for it. */
+  readonly isProbe?: true;
 }
 
 export interface GitOpsObject extends DeployerObject {

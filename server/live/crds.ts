@@ -8,14 +8,14 @@ import { type CustomKind, readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
+import type { CommitView } from "../files/gitOps.ts";
 import { expandableClassKind } from "../files/providedNames.ts";
-import type { EarlierResults } from "../model/plan.ts";
 
 export interface CrdLookup {
   /** Returns the kind from a workspace CRD; undefined if there is none or the scan is pending. */
   findCustomKind(apiVersion: string, kind: string): CustomKind | undefined;
   /** Returns the kind from a CRD that the same commit applies first. `isNew`: the cluster does not have that CRD yet. */
-  findKindAppliedEarlier(apiVersion: string, kind: string): (CustomKind & Omit<EarlierResults["crds"][number], "crd">) | undefined;
+  findKindAppliedEarlier(apiVersion: string, kind: string): (CustomKind & Omit<NonNullable<CommitView["crds"]>[number], "crd">) | undefined;
   /** Whether the workspace has a CRD for a kind; undefined until scanned. */
   hasCrdForKind(apiVersion: string, kind: string): boolean | undefined;
   /** Whether the workspace declares this Namespace; undefined until scanned. */
@@ -43,11 +43,9 @@ export function createCrdLookup(
   graph: IncrementalGraph,
   files: WorkspaceFiles,
   onGitOpsChange: () => void,
-  earlierResults?: EarlierResults,
+  commit?: CommitView,
 ): CrdLookup {
-  const earlierKinds = (earlierResults?.crds ?? []).flatMap(({ crd, ...origin }) =>
-    readCrdKinds(crd).map((kind) => ({ ...kind, ...origin })),
-  );
+  const earlierKinds = (commit?.crds ?? []).flatMap(({ crd, ...origin }) => readCrdKinds(crd).map((kind) => ({ ...kind, ...origin })));
   /** Lookup results by apiVersion and kind, including misses. */
   const resultsByKindId = graph.createInputTable<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);
   const lookupsByKindId = new Map<string, Promise<void>>();
@@ -100,7 +98,7 @@ export function createCrdLookup(
       return result && result.kind !== undefined;
     },
     hasNamespace(name) {
-      if (earlierResults?.namespaces.includes(name)) return true;
+      if (commit?.namespaces?.includes(name)) return true;
       namespacesDependency.trackRead();
       return isScanned.get() ? files.hasNamespace(name) : undefined;
     },

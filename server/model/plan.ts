@@ -9,7 +9,6 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import type { LineIndex, Position } from "../../shared/manifest/lineIndex.ts";
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { PlannedDryRun } from "../../shared/messages.ts";
-import type { PodPolicyChange } from "../../shared/ownership/admission/model.ts";
 import type { PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { FinalApplyOutcome } from "../../shared/ownership/outcome.ts";
@@ -30,6 +29,7 @@ import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/a
 import type { UnitDecision } from "../deployers/deployer.ts";
 import type { Placement } from "../deployers/destination.ts";
 import type { ComparisonFacts, Fate } from "../deployers/unitRun.ts";
+import type { CommitView } from "../files/gitOps.ts";
 import type { Revision } from "../files/revision.ts";
 import type { FixDrawback } from "../fixes/fix.ts";
 import type { DisablingChartValue } from "../render/helm/disablingValue.ts";
@@ -316,15 +316,6 @@ export interface FileRewrite {
   readonly resolved: readonly Finding[];
 }
 
-/** What the same commit applies before a unit. */
-export interface EarlierResults {
-  /** The CRDs that are created or changed. They take the place of the cluster's schemas. `isOwn`: the unit applies it itself. */
-  readonly crds: readonly { readonly crd: Value; readonly isNew: boolean; readonly isOwn: boolean }[];
-  readonly namespaces: readonly string[];
-  /** What other units change about the policies for this unit's pods. */
-  readonly podPolicies: readonly PodPolicyChange[];
-}
-
 /** Enables the optional parts of a plan, which cost time or memory and which only some callers need. */
 export interface PlanOptions {
   /** False leaves the findings of objects out, for callers that only summarize the plan. */
@@ -335,7 +326,7 @@ export interface PlanOptions {
   readonly rewrite?: RewriteKind;
   /** Relates the objects to each other. With `unaffected`, the change does not touch the unit, whatever its predicted actions. */
   readonly links?: "affected" | "unaffected";
-  readonly earlierResults?: EarlierResults;
+  readonly commit?: CommitView;
   /** Compares the unit with the cluster whatever its deployer object says, because other units prove the cluster or the user named it. */
   readonly runsHere?: boolean;
   /** Renders charts again to find the edit that leaves a field to its owner, and names it in the advice. */

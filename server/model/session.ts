@@ -68,7 +68,7 @@ export interface SessionOptions {
    * `found`: they were discovered in a tree that may hold alternative versions of an object.
    */
   readonly applySetMode?: "applied" | "found";
-  readonly earlierResults?: PlanOptions["earlierResults"];
+  readonly commit?: PlanOptions["commit"];
   /** The policies for pods that the unit renders, of which the open files may hold only a part. */
   readonly podPolicies?: readonly PodPolicyChange[];
   /** See `PlanOptions.runsHere`. */

@@ -72,11 +72,11 @@ export function openUnitTree(
     render: (unit, context) => catalog.render(unit, { ...context, open: inputTexts }),
     readLastRelease: chartTargets.readLastRelease,
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
-    openSession(rendered, { states, snapshots, detailsFor, earlierResults, runsHere } = {}, wrapCluster) {
+    openSession(rendered, { states, snapshots, detailsFor, commit, runsHere } = {}, wrapCluster) {
       const { cluster: loadCluster } = options;
       return createSession({
         ...options,
-        earlierResults,
+        commit,
         podPolicies: (rendered?.rendering.objects ?? []).flatMap(({ value }) => {
           const key = readObjectKey(value);
           return isPodPolicy(key) ? toPodPolicyChange(key, rendered?.release?.namespace, value) : [];

@@ -2,12 +2,13 @@ import { setMaxListeners } from "node:events";
 import path from "node:path";
 import type { Cluster } from "../cluster/ports.ts";
 import { hasOpenReferences, reportBrokenReferences, toLinkedRun } from "../commit/brokenReferences.ts";
-import type { CommitUnit, CommitView } from "../commit/model.ts";
+import type { CommitUnit } from "../commit/model.ts";
 import { runCommit } from "../commit/runCommit.ts";
 import { createStoredControllers } from "../commit/storedControllers.ts";
 import { getUnitOrdering } from "../commit/unitOrder.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { CommitView } from "../files/gitOps.ts";
 import type { BaseOfChange, OwnershipService, Plan, PlanOptions, PredictedUnit } from "../model/plan.ts";
 import type { PlanningSession } from "../model/session.ts";
 import { isForOtherCluster } from "../plan/otherCluster.ts";
@@ -73,12 +74,10 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined));
 
   /** Renders and predicts a unit again, for what the rest of the commit does. */
-  async function predictInCommit(selection: UnitSelection, view: CommitView, { onDryRun, ...planOptions }: PlanOptions) {
-    const { earlierResults, changesFolder, stored, isProbe } = view;
+  async function predictInCommit(selection: UnitSelection, commit: CommitView, { onDryRun, ...planOptions }: PlanOptions) {
     const { deployer } = selection.unit;
-    const changes = { ...(changesFolder && { changesFolder }), ...(stored && { stored }) };
-    const unit = deployer && (changesFolder || stored) ? { ...selection.unit, deployer: { ...deployer, ...changes } } : selection.unit;
-    const viewOptions = { ...(earlierResults && { earlierResults }), ...(onDryRun && !isProbe && { onDryRun }) };
+    const unit = deployer ? { ...selection.unit, deployer: { ...deployer, commit } } : selection.unit;
+    const viewOptions = { commit, ...(onDryRun && !commit.isProbe && { onDryRun }) };
     return planSelectedUnit(getPlanner(selection), { ...selection, unit }, { ...planOptions, ...viewOptions });
   }
 

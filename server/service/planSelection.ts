@@ -76,10 +76,8 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
   // Manifests that the unit passes on unchanged are analyzed as written: a rendering has lost their comments and spelling.
   const writtenInputs = unit.source.kind === "kustomization" ? inputs.filter((input) => isManifestAppliedAsWritten(planner, input)) : [];
   const releaseReads = createHelmReleaseReader(planner, unit, options);
-  const render = async (trace: "objects" | "fields"): Promise<RenderedUnit> => {
-    const result = await planner.render(unit, { trace, ...releaseReads.renderContext, ...(options.signal && { signal: options.signal }) });
-    return result.deployer && unit.deployer?.changesFolder ? { ...result, deployer: { ...result.deployer, changesFolder: true } } : result;
-  };
+  const render = (trace: "objects" | "fields"): Promise<RenderedUnit> =>
+    planner.render(unit, { trace, ...releaseReads.renderContext, ...(options.signal && { signal: options.signal }) });
   const needsFieldTracing = options.locations === true || (!isWhole && writtenInputs.length < inputs.length);
   const renderedUnit = await render(needsFieldTracing ? "fields" : "objects");
   // A component's patches fail without the objects of a kustomization that uses it, and its variables have no values.

@@ -41,7 +41,7 @@ export function createSessionState(graph: IncrementalGraph, options: SessionOpti
   const { files: disk, now, flags = false, keepsFresh = false, isBatch = false, log = () => undefined } = options;
   const { getConfig, clock } = hooks;
   const documentCache = createDocumentCache(graph, { recoversFromSyntaxErrors: keepsFresh, isBatch });
-  const crds = createCrdLookup(graph, disk, hooks.scanDisk, options.earlierResults);
+  const crds = createCrdLookup(graph, disk, hooks.scanDisk, options.commit);
   // A kind that was missing may have been installed, so reread live objects when schemas change.
   const kinds = createKindSchemaResolver(graph, {
     findWorkspaceCrdKind: crds.findCustomKind,
@@ -110,7 +110,7 @@ export function createSessionState(graph: IncrementalGraph, options: SessionOpti
     placements,
     namespaces,
     resourcePolicies: createResourcePolicyStore(graph, async () => clusters.loadAllowed(), now),
-    earlierPodPolicies: [...(options.earlierResults?.podPolicies ?? []), ...(options.podPolicies ?? [])],
+    earlierPodPolicies: [...(options.commit?.podPolicies ?? []), ...(options.podPolicies ?? [])],
     pruning,
     crds,
     history: objectHistory,

@@ -15,17 +15,20 @@ import { generatePathsKey } from "../annotations.ts";
 import { isRegistrySource, listSources } from "../sources/source.ts";
 
 export async function compareWithLastSync(controller: GitOpsObject, history: UnitHistory): Promise<LastSyncFacts> {
-  const { own, gap: ruleGap } = await findKeptSpec(controller, history);
-  const application = own === undefined || !isMap(controller.value) ? controller.value : new Map(controller.value).set("spec", own);
+  const { spec, gap: ruleGap } = await findKeptSpec(controller, history);
+  const application = spec === undefined || !isMap(controller.value) ? controller.value : new Map(controller.value).set("spec", spec);
   const [unwatchedEdits, gap] = [
     await listUnwatchedEdits(application, history),
     ruleGap ?? (await findUnknownBranch(application, history)),
   ];
-  return { ...(own !== undefined && { own }), ...(unwatchedEdits && { unwatchedEdits }), ...(gap && { gap }) };
+  return { ...(spec !== undefined && { spec }), ...(unwatchedEdits && { unwatchedEdits }), ...(gap && { gap }) };
 }
 
 /** The spec of a generated Application, if its set does not update it or keeps some of its live fields. */
-async function findKeptSpec({ generatedBy, value, name }: GitOpsObject, history: UnitHistory): Promise<Pick<LastSyncFacts, "own" | "gap">> {
+async function findKeptSpec(
+  { generatedBy, value, name }: GitOpsObject,
+  history: UnitHistory,
+): Promise<Pick<LastSyncFacts, "spec" | "gap">> {
   const isNeverUpdated = /^create-(?:only|delete)$/.test(stringAt(generatedBy, "spec", "syncPolicy", "applicationsSync") ?? "");
   const parsedSelectors = listAt(generatedBy, "spec", "ignoreApplicationDifferences")
     .filter((rule) => (stringAt(rule, "name") || name) === name)
@@ -34,11 +37,11 @@ async function findKeptSpec({ generatedBy, value, name }: GitOpsObject, history:
   const live = isNeverUpdated || parsedSelectors.length > 0 ? await history.fetchLiveController() : undefined;
   if (live === undefined) return {};
   const selectors = parsedSelectors.filter((selector) => selector !== undefined);
-  const own = valueAt(isNeverUpdated ? live : keepIgnoredFields(value, live, selectors), "spec") ?? null;
-  const isSameSpec = (application: Value): boolean => equalValues(own, valueAt(application, "spec") ?? null);
+  const spec = valueAt(isNeverUpdated ? live : keepIgnoredFields(value, live, selectors), "spec") ?? null;
+  const isSameSpec = (application: Value): boolean => equalValues(spec, valueAt(application, "spec") ?? null);
   const reason = "an expression in ignoreApplicationDifferences is not modelled, so the Application may keep some of its live fields";
   const gap = { cause: "unsupported", reason, nextStep: "Write it as a plain path, or compare with the live Application" } as const;
-  return { ...(!isSameSpec(value) && { own }), ...(selectors.length < parsedSelectors.length && !isSameSpec(live) && { gap }) };
+  return { ...(!isSameSpec(value) && { spec }), ...(selectors.length < parsedSelectors.length && !isSameSpec(live) && { gap }) };
 }
 
 /**

@@ -210,6 +210,6 @@ function findPhaseOfSameSync({ controller, liveController }: DeployerConfig): st
   const multipleSources = listAt(operation, "syncResult", "sources");
   const lastSources = multipleSources.length > 0 ? multipleSources : [valueAt(operation, "syncResult", "source") ?? null];
   const isPinned = (source: Value): boolean => /^(?:[0-9a-f]{40}|v?\d+\.\d+\.\d+)$/.test(stringAt(source, "targetRevision") ?? "");
-  const hasNewRevision = !sources.every(isPinned) && controller?.stored?.unwatchedEdits === undefined;
+  const hasNewRevision = !sources.every(isPinned) && controller?.commit?.unwatchedEdits === undefined;
   return !hasNewRevision && equalValues(sources, lastSources) ? stringAt(operation, "phase") : undefined;
 }

@@ -45,7 +45,7 @@ export function listExtraSteps(config: DeployerConfig, steps: readonly ApplyStep
 
 /** Whether another Application of the same commit takes this removed object over. */
 export function isAdopted({ controller }: DeployerConfig, { object }: ApplyStep): boolean {
-  const keys = controller?.stored?.adoptedObjects;
+  const keys = controller?.commit?.adoptedObjects;
   return keys !== undefined && indexAdoptedKeys(keys).has(object);
 }
 

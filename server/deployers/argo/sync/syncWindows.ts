@@ -33,7 +33,7 @@ export function findInvalidWindow(projectSpec: Value | undefined, config: Deploy
 }
 
 function getProjectSpec({ controller, project }: DeployerConfig): Value | undefined {
-  return controller?.stored?.project ?? valueAt(project, "spec");
+  return controller?.commit?.projectSpec ?? valueAt(project, "spec");
 }
 
 function listMatchingWindows(projectSpec: Value | undefined, { controller }: DeployerConfig): readonly ValueMap[] {
