@@ -55,6 +55,7 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
       "refused-flag",
       "removed-api",
       "drops-values",
+      "unused-value",
       "skipped-crds",
       "existing-hook",
       "shared-object",
