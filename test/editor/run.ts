@@ -22,7 +22,7 @@ import type { Page } from "./playwright.ts";
 const repository = path.resolve(import.meta.dirname, "../..");
 const screenshots = path.join(repository, "out/screenshots");
 /** One suite each for the extension without trust, with a cluster, and with its views and renderers. */
-const shortRunSuites = ["restricted", "cluster", "views"];
+const shortRunSuites = ["changes", "restricted", "cluster", "views"];
 const suiteMilliseconds = 900_000;
 /** Resolves once no line, lens or light bulb has moved or changed for longer than VS Code's delays. Frames are counted too, as a busy page draws none. */
 const standsStillScript = `new Promise((resolve) => {
