@@ -26,8 +26,9 @@ test.each([
 });
 
 test("a small file that gained labels is still applied client-side", async () => {
-  const { code, stderr } = await check("labels", read("labels/manifest.yaml"));
-  expect(stderr).toContain("client-side");
+  const options = { cwd: path.join(root, "labels"), stdin: read("labels/manifest.yaml") };
+  const { code, stdout } = await cli("check -f - --live live.yaml --strict -o json", options);
+  expect(JSON.parse(stdout).objects).toMatchObject([{ as: { with: "client-side" } }]);
   expect(code).toBe(0);
 });
 

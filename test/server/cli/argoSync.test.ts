@@ -217,7 +217,7 @@ test.each<[string, Commit, readonly string[]]>([
   [
     "a file does not parse",
     { before: [a], files: { "app/more.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c\n" } },
-    ["blocked comparison-error"],
+    ["blocked comparison-error", "error build-fails"],
   ],
   [
     "the build fails",

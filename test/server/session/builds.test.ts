@@ -373,7 +373,7 @@ test.each([
   expect(await it.session.fixesAt(base, { start: 0, end: deployment.length })).toEqual([]);
   expect(await it.session.getFixAll(base, true)).toBeUndefined();
   it.session.save(name);
-  const failure = "Apply of overlays/prod will fail: a key needs a colon behind it";
+  const failure = "Apply of overlays/prod will fail: invalid YAML: a key needs a colon behind it";
   expect(await told(it, base, deployment)).toEqual(name === base ? [expect.stringContaining(failure)] : []);
   expect(await it.session.getStatus(base)).toMatchObject({ icon: "fails", tooltip: expect.stringContaining(failure) });
   it.session.dispose();
