@@ -6,7 +6,8 @@
 import { composeAdviceWithCommand, composeFindingHeadline } from "../../../shared/ownership/finding.ts";
 import { formatCount, formatObjectKey } from "../../../shared/ownership/words.ts";
 import { groupBy } from "../../common/groupBy.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../../model/plan.ts";
+import type { Plan, PlannedObject } from "../../model/plan.ts";
+import { losesData } from "../../plan/dataLoss.ts";
 import { describeOtherClusters } from "../../plan/otherCluster.ts";
 import { describeOutOfScope } from "../../plan/scope.ts";
 import { countActions, describeDeferredChanges, formatActionCounts, listFindings, summarize } from "../../plan/summary.ts";
@@ -100,10 +101,6 @@ function printHeadline({ plans, isComplete }: PlanRun, errorCount: number, hasOn
   if (losses.length > 0) return `### Apply ${lossVerb} lose data${details && `: ${details}`}`;
   if (outcome === "unchanged" && isComplete && errorCount === 0) return `### No changes: ${details}`;
   return `### Apply plan: ${details || (hasOnlyAffectedUnits && plans.length === 0 ? "no apply unit is affected" : "nothing was checked")}`;
-}
-
-function losesData({ verdict, severity }: PlanFinding): boolean {
-  return severity !== "hint" && (verdict === "losesData" || verdict === "mayLoseData");
 }
 
 function describeRestarts(plans: readonly Plan[]): readonly string[] {

@@ -25,7 +25,9 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
   const isSimulated = comparisons.some((comparison) => comparison.isSimulated && comparison.plans.length > 0);
   const places = isSimulated ? ["no cluster"] : new Set(plans.flatMap(({ objects }) => objects.flatMap((one) => getPlaceName(one) ?? [])));
   const header = [`since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`, ...[...places].slice(0, 2)].join(" · ");
-  const harms = buildFindingNodes(plans, isHarm);
+  const harms = buildFindingNodes(plans, (finding) => isHarm(finding) && !finding.isPreexisting);
+  const warnings = buildFindingNodes(plans, (finding) => finding.severity === "warning" && !isHarm(finding) && !finding.isPreexisting);
+  const oldProblems = buildFindingNodes(plans, ({ isPreexisting, severity }) => isPreexisting === true && severity !== "information");
   const notChecked = [
     ...comparisons.flatMap(({ problem }) =>
       problem === undefined ? [] : createNote("problem", "Changes", { description: problem, outcome: "notChecked" }),
@@ -37,12 +39,14 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     isOutdated ? createNote("verdict", "Checking…", { icon: "checking" }) : verdict,
     ...harms,
     ...plans.flatMap(buildUnitNode).sort((a, b) => rankByUrgency(a.outcome ?? "update") - rankByUrgency(b.outcome ?? "update")),
+    ...createGroup("warnings", formatCount(warnings.length, "warning"), { icon: "warning" }, warnings),
     ...createGroup(
-      "warnings",
-      "warning",
-      buildFindingNodes(plans, (finding) => finding.severity === "warning" && !isHarm(finding)),
+      "notChecked",
+      `${notChecked.length} not checked`,
+      { outcome: "notChecked", description: notChecked[0]?.description ?? "" },
+      notChecked,
     ),
-    ...createGroup("notChecked", "not checked", notChecked),
+    ...createGroup("old", `${formatCount(oldProblems.length, "problem")} that the base had`, {}, oldProblems),
     ...plans.slice(0, isSimulated ? 1 : 0).map((plan) => ({ ...connectNode, source: toFileLocation(plan, plan.unit.declaredAt) })),
     ...(allPlans.length === 0 && !isOutdated ? [checkWorkspaceNode] : []),
   ];
@@ -61,12 +65,12 @@ function createNote(id: string, label: string, properties: Partial<OwnershipTree
   return { id, kind: "note", label: toSanitizedLine(label), ...properties, description: toSanitizedLine(properties.description ?? "") };
 }
 
-function createGroup(id: string, noun: string, children: readonly OwnershipTreeNode[]): readonly OwnershipTreeNode[] {
-  const isWarning = noun === "warning";
-  const label = isWarning ? formatCount(children.length, noun) : `${children.length} ${noun}`;
-  const look = isWarning
-    ? ({ icon: "warning" } as const)
-    : ({ outcome: "notChecked", description: children[0]?.description ?? "" } as const);
+function createGroup(
+  id: string,
+  label: string,
+  look: Partial<OwnershipTreeNode>,
+  children: readonly OwnershipTreeNode[],
+): readonly OwnershipTreeNode[] {
   return children.length === 0 ? [] : [createNote(id, label, { ...look, children: makeIdsUnique(children) })];
 }
 

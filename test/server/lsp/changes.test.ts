@@ -103,6 +103,14 @@ test("a finding that only the commit has offers its fix", async () => {
   ]);
 });
 
+test("a warning that the base had stays in its file, and is folded in the view", async () => {
+  const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: old\n  labels: {a: b}\ndata: {a: b}\n";
+  const { type, viewWith, getTree } = await start({}, { ...applications, "files/old.yaml": `${settings}---\n${settings}` });
+  await type("files/settings.yaml", "\ndata:", "\nimmutable: false\ndata:");
+  expect(await viewWith("to update")).toContain("1 problem that the base had");
+  expect((await getTree())?.harmCount).toBe(0);
+});
+
 test("without a cluster, the view and the status say what was not seen", async () => {
   const { type, viewWith, getStatus } = await start();
   await type("wiki/deployment.yaml", "wiki:5", "wiki:6");
