@@ -1,7 +1,7 @@
 /** The user's Git changes: first without a cluster and without an open file, then with saved live objects. */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { open, pictures, placeOf, settle, squiggles, statusItem, workspaceFile } from "./editor.ts";
+import { open, pictures, placeOf, squiggles, statusItem, workspaceFile } from "./editor.ts";
 import { click, shows, statusBar, textsOf } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
 
@@ -39,11 +39,8 @@ export const run: () => Promise<void> = suite({
     await replace(document, "namespace: wiki", "namespace: docs");
     await eventually("the status", async () => assert.equal(await statusBar(), "data loss: claim wiki/wiki-data · origin/main"));
     await eventually("the squiggle", () => assert.match(squiggles(document).join(), /^16: /));
-    await settle(document);
-    assert.deepEqual(
-      (await textsOf(lens)).map((text) => text.replaceAll("\u00a0", " ").trim()),
-      ["⚠ Data loss: claim wiki/wiki-data · Preview"],
-    );
+    await shows(lens, "Data loss: claim wiki/wiki-data · Preview");
+    assert.equal((await textsOf(lens)).length, 1);
     await shows(".sidebar .pane-header", "since origin/main · no cluster");
     await shows(treeRow, "Connect to Cluster");
     await pictures("changes");
