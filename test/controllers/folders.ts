@@ -1,5 +1,6 @@
 /** Writes the files of a commit to disk. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
@@ -19,6 +20,7 @@ export async function withFiles<T>(files: Contents, work: (folder: string) => Pr
     writeFiles(folder, files);
     return await work(folder);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    // An editor's session may still have a renderer running when it is disposed.
+    await rm(folder, { recursive: true, force: true, maxRetries: 10 });
   }
 }

@@ -39,7 +39,8 @@ interface FrontEnd {
   plan(outcome: Outcome, withContext: WithContext): Promise<readonly Answers[]>;
 }
 
-export type WithContext = <T>(work: (context: PlanningContext) => Promise<T>) => Promise<T>;
+/** `mayRenderAhead`: an open file may be rendered again after its last answer, so only the answers tell whether a rendering is missing. */
+export type WithContext = <T>(work: (context: PlanningContext) => Promise<T>, mayRenderAhead?: boolean) => Promise<T>;
 
 async function planWithFlags(commit: Commit, flags: readonly string[], withContext: WithContext): Promise<readonly Plan[]> {
   const checkArguments = [...commit.checkArguments, ...flags];
@@ -68,7 +69,7 @@ export const frontEnds: readonly FrontEnd[] = [
   {
     name: "the editor, with the changed files open",
     selects: true,
-    plan: (outcome, withContext) => withContext((context) => openChangedFiles(withHistory(outcome), context)),
+    plan: (outcome, withContext) => withContext((context) => openChangedFiles(withHistory(outcome), context), true),
   },
 ];
 
@@ -127,7 +128,8 @@ function openChangedFiles(commit: Commit, context: PlanningContext): Promise<rea
       const text = commit.files[relative(root, file)];
       if (text === undefined) continue;
       session.open({ uri: file, path: file, text, version: 1 });
-      await session.waitForLiveReads(file);
+      // The first answers of the cluster can show further units, or change a chart's capabilities.
+      for (let round = 0; round < 2; round++) await session.waitForLiveReads(file);
       await session.changes?.whenCurrent();
       const expected = harms.filter((finding) => finding.file === file);
       const describe = (findings: readonly Pick<PlanFinding, "severity" | "code" | "verdict">[]): readonly string[] =>

@@ -54,14 +54,14 @@ interface Replay {
 /** Replays with recorded renderings, or records them if the real programs are given. */
 export async function replayWithRenderings(outcome: Outcome, recorded: Files, real?: Renderers): Promise<Replay> {
   let renderings = recorded;
-  const withContext: WithContext = (work) =>
+  const withContext: WithContext = (work, mayRenderAhead = false) =>
     withFiles(renderings, async (store) => {
       writeFiles(store, { helm: printStandIn(store, real?.helm), kubectl: printStandIn(store, real?.kubectl) });
       const standIns = { helm: join(store, "helm"), kubectl: join(store, "kubectl") };
       for (const file of Object.values(standIns)) chmodSync(file, 0o755);
       const result = await withRecordedCluster(outcome.before, (context) => work({ ...context, ...standIns }));
       const names = readdirSync(store).sort();
-      if (names.includes("missing"))
+      if (names.includes("missing") && !mayRenderAhead)
         throw new Error("Helm or kustomize now gets other input than was recorded. Run: npm run test:controllers -- --replay --record");
       const outputs = real === undefined ? [] : names.filter((name) => /\.(?:out|err|code)$/.test(name));
       renderings = { ...renderings, ...Object.fromEntries(outputs.map((name) => [name, readFileSync(join(store, name), "utf8")])) };
