@@ -1,6 +1,6 @@
 /**
- * `npm run pictures` makes the pictures of docs/pictures again: the icon is drawn, the others are taken in the real editor by the suite
- * test/editor/suites/pictures.ts. To be run after what they show has changed.
+ * `npm run pictures` makes the pictures of docs/pictures again: the icon is drawn, the others are taken in the real editor by the suites
+ * pictures.ts and changes.ts of test/editor/suites. To be run after what they show has changed.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -19,14 +19,18 @@ const story = { sample: 2000, why: 4500, solve: 3000, preview: 4500, owners: 350
 /** The left editor and what of a hover is wider, in a window of 1,280 by 800 at two pixels each. */
 const area: Area = { x: 0, y: 76, width: 1480, height: 1120 };
 
-const shot = (name: string): Picture => crop(decodePng(readFileSync(path.join(root, `out/screenshots/${name}.png`))), area);
+/** The side bar and the editor beside it. */
+const changesArea: Area = { x: 0, y: 0, width: 1800, height: 790 };
+
+const shot = (name: string, part = area): Picture => crop(decodePng(readFileSync(path.join(root, `out/screenshots/${name}.png`))), part);
 const save = (name: string, frames: Parameters<typeof encodePng>[0]): void =>
   writeFileSync(path.join(folder, `${name}.png`), encodePng(frames));
 
 mkdirSync(folder, { recursive: true });
 save("icon", [drawIcon()]);
-execFileSync(process.execPath, [path.join(root, "test/editor/run.ts"), "pictures"], { stdio: "inherit" });
+execFileSync(process.execPath, [path.join(root, "test/editor/run.ts"), "pictures", "changes"], { stdio: "inherit" });
 for (const name of steps.flatMap((step) => [`${step}-light`, `${step}-dark`])) save(name, [shot(name)]);
+save("changes-light", [shot("changes-light", changesArea)]);
 save(
   "story",
   Object.entries(story).map(([name, milliseconds]) => ({ ...shot(`${name}-dark`), milliseconds })),

@@ -1,4 +1,5 @@
 /** The Changes view: the verdict, then failures and data loss, then what each unit deletes, replaces, updates and creates. */
+
 import path from "node:path";
 import { composeFindingHeadline, composeShortHeadline } from "../../../shared/ownership/finding.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
@@ -8,6 +9,7 @@ import type { Changes } from "../../model/changes.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../../model/plan.ts";
 import { describeDataLoss, findDataLoss, losesData } from "../../plan/dataLoss.ts";
 import { isDeferred } from "../../plan/fate.ts";
+import { foldProblems } from "../../plan/foldProblems.ts";
 import { isForOtherCluster } from "../../plan/otherCluster.ts";
 import { actionLabels, formatActionCounts, getStoredKey, listFindings, rankByUrgency, summarize } from "../../plan/summary.ts";
 import { appendVerdict, getPlaceName } from "../../plan/verdicts.ts";
@@ -26,7 +28,10 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
   const places = isSimulated ? ["no cluster"] : new Set(plans.flatMap(({ objects }) => objects.flatMap((one) => getPlaceName(one) ?? [])));
   const header = [`since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`, ...[...places].slice(0, 2)].join(" · ");
   const harms = buildFindingNodes(plans, (finding) => isHarm(finding) && !finding.isPreexisting);
-  const warnings = buildFindingNodes(plans, (finding) => finding.severity === "warning" && !isHarm(finding) && !finding.isPreexisting);
+  const warnings = buildFindingNodes(
+    foldProblems(plans),
+    (finding) => finding.severity === "warning" && !isHarm(finding) && !finding.isPreexisting,
+  );
   const oldProblems = buildFindingNodes(plans, ({ isPreexisting, severity }) => isPreexisting === true && severity !== "information");
   const notChecked = [
     ...comparisons.flatMap(({ problem }) =>
@@ -82,9 +87,12 @@ function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCh
     return createNote("verdict", fileCount === 0 ? "No changes" : "No object changes", { description, outcome: "unchanged" });
   }
   const { outcome, counts } = summarize(plans);
-  const text =
-    formatActionCounts({ ...counts, unchanged: 0, notChecked: Math.max(counts.notChecked, notCheckedCount) }) || "No object changes";
-  return createNote("verdict", appendVerdict(text, plans), {
+  const shownCounts = { ...counts, unchanged: 0, notChecked: Math.max(counts.notChecked, notCheckedCount) };
+  // The most urgent count is the label, which a narrow view cuts off last.
+  const label =
+    shownCounts[outcome] === 0 || outcome === "outOfScope" ? "No object changes" : `${shownCounts[outcome]} ${actionLabels[outcome]}`;
+  return createNote("verdict", appendVerdict(label, plans), {
+    description: formatActionCounts({ ...shownCounts, ...(outcome !== "outOfScope" && { [outcome]: 0 }) }),
     outcome: outcome === "unchanged" && notCheckedCount > 0 ? "notChecked" : outcome,
   });
 }

@@ -104,11 +104,13 @@ test("a finding that only the commit has offers its fix", async () => {
 });
 
 test("a warning that the base had stays in its file, and is folded in the view", async () => {
-  const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: old\n  labels: {a: b}\ndata: {a: b}\n";
-  const { type, viewWith, getTree } = await start({}, { ...applications, "files/old.yaml": `${settings}---\n${settings}` });
-  await type("files/settings.yaml", "\ndata:", "\nimmutable: false\ndata:");
-  expect(await viewWith("to update")).toContain("1 problem that the base had");
-  expect((await getTree())?.harmCount).toBe(0);
+  const { type, open, viewWith, getSquiggles } = await editRepository(repositoryWith(readData("reviews/old-warnings-fill-comment")));
+  await type("all/deployment.yaml", "1.0.0", "1.1.0");
+  const view = await viewWith(/to update|fail|not checked/);
+  expect(view).toContain("4 problems that the base had");
+  expect(view).not.toMatch(/^\d+ warnings?/m);
+  await open("all/roles.yaml");
+  expect(await getSquiggles("all/roles.yaml")).toHaveLength(4);
 });
 
 test("without a cluster, the view and the status say what was not seen", async () => {
