@@ -72,6 +72,8 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     if (status.icon === "dataLoss" || ownStatus === undefined) return { ...status, ...(ownStatus?.canMove && { canMove: true }) };
     if (failsByItself && status.icon !== "fails") return ownStatus;
     const ownPlans = await session.getPlans(uri, { objectFindings: false });
+    if (ownPlans.some(({ objects }) => objects.some(({ verified }) => verified?.accepted === false)) && ownStatus.icon === "fails")
+      return ownStatus;
     const hasSameAnswer = status.icon === ownStatus.icon && plans.every((plan) => ownPlans.some((own) => agreeOnObjects(own, plan)));
     return hasSameAnswer ? ownStatus : { ...status, ...(ownStatus.canMove && { canMove: true }) };
   }
@@ -139,10 +141,9 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       tracker.invalidate(files === undefined || files.some(session.holdsLiveObjects) ? "cluster" : "disk");
     },
     configure(settings, folders) {
-      const describe = (): string => JSON.stringify([getOptions().settings, getOptions().folders]);
-      const before = describe();
+      const before = describeSettings(getOptions());
       session.configure(settings, folders);
-      if (describe() !== before) tracker.invalidate("settings");
+      if (describeSettings(getOptions()) !== before) tracker.invalidate("settings");
     },
     setRoots: andInvalidate("settings", session.setRoots.bind(session)),
     markWorkspaceTrusted: andInvalidate("settings", session.markWorkspaceTrusted.bind(session)),
@@ -163,6 +164,11 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       session.dispose();
     },
   };
+}
+
+/** Leaves out the settings that no plan depends on. */
+function describeSettings({ settings, folders }: WorkspaceOptions): string {
+  return JSON.stringify([settings, folders], (key, value: unknown) => (/^(?:owners|verify)\./.test(key) ? undefined : value));
 }
 
 /** The file's own verdict says nothing about the other units, so it gets no tick. */

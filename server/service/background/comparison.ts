@@ -46,6 +46,8 @@ export interface ComparisonPlanner extends Pick<ChangesQueries, "planUnit"> {
 /** What holds as long as the changes start from the same commit. */
 interface Baseline {
   readonly commit: string;
+  /** The commit's inputs, and the texts of those that could be read. */
+  readonly files: ReadonlySet<string>;
   readonly texts: TextsByPath;
   readonly head: KeptWorkspace;
   readonly base: KeptWorkspace;
@@ -198,10 +200,10 @@ async function openBase(root: string, { settings, disk, catalog }: WorkspaceOpti
 }
 
 /** The base is read from the working tree where that had not changed, so a file that changed during the reading spoils the baseline. */
-async function holdsFor({ commit, texts }: Baseline, revision: Revision, changedInputs: readonly string[]): Promise<boolean> {
+async function holdsFor({ commit, files, texts }: Baseline, revision: Revision, changedInputs: readonly string[]): Promise<boolean> {
   if (commit !== revision.commit) return false;
   const committedTexts = await readTexts(changedInputs, (file) => toMountPath(revision, file));
-  return changedInputs.every((file) => committedTexts.get(file) === texts.get(file));
+  return changedInputs.every((file) => !files.has(file) || committedTexts.get(file) === texts.get(file));
 }
 
 async function openBaseline(revision: Revision, options: WorkspaceOptions): Promise<Baseline> {
@@ -213,7 +215,7 @@ async function openBaseline(revision: Revision, options: WorkspaceOptions): Prom
   const base = await keepWorkspace(openRevisionWorkspace(revision));
   const inputFiles = committedFiles.filter((file) => isInputIn(roots, file));
   const texts = await readTexts(inputFiles, (file) => toMountPath(revision, file));
-  return { commit, texts, head: await keepWorkspace(head), base, states: new Map() };
+  return { commit, files: new Set(inputFiles), texts, head: await keepWorkspace(head), base, states: new Map() };
 }
 
 async function someAsync<Item>(items: readonly Item[], test: (item: Item) => Promise<boolean>): Promise<boolean> {

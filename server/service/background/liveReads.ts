@@ -105,6 +105,6 @@ function digestAnswer(answer: ObjectReadResult): string {
     .filter((entry) => stringAt(entry, "subresource") !== "status")
     .map((entry) => ["manager", "operation", "fieldsV1"].map((field) => valueAt(entry, field) ?? null));
   const metadata = ["labels", "annotations", "deletionTimestamp"].map((field) => valueAt(object, "metadata", field) ?? null);
-  const content = new Map([...object].filter(([field]) => field !== "status" && field !== "metadata"));
+  const content = new Map([...object].filter(([field]) => !["apiVersion", "kind", "metadata", "status"].includes(field)));
   return hashWithProcessKey(Buffer.from(printJson([content, metadata, owners])));
 }

@@ -10,6 +10,7 @@ import { foldProblems } from "../../plan/foldProblems.ts";
 import { isForOtherCluster } from "../../plan/otherCluster.ts";
 import { listFindings } from "../../plan/summary.ts";
 import { removesObject } from "../../rules/removals/removesObject.ts";
+import { serverWarning } from "../../rules/validity/serverWarning.ts";
 import { listFindingsForEditor } from "../findings.ts";
 import { getViewFindingId, toUri } from "../identity.ts";
 
@@ -69,6 +70,8 @@ function isSameFinding(own: ShownFinding, finding: PlanFinding, file: string): b
 
 /** Whether the other units decide what becomes of the finding's object. Otherwise the open file may know more, such as a release that the user had read. */
 function isDecidedByCommit(own: ShownFinding, plans: readonly Plan[]): boolean {
+  // Only the open file has the answer of a dry run.
+  if (own.code === serverWarning.code) return false;
   const unitPlans = plans.filter((plan) => mayBeOfUnit(own, plan));
   const objectId = own.object && getObjectId(own.object);
   const isOverruledBy = (plan: Plan): boolean => {

@@ -1,5 +1,7 @@
 /** The lenses of a file that the user's changes affect: one for each YAML document, with the verdict of all that follows from it. */
+
 import { findDocumentStarts } from "../../../shared/manifest/documents.ts";
+import { groupBy } from "../../common/groupBy.ts";
 import type { SourceLocation } from "../../deployers/applyUnit.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
 import type { LocatedLens } from "../../model/session.ts";
@@ -15,9 +17,7 @@ const checkingTitle = "Checking…";
 
 export function groupByDocument(lenses: readonly LocatedLens[], text: string): LensesByDocument {
   const findDocument = createDocumentFinder(text);
-  const groups = new Map<number, readonly LocatedLens[]>();
-  for (const lens of lenses) groups.set(findDocument(lens.range.start), [...(groups.get(findDocument(lens.range.start)) ?? []), lens]);
-  return groups;
+  return groupBy(lenses, ({ range }) => findDocument(range.start));
 }
 
 function createDocumentFinder(text: string): (offset: number) => number {
@@ -65,15 +65,12 @@ export function listChangeLenses(
   const sortedPlans = [...plans].sort((a, b) => rankByUrgency(summarize([a]).outcome) - rankByUrgency(summarize([b]).outcome));
 
   const ownLosses = losses.filter((finding) => finding.file === file);
-  for (const finding of ownLosses.length > 0 ? ownLosses : losses.slice(0, 1).map(() => ({ range: { start: 0, end: 0 } }))) {
-    const document = findDocument(finding.range.start);
-    if (lensesByDocument.has(document)) continue;
-    const documentLosses = ownLosses.length > 0 ? ownLosses.filter(({ range }) => findDocument(range.start) === document) : losses;
-    const [loss, plan] = [
-      findDataLoss(plans, documentLosses),
-      plans.find((one) => listFindings([one]).includes(documentLosses[0] as never)),
-    ];
-    if (loss !== undefined) add(finding, plan, `⚠ ${describeDataLoss(loss)} · Preview`);
+  // A loss that is blamed on another file still follows from this one's unit, and stands at its top.
+  const lossGroups = ownLosses.length > 0 ? groupBy(ownLosses, ({ range }) => findDocument(range.start)) : groupBy(losses, () => 0);
+  for (const [document, group] of lossGroups) {
+    const [loss, start] = [findDataLoss(plans, group), documentStarts[document] ?? 0];
+    const plan = plans.find((candidate) => listFindings([candidate]).includes(group[0]));
+    if (loss !== undefined) add({ range: { start, end: start } }, plan, `⚠ ${describeDataLoss(loss)} · Preview`);
   }
   const entries = sortedPlans.flatMap((plan) =>
     plan.objects.flatMap((planned) => (planned.file === file && !planned.removal ? { plan, planned } : [])),
