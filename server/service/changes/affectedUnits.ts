@@ -28,6 +28,8 @@ import { type BaseGap, createUnreadableInputFinder } from "./unreadableInputs.ts
 
 export interface UnitChanges {
   readonly affectedIds: ReadonlySet<string>;
+  /** The units of the base that their parent no longer applies. Their files may still be there, and look like an unaffected unit. */
+  readonly droppedIds: ReadonlySet<string>;
   /** Returns the unit of the base that a unit of the head continues; undefined if the change adds it. */
   findFormerUnit(unit: ApplyUnit): ApplyUnit | undefined;
   /** Returns the unit of the head that continues one of the base; undefined if the change removes it. */
@@ -70,6 +72,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     configFolders.some((folder) => [unit.declaredAt.file, ...listUnitPaths(unit, revision.root)].some((file) => isWithin(file, folder)));
   const pairsById = new Map<string, UnitPair>();
   const parentIdsById = new Map<string, string>();
+  const droppedIds = new Set<string>();
   const findUnreadableInput = createUnreadableInputFinder(sides, loadTexts);
   const unreadableInputsById = new Map<string, BaseGap>();
   const findFormerKubectlUnit = createKubectlUnitMatcher(sides);
@@ -127,14 +130,16 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     // A unit that is known to differ is built in the base only to tell which other units do.
     const before = builtFormer ?? (after.children.length + listReferenceable(after).length > 0 ? await buildFormer() : undefined);
     const children = pairChildren(after, before);
+    const keptIds = new Set(children.map((child) => child.former?.id));
+    const droppedChildren = before?.children.filter(({ id }) => !keptIds.has(id)) ?? [];
+    if (after.rendered?.rendering.refusal === undefined) for (const { id } of droppedChildren) droppedIds.add(id);
     const [was, is] = [before?.rendered, after.rendered];
     const references = was && is ? listChangedReferences(was, is) : [];
     const changedVariables = listChangedVariables(references);
     const changedObjects = listDifferingObjects(listReferenceable(before), listReferenceable(after));
 
-    async function differs(formerUnit: ApplyUnit, formerChildren: readonly ApplyUnit[]): Promise<boolean> {
-      const keptIds = new Set(children.map((child) => child.former?.id));
-      if (formerChildren.some(({ id }) => !keptIds.has(id))) return true;
+    async function differs(formerUnit: ApplyUnit): Promise<boolean> {
+      if (droppedChildren.length > 0) return true;
       if (was === undefined || is === undefined) return was !== is || hasChangedInput(sides, changed, unit, formerUnit);
       if (!isAsBuilt && isRedeclared(was.unit, is.unit)) return true;
       if (haveOtherOutput(was, is, revision) || haveOtherComments(was, is, revision)) return true;
@@ -144,7 +149,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     }
     const unreadableInput = await findUnreadableInput(unit, former ?? unit, is?.rendering.files);
     if (unreadableInput !== undefined) unreadableInputsById.set(unit.id, unreadableInput);
-    const isAffected = isKnownToDiffer || unreadableInput !== undefined || (await differs(former ?? unit, before?.children ?? []));
+    const isAffected = isKnownToDiffer || unreadableInput !== undefined || (await differs(former ?? unit));
     return { isAffected, children, changedObjects, changedVariables };
   }
 
@@ -183,6 +188,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   const successorsById = new Map([...head.selections.values()].map(({ unit }) => [(findFormerUnit(unit) ?? unit).id, unit]));
   return {
     affectedIds,
+    droppedIds,
     findFormerUnit,
     findSuccessor: ({ id }) => successorsById.get(id),
     findParent: ({ id }) => head.selections.get(parentIdsById.get(id) ?? "")?.unit,

@@ -35,6 +35,7 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
   const headUnits = [...head.selections.values()].map(({ unit }) => unit);
   const skippedIds = new Set(listFormerUnits(headUnits.filter((unit) => !isAffected(unit))).map(({ id }) => id));
   const roots = new Map(listFormerUnits(headUnits.filter(isAffected)).map((unit) => [unit.id, getOrAddSelection(base, unit)]));
+  const droppedIds = new Set(changes.droppedIds);
   const appliedById = new Map<string, AppliedUnit>();
   await traverseUnits(
     [...roots.values()],
@@ -42,9 +43,11 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
     async (selection) => {
       const successor = findSuccessor(selection.unit);
       const inputGap = await findUnreadableInput(successor ?? selection.unit);
-      const { applied, children } = await applyUnit(base, selection, inputGap, successor === undefined);
+      const isDropped = droppedIds.has(selection.unit.id) && (successor === undefined || !isAffected(successor));
+      const { applied, children } = await applyUnit(base, selection, inputGap, successor === undefined || isDropped);
       appliedById.set(selection.unit.id, applied);
-      return children.filter(({ id }) => !skippedIds.has(id)).map((child) => getOrAddSelection(base, child));
+      if (isDropped) for (const { id } of children) droppedIds.add(id);
+      return children.filter(({ id }) => !skippedIds.has(id) || droppedIds.has(id)).map((child) => getOrAddSelection(base, child));
     },
   );
   await applyLastBuilds(sides, changes, appliedById);

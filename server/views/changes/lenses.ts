@@ -81,9 +81,9 @@ export function listChangeLenses(
   for (const plan of sortedPlans)
     for (const finding of listFindings([plan])) if (finding.file === file && isHarm(finding)) add(finding, plan, describeUnit(plan));
   for (const plan of sortedPlans) {
-    const { declaredAt, declaration } = plan.unit;
+    const [{ declaredAt, declaration }, [gap]] = [plan.unit, plan.gaps];
     if (declaration !== undefined && declaredAt.file === file && summarize([plan]).outcome !== "unchanged")
-      add(declaredAt, plan, describeUnit(plan));
+      add(declaredAt, plan, describeUnit(plan) + (plan.objects.length === 0 && gap ? ` (${gap.shortReason ?? gap.reason})` : ""));
   }
   const deletingPlans = plans.filter((plan) => summarize([plan]).outcome === "delete");
   for (const { plan, planned } of entries) {

@@ -126,6 +126,23 @@ describe("Flux", () => {
     ["a broken build", { "shop/kustomization.yaml": "resources: [missing.yaml]\n" }, ["error build-fails"]],
   ])("%s", async (_, change, lines) => expect(await planAfter(tree, change, "-R -f cluster")).toEqual(lines));
 
+  test.each(["-R -f .", "-R -f . --changed-since main"])(
+    "a Kustomization that is only unlisted takes its objects along, with %s",
+    async (inputs) => {
+      const { "cluster/shop.yaml": shop = "", ...others } = tree;
+      const listed = {
+        ...others,
+        "cluster/apps.yaml": flux("apps"),
+        "apps/shop.yaml": shop,
+        "apps/kustomization.yaml": "resources: [shop.yaml, a.yaml]\n",
+        "apps/a.yaml": manifest("ServiceAccount", "a", ""),
+      };
+      const lines = await planAfter(listed, { "apps/kustomization.yaml": "resources: [a.yaml]\n" }, inputs);
+      expect(lines).toEqual(expect.arrayContaining(["apps: delete PersistentVolumeClaim data", "warning removes-object (data loss)"]));
+      expect(lines.join()).not.toContain("create");
+    },
+  );
+
   test("an encrypted Secret that is removed is deleted", async () => {
     const secret = manifest("Secret", "login", "stringData: {word: 'ENC[AES256_GCM,data:YQ==,type:str]'}\nsops: {mac: x, version: 3.9.0}");
     const lines = await planAfter(
