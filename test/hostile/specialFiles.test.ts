@@ -113,7 +113,7 @@ const programs = [
   ...["pager.rev-list", "alias.rev-list", "alias.cat-file", "credential.helper", "gpg.program", "uploadpack.packObjectsHook"],
 ];
 
-test("a removed field runs neither git nor a program that the repository configures", async () => {
+test("planning the changes runs git, and no program that the repository configures", async () => {
   const data = { a: "a", b: "b", c: "c", d: "d" };
   const fieldsV1 = { "f:data": { "f:a": {}, "f:b": {}, "f:c": {}, "f:d": {}, "f:e": {} } };
   const managedFields = [{ manager: "team-cd", operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1 }];
@@ -134,5 +134,5 @@ test("a removed field runs neither git nor a program that the repository configu
   await victim.look(uri);
   await victim.rest();
   expect(await victim.stop()).toEqual([]);
-  expect([...victim.programs].filter((name) => name.endsWith("/git"))).toEqual([]);
+  expect([...victim.programs].filter((name) => name.endsWith("/git") || name === program)).toEqual([expect.stringMatching(/\/git$/)]);
 });
