@@ -45,7 +45,6 @@ export function findRefusedFlags({
   if (unknownFlag === undefined) return [];
   const substitute = helm4OnlyFlags.get(unknownFlag);
   // These two also tell the check how to predict, as before a move to Helm 4.
-  if (substitute === undefined)
-    return refuse(`Helm 3, which rendered the chart, has no ${unknownFlag}`, "Upgrade with Helm 4, or drop it", false);
+  if (substitute === undefined) return [];
   return refuse(`Helm 3 has no ${unknownFlag}`, `Pass ${substitute}, or upgrade with Helm 4`);
 }
