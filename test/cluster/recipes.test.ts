@@ -113,7 +113,7 @@ async function runWorkflow(github: MockGithub, inputOverrides: Variables = {}): 
 
 async function runGitlabJob(variables: Variables): Promise<ProgramResult & { readonly issues: readonly object[] }> {
   const releaseUrl = pathToFileURL(path.join(tools.root, "release")).href;
-  const job = parse(findDocumentedBlock("codequality:").replace(/https:\S*\/download/, releaseUrl))["apply-plan"];
+  const job = parse(findDocumentedBlock("codequality:").replace(/https:\S*\/download\/v[\d.]+/, releaseUrl))["apply-plan"];
   const KUBECONFIG = path.join(tools.root, "plan.kubeconfig");
   const result = await runScript([...job.before_script, ...job.script].join("\n"), { KUBECONFIG, ...variables });
   const issues = JSON.parse(readFileSync(path.join(repository.root, job.artifacts.reports.codequality), "utf8"));
