@@ -25,6 +25,7 @@ import {
 } from "./compareBuilds.ts";
 import { findReach, isReferenceable, listDifferingObjects, printDeclaration } from "./reach.ts";
 import { type BaseGap, createUnreadableInputFinder } from "./unreadableInputs.ts";
+import { findUnusedValues } from "./unusedValues.ts";
 
 export interface UnitChanges {
   readonly affectedIds: ReadonlySet<string>;
@@ -144,6 +145,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       if (!isAsBuilt && isRedeclared(was.unit, is.unit)) return true;
       if (haveOtherOutput(was, is, revision) || haveOtherComments(was, is, revision)) return true;
       if (is.rendering.objects.some(({ value }) => usesVariable(value, changedVariables))) return true;
+      if ((await findUnusedValues(is, was)).length > 0) return true;
       if (!isPartlyKnown(is.rendering)) return false;
       return references.length > 0 || hasChangedSecret(is.unit) || (!is.isPinned && hasChangedInput(sides, changed, is.unit, was.unit));
     }

@@ -25,10 +25,11 @@ function getStableValue({ value, unknownInputs = [] }: RenderedObject): Value {
 
 /** Describes all of a rendering but its objects, without anything that depends on where the revision is. */
 function describeOutcome({ release, rendering, referencedObjects }: RenderedUnit, root: string): string {
-  const { refusal, leftOut = [], errors = [], crds, chart, hasKnownSource } = rendering;
+  const { refusal, leftOut = [], errors = [], crds, chart, hasKnownSource, oversizedRelease } = rendering;
   const messages = [refusal ?? [], leftOut, errors].flat().map(({ message }) => message.replaceAll(root, ""));
   const missingObjects = [...(referencedObjects ?? [])].flatMap(([key, object]) => (object === undefined ? key : [])).sort();
-  return JSON.stringify([messages, missingObjects, crds, chart, hasKnownSource, release?.name, release?.namespace, release?.upgradeFlags]);
+  const releaseFacts = [release?.name, release?.namespace, release?.upgradeFlags, oversizedRelease?.isCertain];
+  return JSON.stringify([messages, missingObjects, crds, chart, hasKnownSource, releaseFacts]);
 }
 
 /** Whether the real tool may render something that this rendering does not show. */

@@ -1,4 +1,5 @@
 /** Ordinary pull requests, and what their reviewer is told. The repositories are in test/data/reviews. */
+import { createHash } from "node:crypto";
 import { cpSync, readFileSync, rmSync, utimesSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
@@ -111,13 +112,23 @@ describe("a chart value", () => {
     for (const [file, text] of Object.entries(change)) write(file, text);
     const line = "check --helm chart --release shop --values prod.yaml --base HEAD -o json";
     const { findings }: JsonReport = JSON.parse((await cli(line, { cwd: root, variables: { PATH } })).stdout);
-    return findings.flatMap(({ code, file, message }) => (code === "unused-value" ? `${file}: ${message}` : []));
+    return findings.flatMap(({ code, file, message }) =>
+      code === "unused-value" || code === "release-too-large" ? `${file}: ${message}` : [],
+    );
   }
 
   test("that the new chart no longer reads is reported", async () => {
     expect(await listWarnings(chart("2.0.0", "logLevel"))).toEqual([
       "prod.yaml: shop: loglevel has no effect in chart shop 2.0.0, although it had one in 1.0.0. The nearest key is logLevel",
     ]);
+  });
+
+  test("that changes no object is reported all the same, and so is a file that overfills the release", async () => {
+    expect(await listWarnings({ "prod.yaml": '{"loglevel": "debug", "old": 1, "spar": "b"}' })).toEqual([
+      expect.stringContaining("spar has no effect"),
+    ]);
+    const noise = createHash("shake256", { outputLength: 900_000 }).digest("base64");
+    expect(await listWarnings({ "chart/dump.txt": noise })).toEqual([expect.stringContaining("Largest: dump.txt")]);
   });
 
   test("that is new and misspelled is reported, unlike one that is old or that the chart declares", async () => {
