@@ -24,7 +24,11 @@ export interface WorkspaceCrdIndex {
   /** Whether any scanned file defines a Namespace with this name, as it is written or as `listNewNames` says a build renames it. */
   hasNamespace(name: string, listNewNames: (file: string) => readonly string[]): boolean;
   /** Returns that Namespace, unless its copies have different labels, or a patch may change its Pod Security level. */
-  findNamespace(name: string, listNewNames: (file: string) => readonly string[]): Value | undefined;
+  findNamespace(
+    name: string,
+    listNewNames: (file: string) => readonly string[],
+    isElsewhere?: (file: string) => boolean,
+  ): Value | undefined;
 }
 
 /** A CustomResourceDefinition. */
@@ -163,9 +167,11 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsa
     return undefined;
   }
 
-  const listNamespaces = (name: string, listNewNames: (file: string) => readonly string[]): readonly Value[] =>
+  const listNamespaces = (name: string, listNewNames: (file: string) => readonly string[]) =>
     [...scannedFiles.all()].flatMap(([file, { parsedContent }]) =>
-      (parsedContent?.namespaces ?? []).filter((one) => stringAt(one, "metadata", "name") === name || listNewNames(file).includes(name)),
+      (parsedContent?.namespaces ?? [])
+        .filter((one) => stringAt(one, "metadata", "name") === name || listNewNames(file).includes(name))
+        .map((value) => ({ file, value })),
     );
 
   return {
@@ -182,8 +188,8 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsa
       return customKind;
     },
     hasNamespace: (name, listNewNames) => listNamespaces(name, listNewNames).length > 0,
-    findNamespace(name, listNewNames) {
-      const [first, ...others] = listNamespaces(name, listNewNames);
+    findNamespace(name, listNewNames, isElsewhere) {
+      const [first, ...others] = listNamespaces(name, listNewNames).flatMap(({ file, value }) => (isElsewhere?.(file) ? [] : [value]));
       const getLabels = (namespace: Value | undefined): Value => valueAt(namespace, "metadata", "labels") ?? null;
       if (getLabels(first) === null || others.some((other) => !equalValues(getLabels(other), getLabels(first)))) return undefined;
       return [...scannedFiles.all()].some(([, { parsedContent }]) => parsedContent?.patchesPodSecurity) ? undefined : first;

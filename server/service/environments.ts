@@ -53,6 +53,17 @@ export function createEnvironmentNamer(workspace: Workspace): (unit: ApplyUnit) 
   };
 }
 
+/** Returns a test whether a file is deployed, but only to other clusters than the unit's. */
+export function createOtherClusterTest(workspace: Workspace): (file: string, unit: ApplyUnit) => boolean {
+  const nameEnvironment = createEnvironmentNamer(workspace);
+  const listNames = (unit: ApplyUnit): readonly string[] => (nameEnvironment(unit) ?? "").split(", ");
+  return (file, unit) => {
+    const users = workspace.catalog.findUnitsUsing(file).filter(({ deployer }) => deployer !== undefined);
+    if (users.length === 0 || users.some(({ id }) => id === unit.id)) return false;
+    return !users.flatMap(listNames).some((name) => listNames(unit).includes(name));
+  };
+}
+
 export function getDestinationId({ deployer }: ApplyUnit): string | undefined {
   return deployer && findDestination(deployer.value)?.id;
 }

@@ -13,6 +13,7 @@ import { createClusterAccess } from "../live/clusters.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import type { InputFileText } from "../model/plan.ts";
 import type { SessionOptions } from "../model/session.ts";
+import { createOtherClusterTest } from "./environments.ts";
 import { selectUnits, type Workspace } from "./selectUnits.ts";
 import { createSession } from "./session.ts";
 import { createUnitFilesFactory } from "./unitFiles.ts";
@@ -33,7 +34,7 @@ export function openUnitTree(
   const inputs: InputFileText[] = [];
   const inputTexts = new Map<string, string>();
   const indexedFiles = new Set<string>();
-  const getFilesForUnit = createUnitFilesFactory(files, inputs);
+  const getFilesForUnit = createUnitFilesFactory(files, inputs, createOtherClusterTest(workspace));
   let gitOpsScan: Promise<unknown> | undefined;
   let hasIndexed = false;
 

@@ -20,6 +20,7 @@ import type { InputFileText } from "../model/plan.ts";
 export function createUnitFilesFactory(
   files: WorkspaceFiles,
   inputs: readonly InputFileText[],
+  isForOtherCluster: (file: string, unit: RenderedUnit["unit"]) => boolean,
 ): (rendered: RenderedUnit | undefined) => WorkspaceFiles {
   const listInputNamespaces = memoize(
     (allInputs: readonly InputFileText[]) =>
@@ -61,7 +62,10 @@ export function createUnitFilesFactory(
         files.hasNamespace(name) ||
         listInputNamespaces(inputs).has(name) ||
         (hasDeployer && repositoryKinds.hasNamespace(name, files.listNewNamespaceNames)),
-      findNamespace: (name) => (hasDeployer ? repositoryKinds.findNamespace(name, files.listNewNamespaceNames) : undefined),
+      findNamespace: (name) =>
+        hasDeployer
+          ? repositoryKinds.findNamespace(name, files.listNewNamespaceNames, (file) => isForOtherCluster(file, renderedUnit.unit))
+          : undefined,
       findKindInExplicitCrds(apiVersion, kind) {
         const id = `${apiVersion} ${kind}`;
         if (!customKindsById.has(id))

@@ -82,6 +82,9 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
   const unitsByControllerId = groupByEachKey(deployedUnits, ({ controller }) => (controller ? [getObjectId(controller.key)] : []));
   const [findHeadRoots, findBaseRoots] = [createRootFinder(head), createRootFinder(base)];
   const listFormerRoots = (unit: ApplyUnit): readonly string[] => findBaseRoots(unit).map((root) => toWorkingTreePath(revision, root));
+  const mayLackLimitRanges = [...head.inputTexts].some(
+    ([file, text]) => text.includes("kind: LimitRange") && !head.catalog.findUnitsUsing(file).every(isAffected),
+  );
 
   return (unit) => {
     if (!isAffected(unit)) return emptyClusterView;
@@ -112,6 +115,7 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
     }
     return {
       own,
+      mayLackLimitRanges,
       hasRelease: own?.gaps.some(({ kinds }) => kinds === undefined) && own.release === undefined ? undefined : own?.release !== undefined,
       findObject,
       listApplied: (kind) =>

@@ -42,6 +42,8 @@ export interface ClusterView {
   readonly own: AppliedUnit | undefined;
   /** Whether the unit's Helm release exists; undefined if that is unknown. */
   readonly hasRelease?: boolean | undefined;
+  /** Set if a unit that was not applied here has a LimitRange. */
+  readonly mayLackLimitRanges?: boolean;
   findObject(key: ObjectKey): AppliedObject | undefined;
   listApplied(kind: string): readonly Value[];
   /** Lists the deployer objects of a kind. */
@@ -140,11 +142,12 @@ function simulate(cluster: Cluster, view: ClusterView, sentNames: ReadonlySet<st
     }),
     listReleaseRevisions: async (_target, { name }) => (own?.release?.name === name ? [{ number: 1, status: "deployed" }] : []),
     readStoredRelease: async (_target, { name }) => findRelease(view, name),
-    listObjects: async (_target, { apiVersion, kind }, namespace) => ({
-      objects: (apiVersion === "v1" ? view.listApplied(kind) : view.listControllers(kind)).filter((object) =>
+    async listObjects(_target, { apiVersion, kind }, namespace) {
+      const objects = (apiVersion === "v1" ? view.listApplied(kind) : view.listControllers(kind)).filter((object) =>
         [undefined, stringAt(object, "metadata", "namespace")].includes(namespace),
-      ),
-    }),
+      );
+      return kind === "LimitRange" && objects.length === 0 && view.mayLackLimitRanges ? { problem: "no cluster was asked" } : { objects };
+    },
   };
 }
 

@@ -8,6 +8,7 @@ import * as argo from "../../support/argoCommit.ts";
 import { cli } from "../../support/cli.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
+import { createObject, deployment, kustomization, printObjects } from "../../support/linkedObjects.ts";
 import { repositoryWith } from "../../support/repository.ts";
 import { startSession } from "../../support/session.ts";
 
@@ -116,5 +117,28 @@ describe("a custom resource without a schema", () => {
     const { stdout, stderr } = await cli("check -R -f . --base HEAD --changed-since HEAD -o markdown", { cwd: root, variables });
     expect(stdout).toContain("is beside metadata");
     expect(stdout + stderr).toContain("1 new object had no schema");
+  });
+});
+
+describe("pod admission, without a cluster", () => {
+  const labels = { "pod-security.kubernetes.io/enforce": "baseline" };
+  const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name: "shop", labels } };
+  const quota = createObject("v1", "ResourceQuota", "all", { spec: { hard: { "limits.cpu": "2" } } });
+  const range = createObject("v1", "LimitRange", "all", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } });
+
+  test.each([
+    ["takes the level from a unit of its cluster", "prod", [namespace], ["pod-resources", "pod-security"]],
+    ["takes none from another cluster", "dev", [namespace], ["pod-resources"]],
+    ["allows for the defaults of another unit's LimitRange", "prod", [range], []],
+  ])("%s", async (_, cluster, policies, codes) => {
+    const { root, write } = repositoryWith({
+      "clusters/prod/app.yaml": kustomization("app"),
+      [`clusters/${cluster}/policies.yaml`]: kustomization("policies"),
+      "policies/all.yaml": printObjects(...policies),
+      "app/quota.yaml": printObjects(quota),
+    });
+    write("app/web.yaml", printObjects(deployment({}, { hostNetwork: true })));
+    const { stdout } = await cli("check -R -f . --base HEAD", { cwd: root });
+    expect(Array.from(stdout.matchAll(/\[(pod-\w+)\]/g), ([, code]) => code).sort()).toEqual(codes);
   });
 });
