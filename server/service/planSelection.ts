@@ -141,7 +141,7 @@ async function planPlainManifests(planner: Planner, { unit, inputs }: UnitSelect
 
 /** Marks skipped documents that have YAML syntax errors as broken, because kubectl then rejects the whole file. */
 function markSyntaxErrors(plan: Plan, inputs: readonly InputFileText[]): Plan {
-  const filesWithObjects = new Set(plan.objects.map(({ file }) => file));
+  const filesWithObjects = new Set([...plan.objects, ...plan.leftOut.filter(({ broken }) => broken)].map(({ file }) => file));
   const appliedTextsByPath = new Map(
     inputs.flatMap(({ name, path = name, text, isNamed }) => (isNamed || filesWithObjects.has(path) ? [[path, text]] : [])),
   );
