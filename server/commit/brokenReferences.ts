@@ -4,6 +4,7 @@
  */
 import type { Offer, Target } from "../../shared/ownership/references.ts";
 import { isOperated } from "../../shared/ownership/references.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
 import { groupBy } from "../common/groupBy.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { describeController } from "../deployers/deployer.ts";
@@ -11,7 +12,7 @@ import type { PredictedUnit } from "../model/plan.ts";
 import { isDeferred, isUncertain } from "../plan/fate.ts";
 import { withFinding } from "../plan/linkedObjects.ts";
 import { getTargetId, satisfies } from "../plan/unitLinks.ts";
-import { type BrokenReference, findNearestTarget, type Linked, wordBrokenReferences } from "./referenceFindings.ts";
+import { type BrokenReference, findNearestTarget, type Linked, toWrittenName, wordBrokenReferences } from "./referenceFindings.ts";
 
 export interface ReferenceContext {
   /** Whether the repository deploys both units to one cluster. */
@@ -92,10 +93,18 @@ function listsAll({ objects, gaps, leftOut }: PredictedUnit, kind: string): bool
   );
 }
 
+/** An operator names what it makes after its object, and puts it beside that. Flux and Argo CD deploy to any namespace. */
+function mayBeNamedAfter({ name, namespace }: Target, object: ObjectKey): boolean {
+  const isInReach = (object.namespace ?? namespace) === namespace || /^(?:Cluster.+|Helm.+|Application.*|Kustomization)$/.test(object.kind);
+  return isOperated(object) && isInReach && name.includes(object.name);
+}
+
 function findBrokenReferences(linked: readonly Linked[], context: ReferenceContext): readonly BrokenReference[] {
   const offers = linked.flatMap((owner) => owner.links.offers.map((offer) => ({ ...owner, offer })));
   const offersById = groupBy(offers, ({ offer }) => getTargetId(offer));
-  const lossesById = groupBy(linked.flatMap(listLosses), ({ offer }) => getTargetId(offer));
+  const losses = linked.flatMap(listLosses);
+  const lossesById = groupBy(losses, ({ offer }) => getTargetId(offer));
+  const lossesByWrittenId = groupBy(losses, ({ run, offer }) => getTargetId(toWrittenName(run, offer)));
   const offersByKind = groupBy(offers, ({ offer }) => offer.kind);
   const renderedRuns = [...new Set(linked.map(({ run }) => run))].filter((run) => listsAll(run, "Service"));
   const renderedDeclarations = new Set(renderedRuns.map(({ unit }) => describeController(unit.deployer)));
@@ -106,12 +115,13 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
     a === b || (a.links?.context === b.links?.context && (a.links?.context !== undefined || context.sharesCluster(a.unit, b.unit)));
 
   /** Whether an operator, a Job or a chart that is not rendered here may make the target in this commit. */
-  function mayBeMade(user: Linked, { kind, name, user: family }: BrokenReference["reference"]): boolean {
-    if (!listsAll(user.run, kind)) return true;
-    if (family === "flux") return false;
-    return requesters.some(({ planned: { object }, links }) =>
-      object === user.planned.object ? false : links.requestedNames.includes(name) || (isOperated(object) && name.includes(object.name)),
-    );
+  function mayBeMade(user: Linked, reference: BrokenReference["reference"]): boolean {
+    if (!listsAll(user.run, reference.kind)) return true;
+    if (reference.user === "flux" && !reference.isBuildInput) return false;
+    return requesters.some(({ planned: { object }, links }) => {
+      const isUser = object === user.planned.object || links.references.some((one) => one.isBuildInput && one.name === reference.name);
+      return !isUser && (links.requestedNames.includes(reference.name) || mayBeNamedAfter(reference, object));
+    });
   }
 
   function resolve(user: Linked, reference: BrokenReference["reference"]): BrokenReference | undefined {
@@ -120,7 +130,9 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
     const ownOffers = allOffers.filter(({ run }) => run === user.run);
     const nearOffers = ownOffers.length > 0 ? ownOffers : allOffers.filter((other) => sharesCluster(user, other));
     if (nearOffers.some(({ offer }) => satisfies(offer, reference))) return undefined;
-    const loss = lossesById.get(id)?.find((other) => sharesCluster(user, other) && satisfies(other.offer, reference));
+    // A reference loses its hash when its generator goes, and so looks new.
+    const formerOffers = lossesById.get(id) ?? lossesByWrittenId.get(id)?.filter(({ run }) => reference.isNew && run === user.run);
+    const loss = formerOffers?.find((other) => sharesCluster(user, other) && satisfies(other.offer, reference));
     const liveOffer = reference.live === "absent" || loss ? undefined : reference.live;
     const offer: Offer | undefined = nearOffers[0]?.offer ?? liveOffer;
     if ((!loss && !reference.isNew) || (liveOffer && satisfies(liveOffer, reference))) return undefined;

@@ -49,7 +49,8 @@ export function findNearestTarget(
     return toName(added.length === 1 ? added[0] : findMostSimilarName(part?.name ?? "", loss ? added : names));
   }
   const successor = loss?.planned.removal?.successor;
-  if (successor?.kind === kind && (successor.namespace ?? namespace) === namespace) return toName(successor.name);
+  if (loss && successor?.kind === kind && (successor.namespace ?? namespace) === namespace)
+    return toName(toWrittenName(loss.run, successor).name);
   const declared = user === "flux" && !loss ? listDeclared(kind) : [];
   // The namespace of such an object is set by what applies it.
   if (
@@ -57,15 +58,15 @@ export function findNearestTarget(
     !candidates.some((one) => one.offer.name === name)
   )
     return undefined;
-  const known = [...candidates.map(toWrittenName), ...declared];
+  const known = [...candidates.map((one) => toWrittenName(one.run, one.offer)), ...declared];
   const names = known.flatMap((one) => ((one.namespace ?? namespace) === namespace && one.name !== name ? one.name : []));
   const namesake = user === "flux" ? known.find((one) => one.name === name && (one.namespace ?? namespace) !== namespace) : undefined;
   return namesake ?? toName(findMostSimilarName(name, names));
 }
 
 /** kustomize adds a generator's hash to a reference by itself. */
-function toWrittenName({ offer: { name, namespace }, run }: Linked & { readonly offer: Offer }): Name {
-  return { namespace, name: run.unit.source.kind === "kustomization" ? name.replace(/-[2456789bcdfghkmt]{10}$/, "") : name };
+export function toWrittenName<T extends Name>({ unit }: PredictedUnit, target: T): T {
+  return unit.source.kind === "chart" ? target : { ...target, name: target.name.replace(/-[2456789bcdfghkmt]{10}$/, "") };
 }
 
 /** Returns the findings by the key of the planned object that they belong to. */
@@ -86,11 +87,7 @@ export function wordBrokenReferences(broken: readonly BrokenReference[]): Readon
       loss === undefined
         ? `${target} ${isSeen ? "does not exist" : "is not in the repository"}`
         : `this change removes ${target}${owner === user ? "" : `, which ${formatList(userNames)} still ${pluralize(userNames.length, "needs", "need")}`}`;
-    const remedy = loss
-      ? "Keep it, or remove the reference"
-      : reference.user === "pod"
-        ? "Add it, or correct the name"
-        : "Add it, or correct the reference";
+    const remedy = loss ? "Keep it, or remove the reference" : `Add it, or correct the ${reference.user === "pod" ? "name" : "reference"}`;
     const site = owner === loss ? loss.offer.site : getSite(group[0]);
     const finding = createFindingAt(site, brokenReference, owner.planned.object, {
       verdict: "note",

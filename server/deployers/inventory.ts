@@ -85,7 +85,7 @@ export function getGroupKind({ apiVersion, kind }: ObjectKey): string {
 }
 
 /** Returns an object's identity without kustomize's content hash suffix, which changes with each edit. */
-function getIdentityWithoutHash(key: ObjectKey): string {
+export function getIdentityWithoutHash(key: ObjectKey): string {
   const isGenerated = key.kind === "ConfigMap" || key.kind === "Secret";
   return `${getGroupKind(key)} ${isGenerated ? key.name.replace(/-[24-9bcdfghkmt]{10}$/, "-") : key.name}`;
 }

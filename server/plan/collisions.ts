@@ -41,7 +41,8 @@ export async function findCollisions(
   const removals = objects.filter(({ planned, key }) => planned.removal !== undefined && holderKinds.has(key.kind));
   // kubectl keeps no inventory, so only the cluster knows the predecessor.
   const hasInventory = unit.tool !== "kubectl";
-  if (hasInventory && removals.length === 0) return [];
+  const copies = findCopiedNodePorts(unit, objects);
+  if (hasInventory && removals.length === 0) return copies;
   const removalsByKey = groupByEachKey(removals, ({ getLive }) => listKeyIds(getLive()));
   const plannedNames = new Set(objects.map(({ key }) => formatObjectKey(key)));
   const lists = new Map<string, Promise<readonly Value[]>>();
@@ -118,5 +119,29 @@ export async function findCollisions(
     }
     return [];
   }
-  return (await Promise.all(objects.map(check))).flat();
+  return [...copies, ...(await Promise.all(objects.map(check))).flat()];
+}
+
+/** Reports a Service that asks for a node port which another one of the unit has and keeps. */
+function findCopiedNodePorts(unit: ApplyUnit, objects: readonly LinkedObject[]): readonly Collision[] {
+  // Without a cluster, plain files may be alternatives.
+  const mayBeAlternative = ({ source }: LinkedObject) => unit.source.kind === "files" && source?.from === "cluster" && source.isSimulated;
+  const services = objects.filter((object) => object.key.kind === "Service" && !mayBeAlternative(object));
+  const changed = services.filter(({ planned }) => planned.action === "create" || planned.action === "update");
+  const keepersById = groupByEachKey(changed.length > 0 ? services : [], ({ getLive, getManifest }) =>
+    listKeyIds(getLive()).filter((id) => listKeyIds(getManifest()).includes(id)),
+  );
+  return changed.flatMap((object) =>
+    listExclusiveKeys(object.getManifest(), undefined).flatMap((exclusive) => {
+      const keepers = keepersById.get(identify(exclusive)) ?? [];
+      if (keepers[0] === undefined || keepers.includes(object) || !object.isKnown(exclusive.pointer)) return [];
+      const finding = createFindingAt(object.locate(exclusive.pointer), predecessorCollision, object.planned.object, {
+        verdict: "fails",
+        ...(unit.source.kind !== "files" && { unitName: unit.name }),
+        detail: `${formatObjectKey(keepers[0].key)} already has ${exclusive.description}`,
+        advice: "Choose another port, or leave it out",
+      });
+      return finding === undefined ? [] : { finding, predecessor: undefined };
+    }),
+  );
 }

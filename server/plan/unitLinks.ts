@@ -115,14 +115,17 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
     .filter(({ pointer, part }) => isKnown(pointer) && isKnown(part?.pointer ?? pointer))
     .map((reference) => ({
       ...reference,
-      isNew: isCompared && !liveIds.has(identify(reference)),
+      isNew: isCompared && !reference.isBuildInput && !liveIds.has(identify(reference)),
       site: locate(reference.pointer),
       partSite: reference.part && locate(reference.part.pointer),
     }));
   return {
     references,
     offers,
-    formerOffers: formerOffers.map((offer) => ({ ...offer, site: locate(writtenOffers[0]?.parts?.pointer ?? offer.pointer) })),
+    formerOffers: formerOffers.map((offer) => ({
+      ...offer,
+      site: locate(writtenOffers.find((one) => getTargetId(one) === getTargetId(offer))?.parts?.pointer ?? offer.pointer),
+    })),
     requestedNames: isChanged ? listRequestedNames(manifest) : [],
   };
 }

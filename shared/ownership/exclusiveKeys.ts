@@ -1,5 +1,5 @@
 /** What only one object may hold at a time: a node port, the host and path of an Ingress, the workload of an autoscaler. */
-import { stringAt, type Value } from "../fieldpath/value.ts";
+import { stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { listReferences, selectFields } from "./references.ts";
 
 export interface ExclusiveKey {
@@ -35,20 +35,24 @@ export function listExclusiveKeys(object: Value, namespace: string | undefined):
         .filter(({ value }) => typeof value !== "string" && Number(value) > 0)
         .map(({ value, pointer }) => ({ description: `node port ${value}`, scope: undefined, pointer }));
     case "Ingress": {
-      if (readAnnotation("nginx.ingress.kubernetes.io/canary") === "true") return [];
+      // The webhook refuses two canaries, and two Ingresses that both lack the annotation. Counterpart in Go: `checkOverlap`.
+      const canary = readAnnotation("nginx.ingress.kubernetes.io/canary");
+      if (canary !== undefined && canary !== "true") return [];
       const scope = readAnnotation("kubernetes.io/ingress.class") ?? stringAt(object, "spec", "ingressClassName");
       return selectFields(object, "spec/rules/*").flatMap(({ value: rule, pointer }) =>
-        selectFields(rule, "http/paths/*", pointer).map((path) => ({
-          description: `${stringAt(rule, "host") ?? "the path "}${stringAt(path.value, "path") || "/"}`,
-          scope,
-          pointer: stringAt(rule, "host") === undefined ? path.pointer : `${pointer}/host`,
-          webhook: "ingress-nginx",
-        })),
+        selectFields(rule, "http/paths/*", pointer)
+          .filter((path) => valueAt(path.value, "backend", "service"))
+          .map((path) => ({
+            description: `${canary ? "the canary of " : ""}${stringAt(rule, "host") ?? "the path "}${stringAt(path.value, "path") || "/"}`,
+            scope,
+            pointer: stringAt(rule, "host") === undefined ? path.pointer : `${pointer}/host`,
+            webhook: "ingress-nginx",
+          })),
       );
     }
     case "HorizontalPodAutoscaler":
     case "ScaledObject":
-      if (readAnnotation("validations.keda.sh/hpa-ownership") === "false") return [];
+      if (stringAt(object, "kind") !== "ScaledObject" && readAnnotation("validations.keda.sh/hpa-ownership") === "false") return [];
       return listReferences(object).map(({ kind, name, pointer }) => ({
         description: `${kind} ${name}`,
         scope: namespace,

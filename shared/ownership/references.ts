@@ -15,8 +15,10 @@ export interface Reference extends Target {
   readonly user: "pod" | "route" | "autoscaler" | "flux";
   /** The key or port that the target must have. */
   readonly part: { readonly name: string; readonly pointer: string } | undefined;
-  /** Set if the object works without the target, or if another rule reports it. */
+  /** Set if the object works without the target. */
   readonly isOptional: boolean;
+  /** Set if a build reads the target, and reports by itself that it is missing now. */
+  readonly isBuildInput: boolean;
 }
 
 /** An object that exists because of a manifest: its own, or one that a controller makes from it. */
@@ -37,6 +39,9 @@ interface Row {
   /** The first of these fields that is set names the part. */
   readonly parts?: readonly string[];
   readonly isOptional?: true;
+  readonly isBuildInput?: true;
+  /** A field that takes precedence over this row's. */
+  readonly unless?: string;
 }
 
 const containerRows: readonly Row[] = [
@@ -48,6 +53,7 @@ const containerRows: readonly Row[] = [
 const podRows: readonly Row[] = [
   ...["containers", "initContainers"].flatMap((list) => below(`${list}/*`, containerRows)),
   { at: "", kind: "ServiceAccount", name: "serviceAccountName" },
+  { at: "", kind: "ServiceAccount", name: "serviceAccount", unless: "serviceAccountName" },
   { at: "imagePullSecrets/*", kind: "Secret", isOptional: true },
   { at: "volumes/*/configMap", kind: "ConfigMap", parts: ["items/*/key"] },
   { at: "volumes/*/secret", kind: "Secret", name: "secretName", parts: ["items/*/key"] },
@@ -63,7 +69,7 @@ const ingressRows: readonly Row[] = [
 const fluxRows = (kind: string): readonly Row[] => [
   { at: "spec/dependsOn/*", kind, isTyped: true },
   ...["spec/sourceRef", "spec/chartRef", "spec/chart/spec/sourceRef"].map((at): Row => ({ at, isTyped: true })),
-  ...["spec/valuesFrom/*", "spec/postBuild/substituteFrom/*"].map((at): Row => ({ at, isTyped: true, isOptional: true })),
+  ...["spec/valuesFrom/*", "spec/postBuild/substituteFrom/*"].map((at): Row => ({ at, isTyped: true, isBuildInput: true })),
 ];
 
 /** By user, the kinds as "group/Kind" with their rows. */
@@ -97,6 +103,8 @@ const secretNameFieldsByKind: ReadonlyMap<string, readonly string[]> = new Map([
 
 /** What every namespace gets from Kubernetes or from a common add-on. */
 const builtInTargetPattern = /^(?:ServiceAccount default|ConfigMap (?:kube-root-ca\.crt|openshift-service-ca\.crt|istio-ca-root-cert))$/;
+
+const claimTemplateNames = "spec/volumeClaimTemplates/*/metadata/name";
 
 function below(prefix: string, rows: readonly Row[]): readonly Row[] {
   return rows.map((row) => ({ ...row, at: row.at === "" ? prefix : `${prefix}/${row.at}` }));
@@ -142,6 +150,7 @@ export function listReferences(object: Value): readonly Reference[] {
   const isIdle = valueAt(object, "spec", "suspend") === true || readName(valueAt(object, "spec", "replicas")) === "0";
   return rows.flatMap((row) =>
     selectFields(object, row.at).flatMap(({ value, pointer }): readonly Reference[] => {
+      if (row.unless !== undefined && stringAt(value, row.unless)) return [];
       const readTyped = (field: string): string | undefined => (row.isTyped && stringAt(value, field)) || undefined;
       const [name, kind, namespace] = [readName(valueAt(value, row.name ?? "name")), readTyped("kind") ?? row.kind, readTyped("namespace")];
       if (name === undefined || readName(kind) === undefined || kind === undefined || readTyped("group") !== undefined) return [];
@@ -153,6 +162,7 @@ export function listReferences(object: Value): readonly Reference[] {
         ...{ user, kind, namespace, name, pointer: `${pointer}/${row.name ?? "name"}` },
         apiVersion: kind === ownKind ? apiVersion : (readTyped("apiVersion") ?? getUsualApiVersion(user, kind)),
         isOptional: isIdle || row.isOptional === true || valueAt(value, "optional") === true || isUnused(object, pointer, value),
+        isBuildInput: row.isBuildInput === true,
       };
       const namedParts = parts.flatMap((part) => (readName(part.value) ? { name: String(part.value), pointer: part.pointer } : []));
       return namedParts.length === 0 ? [{ ...reference, part: undefined }] : namedParts.map((part) => ({ ...reference, part }));
@@ -168,9 +178,12 @@ function getUsualApiVersion(user: Reference["user"], kind: string): string {
 /** A backend without weight gets no request. The kubelet skips a volume that no container mounts, but the scheduler waits for each claim. */
 function isUnused(object: Value, pointer: string, reference: Value): boolean {
   const [podPath = "", volumePath] = pointer.slice(1).split("/volumes/");
-  if (volumePath === undefined || pointer.endsWith("Claim")) return readName(valueAt(reference, "weight")) === "0";
+  if (volumePath === undefined) return readName(valueAt(reference, "weight")) === "0";
   const pod = selectFields(object, podPath)[0]?.value;
   const volumeName = stringAt(listAt(pod, "volumes")[Number.parseInt(volumePath, 10)], "name");
+  // A StatefulSet's claim template replaces the volume of its name.
+  if (selectFields(object, claimTemplateNames).some(({ value }) => value === volumeName)) return true;
+  if (pointer.endsWith("Claim")) return false;
   const containers = [...listAt(pod, "containers"), ...listAt(pod, "initContainers")];
   return !containers.some((container) => listAt(container, "volumeMounts").some((mount) => stringAt(mount, "name") === volumeName));
 }
@@ -186,7 +199,7 @@ export function listOffers(object: Value): readonly Offer[] {
   const isKept = kind === "Certificate" || (stringAt(object, "spec", "target", "creationPolicy") ?? "Owner") !== "Owner";
   return [
     ...toOffer(kind, ["metadata/name"], { parts: readParts(object) }),
-    ...toOffer("Secret", secretNameFieldsByKind.get(kind) ?? [], { isKept }),
+    ...toOffer("Secret", secretNameFieldsByKind.get(kind) ?? [], { isKept, parts: isKept ? undefined : readMadeKeys(object) }),
   ];
 }
 
@@ -197,14 +210,32 @@ function readParts(object: Value): Offer["parts"] {
     return ports.includes(undefined) ? undefined : { names: ports.map(String), pointer: "/spec/ports" };
   }
   if ((kind !== "ConfigMap" && kind !== "Secret") || stringAt(object, "type") === "kubernetes.io/service-account-token") return undefined;
-  const maps = ["data", "stringData", "binaryData"].flatMap((field) => selectFields(object, field));
+  return readKeys(object, ["data", "stringData", "binaryData"]);
+}
+
+/** The keys of the Secret that a controller makes from the object, if it lists them all. */
+function readMadeKeys(object: Value): Offer["parts"] {
+  const has = (path: string): boolean => selectFields(object, path).length > 0;
+  if (stringAt(object, "kind") === "SealedSecret") {
+    const isPatch = [object, valueAt(object, "spec", "template")].some((one) =>
+      stringAt(one, "metadata", "annotations", "sealedsecrets.bitnami.com/patch"),
+    );
+    return isPatch || has("spec/data") ? undefined : readKeys(object, ["spec/encryptedData", "spec/template/data"]);
+  }
+  const names = listAt(object, "spec", "data").map((entry) => readName(valueAt(entry, "secretKey")));
+  const isOpen = has("spec/dataFrom") || has("spec/target/template") || names.length === 0 || names.includes(undefined);
+  return isOpen ? undefined : { names: names.map(String), pointer: "/spec/data" };
+}
+
+function readKeys(object: Value, paths: readonly string[]): Offer["parts"] {
+  const maps = paths.flatMap((path) => selectFields(object, path));
   const names = maps.flatMap(({ value }) => (isMap(value) ? [...value.keys()] : []));
   // An empty one is there for a controller to fill.
   return maps[0] && names.length > 0 ? { names, pointer: maps[0].pointer } : undefined;
 }
 
 /** Kinds whose controllers make nothing that another object refers to. */
-const passiveKindPattern = /(?:Monitor|Rule|Route|Policy|Autoscaler|ScaledObject|Repository|Definition)$/;
+const passiveKindPattern = /(?:Monitor|Rule|Route|Middleware|Policy|Autoscaler|ScaledObject|Repository|Definition)$/;
 
 /** Whether an unknown operator may make objects from this one, and name them after it. */
 export function isOperated({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
@@ -225,7 +256,7 @@ export function listRequestedNames(object: Value): readonly string[] {
   const requests = isMap(annotations) ? [...annotations].flatMap(([name, value]) => (/secret|config-?map/i.test(name) ? value : [])) : [];
   const paths = isOperated(key) ? ["spec"] : key.kind === "Ingress" ? ["spec/tls/*/secretName"] : key.kind === "Job" ? jobPaths : [];
   const fields = paths.flatMap((path) => selectFields(object, path));
-  const claims = selectFields(object, "spec/volumeClaimTemplates/*/metadata/name");
+  const claims = selectFields(object, claimTemplateNames);
   const firstClaims = claims.map(({ value }) => `${readName(value)}-${stringAt(object, "metadata", "name")}-0`);
   const texts = [...requests, ...firstClaims, ...fields.map(({ value }) => value)].flatMap(listScalars);
   return [...new Set(texts.flatMap((text) => String(text).match(/[a-z0-9][a-z0-9.-]*/g) ?? []))];

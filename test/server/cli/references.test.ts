@@ -4,6 +4,8 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import type { Cluster } from "../../../server/cluster/ports.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { listReferences } from "../../../shared/ownership/references.ts";
 import { cli } from "../../support/cli.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -58,6 +60,46 @@ function checkChange(before: readonly object[], after: readonly object[], files:
 
 const externalSecret = (name: string): object =>
   createObject("external-secrets.io/v1", "ExternalSecret", "source", { spec: { target: { name } } });
+
+const passwordUser = deployment({ env: [{ name: "A", valueFrom: { secretKeyRef: { name: "login", key: "password" } } }] });
+const sealedKey = (key: string): object =>
+  createObject("bitnami.com/v1alpha1", "SealedSecret", "login", { spec: { encryptedData: { [key]: "Ag" } } });
+const externalKey = (secretKey: string, spec = {}): object =>
+  createObject("external-secrets.io/v1", "ExternalSecret", "login", { spec: { data: [{ secretKey }], ...spec } });
+const canary = (name: string, value: string): object => ({
+  ...ingress(name, "web"),
+  metadata: { name, namespace: "shop", annotations: { "nginx.ingress.kubernetes.io/canary": value } },
+});
+const unvalidated = { "validations.keda.sh/hpa-ownership": "false" };
+const scaledObject = createObject("keda.sh/v1alpha1", "ScaledObject", "web", { spec: { scaleTargetRef: { name: "web" } } }, unvalidated);
+const release = createObject("helm.toolkit.fluxcd.io/v2", "HelmRelease", "db", {
+  spec: { valuesFrom: [{ kind: "ConfigMap", name: "values" }] },
+});
+
+test("a claim template and serviceAccountName override what else a pod names", () => {
+  const listNeeded = (pod: object, claimName: string) => {
+    const spec = { template: { spec: pod }, volumeClaimTemplates: [{ metadata: { name: claimName } }] };
+    const [object = null] = readDocumentsAsKubectl(printObjects(createObject("apps/v1", "StatefulSet", "db", { spec }))).documents;
+    return listReferences(object).flatMap(({ name, isOptional }) => (isOptional ? [] : name));
+  };
+  const pod = { serviceAccount: "old", volumes: [{ name: "data", persistentVolumeClaim: { claimName: "disk" } }] };
+  expect(listNeeded(pod, "logs")).toEqual(["old", "disk"]);
+  expect(listNeeded({ ...pod, serviceAccountName: "new" }, "data")).toEqual(["new"]);
+});
+
+test("a renamed generator breaks its references, and an edited one does not", async () => {
+  const generator = (name: string, level: string) =>
+    `namespace: shop\nresources: [web.yaml]\nconfigMapGenerator:\n- {name: ${name}, literals: [level=${level}]}\n`;
+  const { root, write } = repositoryWith({
+    "cluster/app.yaml": kustomization("app"),
+    "app/web.yaml": printObjects(deployment(fromConfigMap("settings"))),
+    "app/kustomization.yaml": generator("settings", "info"),
+  });
+  write("app/kustomization.yaml", generator("settings", "debug"));
+  expect(await check(root, "-R -f . --base HEAD")).toEqual([]);
+  write("app/kustomization.yaml", generator("options", "info"));
+  expect(await check(root, "-R -f . --base HEAD")).toEqual([expect.stringMatching(/removes ConfigMap shop\/settings.*to options$/)]);
+});
 
 describe("without a cluster", () => {
   const [web, keyUser] = [deployment(fromConfigMap("settings")), deployment(fromKey("settings", "level"))];
@@ -119,9 +161,33 @@ describe("without a cluster", () => {
       [service("b", { nodePort: 30080 })],
       /^error `nodePort: 30080`: Apply of app will fail: Service shop\/a still has node port 30080, .*in a commit of its own/,
     ],
+    [
+      "a copied one",
+      [service("a", { nodePort: 30080 })],
+      ["a", "b"].map((name) => service(name, { nodePort: 30080 })),
+      /^error .*a already has/,
+    ],
     ["one with another node port", [service("a", { nodePort: 30080 })], [service("b", { nodePort: 30081 })], undefined],
     ["a renamed Ingress", [ingress("a", "web")], [ingress("b", "web")], /^warning `- host: shop.test`: .*ingress-nginx's webhook refuses/],
     ["one of another controller", [ingress("a", "web", 80, "traefik")], [ingress("b", "web", 80, "traefik")], undefined],
+    ["a renamed canary", [canary("a", "true")], [canary("b", "true")], /still has the canary of shop.test/],
+    ["an Ingress that says it is none", [canary("a", "false")], [canary("b", "false")], undefined],
+    ["a ScaledObject, which cannot exempt itself", [autoscaler("web")], [scaledObject], /KEDA's webhook refuses/],
+    ["a sealed key", [passwordUser, sealedKey("password")], [passwordUser, sealedKey("token")], /`encryptedData:`.*removes key password/],
+    ["an external key", [passwordUser, externalKey("password")], [passwordUser, externalKey("token")], /removes key password/],
+    [
+      "one that dataFrom may bring",
+      [passwordUser, externalKey("password")],
+      [passwordUser, externalKey("token", { dataFrom: [{}] })],
+      undefined,
+    ],
+    ["the values of a release", [release, configMap("values")], [release], /removes ConfigMap shop\/values, which HelmRelease/],
+    [
+      "a removal beside an operator's object in another namespace",
+      [web, configMap("settings")],
+      [web, { apiVersion: "example.test/v1", kind: "Cache", metadata: { name: "set", namespace: "other" }, spec: { size: 1 } }],
+      /removes ConfigMap shop\/settings/,
+    ],
   ])("%s", async (_, before, after, expected) => {
     expect(await checkChange(before, after)).toEqual(expected ? [expect.stringMatching(expected)] : []);
   });
