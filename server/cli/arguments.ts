@@ -69,6 +69,7 @@ export interface ChartFlags {
   /** The chart: a folder, a `.tgz`, `REPO/NAME` or a URL. */
   readonly folder: string;
   readonly version?: string | undefined;
+  readonly allowsPrerelease?: boolean | undefined;
   readonly options: ReleaseOptions;
   readonly valuesPolicy?: Release["valuesPolicy"];
   /** If true, infers from the live objects whether Helm applies the chart or kubectl applies the output of `helm template`. */

@@ -53,7 +53,7 @@ export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckO
 
 /** Resolves the `--helm` argument to a local or remote chart. The returned `name` is a guess at the release name. */
 function resolveChart(
-  { folder, version }: ChartFlags,
+  { folder, allowsPrerelease, version = allowsPrerelease ? ">0.0.0-0" : undefined }: ChartFlags,
   valuesInputs: readonly InputFile[],
   cwd: string,
 ): Pick<Release, "chart" | "remote" | "name"> {

@@ -1,7 +1,7 @@
 /** The flags that several commands share. */
 
 import { applyMethods } from "../../shared/manifest/pathRules.ts";
-import type { CheckOptions, ClusterOptions } from "./arguments.ts";
+import type { ChartFlags, CheckOptions, ClusterOptions } from "./arguments.ts";
 import { parseTimeout } from "./duration.ts";
 import { fetchFlags } from "./fetchFlags.ts";
 import { type CliFlag, type FlagGroup, type ParsedFlags, UsageError } from "./flags.ts";
@@ -50,54 +50,42 @@ export const inputFlags: FlagGroup<
     const kustomize = parsedFlags.getString("kustomize");
     const folder = parsedFlags.getString("helm");
     const helmfile = parsedFlags.getString("helmfile");
-    const usedInputFlags = [
-      inputs.length > 0 ? "-f" : [],
-      kustomize === undefined ? [] : "-k",
-      folder === undefined ? [] : "--helm",
-      helmfile === undefined ? [] : "--helmfile",
-    ].flat();
+    const inputsByFlag = { "-f": inputs[0], "-k": kustomize, "--helm": folder, "--helmfile": helmfile };
+    const usedInputFlags = Object.entries(inputsByFlag).flatMap(([flag, input]) => (input === undefined ? [] : flag));
     if (usedInputFlags.length > 1) throw new UsageError(`use ${usedInputFlags.join(" or ")}: each is an apply of its own`);
     if (usedInputFlags.length === 0)
       throw new UsageError("nothing to check: pass -f FILE, -f FOLDER, -k FOLDER, --helm CHART or -f - for stdin");
     const misplacedFlag = folder === undefined ? chartFlags.find(({ name }) => parsedFlags.list(name).length > 0) : undefined;
     if (misplacedFlag !== undefined) throw new UsageError(`--${misplacedFlag.name} is for a chart: pass --helm CHART`);
-    const passthroughArgs = helmSetFlags.flatMap(({ name }) => parsedFlags.list(name).map((value) => `--${name}=${value}`));
-    // As in Helm, `--reset-values` overrides `--reuse-values`, which overrides `--reset-then-reuse-values`.
-    const valuesPolicy = (["reset", "reuse", "reset-then-reuse"] as const).find((policy) => parsedFlags.getBoolean(`${policy}-values`));
-    const chart =
-      folder === undefined
-        ? undefined
-        : {
-            folder: [
-              ...parsedFlags
-                .list("repo")
-                .slice(-1)
-                .map((url) => url.replace(/\/$/, "")),
-              folder,
-            ].join("/"),
-            options: readReleaseOptions(parsedFlags),
-            values: parsedFlags.list("values"),
-            release: parsedFlags.getString("release"),
-            passed: passthroughArgs,
-            version: parsedFlags.getString("chart-version"),
-            ...(valuesPolicy && { valuesPolicy }),
-          };
-    const [kubeVersion, apiVersions] = [
-      parsedFlags.getString("kube-version"),
-      parsedFlags.list("api-versions").flatMap((list) => list.split(",")),
-    ];
+    const kubeVersion = parsedFlags.getString("kube-version");
+    const apiVersions = parsedFlags.list("api-versions").flatMap((list) => list.split(","));
     const capabilities = { ...(kubeVersion !== undefined && { kubeVersion }), ...(apiVersions.length > 0 && { apiVersions }) };
     return {
       inputs,
       recursive: parsedFlags.getBoolean("recursive"),
       ...(Object.keys(capabilities).length > 0 && { capabilities }),
       kustomize,
-      chart,
+      chart: folder === undefined ? undefined : readChartFlags(folder, parsedFlags),
       ...(helmfile !== undefined && { helmfile }),
       ...fetchFlags.read(parsedFlags),
     };
   },
 };
+
+function readChartFlags(chart: string, parsedFlags: ParsedFlags): ChartFlags {
+  const repository = parsedFlags.getString("repo")?.replace(/\/$/, "");
+  return {
+    folder: repository === undefined ? chart : `${repository}/${chart}`,
+    options: readReleaseOptions(parsedFlags),
+    values: parsedFlags.list("values"),
+    release: parsedFlags.getString("release"),
+    passed: helmSetFlags.flatMap(({ name }) => parsedFlags.list(name).map((value) => `--${name}=${value}`)),
+    version: parsedFlags.getString("chart-version"),
+    allowsPrerelease: parsedFlags.getBoolean("devel") || undefined,
+    // As in Helm, `--reset-values` overrides `--reuse-values`, which overrides `--reset-then-reuse-values`.
+    valuesPolicy: (["reset", "reuse", "reset-then-reuse"] as const).find((policy) => parsedFlags.getBoolean(`${policy}-values`)),
+  };
+}
 
 /** The flags that select where live objects and schemas come from. */
 export const clusterFlags: FlagGroup<ClusterOptions> = {

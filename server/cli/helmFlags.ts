@@ -5,7 +5,7 @@ import { type CliFlag, type ParsedFlags, UsageError } from "./flags.ts";
 const switches = [
   ...["wait-for-jobs", "atomic", "rollback-on-failure", "cleanup-on-fail", "dependency-update", "hide-notes", "hide-secret", "debug"],
   ...["render-subchart-notes", "disable-openapi-validation", "enable-dns", "recreate-pods", "force", "force-replace"],
-  ...["no-hooks", "skip-crds", "skip-schema-validation"],
+  ...["no-hooks", "skip-crds", "skip-schema-validation", "devel"],
 ];
 const flagsWithValue = ["timeout", "history-max", "description", "burst-limit", "qps", "repo", "set-file", "post-renderer"];
 
@@ -21,12 +21,18 @@ const ownSpellings: ReadonlyMap<string, string> = new Map([
   ["-f", "--values"],
   ["--version", "--chart-version"],
   ["--kube-context", "--context"],
+  ["--kube-as-user", "--as"],
+  ["--kube-as-group", "--as-group"],
 ]);
 
 /** Beside `--helm`, these flags mean what they mean to Helm. */
 export function translateHelmSpellings(args: readonly string[]): readonly string[] {
   if (!args.some((arg) => /^--helm(?:=|$)/.test(arg))) return args;
-  return args.flatMap((arg) => (arg === "--server-side=auto" ? [] : arg.replace(/^[^=]+/, (name) => ownSpellings.get(name) ?? name)));
+  // Helm's --server-side takes a value, which may be the next argument.
+  const isMode = (index: number): boolean => args[index - 1] === "--server-side" && /^(?:auto|true|false)$/.test(args[index] ?? "");
+  return args
+    .flatMap((arg, index) => (isMode(index) ? [] : isMode(index + 1) ? `${arg}=${args[index + 1]}` : arg))
+    .flatMap((arg) => (arg === "--server-side=auto" ? [] : arg.replace(/^[^=]+/, (name) => ownSpellings.get(name) ?? name)));
 }
 
 export type ReleaseOptions = Pick<Release, "skipsCrds" | "skipsHooksOn" | "skipSchemaValidation"> & {

@@ -1,6 +1,6 @@
-/** Translates the spellings that kubectl accepts and commander does not: `-o=json`, `--flag=false`, and flags before the command. */
+/** Reads the spellings that kubectl accepts: `-o=json`, `--flag=false`, and flags before the command. */
 import { parseArgs } from "node:util";
-import { type CliFlag, requireChoice, UsageError } from "./flags.ts";
+import { type CliFlag, ParsedFlags, requireChoice, UsageError } from "./flags.ts";
 
 type Token = NonNullable<ReturnType<typeof parseArgs>["tokens"]>[number];
 
@@ -9,13 +9,15 @@ export function findPositionals(args: readonly string[], flags: readonly CliFlag
   return tokenize(args, flags).flatMap((token) => (token.kind === "positional" ? [token.value] : []));
 }
 
-/** Rewrites every known flag as `--name=value`. Unknown flags are passed on for commander to report. */
-export function normalizeFlags(args: readonly string[], flags: readonly CliFlag[]): readonly string[] {
-  return tokenize(args, flags).flatMap((token) => {
-    if (token.kind !== "option") return [];
+/** `describeUnknown` words the error for a flag that is not among `flags`. */
+export function parseFlags(args: readonly string[], flags: readonly CliFlag[], describeUnknown: (flag: string) => string): ParsedFlags {
+  const valuesByFlag = new Map<string, string[]>(flags.map(({ name }) => [name, []]));
+  for (const token of tokenize(args, flags).filter((one) => one.kind === "option")) {
     const flag = flags.find(({ name }) => name === token.name);
-    return flag === undefined ? token.rawName : `--${flag.name}=${readFlagValue(token, flag)}`;
-  });
+    if (flag === undefined) throw new UsageError(describeUnknown(token.rawName));
+    valuesByFlag.get(flag.name)?.push(readFlagValue(token, flag));
+  }
+  return new ParsedFlags(findPositionals(args, flags).slice(1), valuesByFlag);
 }
 
 function readFlagValue({ rawName, value, inlineValue }: Extract<Token, { kind: "option" }>, flag: CliFlag): string {

@@ -1,11 +1,11 @@
-/** Builds the commander program from the list of commands, and parses a command line with it. */
+/** Finds the command that a command line names, reads its flags, and prints the help. */
 
-import { Command, CommanderError, Option } from "commander";
+import { Command, Option } from "commander";
 import { findMostSimilarName } from "../../shared/ownership/text/nearestName.ts";
 import type { CliCommand } from "./command.ts";
-import { type CliFlag, ParsedFlags, UsageError } from "./flags.ts";
+import { type CliFlag, UsageError } from "./flags.ts";
 import { translateHelmSpellings } from "./helmFlags.ts";
-import { findPositionals, normalizeFlags } from "./kubectlSyntax.ts";
+import { findPositionals, parseFlags } from "./kubectlSyntax.ts";
 
 export type ParsedCommandLine =
   | { readonly kind: "run"; readonly command: CliCommand; readonly options: unknown }
@@ -30,7 +30,8 @@ export function parseCommandLine(givenArgs: readonly string[], commands: readonl
     const commandList = commandNames.join(", ");
     if (command === undefined && commandName !== undefined && commandName !== "help")
       throw new UsageError(`unknown command "${commandName}": try ${findMostSimilarName(commandName, commandNames) ?? commandList}`);
-    const parsedFlags = parseFlags(args, command === undefined ? allFlags : [...command.flags, ...globalFlags], commands);
+    const flags = command === undefined ? allFlags : [...command.flags, ...globalFlags];
+    const parsedFlags = parseFlags(args, flags, (flag) => describeUnknownFlag(flag, flags, commands));
     if (parsedFlags.getBoolean("version")) return { kind: "version" };
     if (parsedFlags.getBoolean("help") || commandName === "help" || args.length === 0)
       return { kind: "help", text: command === undefined ? formatTopLevelHelp(commands) : formatHelp(command) };
@@ -42,26 +43,13 @@ export function parseCommandLine(givenArgs: readonly string[], commands: readonl
   }
 }
 
-function parseFlags(args: readonly string[], flags: readonly CliFlag[], commands: readonly CliCommand[]): ParsedFlags {
-  const valuesByFlag = new Map<string, string[]>(flags.map(({ name }) => [name, []]));
-  const parser = new Command().helpOption(false).exitOverride();
-  parser.configureOutput({ outputError: () => undefined });
-  for (const [name, flagValues] of valuesByFlag)
-    parser.option(`--${name} <value>`).on(`option:${name}`, (value: string) => flagValues.push(value));
-  try {
-    parser.parse(normalizeFlags(args, flags), { from: "user" });
-  } catch (error) {
-    throw error instanceof CommanderError ? new UsageError(describeParseError(error, commands)) : error;
-  }
-  return new ParsedFlags(findPositionals(args, flags).slice(1), valuesByFlag);
-}
-
-/** Rewords commander's error as kubectl's, and names the command that an unknown flag belongs to. */
-function describeParseError({ message }: CommanderError, commands: readonly CliCommand[]): string {
-  const flag = message.slice(message.indexOf("'") + 1, message.lastIndexOf("'"));
+/** Words the error as kubectl does, and names the command that the flag belongs to. */
+function describeUnknownFlag(flag: string, ownFlags: readonly CliFlag[], commands: readonly CliCommand[]): string {
   const owningCommand = commands.find(({ flags }) => flags.some(({ name, short }) => flag === `--${name}` || flag === `-${short}`));
   if (owningCommand !== undefined) return `${flag} is a flag of "${owningCommand.name}"`;
-  return `unknown flag: ${flag}${message.slice(message.lastIndexOf("'") + 1).replace("\n(Did", " (did")}`;
+  const names = ownFlags.flatMap(({ name, description }) => (description === "" ? [] : name));
+  const nearest = findMostSimilarName(flag.slice(2), names);
+  return `unknown flag: ${flag}${nearest === undefined ? "" : ` (did you mean --${nearest}?)`}`;
 }
 
 function formatTopLevelHelp(commands: readonly CliCommand[]): string {

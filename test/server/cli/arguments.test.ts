@@ -122,6 +122,10 @@ test.each([
     { context: "prod", chart: { folder: "https://example.test/web", version: "1.2", values: ["a.yaml", "b.yaml"] } },
   ],
   ["check --helm web --server-side=false", { applyWith: "helm3" }],
+  [
+    "check --helm web --server-side false --kube-as-user ann --devel",
+    { applyWith: "helm3", impersonation: { user: "ann" }, chart: { allowsPrerelease: true } },
+  ],
   ["-n check check -Rf a.yaml -- --odd.yaml", { namespace: "check", recursive: true, inputs: ["--odd.yaml", "a.yaml"] }],
 ])("kubectl's spelling: %s", (line, options) => {
   expect(parse(line.split(" "))).toMatchObject({ options });
