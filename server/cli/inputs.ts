@@ -211,29 +211,21 @@ async function listFolderEntries(rootFolder: string, isSearched: (folder: Direct
   return entries;
 }
 
-function describeReadError(error: unknown): string {
-  const code = getErrorCode(error);
-  switch (code) {
-    case "ENOENT":
-      return noSuchFileMessage;
-    case "ENOTFILE":
-      return "not a regular file";
-    case "EACCES":
-    case "EPERM":
-      return "permission denied";
-    case "EFBIG":
-      return `larger than ${maxMegabytes} MB`;
-    case "ETIMEDOUT":
-      return "the disk does not answer";
-    case "ERR_ENCODING_INVALID_ENCODED_DATA":
-      return notUtf8Message;
-    default:
-      return error instanceof Error ? error.message : String(error);
-  }
-}
-
 export const noSuchFileMessage = "no such file or folder";
 const notUtf8Message = "not UTF-8 text";
+const messagesByErrorCode: Readonly<Record<string, string>> = {
+  ENOENT: noSuchFileMessage,
+  ENOTFILE: "not a regular file",
+  EACCES: "permission denied",
+  EPERM: "permission denied",
+  EFBIG: `larger than ${maxMegabytes} MB`,
+  ETIMEDOUT: "the disk does not answer",
+  ERR_ENCODING_INVALID_ENCODED_DATA: notUtf8Message,
+};
+
+function describeReadError(error: unknown): string {
+  return messagesByErrorCode[getErrorCode(error)] ?? (error instanceof Error ? error.message : String(error));
+}
 
 export const describeUnreadable = (name: string, reason: string): string => `cannot read ${name}: ${reason}`;
 

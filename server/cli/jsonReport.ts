@@ -5,6 +5,7 @@
 
 import type { ManagedFieldsEntry, PredictionCertainty } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
+import type { Position } from "../../shared/manifest/lineIndex.ts";
 import { composeAdviceWithCommand, type Severity } from "../../shared/ownership/finding.ts";
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
@@ -14,6 +15,7 @@ import type { DryRunReport, Gap, HelmReleaseStatus, Plan, PlanAction, PlanFindin
 import { isDeferred, isUncertain } from "../plan/fate.ts";
 import { type ActionCounts, countActions, listFindings, listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "./model.ts";
+import { toOneBased } from "./reports/annotations.ts";
 
 /** The JSON output of `check`. */
 export interface JsonReport {
@@ -83,7 +85,7 @@ export interface JsonFinding {
   /** The id of the unit. */
   readonly unit: string;
   readonly file: string;
-  readonly range: { readonly start: JsonPosition; readonly end: JsonPosition };
+  readonly range: { readonly start: Position; readonly end: Position };
   readonly path: string;
   /** Absent for a finding about the whole unit. */
   readonly object: ObjectKey | undefined;
@@ -91,18 +93,7 @@ export interface JsonFinding {
   readonly certainty: PredictionCertainty;
 }
 
-export interface JsonPosition {
-  readonly line: number;
-  readonly column: number;
-}
-
-export interface JsonManager {
-  readonly manager: string;
-  readonly operation: "Apply" | "Update";
-  readonly apiVersion: string;
-  readonly subresource: string;
-  readonly time: string | undefined;
-}
+export type JsonManager = Pick<ManagedFieldsEntry, "manager" | "operation" | "apiVersion" | "subresource" | "time">;
 
 export interface JsonObjectReport {
   readonly object: ObjectKey;
@@ -212,9 +203,8 @@ export function toJsonManager({ manager, operation, apiVersion, subresource, tim
   return { manager, operation, apiVersion, subresource, time };
 }
 
-function toJsonPosition({ texts }: Plan, file: string, offset: number): JsonPosition {
-  const { line, column } = texts.positionAt(file, offset);
-  return { line: line + 1, column: column + 1 };
+function toJsonPosition({ texts }: Plan, file: string, offset: number): Position {
+  return toOneBased(texts.positionAt(file, offset));
 }
 
 function toJsonObject(file: string, sentObject: SentObject): JsonObjectReport {

@@ -53,12 +53,7 @@ export async function openSessionForNamedObjects(
     return stubProblem;
   }
   session.close(stubManifestUri);
-  openStubDocument(
-    stubs
-      .map((stub) => `---\n${JSON.stringify(stub)}\n`)
-      .join("")
-      .slice(stubs.length === 1 ? "---\n".length : 0),
-  );
+  openStubDocument(stubs.map((stub) => `${stubs.length === 1 ? "" : "---\n"}${JSON.stringify(stub)}\n`).join(""));
   await session.waitForLiveReads(stubManifestUri);
   return session;
 }

@@ -47,18 +47,21 @@ function suggestScope(objects: readonly SentObject[]): string[] {
   return kinds.size === 0 ? [] : [`hint: if these may not be read by design, pass --out-of-scope ${[...kinds].join(",")}`];
 }
 
-/** A note about one subject. Each group is printed once, naming its first subject and counting the rest. */
+/** A note about one subject. Those with one label and reason are printed once, naming the first subject and counting the rest. */
 interface StderrNote {
-  readonly group: string;
+  readonly label: string;
   readonly subject: string;
-  readonly text: (subject: string) => string;
+  readonly reason?: string;
+  /** Follows the reason, and may differ among the subjects. */
+  readonly suffix?: string;
 }
 
 function groupNotes(notes: readonly StderrNote[]): string[] {
-  const groups = [...groupBy(notes, ({ group }) => group).values()];
-  return groups.map(([{ subject, text }, ...otherNotes]) =>
-    text(otherNotes.length === 0 ? subject : `${subject} and ${otherNotes.length} more`),
-  );
+  const groups = [...groupBy(notes, ({ label, reason }) => `${label}\n${reason}`).values()];
+  return groups.map(([{ label, subject, reason, suffix = "" }, ...others]) => {
+    const subjects = others.length === 0 ? subject : `${subject} and ${others.length} more`;
+    return `${label}: ${subjects}${reason === undefined ? "" : `; ${reason}`}${suffix}`;
+  });
 }
 
 /** A client-side apply that has nothing to report is what plain kubectl does anyway, so that assumption goes without saying. */
@@ -69,33 +72,20 @@ function dependsOnApplier({ applier, action, findings }: SentObject): boolean {
 
 /** Only an inferred manager needs a note: the user already knows one set by a flag or comment. */
 function noteInferredManager(subject: string, applier: Applier): StderrNote[] {
-  if (applier.decided) {
-    if (!applier.inferred) return [];
-    const description = describeApplier(applier);
-    return [{ group: description, subject, text: (subjectText) => `applies ${description}: ${subjectText} (${applier.evidence})` }];
-  }
-  if (applier.isExempt)
-    return [{ group: applier.evidence, subject, text: (subjectText) => `not applied: ${subjectText}; ${applier.evidence}` }];
-  if (!applier.ask)
-    return [{ group: applier.evidence, subject, text: (subjectText) => `not checked: ${subjectText}; ${applier.evidence}` }];
+  const { evidence } = applier;
+  if (applier.decided) return applier.inferred ? [{ label: `applies ${describeApplier(applier)}`, subject, suffix: ` (${evidence})` }] : [];
+  if (applier.isExempt || !applier.ask) return [{ label: applier.isExempt ? "not applied" : "not checked", subject, reason: evidence }];
   const [likelyApplier] = applier.candidates;
   const reason = likelyApplier === undefined ? applier.evidence : describeLikelyApplier(likelyApplier);
-  return [
-    {
-      group: reason,
-      subject,
-      text: (subjectText) => `not checked: ${subjectText}; name the tool that applies it with --field-manager=NAME (${reason})`,
-    },
-  ];
+  return [{ label: "not checked", subject, reason: `name the tool that applies it with --field-manager=NAME (${reason})` }];
 }
 
 /** Without a schema, list merging is unknown, so conflicts in lists can't be predicted. */
 function noteMissingSchema({ object, live, schemaSource, action, caveats }: SentObject): StderrNote[] {
   if (live.state !== "live" || schemaSource !== "deduced") return [];
   if (action !== "notChecked" && action !== "fail" && caveats.length === 0) return [];
-  const format = (subjectText: string): string =>
-    `lists not checked: ${subjectText}; no schema found, give the CustomResourceDefinition with --crds FILE`;
-  return [{ group: "schema", subject: formatObjectKey(object), text: format }];
+  const reason = "no schema found, give the CustomResourceDefinition with --crds FILE";
+  return [{ label: "lists not checked", subject: formatObjectKey(object), reason }];
 }
 
 function noteMissingLiveObject({ object, live, notChecked, findings }: SentObject, savedLivePath: string | undefined): StderrNote[] {
@@ -104,7 +94,7 @@ function noteMissingLiveObject({ object, live, notChecked, findings }: SentObjec
     return [];
   const subject = formatObjectKey(object);
   const reason = notChecked?.cause === "other-target" ? notChecked.reason : describeNotChecked(live, savedLivePath);
-  return reason === undefined ? [] : [{ group: reason, subject, text: (subjectText) => `not checked: ${subjectText}; ${reason}` }];
+  return reason === undefined ? [] : [{ label: "not checked", subject, reason }];
 }
 
 function describeNotChecked(live: LiveStatus, savedLivePath: string | undefined): string | undefined {
@@ -129,9 +119,9 @@ function noteSkippedDocuments(plan: Plan, getFileName: PlanRun["getFileName"]): 
   return listSkippedInputs(plan)
     .filter(({ broken }) => broken !== true)
     .map(({ file, range, reason, nextStep }) => ({
-      group: reason,
+      label: uncheckedReasons.has(reason) ? "not checked" : "not compared",
       subject: `${getFileName(file)}:${plan.texts.positionAt(file, range.start).line + 1}`,
-      text: (subjectText) =>
-        `${uncheckedReasons.has(reason) ? "not checked" : "not compared"}: ${subjectText}; ${reason}${nextStep === undefined ? "" : `. ${nextStep}`}`,
+      reason,
+      suffix: nextStep === undefined ? "" : `. ${nextStep}`,
     }));
 }

@@ -199,27 +199,18 @@ function formatNotCheckedReasons(plans: readonly Plan[]): string {
   return count === 0 ? "" : sanitizeLine(` (${reason}${otherReasonCount === 0 ? "" : `; ${otherReasonCount} for other reasons`})`);
 }
 
-/** The text styles of the report. With colour off, each method returns its text unchanged. */
-interface TextStyles {
-  strong(text: string): string;
-  faint(text: string): string;
-  severity(severity: Severity, text: string): string;
-}
+type TextStyles = ReturnType<typeof createTextStyles>;
 
-function createTextStyles(useColor: boolean): TextStyles {
+/** The text styles of the report. With colour off, each method returns its text unchanged. */
+function createTextStyles(useColor: boolean) {
   const style = (format: StyleFormat, text: string): string => (useColor ? styleText(format, text, { validateStream: false }) : text);
   return {
-    strong: (text) => style("bold", text),
-    faint: (text) => style("dim", text),
-    severity: (severity, text) => style(severityFormats[severity], text),
+    strong: (text: string) => style("bold", text),
+    faint: (text: string) => style("dim", text),
+    severity: (severity: Severity, text: string) => style(["bold", colorsBySeverity[severity]], text),
   };
 }
 
 type StyleFormat = Parameters<typeof styleText>[0];
 
-const severityFormats: Record<Severity, StyleFormat> = {
-  error: ["bold", "red"],
-  warning: ["bold", "yellow"],
-  information: ["bold", "blue"],
-  hint: ["bold", "cyan"],
-};
+const colorsBySeverity = { error: "red", warning: "yellow", information: "blue", hint: "cyan" } as const;

@@ -6,6 +6,7 @@ import { type LiveObjectWithSchema, printLiveObjectWithOwners } from "../../feat
 import type { CliCommand } from "../command.ts";
 import { createOutputFlags } from "../flagGroups.ts";
 import { combineFlags } from "../flags.ts";
+import { toJsonManager } from "../jsonReport.ts";
 import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../liveObjects.ts";
 import { printLine, printSafeJson, sanitizeLine } from "../printable.ts";
 
@@ -39,16 +40,7 @@ function formatBlameText(liveObject: LiveObjectWithSchema): string {
 
 function toBlameJson({ object: { apiVersion, kind, name }, live: { live }, kind: { type } }: LiveObjectWithSchema): object {
   const fields = [...listFieldOwners(live, type)]
-    .map(({ path, managers }) => ({
-      path: printPath(path),
-      managers: managers.map(({ manager, operation, subresource, apiVersion, time }) => ({
-        manager,
-        operation,
-        subresource,
-        apiVersion,
-        time,
-      })),
-    }))
+    .map(({ path, managers }) => ({ path: printPath(path), managers: managers.map(toJsonManager) }))
     .filter(({ path }) => path !== ".metadata.managedFields");
   return { apiVersion, kind, namespace: stringAt(live.object, "metadata", "namespace"), name, fields };
 }

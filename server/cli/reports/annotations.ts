@@ -34,6 +34,7 @@ export interface CiAnnotation {
   /** For an annotation that is no finding: the two parts of its message, so that those with one cause can be shown once. */
   readonly subjectName?: string | undefined;
   readonly statement?: string | undefined;
+  readonly environment?: string | undefined;
 }
 
 type AnnotationDraft = Pick<CiAnnotation, "code" | "severity" | "message" | "subjectName" | "statement"> &
@@ -41,66 +42,59 @@ type AnnotationDraft = Pick<CiAnnotation, "code" | "severity" | "message" | "sub
 
 export const notCheckedCode = "not-checked";
 
-/** Lists a run's annotations by severity, with deletions first within each severity, since CI systems show only the first few. `countsOutOfScope` adds one annotation for all that is out of scope, for formats without a summary line. */
+/**
+ * Lists a run's annotations by severity, with deletions first within each severity, since CI systems show only the first few.
+ * `countsOutOfScope` adds one annotation for all that is out of scope, for formats without a summary line.
+ */
 export function listAnnotations(run: PlanRun, countsOutOfScope = false): readonly CiAnnotation[] {
-  const [plans, { repositoryRoots = [] }] = [foldProblems(run.plans), run];
-  const scopedPlan = countsOutOfScope ? plans.find((plan) => listOutOfScope(plan).length > 0) : undefined;
-  const listScopeDrafts = (plan: Plan): readonly AnnotationDraft[] =>
-    listOutOfScope(plan)
-      .slice(0, 1)
-      .map(({ file, range: { start } }) => ({
-        code: "out-of-scope",
-        severity: "information",
-        message: describeOutOfScope(plans) ?? "",
-        subject: "",
-        file,
-        range: { start, end: start },
-      }));
-  // What concerns the choice of cluster is said once, at the first unit that it applies to.
-  const clusterStatements = [
-    { plan: plans.find(isForOtherCluster), code: notCheckedCode, severity: "information", message: describeOtherClusters(plans) },
-    { plan: plans.find(({ objects }) => objects.length > 0), code: "note", severity: "warning", message: describeWrongCluster(plans) },
-  ] as const;
-  const listClusterDrafts = (plan: Plan): readonly AnnotationDraft[] =>
-    clusterStatements.flatMap(({ plan: firstPlan, code, severity, message }) =>
-      plan === firstPlan && message !== undefined ? { ...plan.unit.declaredAt, code, severity, message, subject: "cluster" } : [],
-    );
+  const plans = foldProblems(run.plans);
+  const runDrafts = listRunDrafts(plans).filter(({ code }) => countsOutOfScope || code !== "out-of-scope");
   const countByIdentity = new Map<string, number>();
+
+  function locate({ texts }: Plan, { file, range, message }: SourceLocation & { readonly message: string }) {
+    const [start, end] = [toOneBased(texts.positionAt(file, range.start)), toOneBased(texts.positionAt(file, range.end))];
+    return { message: sanitizeLine(message), file: toRepositoryPath(file, run.repositoryRoots), start, end };
+  }
+
+  function toAnnotation(plan: Plan, draft: AnnotationDraft): CiAnnotation {
+    const { code, severity, subject, subjectName, statement, isDeletion = false } = draft;
+    const place = locate(plan, draft);
+    // For plain files, use the path instead of the unit ID, which depends on which other files are checked.
+    const identity = JSON.stringify([plan.unit.source.kind === "files" ? place.file : plan.unit.id, code, subject]);
+    const occurrenceNumber = (countByIdentity.get(identity) ?? 0) + 1;
+    countByIdentity.set(identity, occurrenceNumber);
+    const fingerprint = createHash("sha256").update(`${identity}${occurrenceNumber}`).digest("hex");
+    const related = (draft.related ?? []).map((note) => locate(plan, note));
+    return { ...place, code, severity, fingerprint, isDeletion, related, subjectName, statement, environment: plan.environment };
+  }
+
   const annotations = plans.flatMap((plan) =>
-    [...listAnnotationDrafts(plan), ...listClusterDrafts(plan), ...(plan === scopedPlan ? listScopeDrafts(plan) : [])].map(
-      ({ code, severity, message, file, range, subject, subjectName, statement, isDeletion = false, related = [] }): CiAnnotation => {
-        const displayPath = toRepositoryPath(file, repositoryRoots);
-        // For plain files, use the path instead of the unit ID, which depends on which other files are checked.
-        const identity = JSON.stringify([plan.unit.source.kind === "files" ? displayPath : plan.unit.id, code, subject]);
-        const occurrenceNumber = (countByIdentity.get(identity) ?? 0) + 1;
-        countByIdentity.set(identity, occurrenceNumber);
-        const positionAt = (offset: number, inFile = file): Position => {
-          const { line, column } = plan.texts.positionAt(inFile, offset);
-          return { line: line + 1, column: column + 1 };
-        };
-        const fingerprint = createHash("sha256").update(`${identity}${occurrenceNumber}`).digest("hex");
-        return {
-          code,
-          severity,
-          message: sanitizeLine(message),
-          file: displayPath,
-          start: positionAt(range.start),
-          end: positionAt(range.end),
-          fingerprint,
-          isDeletion,
-          related: related.map((note) => ({
-            message: sanitizeLine(note.message),
-            file: toRepositoryPath(note.file, repositoryRoots),
-            start: positionAt(note.range.start, note.file),
-            end: positionAt(note.range.end, note.file),
-          })),
-          subjectName,
-          statement,
-        };
-      },
-    ),
+    [...listAnnotationDrafts(plan), ...runDrafts.filter((draft) => draft.plan === plan)].map((draft) => toAnnotation(plan, draft)),
   );
   return annotations.sort((a, b) => getSortRank(a) - getSortRank(b));
+}
+
+/** What concerns the scope or the choice of cluster is said once, at the first unit that it applies to. */
+function listRunDrafts(plans: readonly Plan[]): readonly (AnnotationDraft & { readonly plan: Plan })[] {
+  const scopedPlan = plans.find((plan) => listOutOfScope(plan).length > 0);
+  const statements = [
+    { plan: plans.find(isForOtherCluster), code: notCheckedCode, severity: "information", message: describeOtherClusters(plans) },
+    { plan: plans.find(({ objects }) => objects.length > 0), code: "note", severity: "warning", message: describeWrongCluster(plans) },
+    { plan: scopedPlan, code: "out-of-scope", severity: "information", message: describeOutOfScope(plans) },
+  ] as const;
+  return statements.flatMap(({ plan, code, severity, message }) => {
+    if (plan === undefined || message === undefined) return [];
+    const [scoped] = code === "out-of-scope" ? listOutOfScope(plan) : [];
+    return { ...(scoped ? locateStart(scoped) : plan.unit.declaredAt), plan, code, severity, message, subject: scoped ? "" : "cluster" };
+  });
+}
+
+export function toOneBased({ line, column }: Position): Position {
+  return { line: line + 1, column: column + 1 };
+}
+
+function locateStart({ file, range: { start } }: SourceLocation): SourceLocation {
+  return { file, range: { start, end: start } };
 }
 
 export function toRepositoryPath(file: string, repositoryRoots: readonly string[] = []): string {
@@ -116,71 +110,37 @@ function listAnnotationDrafts(plan: Plan): readonly AnnotationDraft[] {
   const isListed = ({ code }: AnnotationDraft): boolean => code !== notCheckedCode || !isForOtherCluster(plan);
   const brokenDocuments = leftOut.filter((document) => document.broken);
   return [
-    ...findings.flatMap((finding): AnnotationDraft | readonly never[] =>
-      finding.severity === "hint"
-        ? []
-        : { ...finding, severity: finding.severity, message: composeMessageWithCommand(finding), subject: unit.name },
-    ),
-    ...objects.flatMap(listObjectAnnotationDrafts).filter(isListed),
-    ...gaps.map((gap) => toNotCheckedAnnotation(gap, gap, unit.name)).filter(isListed),
-    ...notes.map(
-      (note): AnnotationDraft => ({
-        ...unit.declaredAt,
-        code: "note",
-        severity: "information",
-        message: `${unit.name}: ${note}`,
-        subject: note,
-        subjectName: unit.name,
-        statement: note,
-      }),
-    ),
-    ...brokenDocuments.map(
-      (document): AnnotationDraft => ({ ...toNotCheckedAnnotation(document, document, "A document"), severity: "error" }),
-    ),
+    ...findings.flatMap((finding) => draftFinding(finding, unit.name)),
+    ...objects.flatMap(listObjectDrafts).filter(isListed),
+    ...gaps.map((gap) => draftNotChecked(gap, unit.name)).filter(isListed),
+    ...notes.map((note) => ({ ...draftStatement("note", unit.declaredAt, unit.name, note), subject: note })),
+    ...brokenDocuments.map((document) => asError(draftNotChecked(document, "A document"))),
   ];
 }
 
-function listObjectAnnotationDrafts(plannedObject: PlannedObject): readonly AnnotationDraft[] {
-  const { object, action, findings, notChecked, verified, file, range } = plannedObject;
-  const objectName = formatObjectKey(object);
-  const problems = findings.flatMap(({ severity, ...finding }): readonly AnnotationDraft[] =>
-    severity === "hint"
-      ? []
-      : [
-          {
-            ...finding,
-            severity,
-            message: `${composeMessageWithCommand(finding)} (${objectName})`,
-            subject: objectName + printPath(finding.path),
-            isDeletion: action === "delete",
-          },
-        ],
-  );
-  if (verified?.accepted === false) {
-    const statement = [verified.summary, ...verified.details].join(" ");
-    const message = `${objectName}: ${statement}`;
-    problems.push({ code: "dry-run", severity: "error", message, subject: objectName, subjectName: objectName, statement, file, range });
-  }
-  return notChecked === undefined || action === "outOfScope"
-    ? problems
-    : [...problems, toNotCheckedAnnotation(notChecked, plannedObject, objectName)];
+function listObjectDrafts(planned: PlannedObject): readonly AnnotationDraft[] {
+  const { object, action, findings, notChecked, verified, file, range } = planned;
+  const name = formatObjectKey(object);
+  const drafts: AnnotationDraft[] = findings
+    .flatMap((finding) => draftFinding(finding, name + printPath(finding.path)))
+    .map((draft) => ({ ...draft, message: `${draft.message} (${name})`, isDeletion: action === "delete" }));
+  if (verified?.accepted === false)
+    drafts.push(asError(draftStatement("dry-run", planned, name, [verified.summary, ...verified.details].join(" "))));
+  if (notChecked !== undefined && action !== "outOfScope") drafts.push(draftNotChecked({ ...notChecked, file, range }, name));
+  return drafts;
 }
 
-function toNotCheckedAnnotation(
-  { reason, nextStep }: Omit<NotCheckedReason, "cause">,
-  { file, range: { start } }: SourceLocation,
-  subject: string,
-): AnnotationDraft {
-  const statement = [reason, nextStep ?? []].flat().join(". ");
-  const message = `${subject} was not checked: ${statement}`;
-  return {
-    code: notCheckedCode,
-    severity: "information",
-    message,
-    subject,
-    subjectName: subject,
-    statement,
-    file,
-    range: { start, end: start },
-  };
+function draftFinding({ severity, ...finding }: PlanFinding, subject: string): readonly AnnotationDraft[] {
+  return severity === "hint" ? [] : [{ ...finding, severity, message: composeMessageWithCommand(finding), subject }];
 }
+
+function draftStatement(code: string, { file, range }: SourceLocation, subject: string, statement: string): AnnotationDraft {
+  const message = `${subject}${code === notCheckedCode ? " was not checked" : ""}: ${statement}`;
+  return { code, severity: "information", message, subject, subjectName: subject, statement, file, range };
+}
+
+function draftNotChecked(gap: Omit<NotCheckedReason, "cause"> & SourceLocation, subject: string): AnnotationDraft {
+  return draftStatement(notCheckedCode, locateStart(gap), subject, [gap.reason, gap.nextStep ?? []].flat().join(". "));
+}
+
+const asError = (draft: AnnotationDraft): AnnotationDraft => ({ ...draft, severity: "error" });
