@@ -100,7 +100,9 @@ function redact(
     );
     return isList(value) ? children : new Map([...value.keys()].map((key, index) => [key, children[index] ?? null]));
   }
-  if (isUnknown(path)) return "(known after apply)";
+  // The base of a change has the variables too, and the text around them shows the edit.
+  const hasVariables = [previousValue, value].every((text) => typeof text === "string" && text.includes("${"));
+  if (isUnknown(path) && !(hasVariables && previousValue !== value)) return "(known after apply)";
   if (typeof value !== "string") return value;
   // Ignore a trailing line break in a mask token: it only records how the base64 text was wrapped.
   const isChanged = typeof previousValue === "string" && previousValue.trimEnd() !== value.trimEnd();

@@ -1,5 +1,6 @@
 /** The images that an apply changes, which a reviewer wants to see before any diff. */
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { InputChange } from "../../model/plan.ts";
 
 /** Lists each change as "registry/web:1.0 → 1.1". Covers pods, custom resources with an `image`, and the usual values of a chart. */
 export function listImageChanges(before: Value | undefined, after: Value | undefined, key = ""): readonly string[] {
@@ -9,12 +10,28 @@ export function listImageChanges(before: Value | undefined, after: Value | undef
   if (!isList(before) || !isList(after)) return [];
   const getId = (item: Value, index: number): string | number => stringAt(item, "name") ?? index;
   const itemsById = new Map(before.map((item, index) => [getId(item, index), item]));
-  return after.flatMap((item, index) => listImageChanges(itemsById.get(getId(item, index)), item));
+  const ids = new Set(after.map(getId));
+  const findRenamed = (index: number): Value | undefined => (ids.has(getId(before[index] ?? null, index)) ? undefined : before[index]);
+  return after.flatMap((item, index) => listImageChanges(itemsById.get(getId(item, index)) ?? findRenamed(index), item));
+}
+
+/** The same for the values of a chart that was not rendered, as "app.image.tag: 1.0 → 1.1". */
+export function listImageValueChanges({ before, after }: InputChange): readonly string[] {
+  const readImages = (text: string) =>
+    text
+      .split("\n")
+      .map((line) => line.split(": "))
+      .filter(([key = "", value = "("]) => /\bimage(?:\.tag(?:\]\.value)?)?$/.test(key) && !value.startsWith("("));
+  const oldValues = new Map(readImages(before).map(([key, value]) => [key, value]));
+  return readImages(after).flatMap(([key, value]) =>
+    (oldValues.get(key) ?? value) === value ? [] : `${key}: ${oldValues.get(key)} → ${value}`,
+  );
 }
 
 function readImage(image: Value | undefined): string | undefined {
-  const tag = stringAt(image, "tag");
-  const reference = tag === undefined ? image : [valueAt(image, "repository") ?? "image", tag].join(":");
+  const [tag, digest] = [valueAt(image, "tag"), stringAt(image, "digest")];
+  const version = `${tag ? `:${tag}` : ""}${digest ? `@${digest}` : ""}`;
+  const reference = version === "" ? image : `${valueAt(image, "repository") ?? "image"}${version}`;
   return typeof reference === "string" && /^[\w./:@-]{1,400}$/.test(reference)
     ? reference.replace(/(@sha256:\w{12})\w+/, "$1…")
     : undefined;

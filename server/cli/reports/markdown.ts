@@ -11,9 +11,11 @@ import { losesData } from "../../plan/dataLoss.ts";
 import { describeOtherClusters } from "../../plan/otherCluster.ts";
 import { describeOutOfScope } from "../../plan/scope.ts";
 import { countActions, describeDeferredChanges, formatActionCounts, listFindings, summarize } from "../../plan/summary.ts";
-import { describeUnit, groupUnitsByVerdict } from "../../plan/verdicts.ts";
+import { groupUnitsByVerdict } from "../../plan/verdicts.ts";
 import { invalidValues } from "../../rules/deployment/invalidValues.ts";
+import { brokenReference, predecessorCollision } from "../../rules/deployment/references.ts";
 import { removesObject } from "../../rules/removals/removesObject.ts";
+import { podResources, podSecurity } from "../../rules/validity/podAdmission.ts";
 import type { CheckOptions } from "../arguments.ts";
 import type { PlanRun } from "../model.ts";
 import { describeFailures } from "../textReport.ts";
@@ -23,15 +25,22 @@ import { type FindingGroup, type FindingOccurrence, groupFindingsByCause } from 
 import { listChangeItems, listImageItems } from "./markdownChanges.ts";
 import { listFirst, printSections, toCodeSpan } from "./markdownText.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
+import { listTitles, type Placed } from "./places.ts";
 
 /** The last line of a report that has nothing for a reviewer. `scripts/githubComment.ts` posts no new comment for it. */
 const emptyPlanMarker = "<!-- kubectl-ownership: empty plan -->";
 
-type Topic = "errors" | "dataLoss" | "deletions" | "warnings" | "notChecked" | "notes";
+type Topic = "errors" | "dataLoss" | "broken" | "deletions" | "warnings" | "notChecked" | "notes";
+
+/** The rules about what is applied and then does not work. Below the diffs, a reviewer would miss them. */
+const brokenCodes: ReadonlySet<string> = new Set(
+  [brokenReference, predecessorCollision, podSecurity, podResources].map(({ code }) => code),
+);
 
 interface CommentItem {
   readonly topic: Topic;
   readonly text: string;
+  readonly help?: string | undefined;
   /** How many findings or gaps the item stands for. */
   readonly count: number;
 }
@@ -39,11 +48,12 @@ interface CommentItem {
 export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], options: Pick<CheckOptions, "changedSince">): string {
   const items = listItems(run);
   const preexistingItems = listItems({ ...run, plans: run.preexisting ?? [] }).filter(({ topic }) => topic !== "notes");
-  const listTexts = (topic: Topic): readonly string[] => items.flatMap((item) => (item.topic === topic ? item.text : []));
+  const listTexts = (topic: Topic): readonly string[] => printItems(items.filter((item) => item.topic === topic));
   const countOf = (topic: Topic): number => sumCounts(items.filter((item) => item.topic === topic));
   const sections = printSections([
     { title: "Errors", items: listTexts("errors") },
     { title: "Data loss", items: listTexts("dataLoss") },
+    { title: "Likely to break", items: listTexts("broken") },
     { title: "Deletions", items: listTexts("deletions") },
     { title: "Images", items: listImageItems(diffs) },
     { title: "Changes", items: [...describeRestarts(run.plans), ...listChangeItems(diffs)] },
@@ -52,13 +62,13 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], option
     { title: formatCount(countOf("notes"), "note"), items: listTexts("notes"), isFolded: true },
     {
       title: `${formatCount(sumCounts(preexistingItems), "problem")} that the base already had`,
-      items: preexistingItems.map(({ text }) => text),
+      items: printItems(preexistingItems),
       isFolded: true,
     },
   ]);
   const hasActions = formatActionCounts({ ...countActions(run.plans), unchanged: 0, outOfScope: 0 }) !== "";
   const isEmpty = run.isComplete && !hasActions && items.every(({ topic }) => topic === "notes");
-  const headline = printHeadline(run, countOf("errors"), options.changedSince !== undefined || run.preexisting !== undefined);
+  const headline = printHeadline(run, countOf, options.changedSince !== undefined || run.preexisting !== undefined);
   const otherClusters = describeOtherClusters(run.plans);
   const caveat = [run.caveat, describeWrongCluster(run.plans), otherClusters && `Not checked: ${otherClusters}`].flatMap((text) =>
     text === undefined ? [] : `> ${toCodeSpan(text)}`,
@@ -75,19 +85,30 @@ function describeUnfetched(plans: readonly Plan[]): readonly string[] {
   const flag = `--fetch=${[...new Set(unfetched.flatMap(listHosts))].join(",")}`;
   return unfetched.length === 0
     ? []
-    : [`> To see the objects of ${listFirst([...new Set(unfetched.map(describeUnit))])}, add ${toCodeSpan(flag)}`];
+    : [
+        `> To see the objects of ${listFirst(listTitles(unfetched.map(({ unit, environment }) => ({ title: unit.name, environment }))))}, add ${toCodeSpan(flag)}`,
+      ];
+}
+
+/** Items in a row that have the same advice show it once. */
+function printItems(items: readonly CommentItem[]): readonly string[] {
+  return items.map(({ text, help }, index) =>
+    help === undefined ? text : `${text}<br>Help: ${help === items[index - 1]?.help ? "as above" : toCodeSpan(help)}`,
+  );
 }
 
 function sumCounts(items: readonly CommentItem[]): number {
   return items.reduce((sum, { count }) => sum + count, 0);
 }
 
-function printHeadline({ plans, isComplete }: PlanRun, errorCount: number, hasOnlyAffectedUnits: boolean): string {
+function printHeadline({ plans, isComplete }: PlanRun, countOf: (topic: Topic) => number, hasOnlyAffectedUnits: boolean): string {
+  const [errorCount, warningCount] = [countOf("errors"), countOf("broken") + countOf("warnings")];
   const { counts, outcome } = summarize(plans);
   const details = [
     counts.fail === 0 && errorCount > 0 && formatCount(errorCount, "error"),
     [formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }), describeOutOfScope(plans)].filter(Boolean).join(", "),
     describeDeferredChanges(plans),
+    warningCount > 0 && formatCount(warningCount, "warning"),
     !isComplete && "some inputs could not be read",
   ]
     .filter(Boolean)
@@ -124,29 +145,28 @@ function listItems(run: PlanRun): readonly CommentItem[] {
 function toFindingItem({ repositoryRoots }: PlanRun, group: FindingGroup): CommentItem {
   const [{ plan, finding }] = group;
   const line = plan.texts.positionAt(finding.file, finding.range.start).line + 1;
-  const subjects = group.map((occurrence) => describeSubject(occurrence, plan));
-  const advice = composeAdviceWithCommand(finding);
-  const lines = [
-    toCodeSpan(composeFindingHeadline(finding)),
-    describePlaces(subjects, `${toRepositoryPath(finding.file, repositoryRoots)}:${line}`),
-    ...(advice === undefined ? [] : [`Help: ${toCodeSpan(advice)}`]),
-  ];
-  return { topic: chooseTopic(group[0]), text: `- ${lines.join("<br>")}`, count: group.length };
+  const subjects = group.map((occurrence) => ({ title: describeSubject(occurrence, plan), environment: occurrence.plan.environment }));
+  // A deleted file has no line, so a note at the finding's own place names it.
+  const note = finding.related.find(({ file, range }) => file === finding.file && range.start === finding.range.start);
+  const location = `${toRepositoryPath(finding.file, repositoryRoots)}:${line}${note ? ` (${note.message})` : ""}`;
+  const text = `- ${toCodeSpan(composeFindingHeadline(finding))}<br>${describePlaces(subjects, location)}`;
+  return { topic: chooseTopic(group[0]), text, help: composeAdviceWithCommand(finding), count: group.length };
 }
 
 function describeSubject({ plan, finding }: FindingOccurrence, firstPlan: Plan): string {
-  if (finding.object === undefined || finding.code === invalidValues.code) return describeUnit(plan);
+  if (finding.object === undefined || finding.code === invalidValues.code) return plan.unit.name;
   // The deletion of a renamed object is reported at its successor.
   const isReplaced = ({ removal }: PlannedObject): boolean =>
     removal?.successor?.kind === finding.object.kind && removal.successor.name === finding.object.name;
   const { object } = (finding.code === removesObject.code && plan.objects.find(isReplaced)) || finding;
   const isUnitClear = plan.environment === undefined && (plan === firstPlan || finding.unitName === undefined);
-  return formatObjectKey(object) + (isUnitClear ? "" : ` of ${describeUnit(plan)}`);
+  return formatObjectKey(object) + (isUnitClear ? "" : ` of ${plan.unit.name}`);
 }
 
 function chooseTopic({ plan, finding }: FindingOccurrence): Topic {
   if (finding.severity === "error") return "errors";
   if (losesData(finding) || finding.dataLoss) return "dataLoss";
+  if (finding.severity === "warning" && brokenCodes.has(finding.code)) return "broken";
   if (plan.objects.some(({ action, findings }) => action === "delete" && findings.some((other) => other === finding))) return "deletions";
   // An object that is renamed or changes its namespace is reported at its successor.
   if (finding.code === removesObject.code && finding.verdict === "changes") return "deletions";
@@ -156,12 +176,12 @@ function chooseTopic({ plan, finding }: FindingOccurrence): Topic {
 function toAnnotationItem(group: readonly [CiAnnotation, ...CiAnnotation[]]): CommentItem {
   const [{ code, severity, statement = "", file, start }] = group;
   const topic = severity === "error" ? "errors" : code === notCheckedCode ? "notChecked" : "notes";
-  const subjects = group.map(({ subjectName }) => subjectName ?? file);
+  const subjects = group.map(({ subjectName = file, environment }) => ({ title: subjectName, environment }));
   return { topic, text: `- ${toCodeSpan(statement)}<br>${describePlaces(subjects, `${file}:${start.line}`)}`, count: group.length };
 }
 
-function describePlaces(subjects: readonly string[], firstLocation: string): string {
-  const [firstSubject = "", ...otherSubjects] = new Set(subjects);
+function describePlaces(subjects: readonly Placed[], firstLocation: string): string {
+  const [firstSubject = "", ...otherSubjects] = listTitles(subjects);
   const repeats = otherSubjects.length === 0 ? "" : `; the same for ${listFirst(otherSubjects)}`;
   return `${toCodeSpan(firstSubject)} at ${toCodeSpan(firstLocation)}${repeats}`;
 }

@@ -1,10 +1,10 @@
 /** The diffs of a pull request comment. A change that several objects share is shown once. */
 import { groupBy } from "../../common/groupBy.ts";
 import type { PlanAction } from "../../model/plan.ts";
-import { sanitizeLine } from "../printable.ts";
 import { type DiffBlock, printBlocks } from "./diffBlocks.ts";
 import { fold, listFirst, toCodeBlock, toCodeElement, toCodeSpan } from "./markdownText.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
+import { describeEnvironments, listTitles } from "./places.ts";
 
 /** The blocks that exactly these objects have, as they are in the first one. */
 interface SharedChange {
@@ -31,19 +31,6 @@ export function listImageItems(diffs: readonly ObjectDiff[]): readonly string[] 
     groupBy(occurrences, ({ image }) => image),
     ([image, group]) => `- ${toCodeSpan(image)} in ${listFirst(listTitles(group.map(({ diff }) => diff)))}`,
   );
-}
-
-/** Names an object once with all its clusters, as in "Deployment shop/web of apps (clusters/prod, clusters/staging)". */
-function listTitles(diffs: readonly ObjectDiff[]): readonly string[] {
-  return Array.from(
-    groupBy(diffs, ({ title }) => title),
-    ([title, group]) => title + describeEnvironments(group),
-  );
-}
-
-function describeEnvironments(diffs: readonly ObjectDiff[]): string {
-  const names = [...new Set(diffs.flatMap(({ environment }) => environment ?? []))].sort();
-  return names.length === 0 ? "" : sanitizeLine(` (${names.join(", ")})`);
 }
 
 export function listChangeItems(diffs: readonly ObjectDiff[]): readonly string[] {

@@ -1,16 +1,19 @@
 /** The unified diff of each object that a plan changes, with the field managers who lose a field. */
 
+import { dirname } from "node:path";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { listFieldOwners } from "../../features/fieldOwners.ts";
 import { type PrintedObjectYaml, printBeforeAndAfter } from "../../features/stateDiff.ts";
+import { toSlashes } from "../../files/findFiles.ts";
 import type { BeforeAfterStates, InputChange, Plan, PlanAction, PlannedObject } from "../../model/plan.ts";
 import { isDeferred, isUncertain } from "../../plan/fate.ts";
 import type { PlanRequest } from "../planInputs.ts";
 import { sanitizeLine } from "../printable.ts";
-import { listDiffLines, printUnifiedDiff } from "../unifiedDiff.ts";
+import { type DiffSide, listDiffLines, printUnifiedDiff } from "../unifiedDiff.ts";
 import { type DiffBlock, splitIntoBlocks } from "./diffBlocks.ts";
-import { listImageChanges } from "./imageChanges.ts";
+import { listImageChanges, listImageValueChanges } from "./imageChanges.ts";
+import { mergeRehashedObjects } from "./rehashedObjects.ts";
 
 export interface ObjectDiff {
   readonly action: PlanAction;
@@ -37,11 +40,14 @@ export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ObjectD
     states: true,
     // The plans of a Flux commit arrive together, so their unchanged objects must not hold states either.
     detailsFor: ({ action }) => action !== "unchanged",
-    transformPlan(plan) {
+    transformPlan(plan, getFileName) {
       for (const change of plan.inputChanges ?? []) if (change.before !== change.after) onDiff(printInputDiff(plan, change, format));
-      for (const plannedObject of plan.objects) {
+      for (const plannedObject of format === "blocks" ? mergeRehashedObjects(plan.objects) : plan.objects) {
         const diff = printObjectDiff(plan, plannedObject, format);
-        if (diff !== undefined) onDiff(diff);
+        if (diff === undefined) continue;
+        // Only its folder tells where a plain manifest goes.
+        const folder = plan.unit.source.kind === "files" ? toSlashes(dirname(getFileName(plannedObject.file))) : ".";
+        onDiff(folder === "." ? diff : { ...diff, environment: folder });
       }
       return { ...plan, objects: plan.objects.map(({ states: _, ...plannedObject }) => plannedObject) };
     },
@@ -51,10 +57,15 @@ export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ObjectD
 function printInputDiff({ unit, environment }: Plan, change: InputChange, format: DiffFormat): ObjectDiff {
   const title = sanitizeLine(`${change.name} of ${unit.name}`);
   const toSide = (side: "before" | "after") => ({ name: `${title} (${side})`, text: change[side].replace(/.+/g, sanitizeLine) });
-  return { action: "update", title, environment, qualifier: ", not rendered", ...compareTexts(toSide("before"), toSide("after"), format) };
+  return {
+    action: "update",
+    title,
+    environment,
+    images: listImageValueChanges(change),
+    qualifier: ", not rendered",
+    ...compareTexts(toSide("before"), toSide("after"), format),
+  };
 }
-
-type DiffSide = Parameters<typeof listDiffLines>[0];
 
 function compareTexts(before: DiffSide, after: DiffSide, format: DiffFormat): Pick<ObjectDiff, "text" | "blocks"> {
   return format === "blocks"

@@ -94,6 +94,9 @@ export async function createCauseFinder(
     const edit = findHeaviest(candidates, (candidate) => weighForDeletion(candidate, deletion));
     const cause = toCause(edit);
     if (cause !== undefined) return cause;
+    // Of a template with several edits, only the file is known.
+    if (edit !== undefined && edit.file === origin && !isDeleted(origin))
+      return { file: origin, range: { start: 0, end: 0 }, mayBeSecret: true };
     if (edit !== undefined && isDeleted(edit.file) && run.unit.declaration !== undefined) {
       const { file, range } = run.unit.declaredAt;
       const note = `${toSlashes(path.relative(repositoryRoot ?? "", edit.file))} was deleted`;
@@ -113,13 +116,8 @@ export async function createCauseFinder(
     const isOfDeletion = finding.code === removesObject.code || planned?.removal !== undefined;
     const deleted = isOfDeletion && planned ? findDeletedObject(run, objectsById, planned) : undefined;
     if (isOnEdit && (deleted === undefined || finding.causeValue !== undefined)) return undefined;
-    if (deleted === undefined)
-      return toCause(
-        findHeaviest(
-          edits,
-          createFailureWeigher(finding, (edit) => canReach(edit, finding.object)),
-        ),
-      );
+    const reachesObject = (edit: Edit): boolean => canReach(edit, finding.object);
+    if (deleted === undefined) return toCause(findHeaviest(edits, createFailureWeigher(finding, reachesObject)));
     const id = getObjectId(deleted);
     if (!objectsById.has(id)) return causesByDeletedObject.get(id) ?? findDeletionCause(deleted);
     const cause = getOrCompute(causesById, id, () => findDeletionCause(deleted));

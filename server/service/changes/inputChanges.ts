@@ -12,7 +12,10 @@ import type { Sides } from "./changedInputs.ts";
 
 const [maxFiles, maxValues] = [10, 10_000];
 /** Any value may end up in a Secret, so only booleans and the values of these keys are shown. */
-const publicKeyPattern = /(?:^|\.)(?:version|tag|image|repository|chart|replicas|replicaCount|cpu|memory|size|port|storageClass(?:Name)?)$/;
+const publicKeyPattern =
+  /(?:^|[.[])(?:version|tag|image|repository|chart|replicas|replicaCount|cpu|memory|size|port|storageClass(?:Name)?)(?:\]\.value)?$/;
+/** The lists whose items have names that are no secret, and say more than an index. */
+const namedListPattern = /^(?:dependencies|helmCharts|helm\.parameters)$|(?:^|\.)env$/;
 
 /** Leaves out Kubernetes objects, such as a HelmRelease: the unit that applies them shows their diff. */
 export async function listInputChanges({ head, revision }: Sides, { unit, gaps }: Plan): Promise<readonly InputChange[]> {
@@ -53,8 +56,11 @@ async function readScalars(file: string, root: string): Promise<ReadonlyMap<stri
   function visit(value: Value, path: string): void {
     if (++visitCount > maxValues) return;
     if (isMap(value)) for (const [key, child] of value) visit(child, path === "" ? key : `${path}.${key}`);
-    else if (isList(value)) for (const [index, item] of value.entries()) visit(item, `${path}[${index}]`);
-    else scalars.set(path, value);
+    else if (isList(value)) {
+      const names = namedListPattern.test(path) ? value.map((item) => stringAt(item, "name")) : [];
+      const areUnique = new Set(names).size === value.length;
+      for (const [index, item] of value.entries()) visit(item, `${path}[${(areUnique && names[index]) || index}]`);
+    } else scalars.set(path, value);
   }
   for (const document of documents.filter(isMap)) visit(document, "");
   return scalars;

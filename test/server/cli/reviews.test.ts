@@ -7,6 +7,7 @@ import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
+import { configMap, deployment, fromConfigMap, kustomization, printObjects } from "../../support/linkedObjects.ts";
 import { repositoryIn, repositoryWith } from "../../support/repository.ts";
 
 const identity = ["-c", "user.name=Tester", "-c", "user.email=tester@example.org"];
@@ -48,7 +49,9 @@ test("a deletion is not reported at an unrelated new object", async () => {
   const { root, write, review } = open("deletion-names-other-object");
   rmSync(path.join(root, "all/metrics/old.yaml"));
   write("all/shop/prices.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: prices, namespace: shop}\n");
-  expect((await review()).stdout).toMatch(/Apply will delete ConfigMap metrics\/old.*<br>` ConfigMap metrics\/old ` at/);
+  expect((await review()).stdout).toMatch(
+    /Apply will delete ConfigMap metrics\/old.*<br>` ConfigMap metrics\/old ` at .*all\/metrics\/old.yaml was deleted/,
+  );
 });
 
 test("each change and failure names its cluster, and the image comes first", async () => {
@@ -61,6 +64,47 @@ test("each change and failure names its cluster, and the image comes first", asy
   expect(stdout.match(/^```diff/gm)).toHaveLength(1);
   edit("staging/kustomization.yaml", /$/, "  - ../base/deployment.yaml\n");
   expect((await review()).stdout).toMatch(/will fail.*<br>` apps \(clusters\/staging\) ` at/);
+});
+
+test("what breaks in several clusters is said once, above the diffs and in the headline", async () => {
+  const web = deployment(fromConfigMap("a"));
+  const { write, review } = open("environments-not-named", { "base/deployment.yaml": printObjects(web, configMap("a"), configMap("b")) });
+  write("base/deployment.yaml", printObjects(deployment({ ...fromConfigMap("a"), name: "renamed", image: "web:2" })));
+  const { stdout } = await review();
+  expect(stdout).toMatch(/^### .*; 2 warnings\n.*#### Likely to break\n\n[^\n]*a of apps \(clusters\/prod, clusters\/staging\) ` at/s);
+  expect(stdout.match(/To keep it/g)).toHaveLength(1);
+  expect(stdout).toContain("` web:1 → 2 `");
+});
+
+test("an edit of a generated text with a variable shows that edit", async () => {
+  const { edit, review } = open("old-warnings-fill-comment", {
+    "cluster/all.yaml": kustomization("all").replace("prune:", "postBuild: {substituteFrom: [{kind: Secret, name: settings}]}, $&"),
+    "all/kustomization.yaml": "namespace: shop\nconfigMapGenerator: [{name: web, files: [web.ini]}]\n",
+    "all/web.ini": `host=\${host}\nlevel=info\n`,
+  });
+  edit("all/web.ini", "info", "debug");
+  const changedLines = (await review()).stdout.match(/^[+-] {2}.*/gm)?.map((line) => line.replace(/-\w{10}$/, ""));
+  expect(changedLines).toEqual(["-  name: web", "+  name: web", "-    level=info", "+    level=debug"]);
+});
+
+test("a plain manifest is named with its folder, and its syntax error with its line", async () => {
+  const { edit, review } = open("phantom-diff", { "prod/a.yaml": printObjects(configMap("a")) });
+  edit("prod/a.yaml", "info", "debug");
+  expect((await review()).stdout).toContain("ConfigMap shop/a &#40;prod&#41;");
+  edit("prod/a.yaml", /$/, " b: [\n");
+  expect((await review()).stdout).toContain("prod/a.yaml:8");
+});
+
+test("a deletion by one of a template's edits names that template", async () => {
+  const { root, write } = repositoryWith({
+    "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+    "chart/values.yaml": JSON.stringify({ dns: "None" }),
+    "chart/templates/all.yaml": printObjects(configMap("a"), configMap("b", { of: "x{{ .Values.dns }}", level: "info" })),
+  });
+  write("chart/templates/all.yaml", printObjects(configMap("b", { of: "x{{ .Values.dns }}", level: "debug" })));
+  const variables = { PATH: `${pathWithHelm()}${path.delimiter}${process.env.PATH}` };
+  const { stdout } = await cli("check --helm chart --release shop --base HEAD", { cwd: root, variables });
+  expect(stdout).toMatch(/^chart.templates.all.yaml:1:1: warning: .*delete ConfigMap shop\/a/);
 });
 
 test("only the warnings that the base had are folded", async () => {
@@ -89,14 +133,15 @@ test("an unknown value is no gap while its object stays the same", async () => {
 
 test("a chart that was not fetched shows its version and values, and the flag that renders it", async () => {
   const kustomization = "helmCharts:\n- {name: web, repo: https://charts.example.com, version: 1.0.0, valuesFile: values.yaml}\n";
-  const values = "replicas: 1\npassword: planted-one\n";
+  const values = "image: {tag: v1}\nreplicas: 1\npassword: planted-one\n";
   const { edit, review } = open("phantom-diff", { "web/kustomization.yaml": kustomization, "web/values.yaml": values });
   edit("web/kustomization.yaml", "1.0.0", "1.1.0");
-  edit("web/values.yaml", /.*/s, "replicas: 2\npassword: planted-two\n");
+  edit("web/values.yaml", /.*/s, "image: {tag: v2}\nreplicas: 2\npassword: planted-two\n");
   const { stdout } = await review();
   expect(stdout).toContain("add ` --fetch=charts.example.com `");
-  expect(stdout).toContain("-helmCharts[0].version: 1.0.0\n+helmCharts[0].version: 1.1.0");
+  expect(stdout).toContain("-helmCharts[web].version: 1.0.0\n+helmCharts[web].version: 1.1.0");
   expect(stdout).toContain("+replicas: 2\n+password: (hidden, changed)");
+  expect(stdout).toContain("- ` image.tag: v1 → v2 ` in");
   expect(stdout).not.toContain("planted");
 });
 
