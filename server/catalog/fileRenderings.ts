@@ -13,6 +13,7 @@ import { findDeployer } from "../deployers/registry.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { findReleasesConfiguredByFile, hasContentFromFile } from "./configuredUnits.ts";
 import { findInnerUnits, judgeInnerUnit } from "./innerUnits.ts";
+import { createKeptParents } from "./keptParents.ts";
 import type { UnitCatalog } from "./model.ts";
 import type { OpenFileUnitQueries, RenderedInnerUnit, RenderedUnit, UnitLookup } from "./renderings.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
@@ -27,9 +28,10 @@ const maxListedReleases = 50;
 const chooseOverlayHint = 'Choose one in the status bar, or set "overlay" in .field-ownership.yaml';
 
 export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFinder, catalog: UnitCatalog): OpenFileUnitQueries {
+  const parents = createKeptParents(files.index);
   const getRenderCache = memoize((_openTexts: TextsByPath) => new Map<string, Promise<RenderedUnit>>());
   const render = (unit: ApplyUnit, openTexts: TextsByPath): Promise<RenderedUnit> =>
-    getOrCompute(getRenderCache(openTexts), unit.id, () => catalog.render(unit, { open: openTexts }));
+    getOrCompute(getRenderCache(openTexts), unit.id, () => catalog.render(unit, { open: openTexts, parents }));
   const getRelativeName = (target: string): string => getRepositoryRelativeName(target, files.getWorkspaceScope().repositoryRoots);
   const isUnitInput: OpenFileUnitQueries["isUnitInput"] = (file, role) =>
     role === "overlayInput" || role === "kustomization" || finder.findReleasesUsing(file).length > 0 || isInflatedChartFile(file, role);
@@ -107,8 +109,9 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
   /** Finds the units that a file declares or patches, or for which it supplies Helm values, a source or a version. */
   async function findUnitsConfiguredByFile(file: string, text: string, openTexts: TextsByPath): Promise<readonly ApplyUnit[]> {
     const units = [...(await catalog.findUnitsDeclaredIn(file, text)), ...catalog.findUnitsReferringTo(file)];
-    const parents = files.isTransformedBeforeApply(file) || files.getRole(file).kind === "kustomization" ? finder.findUnitsUsing(file) : [];
-    for (const parent of parents.length > maxCandidateUnits ? [] : parents)
+    const appliers =
+      files.isTransformedBeforeApply(file) || files.getRole(file).kind === "kustomization" ? finder.findUnitsUsing(file) : [];
+    for (const parent of appliers.length > maxCandidateUnits ? [] : appliers)
       units.push(...(await findReleasesConfiguredByFile(file, await render(parent, openTexts), catalog)));
     const setsFields = ({ declaration, source }: ApplyUnit): boolean => declaration?.changes === "fields" || source.kind === "remote";
     // Only the rendered unit shows whether its ignore rules match anything.
@@ -131,9 +134,10 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
 
   return {
     isUnitInput,
-    async findUnitsByFile(texts) {
+    forgetRenderings: parents.clear,
+    async findUnitsByFile(texts, paths = [...texts.keys()]) {
       const unitsByFile = new Map<string, UnitLookup>();
-      for (const file of texts.keys()) {
+      for (const file of paths) {
         const unitLookup = await findUnitOfFile(file, texts);
         if (unitLookup !== undefined) unitsByFile.set(file, unitLookup);
       }

@@ -3,17 +3,15 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ListableCustomResource } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { RenderContext } from "../render/renderer.ts";
+import type { KeptParents } from "./keptParents.ts";
 import type { ChartClusterLookupConsumer, RenderedUnit } from "./renderings.ts";
 
 /** Lists all objects of a kind in the file's target cluster. Resolves to an empty list if they cannot be read. */
 export type ListLiveObjects = (file: string, resource: ListableCustomResource) => Promise<readonly Value[]>;
 
-/** The renderings of units that declare others, by unit ID. */
-export type ParentRenderings = Map<string, Promise<RenderedUnit>>;
-
 export interface UnitRenderContext extends RenderContext {
-  /** Keeps the parents' renderings beyond one run. The caller removes those that an edit outdates. */
-  readonly parents?: ParentRenderings | undefined;
+  /** Keeps the parents' renderings beyond one run. */
+  readonly parents?: KeptParents | undefined;
 }
 
 export interface DiscoveryContext extends UnitRenderContext {

@@ -35,8 +35,10 @@ export interface ChartClusterLookupConsumer {
 export interface OpenFileUnitQueries extends Partial<ChartClusterLookupConsumer> {
   /** Whether a file may be a source of a rendered unit. */
   isUnitInput(file: string, role: FileRole["kind"]): boolean;
-  /** Returns the unit of each file that belongs to one, keyed by path. The given texts override the disk. */
-  findUnitsByFile(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, UnitLookup>>;
+  /** Call when anything but an open text may have changed. */
+  forgetRenderings?(): void;
+  /** Returns the unit of each of the `paths` that belongs to one, by default of all the texts. The texts override the disk. */
+  findUnitsByFile(textsByPath: ReadonlyMap<string, string>, paths?: readonly string[]): Promise<ReadonlyMap<string, UnitLookup>>;
   /** The units that each file configures, refused ones included. Except in a chart, only the objects that the file affects are kept. */
   findUnitsConfiguredBy?(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
   /** Returns a unit that stands for the first path that the repository index left out, if there is one. */

@@ -136,11 +136,7 @@ export function createUnitRenderer(
     const { texts } = record;
     const { file, objectKey: key, range } = writtenDeclaration;
     const runCache = getRunCache(context.open ?? context);
-    const ancestors = await Promise.all(
-      listUnitAndAncestors(unit.parent).map((ancestor) =>
-        getOrCompute(context.parents ?? runCache.parents, ancestor.id, () => render(ancestor, { ...context, trace: "fields" })),
-      ),
-    );
+    const ancestors = await renderAncestors(unit, context);
     const repository = await files.index.getRepository(file);
     const notes: string[] = [];
     const omissionsByMessage = new Map<string, RenderProblem>();
@@ -337,12 +333,28 @@ export function createUnitRenderer(
     return renderTrial({ ...unit, source: editedSource }, { ...context, trace, open, parents: undefined });
   }
 
-  return async (unit, context) => {
-    const parents = context.parents ?? getRunCache(context.open ?? context).parents;
-    const renderedUnit = await (parents.get(unit.id) ?? render(unit, { ...defaults, ...context }));
-    const isParent = context.trace !== "objects" && listRenderedDeployerObjects(renderedUnit.rendering).length > 0;
-    if (isParent) parents.set(unit.id, Promise.resolve(renderedUnit));
-    return renderedUnit;
+  function renderAncestors({ parent }: ApplyUnit, context: UnitRenderContext): Promise<readonly RenderedUnit[]> {
+    return Promise.all(listUnitAndAncestors(parent).map((ancestor) => renderParent(ancestor, context)));
+  }
+
+  /** Renders a unit once for all its children. `rendered` is its rendering, if the caller has just made one. */
+  function renderParent(unit: ApplyUnit, context: UnitRenderContext, rendered?: RenderedUnit): Promise<RenderedUnit> {
+    const { parents, open } = context;
+    const renderNow = async (): Promise<RenderedUnit> => rendered ?? render(unit, { ...context, trace: "fields" });
+    return getOrCompute(getRunCache(open ?? context).parents, unit.id, async () =>
+      parents && open ? parents.reuse(unit, open, await renderAncestors(unit, context), renderNow) : renderNow(),
+    );
+  }
+
+  return async (unit, givenContext) => {
+    const context = { ...defaults, ...givenContext };
+    // A view of the commit can give the unit another spec than its children were found with.
+    if (unit.deployer?.commit !== undefined) return render(unit, context);
+    if (context.parents?.has(unit) || getRunCache(context.open ?? context).parents.has(unit.id)) return renderParent(unit, context);
+    const rendered = await render(unit, context);
+    const isParent = context.trace !== "objects" && listRenderedDeployerObjects(rendered.rendering).length > 0;
+    if (isParent) await renderParent(unit, context, rendered);
+    return rendered;
   };
 }
 

@@ -4,6 +4,7 @@ import path from "node:path";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { UndeployedFile } from "../../shared/manifest/undeployedFile.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../common/graph.ts";
 import { getOrCompute } from "../common/maps.ts";
@@ -164,11 +165,12 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   };
   const getRules = (file: string): ResolvedProjectConfig | undefined => projectConfigs.getRules(path.resolve(file), getRepositoryRoots());
   /** A component may serve hundreds of units, and each of them asks about its files. */
-  let appliedFolders = { revision, byFile: new Map<string, readonly AppliedFolder[]>() };
-  const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] => {
-    if (appliedFolders.revision !== revision) appliedFolders = { revision, byFile: new Map() };
-    return getOrCompute(appliedFolders.byFile, file, () => findAppliedFolders(file, kustomizations, index));
-  };
+  const getCaches = memoize((_revision: object) => ({
+    appliedFolders: new Map<string, readonly AppliedFolder[]>(),
+    roles: new Map<string, FileRole>(),
+  }));
+  const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] =>
+    getOrCompute(getCaches(revision).appliedFolders, file, () => findAppliedFolders(file, kustomizations, index));
   const listDeclarations = (file: string): readonly ApplyDeclaration[] =>
     findAppliedFoldersOf(file).flatMap(({ declaration }) => declaration ?? []);
   const listNewNamespaceNames = (file: string): readonly string[] => [
@@ -191,6 +193,30 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     }
     return undefined;
   };
+
+  function findRole(file: string): FileRole {
+    const absolutePath = path.resolve(file);
+    if (isSavedLive(absolutePath)) return { kind: "savedLive" };
+    if (path.basename(absolutePath) === projectConfigName) return { kind: "rules" };
+    if (kustomizationNames.includes(path.basename(absolutePath))) return { kind: "kustomization" };
+    if (/^(?:\d+-errors?|(?:\d+-)?assert(?:-.*)?)\.ya?ml$/.test(path.basename(absolutePath))) return { kind: "expectation" };
+    if (!loadedFolders.has(path.dirname(absolutePath))) return { kind: "unread" };
+    const chartRole = findRoleInChart(absolutePath, (folder) => chartFiles.get(getChartFile(folder)) === true);
+    if (chartRole !== undefined) return { kind: chartRole };
+    const modifyingFile = findModifyingFile(absolutePath);
+    if (modifyingFile !== undefined) return { kind: "overlayInput", consumedBy: getDisplayName(modifyingFile, options.roots) };
+    const problem = getRules(absolutePath)?.error;
+    if (problem !== undefined) return { kind: "misconfigured", problem };
+    const usage = kustomizations.findUsage(absolutePath);
+    // A one-off run decides this when it selects units, where it knows whether the user named the file.
+    const disabler = isDiskFixed || usage !== undefined ? undefined : kustomizations.findDisablingKustomization(absolutePath);
+    if (disabler !== undefined) return { kind: "disabled", disabledIn: getDisplayName(disabler, options.roots) };
+    const undeployed =
+      listDeclarations(absolutePath).length === 0 &&
+      explainUndeployedFile(absolutePath, usage !== undefined, index, kustomizations, getRepositoryRoots());
+    return { kind: "manifest", ...(usage !== undefined && { listedBy: usage.kustomization }), ...(undeployed && { undeployed }) };
+  }
+
   return {
     configure(changes) {
       options = { ...options, ...changes };
@@ -270,28 +296,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     findFirstUnindexedPath: () => indexGaps.findFirst() ?? kustomizationGaps.findFirst(),
     getWorkspaceScope: () => ({ repositoryRoots: getRepositoryRoots(), trusted: options.trusted !== false }),
     listAppliedFolders: (file) => findAppliedFoldersOf(path.resolve(file)),
-    getRole(file) {
-      const absolutePath = path.resolve(file);
-      if (isSavedLive(absolutePath)) return { kind: "savedLive" };
-      if (path.basename(absolutePath) === projectConfigName) return { kind: "rules" };
-      if (kustomizationNames.includes(path.basename(absolutePath))) return { kind: "kustomization" };
-      if (/^(?:\d+-errors?|(?:\d+-)?assert(?:-.*)?)\.ya?ml$/.test(path.basename(absolutePath))) return { kind: "expectation" };
-      if (!loadedFolders.has(path.dirname(absolutePath))) return { kind: "unread" };
-      const chartRole = findRoleInChart(absolutePath, (folder) => chartFiles.get(getChartFile(folder)) === true);
-      if (chartRole !== undefined) return { kind: chartRole };
-      const modifyingFile = findModifyingFile(absolutePath);
-      if (modifyingFile !== undefined) return { kind: "overlayInput", consumedBy: getDisplayName(modifyingFile, options.roots) };
-      const problem = getRules(absolutePath)?.error;
-      if (problem !== undefined) return { kind: "misconfigured", problem };
-      const usage = kustomizations.findUsage(absolutePath);
-      // A one-off run decides this when it selects units, where it knows whether the user named the file.
-      const disabler = isDiskFixed || usage !== undefined ? undefined : kustomizations.findDisablingKustomization(absolutePath);
-      if (disabler !== undefined) return { kind: "disabled", disabledIn: getDisplayName(disabler, options.roots) };
-      const undeployed =
-        listDeclarations(absolutePath).length === 0 &&
-        explainUndeployedFile(absolutePath, usage !== undefined, index, kustomizations, getRepositoryRoots());
-      return { kind: "manifest", ...(usage !== undefined && { listedBy: usage.kustomization }), ...(undeployed && { undeployed }) };
-    },
+    getRole: (file) => getOrCompute(getCaches(revision).roles, file, () => findRole(file)),
     async isSaved(file, text) {
       const content = readRegularFile(path.resolve(file), 4 * text.length + 3).then(decodeText);
       const timeout = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), options.isSavedTimeoutMs ?? 250));

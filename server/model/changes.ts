@@ -10,6 +10,8 @@ export interface Comparison {
   readonly changedFiles: readonly string[];
   /** The plans of the units that the changes affect. */
   readonly plans: readonly Plan[];
+  /** The changed files that may hold manifests, and that no plan has read. */
+  readonly skippedFiles?: readonly { readonly file: string; readonly reason: string }[];
   /** Why there are no plans although files may have changed. */
   readonly problem?: string;
 }

@@ -239,6 +239,8 @@ export interface SessionHost {
   getServiceOptions(): SessionOptions;
   /** Whether a file with these rules is compared with saved live objects, or with a cluster that the user has connected to. */
   hasLiveObjects(file: string, rules: ResolvedProjectConfig | undefined): Promise<boolean>;
+  /** Resolves once the repository is indexed and the units of the open files are rendered. */
+  whenFilesAreRead(): Promise<void>;
   holdsLiveObjects(file: string): boolean;
   /** Invalidates all caches and rereads objects, schemas and files. */
   refresh(): void;

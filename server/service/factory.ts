@@ -2,6 +2,7 @@
 
 import type { OwnershipService } from "../model/plan.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
+import { createSharedKustomizeOutputs } from "../render/kustomize/sharedOutputs.ts";
 import type { RemoteSourceResolver } from "../sources/model.ts";
 import { withChanges } from "./background/changeSession.ts";
 import { createLiveReads } from "./background/liveReads.ts";
@@ -30,10 +31,11 @@ export function openSession(options: EditorOptions): Session {
     onConsentNeeded: (host) => options.onHostNeeded?.(host),
   });
   const { env, backgroundResolver, blockingResolver } = sources;
-  const { files, catalog } = openWorkspace({ ...options, catalog: { sources: backgroundResolver, ...options.catalog, env } });
+  const catalogOptions = { ...options.catalog, env, sharedOutputs: createSharedKustomizeOutputs() };
+  const { files, catalog } = openWorkspace({ ...options, catalog: { sources: backgroundResolver, ...catalogOptions } });
   const toWorkspaceOptions = (serviceOptions: SessionOptions, resolver: RemoteSourceResolver): WorkspaceOptions => ({
     ...serviceOptions,
-    catalog: { sources: resolver, ...options.catalog, env },
+    catalog: { sources: resolver, ...catalogOptions },
     disk: { ...options.disk, roots: files.getWorkspaceScope().repositoryRoots },
   });
   const liveReads = options.followsChanges ? createLiveReads(options.now) : undefined;

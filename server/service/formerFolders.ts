@@ -17,11 +17,12 @@ export async function dropFormerFolders(planner: Planner, selections: readonly U
   const lacksDeployer = ({ unit }: UnitSelection): boolean => unit.tool === "kubectl" && unit.deployer === undefined;
   if (!selections.some(lacksDeployer)) return selections;
   const inputFiles = new Set(selections.flatMap(({ inputs }) => inputs.map((input) => input.path)));
+  const inputFolders = new Set([...inputFiles].map((file) => file && path.dirname(file)));
   const formerFolders: string[] = [];
   for (const declaration of planner.files.index.listUnrenderedDeclarations()) {
     const folder = declaration.deployer?.folder;
-    if (folder && !declaration.isIncomplete && inputFiles.has(declaration.file) && !(await pathExists(folder)))
-      formerFolders.push(...(await listLiveFolders(planner, declaration)));
+    if (!folder || declaration.isIncomplete || !inputFiles.has(declaration.file)) continue;
+    if (!inputFolders.has(folder) && !(await pathExists(folder))) formerFolders.push(...(await listLiveFolders(planner, declaration)));
   }
   const isFormer = ({ unit }: UnitSelection): boolean => formerFolders.some((folder) => isWithin(getUnitEntryFile(unit), folder));
   return selections.filter((selection) => !(lacksDeployer(selection) && isFormer(selection)));

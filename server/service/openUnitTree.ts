@@ -33,7 +33,7 @@ export function openUnitTree(
   const { files, catalog } = workspace;
   const inputs: InputFileText[] = [];
   const inputTexts = new Map<string, string>();
-  const indexedFiles = new Set<string>();
+  const [indexedFiles, indexedFolders] = [new Set<string>(), new Set<string>()];
   const getFilesForUnit = createUnitFilesFactory(files, inputs, createOtherClusterTest(workspace));
   let gitOpsScan: Promise<unknown> | undefined;
   let hasIndexed = false;
@@ -50,14 +50,16 @@ export function openUnitTree(
 
   /** Indexes the repository around these files, unless their folders are already indexed. */
   async function indexFiles(paths: readonly string[]): Promise<void> {
-    const indexedFolders = new Set([...indexedFiles].map((file) => path.dirname(file)));
     const unindexedFiles = paths.filter((file) => path.isAbsolute(file) && !indexedFolders.has(path.dirname(file)));
     if (hasIndexed && unindexedFiles.length === 0) return;
     hasIndexed = true;
     // Stdin has no repository around it, so the scan waits for the first file on disk.
     if (unindexedFiles.length > 0) gitOpsScan ??= files.refreshRepositoryIndex();
     await gitOpsScan;
-    for (const file of unindexedFiles) indexedFiles.add(file);
+    for (const file of unindexedFiles) {
+      indexedFiles.add(file);
+      indexedFolders.add(path.dirname(file));
+    }
     await files.refresh([...indexedFiles]);
   }
 

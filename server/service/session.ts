@@ -118,8 +118,14 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
       listLiveObjects: (file, resource) => objectLists.getCachedAndRefresh(targets.resolve(file, disk.getRules(file)), resource),
     });
   const diskScanner = createDiskScanner(async () => {
-    if (openFiles.listAll().some(({ path }) => path !== undefined)) await crds.scanDeployerObjects(diskTimeoutMs / 2);
-    await refreshFilesFromDisk();
+    // Typing changes nothing on disk.
+    if (!diskScanner.isInBackground()) {
+      // Without the index, a file that Flux builds would be checked as written, in the wrong namespace.
+      const maxWaitMs = disk.index.hasCompletedFirstScan() ? diskTimeoutMs / 2 : 10 * diskTimeoutMs;
+      if (openFiles.listAll().some(({ path }) => path !== undefined)) await crds.scanDeployerObjects(maxWaitMs);
+      await refreshFilesFromDisk();
+      options.renderings?.forgetRenderings?.();
+    }
     if (await discoverUnits()) await refreshFilesFromDisk();
     // A newly found kustomization may be outside the folders scanned so far.
     if (await builds.refresh()) await refreshFilesFromDisk();
@@ -205,6 +211,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
 
   /** Schedules a render if any chart is open, because a chart's output depends on the cluster's capabilities. */
   function scheduleChartRender(): void {
+    options.renderings?.forgetRenderings?.();
     if (openFiles.listAll().some(({ unit }) => unit?.source.kind === "chart")) scheduleRender();
   }
 
@@ -350,6 +357,11 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
       if (disk.hasSavedLiveObjects()) return true;
       const target = await clusters.resolveTarget(targets.resolve(file, rules));
       return "connected" in target && target.connected;
+    },
+    async whenFilesAreRead() {
+      await diskScanner.whenIdle();
+      if (!disk.index.hasCompletedFirstScan()) await crds.whenScansFinish();
+      await diskScanner.whenIdle();
     },
     holdsLiveObjects: (file) => disk.getRole(file).kind === "savedLive",
     getServiceOptions() {

@@ -27,7 +27,7 @@ export function openWorkspace({ disk, catalog, settings, trusted }: WorkspaceOpt
 
 export function openServiceWorkspaces(options: WorkspaceOptions): ServiceWorkspaces {
   const disk = { ...options.disk, assumesUnchangingDisk: true };
-  const catalog = { ...options.catalog, sharedOutputs: createSharedKustomizeOutputs() };
+  const catalog = { sharedOutputs: createSharedKustomizeOutputs(), ...options.catalog };
   function openRevisionWorkspace(revision: Revision): Workspace {
     const { roots, repositoryRoots = roots } = disk;
     const toRevisionPath = (folder: string): string => toMountPath(revision, folder);

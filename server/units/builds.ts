@@ -83,6 +83,8 @@ export function createBuilds(
   const isSourceFile = (file: OpenFile): boolean => file.path !== undefined && !isBuildFile(file);
   const isUnitInput = (file: OpenFile): boolean => isSourceFile(file) && renderings?.isUnitInput(file.path ?? "", file.role.kind) === true;
   const listOpenSourceFiles = (): readonly OpenFile[] => openFiles.listAll().filter(isSourceFile);
+  /** Queries with the same map share their renderings. */
+  const getOpenTexts = (): ReadonlyMap<string, string> => (openTextsByPath ??= collectTextsByPath(listOpenSourceFiles()));
   const findOpenFileUri = (path: string): string | undefined => listOpenSourceFiles().find((file) => file.path === path)?.uri;
 
   function listRenderedUnits(file: OpenFile): readonly FileUnit[] {
@@ -143,9 +145,11 @@ export function createBuilds(
       else declaredUnitsByUri.set(uri, units);
     }
     const initiallyUnfinishedFiles = new Set(listOpenSourceFiles().filter(mayBeHalfTyped));
-    const lookupsByPath = await renderings.findUnitsByFile(collectTextsByPath(openFiles.listAll().filter(isUnitInput)));
+    openTextsByPath = undefined;
+    const inputPaths = openFiles.listAll().flatMap((file) => (isUnitInput(file) && file.path) || []);
+    const lookupsByPath = await renderings.findUnitsByFile(getOpenTexts(), inputPaths);
     const openSources = listOpenSourceFiles();
-    const configuredUnits = await renderings.findUnitsConfiguredBy?.(collectTextsByPath(openSources));
+    const configuredUnits = await renderings.findUnitsConfiguredBy?.(getOpenTexts());
     const previouslyOpenFiles = new Set(openFiles.listAll());
     const currentBuildsByUri = new Map<string, Pick<UnitBuild, "rendering" | "file">>();
     const openBuild: BuildOpener = (renderedUnit, partOfPath) => {
@@ -185,7 +189,6 @@ export function createBuilds(
       else overlayPathsByPath.set(path, lookup.folders);
     }
     staleBuildFiles = keptBuildFiles;
-    openTextsByPath = undefined;
     for (const file of openFiles.listAll()) {
       if (!isBuildFile(file) || currentBuildsByUri.has(file.uri) || staleBuildFiles.has(file)) continue;
       buildFiles.remove(file);
@@ -241,10 +244,8 @@ export function createBuilds(
         .find((build) => build.file === file && build.release !== undefined);
       if (chartBuild !== undefined) return isRenderingComplete(chartBuild) ? chartBuild : undefined;
       if (deployer === undefined) return undefined;
-      openTextsByPath ??= collectTextsByPath(listOpenSourceFiles());
       return (
-        (await renderings?.appliedBy?.(deployer, openTextsByPath)) ??
-        (listOpenSourceFiles().some(mayBeHalfTyped) ? "unfinished" : undefined)
+        (await renderings?.appliedBy?.(deployer, getOpenTexts())) ?? (listOpenSourceFiles().some(mayBeHalfTyped) ? "unfinished" : undefined)
       );
     },
     isStaleBuildKeptWhileTyping: (buildFile) => staleBuildFiles.has(buildFile),

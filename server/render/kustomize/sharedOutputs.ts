@@ -1,10 +1,10 @@
-/** Lets the base and the head of a change build only once where they read the same files. */
+/** Lets the base and the head of a change, and an open file, build only once where they read the same files. */
 import { createLruCache, type LruCache } from "../../common/lruCache.ts";
 import type { KustomizeOutput } from "./runKustomize.ts";
 
 export type SharedKustomizeOutputs = LruCache<string, Promise<KustomizeOutput>>;
 
-/** The two sides ask for a build at about the same time, so the latest few are enough. */
+/** They ask for a build at about the same time, so the latest few are enough. */
 export function createSharedKustomizeOutputs(): SharedKustomizeOutputs {
   return createLruCache(16);
 }

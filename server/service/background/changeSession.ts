@@ -28,7 +28,13 @@ interface FollowedFile {
   revision?: FindingRevision & { readonly ownIds: ReadonlySet<string> };
   lenses?: LensesByDocument;
   hadStatus?: boolean;
+  /** Set once it is known what applies the file. Until then its own verdict may be about another object. */
+  isRead?: boolean;
+  wasHeldBack?: boolean;
 }
+
+/** The time that a file's live objects get to themselves, before the base is read. */
+const firstVerdictMs = 1_000;
 
 export function withChanges(session: Session, getOptions: () => WorkspaceOptions, liveReads: LiveReads): Session {
   const filesByUri = new Map<string, FollowedFile>();
@@ -40,6 +46,11 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     listOpenTexts: () => new Map([...filesByUri.values()].map(({ file, text }) => [file, text])),
     hasLiveObjects: session.hasLiveObjects,
   });
+  const listeners = new Set<Parameters<Session["onRefresh"]>[0]>();
+  function announce(uris: readonly string[]): void {
+    for (const listener of listeners) listener(uris);
+  }
+  tracker.onChange(() => announce([...filesByUri.keys()]));
   const listPlans = ({ file }: FollowedFile): readonly Plan[] => selectFilePlans(listChangePlans(tracker.get()), file);
 
   async function getDiagnostics(uri: string): Promise<readonly ShownFinding[]> {
@@ -61,6 +72,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     const ownStatus = await session.getStatus(uri);
     const followed = filesByUri.get(uri);
     if (followed === undefined) return ownStatus;
+    if (holdBack(followed)) return ownStatus && checkingStatus;
     const failsByItself = ownStatus?.icon === "fails" && (await getDiagnostics(uri)).some(({ severity }) => severity === "error");
     const changes = tracker.get();
     if (changes.isOutdated) return failsByItself || (ownStatus === undefined && !followed.hadStatus) ? ownStatus : checkingStatus;
@@ -76,6 +88,14 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       return ownStatus;
     const hasSameAnswer = status.icon === ownStatus.icon && plans.every((plan) => ownPlans.some((own) => agreeOnObjects(own, plan)));
     return hasSameAnswer ? ownStatus : { ...status, ...(ownStatus.canMove && { canMove: true }) };
+  }
+
+  async function followFirstReads(uri: string, followed: FollowedFile): Promise<void> {
+    await session.whenFilesAreRead().finally(() => {
+      followed.isRead = true;
+      if (followed.wasHeldBack) announce([uri]);
+    });
+    setTimeout(tracker.prepare, firstVerdictMs).unref();
   }
 
   /** Passes a change on to the session, and then to the plan. */
@@ -102,6 +122,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       const ownLenses = await session.getLenses(uri);
       const followed = filesByUri.get(uri);
       if (followed === undefined) return ownLenses;
+      if (holdBack(followed)) return listOutdatedLenses(ownLenses, new Map(), followed.text);
       const ownPlans =
         !tracker.get().isOutdated && listPlans(followed).length > 0 ? await session.getPlans(uri, { objectFindings: false }) : [];
       if (tracker.get().isOutdated) return listOutdatedLenses(ownLenses, followed.lenses ?? new Map(), followed.text);
@@ -114,7 +135,9 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       session.open(source);
       const { uri, path: file, text, version } = source;
       if (file === undefined || !getOptions().disk.roots.some((root) => isWithin(file, root))) return;
-      filesByUri.set(uri, { file, text, version });
+      const followed: FollowedFile = { file, text, version };
+      filesByUri.set(uri, followed);
+      void followFirstReads(uri, followed);
       // The editor may have restored an unsaved text.
       tracker.invalidate("disk");
     },
@@ -151,11 +174,10 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     connect: andInvalidate("cluster", session.connect),
     setContextOverrides: andInvalidate("cluster", session.setContextOverrides),
     onRefresh(listener) {
-      let isListening = true;
-      tracker.onChange(() => isListening && listener([...filesByUri.keys()]));
+      listeners.add(listener);
       const stopListening = session.onRefresh(listener);
       return () => {
-        isListening = false;
+        listeners.delete(listener);
         stopListening();
       };
     },
@@ -164,6 +186,12 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       session.dispose();
     },
   };
+}
+
+/** Tells whether a file's verdict has to wait, and if so notes that the editor must be told to ask again. */
+function holdBack(followed: FollowedFile): boolean {
+  followed.wasHeldBack ||= !followed.isRead;
+  return !followed.isRead;
 }
 
 /** Leaves out the settings that no plan depends on. */

@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { mapConcurrently } from "../../common/mapConcurrently.ts";
-import { isWithin } from "../../files/findFiles.ts";
+import { getDisplayName, isWithin } from "../../files/findFiles.ts";
 import { isInputName } from "../../files/inputNames.ts";
 import { projectConfigName } from "../../files/projectConfig.ts";
 import { findInputRefusal } from "../../files/readPolicy.ts";
@@ -68,6 +68,13 @@ export async function describeStates(changedFiles: readonly string[], texts: Tex
 /** A saved copy of the cluster would declare every Application a second time. */
 function isClusterDump(text: string): boolean {
   return text.includes("managedFields") && /^kind: List$|"kind": ?"List"/m.test(text);
+}
+
+/** Says why a file that may hold manifests is no input; undefined for any other file. */
+export function explainSkippedInput(folders: readonly string[], file: string, text = ""): string | undefined {
+  if (isClusterDump(text)) return "it looks like a saved copy of a cluster";
+  const isVendored = /\.ya?ml$/.test(file) && getDisplayName(file, folders).split(path.sep).includes("vendor");
+  return isVendored ? "files in vendor are checked only as part of a unit" : undefined;
 }
 
 export function toInputs(texts: Iterable<readonly [string, string]>): readonly InputFileText[] {

@@ -3,6 +3,7 @@
  * renderers' caches and the predictions are kept between plans, so that an edit costs only what it reaches.
  */
 import { setImmediate } from "node:timers/promises";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { findBaseRef, listCommittedFiles } from "../../files/changeBase.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { toMountPath } from "../../files/mounts.ts";
@@ -16,6 +17,7 @@ import { createUnknownCluster } from "../simulation/unknownCluster.ts";
 import { openServiceWorkspaces, type WorkspaceOptions } from "../workspaces.ts";
 import {
   describeStates,
+  explainSkippedInput,
   findUnsavedTexts,
   isInputIn,
   readTexts,
@@ -38,8 +40,10 @@ export interface ComparisonRequest {
 export interface ComparisonPlanner extends Pick<ChangesQueries, "planUnit"> {
   /** Undefined if Git has no commit to compare with. Calls must not overlap. */
   plan(request: ComparisonRequest): Promise<Comparison | undefined>;
-  /** Call when the cluster or a download may have changed. */
-  forgetPredictions(): void;
+  /** Does the reading that the first edit of an open manifest would wait for. It must not overlap with `plan`. */
+  prepare(options: WorkspaceOptions, openTexts: TextsByPath): Promise<void>;
+  /** See `KeptWorkspace.forgetRenderings`. */
+  forgetPredictions(isOnlyCluster: boolean): void;
   dispose(): void;
 }
 
@@ -56,6 +60,8 @@ interface Baseline {
 }
 
 const maxChangedInputs = 5_000;
+/** A larger repository is not read on the chance of an edit. */
+const maxPreparedInputs = 5_000;
 const readsSimulatedReleases: PlanOptions = { readReleases: { onRead: () => undefined, onProblem: () => undefined } };
 
 export function createComparisonPlanner(root: string): ComparisonPlanner {
@@ -99,7 +105,11 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       const states = await describeStates(opened.changedFiles, changedTexts);
       if (baseline === undefined || !(await holdsFor(baseline, opened, changedInputs))) {
         request.onOutdated();
-        [baseline, predictions, isLastValid] = [await openBaseline(opened, options), undefined, false];
+        [baseline, predictions, isLastValid] = [
+          await openBaseline(opened, options, await listBaseInputs(opened, options)),
+          undefined,
+          false,
+        ];
       }
       const { states: formerStates, head, texts } = baseline;
       const touchedFiles = [...new Set([...formerStates.keys(), ...states.keys()])].filter(
@@ -165,7 +175,14 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
         return plans;
       }
       // The plan stops between units. A signal would also cut predictions short, which could then not be kept.
-      const comparison = { ref, isSimulated, changedFiles, plans: await analyze({ onProgress: () => signal.throwIfAborted() }) };
+      const plans = await analyze({ onProgress: () => signal.throwIfAborted() });
+      const skippedFiles = changedFiles.flatMap((file) => {
+        const reason = explainSkippedInput(options.disk.roots, file, changedTexts.get(file) ?? texts.get(file));
+        const isCovered = (): boolean =>
+          head.files.getRole(file).kind === "savedLive" || plans.some((one) => one.texts.files.includes(file));
+        return reason === undefined || isCovered() ? [] : { file, reason };
+      });
+      const comparison = { ref, isSimulated, changedFiles, plans, skippedFiles };
       last = { comparison, planUnit: async (id, planOptions) => (await analyze(planOptions, id))[0], dispose: service.dispose };
       return comparison;
     } catch (error) {
@@ -178,10 +195,26 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
     plan,
     planUnit: async (unitId, options) =>
       last?.comparison.plans.some(({ unit }) => unit.id === unitId) ? last.planUnit(unitId, options) : undefined,
-    forgetPredictions() {
+    async prepare(options, openTexts) {
+      const openFiles = [...openTexts].flatMap(([file, text]) => (isWithin(file, root) && couldBeManifest(text) ? file : []));
+      if (baseline !== undefined || onDisk?.revision.changedFiles.length !== 0 || openFiles.length === 0) return;
+      const { revision } = onDisk;
+      const inputFiles = await listBaseInputs(revision, options);
+      if (inputFiles.length > maxPreparedInputs) return;
+      const prepared = await openBaseline(revision, options, inputFiles);
+      const toBase = (file: string): string => toMountPath(revision, file);
+      await prepared.head.prepare(prepared.texts, openFiles);
+      await prepared.base.prepare(new Map([...prepared.texts].map(([file, text]) => [toBase(file), text])), openFiles.map(toBase));
+      // The base was read from the working tree, so a file that was saved meanwhile spoils it.
+      const current = await openBase(root, options);
+      if (current === undefined || "problem" in current) return;
+      current.revision.close();
+      if (current.revision.commit === revision.commit && current.revision.changedFiles.length === 0) baseline = prepared;
+    },
+    forgetPredictions(isOnlyCluster) {
       [predictions, isLastValid] = [undefined, false];
-      baseline?.head.forgetRenderings();
-      baseline?.base.forgetRenderings();
+      baseline?.head.forgetRenderings(isOnlyCluster);
+      baseline?.base.forgetRenderings(isOnlyCluster);
     },
     dispose() {
       forgetLast();
@@ -206,16 +239,18 @@ async function holdsFor({ commit, files, texts }: Baseline, revision: Revision, 
   return changedInputs.every((file) => !files.has(file) || committedTexts.get(file) === texts.get(file));
 }
 
-async function openBaseline(revision: Revision, options: WorkspaceOptions): Promise<Baseline> {
-  const { root, commit } = revision;
+async function listBaseInputs({ root, commit }: Revision, options: WorkspaceOptions): Promise<readonly string[]> {
   const { roots } = options.disk;
   const committedFiles = await listCommittedFiles(root, commit, { roots, env: options.catalog?.env ?? process.env });
   if (committedFiles === undefined) throw new UnreadableInputError(`git could not list the files of ${commit}`);
+  return committedFiles.filter((file) => isInputIn(roots, file));
+}
+
+async function openBaseline(revision: Revision, options: WorkspaceOptions, inputFiles: readonly string[]): Promise<Baseline> {
   const { head, openRevisionWorkspace } = openServiceWorkspaces(options);
   const base = await keepWorkspace(openRevisionWorkspace(revision));
-  const inputFiles = committedFiles.filter((file) => isInputIn(roots, file));
   const texts = await readTexts(inputFiles, (file) => toMountPath(revision, file));
-  return { commit, files: new Set(inputFiles), texts, head: await keepWorkspace(head), base, states: new Map() };
+  return { commit: revision.commit, files: new Set(inputFiles), texts, head: await keepWorkspace(head), base, states: new Map() };
 }
 
 async function someAsync<Item>(items: readonly Item[], test: (item: Item) => Promise<boolean>): Promise<boolean> {

@@ -1,8 +1,7 @@
 /** A workspace that serves one plan after another. A service would read the whole repository each time; here only what an edit touched is. */
 
 import path from "node:path";
-import type { ParentRenderings } from "../../catalog/model.ts";
-import type { RenderedUnit } from "../../catalog/renderings.ts";
+import { createKeptParents } from "../../catalog/keptParents.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
 import { projectConfigName } from "../../files/projectConfig.ts";
 import type { Workspace } from "../selectUnits.ts";
@@ -15,15 +14,18 @@ export interface KeptWorkspace extends Workspace {
     readonly isRearranged: boolean;
     readonly unsavedTexts: TextsByPath;
   }): Promise<void>;
-  /** Call when saved live objects, the cluster or a download may have changed. */
-  forgetRenderings(): void;
+  /** Call when the cluster may have changed. Unless `isOnlyCluster`, so may saved live objects or a download. */
+  forgetRenderings(isOnlyCluster: boolean): void;
+  /** Reads the context of all these texts, and renders the parents of the units that use `openFiles`. */
+  prepare(texts: TextsByPath, openFiles: readonly string[]): Promise<void>;
 }
 
+const maxPreparedUnits = 10;
 const structuralNames = [...kustomizationNames, "Chart.yaml", projectConfigName];
 
 export async function keepWorkspace({ files, catalog }: Workspace): Promise<KeptWorkspace> {
   const filesByFolder = new Map<string, string>();
-  const parents: ParentRenderings = new Map();
+  const parents = createKeptParents(files.index);
   let loading: Promise<unknown> | undefined;
   let crdScan: Promise<boolean> | undefined;
   let isDiscovered = false;
@@ -38,13 +40,20 @@ export async function keepWorkspace({ files, catalog }: Workspace): Promise<Kept
     return false;
   }
 
-  function forgetRenderings(): void {
-    parents.clear();
+  function forgetRenderings(isOnlyCluster: boolean): void {
+    if (isOnlyCluster) parents.clearClusterDependent();
+    else parents.clear();
     [loading, isDiscovered] = [undefined, false];
   }
 
   return {
     forgetRenderings,
+    async prepare(texts, openFiles) {
+      await refresh([...texts.keys()]);
+      for (const { parent } of openFiles.flatMap(catalog.findUnitsUsing).slice(0, maxPreparedUnits))
+        if (parent?.tool === "flux") await catalog.render(parent, { open: texts, parents });
+      parents.clearClusterDependent();
+    },
     files: {
       ...files,
       refresh,
@@ -67,17 +76,7 @@ export async function keepWorkspace({ files, catalog }: Workspace): Promise<Kept
       if (crdScan !== undefined) await crdScan.then(() => files.refreshCustomKinds(touchedFiles));
       isDiscovered = false;
       if (isRearranged || touchedFiles.some((file) => structuralNames.includes(path.basename(file)))) loading = undefined;
-      const readsEdit = async (parent: Promise<RenderedUnit>): Promise<boolean> => {
-        const { rendering, referencedObjects } = await parent;
-        // A unit finds its variables and sources by name, so an edit can supply one from a file that the unit has not read.
-        const suppliers = [...(referencedObjects?.keys() ?? [])].flatMap((reference) => {
-          const [kind = "", name = ""] = reference.split(" ");
-          return files.index.findFilesWithObject(kind, name);
-        });
-        return rendering.refusal !== undefined || touchedFiles.some((file) => rendering.files.has(file) || suppliers.includes(file));
-      };
-      // A child's deployer object comes from its parent's rendering, so they are forgotten together.
-      if (isRearranged || (await Promise.all([...parents.values()].map(readsEdit))).includes(true)) parents.clear();
+      if (isRearranged) parents.clear();
     },
   };
 }

@@ -17,6 +17,8 @@ export interface ChangeTracker extends ChangesQueries {
    * `settings`: nothing that was kept holds.
    */
   invalidate(cause: "edit" | "disk" | "cluster" | "settings"): void;
+  /** Call when an open file has its first verdict. The time until its first edit is used to read the base. */
+  prepare(): Promise<void>;
   dispose(): void;
 }
 
@@ -42,6 +44,7 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
   let waiting: (() => void)[] = [];
   const due = { plan: true, disk: false, cluster: false, settings: false };
   let isDisposed = false;
+  let preparing: Promise<void> = Promise.resolve();
 
   function publish(next: Changes): void {
     const isSame = next.isOutdated === changes.isOutdated && areSameComparisons(next.comparisons, changes.comparisons);
@@ -57,10 +60,11 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
   }
 
   async function planRepositories(signal: AbortSignal): Promise<readonly Comparison[]> {
+    await preparing;
     if (due.settings) closePlanners();
     if (due.cluster || due.settings) liveReads.clear();
     if (due.cluster || (changes.isOutdated && liveReads.expire()))
-      for (const planner of plannersByRoot.values()) planner.forgetPredictions();
+      for (const planner of plannersByRoot.values()) planner.forgetPredictions(!due.cluster);
     const mayDiskHaveChanged = due.disk || due.cluster;
     Object.assign(due, { plan: false, disk: false, cluster: false, settings: false });
     const { cluster: loadCluster, ...options } = getOptions();
@@ -127,11 +131,20 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
     return changes;
   }
 
+  async function preparePlanners(): Promise<void> {
+    // The plan of the first edit repeats whatever fails here, and reports it.
+    for (const planner of plannersByRoot.values()) await planner.prepare(getOptions(), listOpenTexts()).catch(() => undefined);
+  }
+
   liveReads.onChange(() => invalidate("cluster"));
   timer = setTimeout(run, 0);
   return {
     invalidate,
     whenCurrent,
+    async prepare() {
+      await whenCurrent();
+      if (running === undefined) preparing = preparing.then(preparePlanners);
+    },
     get: () => changes,
     onChange: (listener) => void listeners.push(listener),
     async planUnit(unitId, options) {

@@ -8,8 +8,9 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
+import { haveOtherSettings } from "../../catalog/keptParents.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
-import { findObjectGenerator, unitDiscoveries } from "../../deployers/registry.ts";
+import { findObjectGenerator } from "../../deployers/registry.ts";
 import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
 import { readRegularFile } from "../../files/regularFile.ts";
@@ -149,9 +150,4 @@ function getLastWord(file: string): string {
 
 function readText(file: string): Promise<string> {
   return readRegularFile(file, maxFileBytes).then(decodeText, () => "");
-}
-
-/** Whether a file's settings for a deployer differ, such as the kustomize options in argocd-cm. */
-function haveOtherSettings(before: string, after: string): boolean {
-  return unitDiscoveries.some(({ readSettings }) => JSON.stringify(readSettings?.(before)) !== JSON.stringify(readSettings?.(after)));
 }

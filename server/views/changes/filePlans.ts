@@ -1,4 +1,5 @@
 /** Selects what the plan of the user's changes says about one file. */
+import { memoize } from "../../../shared/ownership/memoize.ts";
 import { getObjectId } from "../../deployers/objectId.ts";
 import type { Changes } from "../../model/changes.ts";
 import type { Plan, PlanFinding } from "../../model/plan.ts";
@@ -6,9 +7,9 @@ import { losesData } from "../../plan/dataLoss.ts";
 import { isForOtherCluster } from "../../plan/otherCluster.ts";
 import { isUnitFailure, listFindings } from "../../plan/summary.ts";
 
-export function listChangePlans({ comparisons }: Changes): readonly Plan[] {
-  return comparisons.flatMap(({ plans }) => plans);
-}
+export const listChangePlans: (changes: Changes) => readonly Plan[] = memoize(({ comparisons }) =>
+  comparisons.flatMap(({ plans }) => plans),
+);
 
 /** Whether a finding is a failure or a loss of data. */
 export function isHarm(finding: PlanFinding): boolean {

@@ -1,6 +1,7 @@
 /** Combines an open file's own findings, which are ready at once, with those of the plan of the user's changes, which knows more. */
 
 import type { Range } from "../../../shared/manifest/model.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
 import { rangesTouch } from "../../analysis/locations.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getObjectId } from "../../deployers/objectId.ts";
@@ -37,9 +38,13 @@ function mayBeOfUnit({ unitName }: ShownFinding, { unit }: Plan): boolean {
   return unitName === undefined || unitName === unit.name || unitName.startsWith(`${unit.name} (`);
 }
 
+const listPlannedFindings = memoize((plans: readonly Plan[]) =>
+  foldProblems(plans).flatMap((plan) => listFindingsForEditor(plan).map((finding) => ({ plan, finding }))),
+);
+
 export function reviseFindings(ownFindings: readonly ShownFinding[], plans: readonly Plan[], file: string, text: string): FindingRevision {
   const readingPlans = plans.filter(({ texts, unit }) => texts.files.includes(file) || unit.declaredAt.file === file);
-  const planned = foldProblems(plans).flatMap((plan) => listFindingsForEditor(plan).map((finding) => ({ plan, finding })));
+  const planned = listPlannedFindings(plans);
   const listed = new Set(planned.map(({ finding }) => finding));
   const twinsById = groupBy(
     readingPlans.flatMap((plan) => listFindings([plan]).map((finding) => ({ plan, finding }))),

@@ -37,6 +37,9 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     ...comparisons.flatMap(({ problem }) =>
       problem === undefined ? [] : createNote("problem", "Changes", { description: problem, outcome: "notChecked" }),
     ),
+    ...comparisons
+      .flatMap(({ skippedFiles = [] }) => skippedFiles)
+      .map(({ file, reason }) => createNote(file, path.basename(file), { description: reason, outcome: "notChecked" })),
     ...allPlans.flatMap(buildUncheckedNodes),
   ];
   const verdict = describeVerdict(changes, plans, notChecked.length);

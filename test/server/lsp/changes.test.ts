@@ -189,3 +189,14 @@ test("a Secret's value is in no answer", async () => {
   expect(JSON.stringify(answers)).toContain("password");
   expect(JSON.stringify(answers)).not.toMatch(/planted|cGxhbnRlZ/);
 });
+
+test.each([
+  ["vendor/operator.yaml", applications["wiki/claim.yaml"] ?? "", "files in vendor"],
+  ["dump.json", applications["live.json"] ?? "", "a saved copy of a cluster"],
+])("a changed %s that no unit reads is not checked", async (file, text, reason) => {
+  const { write, notify, viewWith, getTree } = await start();
+  write(file, text);
+  await notify(file);
+  expect(await viewWith("1 not checked")).toContain(reason);
+  expect((await getTree())?.nodes[0]?.outcome).toBe("notChecked");
+});
