@@ -340,7 +340,8 @@ export function createUnitRenderer(
   /** Renders a unit once for all its children. `rendered` is its rendering, if the caller has just made one. */
   function renderParent(unit: ApplyUnit, context: UnitRenderContext, rendered?: RenderedUnit): Promise<RenderedUnit> {
     const { parents, open } = context;
-    const renderNow = async (): Promise<RenderedUnit> => rendered ?? render(unit, { ...context, trace: "fields" });
+    const renderNow = async (): Promise<RenderedUnit> =>
+      rendered ?? render(unit, { ...context, ...(context.trace && { trace: "fields" }) });
     return getOrCompute(getRunCache(open ?? context).parents, unit.id, async () =>
       parents && open ? parents.reuse(unit, open, await renderAncestors(unit, context), renderNow) : renderNow(),
     );

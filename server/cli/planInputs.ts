@@ -4,7 +4,7 @@ import path from "node:path";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
-import { parseCrds } from "../files/customKinds.ts";
+import { listCrdsLazily } from "../files/customKinds.ts";
 import { getDisplayName } from "../files/findFiles.ts";
 import type { Plan, PlanFinding, PlanOptions } from "../model/plan.ts";
 import { splitPreexisting } from "../plan/preexisting.ts";
@@ -132,7 +132,7 @@ async function planWithSavedLiveFiles(
   printErrors(inputProblems);
   for (const problem of subject.problems) if (base?.hadProblem(problem)) printNote(`not counted, as in the base: ${problem}`);
   // Collect the CRDs among the inputs, so that a custom resource applied together with its CRD is checked against that schema.
-  const inputCrds = inputs.flatMap(({ text, name, path = name }) => parseCrds(text, getDisplayName(path, repositoryRoots)).definitions);
+  const inputCrds = inputs.flatMap(({ text, name, path = name }) => listCrdsLazily(text, getDisplayName(path, repositoryRoots)));
   const filesOptions = {
     ...(await toSavedLiveFilesOptions(options, cwd)),
     repositoryRoots,

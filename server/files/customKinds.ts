@@ -36,6 +36,8 @@ export interface CrdWithFile {
   readonly crd: Value;
   /** The CRD's file relative to its root; undefined if the CRD was passed explicitly. */
   readonly file: string | undefined;
+  /** If set, the CRD defines no other kind, which is known without parsing it. */
+  readonly mentionedKinds?: ReadonlySet<string>;
 }
 
 /** Parses the CRDs in a text. `problem` is set if kubectl would reject one of the documents that mention a CRD. */
@@ -48,9 +50,24 @@ export function parseCrds(
   return { definitions, problem: parseResults.find(({ error }) => error !== undefined)?.error };
 }
 
+/** Like `parseCrds`, but a document that is one CRD is parsed only if its kind is asked for. Few of a repository's CRDs are. */
+export function listCrdsLazily(text: string, file: string): readonly CrdWithFile[] {
+  return selectMatchingDocuments(text, crdPattern).flatMap((document) => {
+    if (!/^kind: CustomResourceDefinition\r?$/m.test(document)) return parseCrds(document, file).definitions;
+    return {
+      file,
+      mentionedKinds: findMentionedKinds(document),
+      get crd(): Value {
+        return parseCrds(document, file).definitions[0]?.crd ?? null;
+      },
+    };
+  });
+}
+
 /** Merges the CRDs' schemas for one kind. */
 export function findKindInCrds(definitions: readonly CrdWithFile[], apiVersion: string, kind: string): CustomKind | undefined {
-  const matchingCrds = definitions.flatMap(({ crd, file }) => {
+  const candidates = definitions.filter(({ mentionedKinds }) => mentionedKinds?.has(kind) ?? true);
+  const matchingCrds = candidates.flatMap(({ crd, file }) => {
     const version = readCrdKindNames(crd).find((kindName) => kindName.apiVersion === apiVersion && kindName.kind === kind)?.version;
     return isMap(crd) && isMap(version) ? [{ crd, version, rank: rankCrdFile(file) }] : [];
   });
@@ -156,10 +173,7 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsa
       for (const { file, name } of candidateFiles.filter((candidate) => rankCrdFile(candidate.name) === rank).slice(0, maxMergedCrds)) {
         // If the file was deleted meanwhile, the next scan will notice.
         const text = getUnsavedText?.(file) ?? (await readRegularFile(file, maxBytes).then(decodeText, () => ""));
-        const documentTexts = selectMatchingDocuments(text, crdPattern).filter((documentText) =>
-          findMentionedKinds(documentText).has(kind),
-        );
-        definitions.push(...documentTexts.flatMap((documentText) => parseCrds(documentText, name).definitions));
+        definitions.push(...listCrdsLazily(text, name));
       }
       const customKind = findKindInCrds(definitions, apiVersion, kind);
       if (customKind !== undefined) return customKind;
@@ -216,7 +230,7 @@ function findNamespaces(text: string): readonly Value[] {
   return objects.filter((object) => stringAt(object, "kind") === "Namespace" && stringAt(object, "apiVersion") === "v1");
 }
 
-const namespacePattern = /\bkind["']?\s*:\s*["']?Namespace\b/;
+export const namespacePattern: RegExp = /\bkind["']?\s*:\s*["']?Namespace\b/;
 
 /** Returns the text of the YAML documents that match `pattern`, so that the other documents need not be parsed. */
 function selectMatchingDocuments(text: string, pattern: RegExp): readonly string[] {

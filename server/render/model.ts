@@ -114,6 +114,8 @@ export interface RenderedObject {
   readonly unsetVariables?: readonly UnsetVariables[];
   /** The entry of `helmCharts` that renders the object, and the kustomization that holds it. */
   readonly chartEntry?: { readonly file: string; readonly value: Value; readonly isFetched?: true };
+  /** Locates a field in a CRD's schema, if `sources` leaves those out. They are most of the fields of many repositories. */
+  readonly locateInSchema?: (pointer: string) => FieldSource | undefined;
 }
 
 export interface FieldSource {
@@ -157,7 +159,11 @@ export interface FieldSource {
 }
 
 /** Returns the source of an object's field. */
-export function findFieldSource({ value, sources }: RenderedObject, path: FieldPath, objectType: SchemaType): FieldSource | undefined {
+export function findFieldSource(
+  { value, sources, locateInSchema }: RenderedObject,
+  path: FieldPath,
+  objectType: SchemaType,
+): FieldSource | undefined {
   let [pointer, currentValue, type]: [string, Value, SchemaType | undefined] = ["", value, objectType];
   for (const element of path) {
     const children = listValueChildren(currentValue, type);
@@ -167,7 +173,9 @@ export function findFieldSource({ value, sources }: RenderedObject, path: FieldP
     pointer = appendToPointer(pointer, element.kind === "field" ? element.name : String(index));
     [currentValue, type] = [child.value, child.type];
   }
-  return sources.get(pointer);
+  const schemaSource = locateInSchema?.(pointer);
+  // An object of a remote base or a chart has been given other sources than the file that it was read from.
+  return sources.get(pointer) ?? (schemaSource?.file === sources.get("")?.file ? schemaSource : undefined);
 }
 
 /** Whether this file sets any field of the object. */

@@ -16,8 +16,8 @@ export interface RenderContext {
   /** The texts of unsaved files by absolute path. They take precedence over the files on disk. */
   readonly open?: ReadonlyMap<string, string>;
   /**
-   * How much to trace to the sources; `fields` by default. `objects` locates only where each object begins (the source of pointer ""),
-   * which needs just one run of the tool.
+   * How much to trace to the sources; by default all of it. `fields` may leave the schemas of CRDs to `locateInSchema`. `objects` locates
+   * only where each object begins (the source of pointer ""), which needs just one run of the tool.
    */
   readonly trace?: "objects" | "fields";
   /** Set if a deployer gets the files from Git, which limits what may be read. */

@@ -9,7 +9,7 @@ import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds, isCrd, parseCrds } from "../files/customKinds.ts";
+import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds, isCrd, namespacePattern, parseCrds } from "../files/customKinds.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import type { InputFileText } from "../model/plan.ts";
 
@@ -87,7 +87,7 @@ const listUnitCrds = memoize(({ rendering }: RenderedUnit): readonly CrdWithFile
 });
 
 function parseDocsMentioningNamespace(text: string): readonly Value[] {
-  const candidates = splitDocuments(text).filter((document) => /\bNamespace\b/.test(document.text));
+  const candidates = splitDocuments(text).filter((document) => namespacePattern.test(document.text));
   return candidates.flatMap((document) => readDocumentsAsKubectl(document.text).documents);
 }
 

@@ -1,7 +1,9 @@
 /** The hidden open files that hold rendered text, so that the rules see what is really applied. */
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
+import { isMap, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { parseDirectiveComments } from "../../shared/manifest/parseDocument.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import { type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import type { OpenFile } from "../documents/openFile.ts";
@@ -76,12 +78,16 @@ function isSameDeployer(before: DeployerObject | undefined, after: DeployerObjec
 export function serializeRendering(rendering: Rendering): string {
   return rendering.objects
     .map((object) => {
-      const text = serializedTextByObject.get(object) ?? `${recoverDirectiveComments(object, rendering)}${printJson(object.value)}\n`;
+      const text = serializedTextByObject.get(object) ?? `${recoverDirectiveComments(object, rendering)}${printLine(object.value)}`;
       serializedTextByObject.set(object, text);
       return text;
     })
     .join("---\n");
 }
+
+/** `join` makes one flat string. The printer's own result is a tree of its pieces, which takes ten times the memory. */
+const printObject = memoize((object: ValueMap) => [printJson(object), ""].join("\n"));
+const printLine = (value: Value): string => (isMap(value) ? printObject(value) : `${printJson(value)}\n`);
 const serializedTextByObject = new WeakMap<RenderedObject, string>();
 
 /** Recovers an object's directive comments from its source file, since kustomize drops comments. */

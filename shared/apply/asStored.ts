@@ -82,6 +82,7 @@ function normalizeValue(value: Value, live: Value | undefined, ref: TypeRef, con
   }
   const { list } = atom;
   if (!Array.isArray(value) || list === undefined) return value;
+  if (list.element.inlined?.scalar !== undefined) return value;
   const type = { schema, type: ref };
   const items = listValueChildren(value, type);
   // Pair each item with the live item that it merged with or replaces.
@@ -99,7 +100,8 @@ function dropUnknownFields(value: Value, live: Value | undefined, ref: TypeRef, 
   const atom = resolveTypeRef(schema, ref);
   if (Array.isArray(value) && atom?.list !== undefined) {
     const { element } = atom.list;
-    return value.map((item: Value) => dropUnknownFields(item, undefined, element, schema));
+    const items = value.map((item: Value) => dropUnknownFields(item, undefined, element, schema));
+    return items.every((item, index) => item === value[index]) ? value : items;
   }
   if (!(value instanceof Map) || atom?.map === undefined || atom.scalar !== undefined) return value;
   const { map } = atom;
@@ -167,10 +169,23 @@ function normalizeMap(value: ValueMap, live: Value | undefined, ref: TypeRef, ma
     if (type === undefined) return child;
     const field = map.fields.has(key) ? getGoFieldEncoding(goFields, key) : undefined;
     if (isBase64SchemaField(ref.named, key) && child !== null) return normalizeBase64Field(child, field);
+    if (key === "openAPIV3Schema" && liveMap === undefined && child instanceof Map && field !== undefined)
+      return normalizeNewSchema(child, type, context);
     const isRounded = context.isStored && isResourceList(ref, type);
     return normalizeMapEntry(isRounded ? roundResourceList(child) : child, liveMap?.get(key), type, context, field);
   });
 }
+
+/** A CRD's schema can have a megabyte, and is normalized by the deployer and by the server, for each cluster that gets it. */
+function normalizeNewSchema(value: ValueMap, ref: TypeRef, context: NormalizationContext): Value {
+  const known = normalizedSchemas.get(value);
+  if (known?.schema === context.schema) return known.normalized;
+  const normalized = normalizeValue(value, undefined, ref, context);
+  normalizedSchemas.set(value, { schema: context.schema, normalized });
+  return normalized;
+}
+
+const normalizedSchemas = new WeakMap<ValueMap, { readonly schema: Schema; readonly normalized: Value }>();
 
 /** Whether a struct's field is a `ResourceList` of core/v1. The schema has no name for that type: it is each map of quantities there. */
 function isResourceList(struct: TypeRef, field: TypeRef): boolean {

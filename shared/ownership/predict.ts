@@ -353,7 +353,7 @@ function findOverwrittenFields(snapshot: Snapshot): readonly FieldConflict[] {
   const { applier } = snapshot;
   if (!applier.decided || predict(snapshot).verdict === "refused") return [];
   if (applier.with !== "server-side") return findOverwrittenByPatch(snapshot);
-  if (applier.force !== true) return [];
+  if (applier.force !== true || snapshot.live.state === "absent") return [];
   const { conflicts } = predict({ ...snapshot, applier: { ...applier, force: false } });
   const isOwn = (entry: ManagedFieldsEntry): boolean =>
     isSelfConflict(snapshot, [entry]) || (applier.manager === argoManager && entry.manager === argoDefaultManager);

@@ -41,6 +41,9 @@ interface NodeAnchorAndTag {
   readonly tag: string | undefined;
 }
 
+/** Shared by all nodes without an anchor, to which no alias can be added. */
+const noUses: AliasNode[] = [];
+
 class Parser {
   private readonly scanner: Scanner;
   private readonly nodesByAnchor: Map<string, YamlNode> = new Map();
@@ -127,7 +130,7 @@ class Parser {
   }
 
   private createScalarNode({ start, anchor, tag }: NodeAnchorAndTag, end: number, text: string, style: ScalarStyle): YamlNode {
-    return this.registerAnchor({ kind: "scalar", start, end, anchor, tag, uses: [], style, text });
+    return this.registerAnchor({ kind: "scalar", start, end, anchor, tag, uses: anchor === undefined ? noUses : [], style, text });
   }
 
   private createOmittedValueNode(offset: number): YamlNode {
@@ -139,7 +142,16 @@ class Parser {
     { start, anchor, tag }: NodeAnchorAndTag,
     flow: boolean,
   ): UnfinishedCollectionNode {
-    return this.registerAnchor({ kind, start, end: start, anchor, tag, uses: [], flow, entries: [] as CollectionEntry[] });
+    return this.registerAnchor({
+      kind,
+      start,
+      end: start,
+      anchor,
+      tag,
+      uses: anchor === undefined ? noUses : [],
+      flow,
+      entries: [] as CollectionEntry[],
+    });
   }
 
   /** Runs `parse` for a child of a collection and enforces the nesting limit. `step` is the child's key or index. */
@@ -188,7 +200,8 @@ class Parser {
     this.scanner.next();
     for (;;) {
       const keyToken = this.scanner.next();
-      if (keyToken.kind === "blockEnd") return map;
+      // An array that grew by `push` has room for 17 entries, and most maps have two or three.
+      if (keyToken.kind === "blockEnd") return Object.assign(map, { entries: map.entries.slice() });
       if (keyToken.kind !== "key") throw createUnexpectedTokenError(keyToken, "a key");
       const key = this.isNextTokenOneOf("key", "value", "blockEnd") ? this.createOmittedValueNode(keyToken.end) : this.parseKey(true);
       let value = this.createOmittedValueNode(key.end);

@@ -77,9 +77,10 @@ function substituteInObject(object: RenderedObject, variables: PostBuildVariable
   const sourcesByPointer = new Map(object.sources);
   const unsetVariables: UnsetVariables[] = [];
   const visit = (value: Value, keys: readonly string[]): Value => {
+    if (!hasVariable(value)) return value;
     if (isList(value)) return value.map((item, index) => visit(item, [...keys, String(index)]));
     if (isMap(value)) return new Map([...value].map(([name, child]) => [name, visit(child, [...keys, name])]));
-    if (typeof value !== "string" || !/\$[${]/.test(value)) return value;
+    if (typeof value !== "string") return value;
     const unsetNames = findUnsetVariables(value, variables);
     if (unsetNames.length > 0) unsetVariables.push({ names: unsetNames, keys });
     const substitution = substituteText(value, variables);
@@ -91,6 +92,13 @@ function substituteInObject(object: RenderedObject, variables: PostBuildVariable
     return substitution.value;
   };
   return { ...object, value: visit(object.value, []), sources: sourcesByPointer, unsetVariables };
+}
+
+/** A part without variables is not copied, since it may be the schema of a CRD. */
+function hasVariable(value: Value): boolean {
+  if (!isMap(value) && !isList(value)) return typeof value === "string" && /\$[${]/.test(value);
+  for (const child of value.values()) if (hasVariable(child)) return true;
+  return false;
 }
 
 function findUnsetVariables(text: string, { values, isIncomplete }: PostBuildVariables): readonly string[] {

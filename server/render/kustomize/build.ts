@@ -32,11 +32,11 @@ export interface KustomizeBuild {
 export function createKustomizeBuild(
   root: KustomizeLayer,
   queueBuild: QueueBuild,
-  options: KustomizeRunOptions & Pick<RenderContext, "sharedOutputs">,
+  options: KustomizeRunOptions & Pick<RenderContext, "sharedOutputs" | "trace">,
   digest: string,
 ): KustomizeBuild {
   const layers = [...listKustomizeLayers(root)];
-  const crds = renderCrdFiles(root, layers);
+  const crds = renderCrdFiles(root, layers, options.trace === undefined);
   const isOmittedFromCopy = crds === undefined ? (): boolean => false : containsOnlyCrds;
   const objectCount = countMergeableObjects(layers, isOmittedFromCopy);
 

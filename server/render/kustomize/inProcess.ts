@@ -5,6 +5,7 @@
  */
 import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { appendToPointer, type FieldSource, RenderError, type RenderedObject, type RenderProblem } from "../model.ts";
@@ -22,7 +23,7 @@ const fieldsNotAffectingCrds: ReadonlySet<string> = new Set([
 ]);
 
 /** An object that is being transformed. */
-export interface TransformedObject {
+export interface TransformedObject extends Pick<RenderedObject, "locateInSchema"> {
   value: Value;
   readonly sources: Map<string, FieldSource>;
   /** True once a kustomization has set its namespace. kustomize then rewrites the references to it. */
@@ -36,7 +37,7 @@ const needsKustomizeError = new Error("kustomize is needed");
 
 /**
  * Renders the objects without running kustomize; undefined if the kustomization needs kustomize. Unless `tracesSchemas`, the fields in a
- * CRD's schema get no sources: they are most of the fields of many repositories.
+ * CRD's schema are located on demand.
  */
 export function renderWithoutKustomize(root: KustomizeLayer, tracesSchemas = true): readonly RenderedObject[] | undefined {
   return tryRender(() => renderLayer(root, [], false, tracesSchemas));
@@ -46,8 +47,12 @@ export function renderWithoutKustomize(root: KustomizeLayer, tracesSchemas = tru
  * Renders only the files that hold nothing but CRDs. They are large and rarely modified, and kustomize is several times faster
  * without them. Returns undefined if one needs kustomize.
  */
-export function renderCrdFiles(root: KustomizeLayer, layers: readonly KustomizeLayer[]): readonly RenderedObject[] | undefined {
-  return layers.some(mayTargetCrds) ? undefined : tryRender(() => renderLayer(root, [], true));
+export function renderCrdFiles(
+  root: KustomizeLayer,
+  layers: readonly KustomizeLayer[],
+  tracesSchemas: boolean,
+): readonly RenderedObject[] | undefined {
+  return layers.some(mayTargetCrds) ? undefined : tryRender(() => renderLayer(root, [], true, tracesSchemas));
 }
 
 /** Whether a file contains only CRDs. */
@@ -89,7 +94,7 @@ function tryRender(renderObjects: () => readonly TransformedObject[]): readonly 
     assertNoDuplicateObjects(objects);
     for (const { problem } of objects) if (problem !== undefined) throwRenderError(problem);
     if (hasReferenceToRewrite(objects)) throw needsKustomizeError;
-    return objects.map(({ value, sources }) => ({ value, sources }));
+    return objects.map(({ value, sources, locateInSchema }) => ({ value, sources, ...(locateInSchema && { locateInSchema }) }));
   } catch (error) {
     if (error === needsKustomizeError) return undefined;
     throw error;
@@ -126,7 +131,7 @@ function renderLayer(
   layer: KustomizeLayer,
   parentObjects: readonly TransformedObject[],
   onlyCrds: boolean,
-  tracesSchemas = true,
+  tracesSchemas: boolean,
 ): readonly TransformedObject[] {
   if (!isKnownKustomization(layer, onlyCrds ? fieldsNotAffectingCrds : new Set())) throw needsKustomizeError;
   const ownObjects = layer.resources.flatMap((resource) => {
@@ -145,13 +150,25 @@ function renderLayer(
   return objects;
 }
 
+/** Memoized, because the documents of a large file serve several builds. */
+const isKnownDocument = memoize(isKnownManifest);
+
 function toTransformedObject(document: LocatedValue, tracesSchemas: boolean): TransformedObject {
   const duplicateKeys = listDuplicateKeys(document);
   const problem = duplicateKeys.find(({ isRefused }) => isRefused)?.problem;
-  if (!isKnownManifest(document) || (duplicateKeys.length > 0 && problem === undefined)) throw needsKustomizeError;
+  if (!isKnownDocument(document) || (duplicateKeys.length > 0 && problem === undefined)) throw needsKustomizeError;
   const sources = new Map<string, FieldSource>();
-  recordFieldSources(document, "", sources, tracesSchemas ? undefined : "openAPIV3Schema");
-  return { value: dropEmptyAnnotations(document.value), sources, problem };
+  const skipsSchemas = !tracesSchemas && isCrd(document.value);
+  recordFieldSources(document, "", sources, skipsSchemas ? "openAPIV3Schema" : undefined);
+  const locateInSchema = (pointer: string): FieldSource | undefined => locatePointer(document, pointer);
+  return { value: dropEmptyAnnotations(document.value), sources, problem, ...(skipsSchemas && { locateInSchema }) };
+}
+
+function locatePointer(document: LocatedValue, pointer: string): FieldSource | undefined {
+  let field: LocatedValue | undefined = document;
+  for (const segment of pointer.split("/").slice(1))
+    field = field && (getFields(field).get(segment.replaceAll("~1", "/").replaceAll("~0", "~")) ?? listItems(field)[Number(segment)]);
+  return field && toValueSource(field, field.value);
 }
 
 function dropEmptyAnnotations(object: Value): Value {

@@ -1,7 +1,9 @@
 /** Reads the files that kustomizations reference: regular files of bounded size that the read policy allows. */
 
+import { createHash } from "node:crypto";
 import path from "node:path";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { createLruCache } from "../../common/lruCache.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { isWithin } from "../../files/findFiles.ts";
@@ -55,7 +57,7 @@ export async function createKustomizeInputReader(
     const text = unsavedText ?? decodeText(content);
     texts.set(file, text);
     refuseLockedFile(file, text);
-    const documents = isYaml ? parseLocatedDocuments(text, locateWholeFile(file, text)) : [];
+    const documents = isYaml ? parseInput(file, text) : [];
     for (const { value } of documents) totalValues += countExpandedYamlValues(value, maxExpandedValues - totalValues);
     if (totalValues >= maxExpandedValues) throwInputFileError("tooLarge", "with its aliases this file is too large", undefined, file);
     return { file, content, text, documents };
@@ -76,6 +78,21 @@ export async function createKustomizeInputReader(
         : folder;
     },
   };
+}
+
+const minSharedLength = 32 * 1024;
+/** The documents of large files, for as long as a rendering holds them. Every cluster of a repository builds the same bundles of CRDs. */
+const sharedParses = createLruCache<string, { readonly digest: string; readonly documents: readonly WeakRef<LocatedValue>[] }>(256);
+
+function parseInput(file: string, text: string): readonly LocatedValue[] {
+  const parse = (): readonly LocatedValue[] => parseLocatedDocuments(text, locateWholeFile(file, text));
+  if (text.length < minSharedLength) return parse();
+  const [earlier, digest] = [sharedParses.get(file), createHash("sha256").update(text).digest("base64")];
+  const keptDocuments = earlier?.digest === digest ? earlier.documents.map((document) => document.deref()) : undefined;
+  if (keptDocuments?.every((document) => document !== undefined)) return keptDocuments;
+  const documents = parse();
+  sharedParses.set(file, { digest, documents: documents.map((document) => new WeakRef(document)) });
+  return documents;
 }
 
 export function throwInputFileError(

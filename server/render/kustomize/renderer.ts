@@ -64,7 +64,7 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
         leftOut: [leftOut.refusal, ...extraGaps.map((gap) => ({ ...leftOut.refusal, ...gap, code: leftOut.refusal.code }))],
       }),
     });
-    const inProcessObjects = renderWithoutKustomize(root, options.trace !== "objects");
+    const inProcessObjects = renderWithoutKustomize(root, options.trace === undefined);
     const treeWithoutRemotes =
       leftOut === undefined || inProcessObjects !== undefined ? undefined : extractTreeWithoutRemotes(root, layers);
     if (leftOut !== undefined && (inProcessObjects ?? []).length === 0 && treeWithoutRemotes === undefined) throw leftOut;

@@ -51,7 +51,7 @@ export async function keepWorkspace({ files, catalog }: Workspace): Promise<Kept
     async prepare(texts, openFiles) {
       await refresh([...texts.keys()]);
       for (const { parent } of openFiles.flatMap(catalog.findUnitsUsing).slice(0, maxPreparedUnits))
-        if (parent?.tool === "flux") await catalog.render(parent, { open: texts, parents });
+        if (parent?.tool === "flux") await catalog.render(parent, { open: texts, parents, trace: "fields" });
       parents.clearClusterDependent();
     },
     files: {

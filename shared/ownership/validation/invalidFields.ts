@@ -145,9 +145,20 @@ function* walkInvalidFields(node: FieldUnderValidation, isCustomKind: boolean): 
   for (const [key, child] of value) {
     const childType = getFieldType(type, key);
     if (childType === undefined || (path.length === 0 && key === "status")) continue;
-    if (path.length > 0 || key !== "metadata") yield* walkInvalidFields(createChildField(node, key, child, childType), isCustomKind);
+    if (key === "openAPIV3Schema" && !isCustomKind && live === undefined && isMap(child))
+      yield* walkNewSchema(createChildField(node, key, child, childType), child);
+    else if (path.length > 0 || key !== "metadata") yield* walkInvalidFields(createChildField(node, key, child, childType), isCustomKind);
     else if (isMap(child)) yield* validateMetadata(createChildField(node, key, child, childType), child);
   }
+}
+
+/** The schemas of new CRDs that were found valid. Each cluster of a repository gets the same megabytes of them. */
+const validSchemas = new WeakSet<ValueMap>();
+
+function walkNewSchema(node: FieldUnderValidation, schema: ValueMap): readonly InvalidField[] {
+  const invalidFields = validSchemas.has(schema) ? [] : [...walkInvalidFields(node, false)];
+  if (invalidFields.length === 0) validSchemas.add(schema);
+  return invalidFields;
 }
 
 function listFieldsRequiredByCrd(type: SchemaType): Iterable<readonly [field: string, serverError: string]> {

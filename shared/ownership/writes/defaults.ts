@@ -79,7 +79,8 @@ function applyDefaults(
   live?: Value,
   isInsideAtomic = false,
 ): Value {
-  if (value === live) return value;
+  // A new CRD's schema gets no defaults, and is too large to copy for nothing.
+  if (value === live || (live === undefined && defaultsKey.endsWith(".JSONSchemaProps"))) return value;
   const atom = resolveSchemaType(type);
   const isAtomic = isInsideAtomic || (isList(value) ? atom?.list : atom?.map)?.relationship === "atomic";
   if (isList(value)) {
