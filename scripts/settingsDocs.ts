@@ -43,16 +43,22 @@ function schemaOf(setting: SettingDefinition<unknown>): object {
 }
 
 function page(): string {
-  const sections = named.map(([name, setting]) => {
-    const values = setting.values ? `One of ${setting.values.map(code).join(", ")}. ` : "";
-    return `## ${name}\n\n${setting.description}\n\n${values}Default: ${code(setting.default)}.${whoMaySet(setting)}\n`;
+  const intro = 'To change a setting, add it to `settings.json`, as in `"fieldOwnership.apply.manager": "team-cd"`.';
+  const sections = [...new Set(Object.values(settings).map(whoMaySet))].map((heading) => {
+    const items = named.filter(([, setting]) => whoMaySet(setting) === heading).map(formatItem);
+    return `## ${heading}\n\n${items.join("\n")}`;
   });
-  return ["# Settings\n\nMade from `shared/settings.ts` by `npm run generate`.\n", ...sections].join("\n");
+  return `# Settings\n\n${intro} Defaults are in bold. \`npm run generate\` writes this page.\n\n${sections.join("\n\n")}\n`;
+}
+
+function formatItem([name, setting]: (typeof named)[number]): string {
+  const values = (setting.values ?? [setting.default]).map((value) => (value === setting.default ? `**${code(value)}**` : code(value)));
+  return `- \`${name}\` (${values.join(", ")}): ${setting.description}`;
 }
 
 function whoMaySet({ restricted, scope }: SettingDefinition<unknown>): string {
-  if (scope === "application" || scope === "machine") return " User settings only: no workspace can set it.";
-  return restricted ? " An untrusted workspace cannot set it." : "";
+  if (scope === "application" || scope === "machine") return "User settings only";
+  return restricted ? "User settings or a trusted workspace" : "User settings or any workspace";
 }
 
 function code(value: unknown): string {
