@@ -1,8 +1,6 @@
 /** The role, the workflow and the GitLab job of docs/ci.md, run as they are written there, for manifests, an overlay and a chart. */
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { pathToFileURL } from "node:url";
 import { beforeAll, expect, inject, test } from "vitest";
 import { parse } from "yaml";
 import { folderWith } from "../support/folder.ts";
@@ -31,7 +29,7 @@ const overlay = (mode: string): string =>
   `namespace: recipes\nresources: [../base]\npatches: [{target: {name: mail}, patch: '[{"op": "add", "path": "/data/mode", "value": "${mode}"}]'}]\n`;
 const claim = object("PersistentVolumeClaim", "data", "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}\n");
 const repository = repositoryWith({
-  ".field-ownership.yaml": findDocumentedBlock("release: shop").replace("namespace: shop", "namespace: recipes"),
+  ".field-ownership.yaml": "paths:\n- {path: deploy/chart/**, release: shop, namespace: recipes}\n",
   "deploy/manifests/web.yaml": web("replicas: 2"),
   "deploy/mail/base/kustomization.yaml": "resources: [mail.yaml]\n",
   "deploy/mail/base/mail.yaml": object("ConfigMap", "mail", "data: {mode: base}\n"),
@@ -54,8 +52,7 @@ function runScript(script: string, variables: Variables): Promise<ProgramResult>
 beforeAll(async () => {
   tools.write("kubectl", `#!/bin/sh\nexec "${cluster.kubectlPath}" "$@"\n`, 0o755);
   tools.write("helm", `#!/bin/sh\nexec "${path.join(inject("deployers"), "helm4")}" "$@"\n`, 0o755);
-  tools.write("release/kubectl-ownership", `#!/bin/sh\nexec "${process.execPath}" "${checkout}/dist/cli.cjs" "$@"\n`, 0o755);
-  execFileSync("tar", ["-czf", "kubectl-ownership_linux_amd64.tar.gz", "kubectl-ownership"], { cwd: path.join(tools.root, "release") });
+  tools.write("kubectl-ownership", `#!/bin/sh\nexec "${process.execPath}" "${checkout}/dist/cli.cjs" "$@"\n`, 0o755);
   const setup = `helm install shop deploy/chart --namespace recipes --create-namespace
     kubectl apply -f deploy/manifests
     kubectl apply -k deploy/mail/prod
@@ -75,7 +72,11 @@ function commitOnBase(files: Variables): void {
 }
 
 /** Plays the documented workflow as a runner does. The repository is already checked out, and the Action built. */
-async function runWorkflow(github: MockGithub, inputOverrides: Variables = {}): Promise<ProgramResult & { readonly summary: string }> {
+async function runWorkflow(
+  github: MockGithub,
+  inputOverrides: Variables = {},
+  steps: readonly WorkflowStep[] = parse(findDocumentedBlock("PLAN_KUBECONFIG")),
+): Promise<ProgramResult & { readonly summary: string }> {
   const action = parse(readFileSync(path.join(checkout, "action.yml"), "utf8"));
   const runner = folderWith({ summary: "", output: "" });
   const context: Record<string, string> = {
@@ -102,7 +103,6 @@ async function runWorkflow(github: MockGithub, inputOverrides: Variables = {}): 
       GITHUB_OUTPUT: path.join(runner.root, "output"),
       ...evaluate(env),
     });
-  const steps: readonly WorkflowStep[] = parse(findDocumentedBlock("PLAN_KUBECONFIG")).jobs.plan.steps;
   for (const step of steps.filter(({ run }) => run !== undefined)) expect(await runStep(step)).toMatchObject({ code: 0 });
   const defaults = Object.entries<{ readonly default: string }>(action.inputs).map(([name, input]) => [name, input.default]);
   const inputs = evaluate({ ...Object.fromEntries(defaults), ...steps.at(-1)?.with, ...inputOverrides });
@@ -111,11 +111,11 @@ async function runWorkflow(github: MockGithub, inputOverrides: Variables = {}): 
   return { ...result, summary: readFileSync(path.join(runner.root, "summary"), "utf8") };
 }
 
+/** Leaves out the installation, which needs a registry: test/install runs that command. */
 async function runGitlabJob(variables: Variables): Promise<ProgramResult & { readonly issues: readonly object[] }> {
-  const releaseUrl = pathToFileURL(path.join(tools.root, "release")).href;
-  const job = parse(findDocumentedBlock("codequality:").replace(/https:\S*\/download\/v[\d.]+/, releaseUrl))["apply-plan"];
+  const job = parse(findDocumentedBlock("codequality:"))["apply-plan"];
   const KUBECONFIG = path.join(tools.root, "plan.kubeconfig");
-  const result = await runScript([...job.before_script, ...job.script].join("\n"), { KUBECONFIG, ...variables });
+  const result = await runScript(job.script.join("\n"), { KUBECONFIG, ...variables });
   const issues = JSON.parse(readFileSync(path.join(repository.root, job.artifacts.reports.codequality), "utf8"));
   repository.git("clean", "--quiet", "--force");
   return { ...result, issues };
@@ -170,6 +170,14 @@ test("the Action compares with the base, without the cluster", async () => {
   expect(code).toBe(0);
 });
 
+test("the workflow without credentials fails on data loss", async () => {
+  commitOnBase(changeOfAll);
+  const { steps } = parse(findDocumentedBlock("on: pull_request")).jobs.plan;
+  const { code, summary } = await runWorkflow(await startGithub(), {}, steps);
+  expect(summary).toMatch(/^### Apply will lose data.*\n\n> .*not with a cluster/);
+  expect(code).toBe(1);
+});
+
 test("the GitLab job passes on the default branch, and its log says why a merge request fails", async () => {
   expect(parse(findDocumentedBlock("codequality:"))["apply-plan"].rules).toContainEqual({ if: "$CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH" });
   commitOnBase({});
@@ -183,8 +191,7 @@ test("the GitLab job passes on the default branch, and its log says why a merge 
 
 test("--as, --as-group and --as-uid reach the server", async () => {
   commitOnBase({});
-  const run = (script: string): Promise<ProgramResult> =>
-    runScript(`PATH="${tools.root}/release:$PATH"\n${script}`, { KUBECONFIG: cluster.kubeconfig });
+  const run = (script: string): Promise<ProgramResult> => runScript(script, { KUBECONFIG: cluster.kubeconfig });
   const check = "kubectl ownership check -f deploy/manifests";
   const [documented, stranger, reader, nobody] = await Promise.all([
     run(findDocumentedBlock("--as ")),

@@ -6,6 +6,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { parse } from "yaml";
 import { withTemporaryFolder } from "../../server/files/temporaryFolder.ts";
+import { findDocumentedBlock } from "../cluster/documentedRole.ts";
 import { assertStandsAlone, installExecutable } from "./executable.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
@@ -25,6 +26,12 @@ const installers: Readonly<Record<string, (folder: string) => string>> = {
   git(folder) {
     npm(folder, "install", "--prefix", folder, `git+${pathToFileURL(root)}`);
     return path.join(folder, "node_modules/.bin");
+  },
+  gitlab(folder) {
+    const [command] = parse(findDocumentedBlock("codequality:"))["apply-plan"].before_script;
+    const jobEnv = { ...env, npm_config_prefix: folder, npm_config_prefer_offline: "true" };
+    execFileSync("bash", ["-c", command.replace("URL", pathToFileURL(root).href)], { cwd: folder, env: jobEnv, stdio: "inherit" });
+    return path.join(folder, "bin");
   },
   tarball(folder) {
     npm(root, "run", "package:npm", "--", "--pack-destination", folder);
