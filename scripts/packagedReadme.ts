@@ -6,5 +6,7 @@ const root = path.resolve(import.meta.dirname, "..");
 
 export function packagedReadme(): string {
   const paragraphs = readFileSync(path.join(root, "README.md"), "utf8").split(/\n\n+/);
-  return `${paragraphs.filter((paragraph) => !/<img|\]\((?!https?:)/.test(paragraph)).join("\n\n")}\n`;
+  const text = paragraphs.filter((paragraph) => !/<img|\]\((?!https?:)/.test(paragraph)).join("\n\n");
+  // The last section has only links, so its heading goes too.
+  return `${text.replace(/\n\n## .*$/, "")}\n`;
 }
