@@ -4,11 +4,14 @@ import * as vscode from "vscode";
 import {
   type ApplyFixParams,
   applyFixCommand,
+  applyFixRequest,
   type CopyToClipboardParams,
   connectCommand,
   copyToClipboardCommand,
   type DocumentPositionParams,
   dryRunCommand,
+  dryRunPlanRequest,
+  dryRunRequest,
   explainRefusalCommand,
   openLiveObjectCommand,
   previewMigrationCommand,
@@ -119,13 +122,13 @@ async function tryDryRun(
 ): Promise<void> {
   const location = params ?? getParamsAtCursor();
   if (location === undefined || server === undefined) return void promptToOpenManifest();
-  const dryRunProposal = await server.planDryRun(location);
+  const dryRunProposal = await server.request(dryRunPlanRequest, location);
   if ("problem" in dryRunProposal) return void notify(`Can't try a dry run: ${dryRunProposal.problem}.`);
   const clusterKey = JSON.stringify([dryRunProposal.plan.context, dryRunProposal.plan.server]);
   if (!confirmedClusters.has(clusterKey) && !(await confirm(dryRunProposal.question, dryRunProposal.detail, "Send"))) return;
   confirmedClusters.add(clusterKey);
   const initialSelection = vscode.window.activeTextEditor?.selection;
-  const { summary, severity } = await server.sendDryRun({ ...location, agreed: dryRunProposal.plan });
+  const { summary, severity } = await server.request(dryRunRequest, { ...location, agreed: dryRunProposal.plan });
   const isCursorUnmoved = initialSelection !== undefined && vscode.window.activeTextEditor?.selection.isEqual(initialSelection) === true;
   // Don't take focus if the user has switched to another file.
   if (isCursorUnmoved) await vscode.commands.executeCommand(previewApplyCommand, location);
@@ -139,7 +142,7 @@ function isActiveEditorSynced(): boolean {
 
 /** Handles a fix link in a hover. The server applies the edits if the fix is still valid. */
 async function applyFix(server: LanguageServerProxy | undefined, params: ApplyFixParams): Promise<void> {
-  const problem = await server?.applyFix(params);
+  const problem = await server?.request(applyFixRequest, params);
   if (problem) void notify(`${problem}.`);
 }
 

@@ -3,7 +3,7 @@
  * diff with field owners. Nothing is sent.
  */
 import * as vscode from "vscode";
-import type { DocumentPositionParams, ExplainWriteParams } from "../shared/messages.ts";
+import { type DocumentPositionParams, type ExplainWriteParams, explainWriteRequest } from "../shared/messages.ts";
 import type { BeforeAfterView } from "./comparison.ts";
 import { promptToOpenManifest } from "./plainText.ts";
 import type { LanguageServerProxy } from "./server.ts";
@@ -65,7 +65,7 @@ export async function explainWrite(
   const manager = await vscode.window.showInputBox({ title: "Who writes it? The name of the field manager", value: writeKind.manager });
   if (manager === undefined) return;
   const { how, subresource = "", force = false } = writeKind;
-  const answer = await server.explainWrite({
+  const answer = await server.request(explainWriteRequest, {
     ...location,
     how,
     subresource,

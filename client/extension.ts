@@ -4,6 +4,7 @@
  */
 
 import * as vscode from "vscode";
+import { liveObjectRequest } from "../shared/messages.ts";
 import { treeNodeLiveObjectRequest, type WorkspaceCheckProgress } from "../shared/protocol/units.ts";
 import { registerCommands } from "./commands.ts";
 import { openConnectionStore } from "./connections.ts";
@@ -29,7 +30,9 @@ export function activate(context: vscode.ExtensionContext): void {
   const connections = openConnectionStore(context.globalState, context.workspaceState);
   let server: LanguageServerProxy | undefined;
   const liveObjects = createLiveObjectViewer((params) =>
-    "id" in params || "position" in params ? server?.getLiveObject(params) : server?.request(treeNodeLiveObjectRequest, params),
+    "id" in params || "position" in params
+      ? server?.request(liveObjectRequest, params)
+      : server?.request(treeNodeLiveObjectRequest, params),
   );
   const diffView = createDiffView();
   const fetchConsent = registerFetchConsent(context.workspaceState);

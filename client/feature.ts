@@ -1,6 +1,6 @@
 /** What an editor feature gets from the extension. The language server starts lazily, so features are registered before it exists. */
 import type * as vscode from "vscode";
-import type { RequestType } from "../shared/protocol/request.ts";
+import type { RequestType } from "../shared/messages.ts";
 import type { WorkspaceCheckProgress } from "../shared/protocol/units.ts";
 
 export interface FeatureHost {

@@ -13,9 +13,11 @@ import {
   type OverlayChoice,
   openLiveObjectCommand,
   previewMigrationCommand,
+  readReleaseRequest,
   refreshCommand,
   type StatusMenu,
   type StatusMenuChoice,
+  statusMenuRequest,
   type TextPosition,
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
@@ -38,7 +40,7 @@ export interface StatusMenuOptions {
 
 /** Shows the menu, preselecting the row that the status item asks about. */
 export async function showStatusMenu(options: StatusMenuOptions): Promise<void> {
-  const menu = await options.server.getStatusMenu(options.location);
+  const menu = await options.server.request(statusMenuRequest, options.location);
   if (menu === null) return void promptToOpenManifest();
   const releaseSetup = await createHelmReleasePicker(options.server, options.location, menu.ruleFile, menu.opensAt === "release");
   const onlyReleaseRow = menu.opensAt === "release" ? await releaseSetup?.offerOnlyRelease() : undefined;
@@ -146,7 +148,7 @@ function listActionRows(
 
 /** Reads the Helm release. The server then refreshes the file's results itself. */
 async function readHelmRelease({ server, location }: StatusMenuOptions, name: string): Promise<void> {
-  const problem = await server.readRelease(location);
+  const problem = await server.request(readReleaseRequest, location);
   if (problem !== null) return void notify(`Release ${name} can't be read: ${problem}.`);
   vscode.window.setStatusBarMessage(escapeUiText(`Read what Helm sent last with ${name}`), 10_000);
 }

@@ -4,7 +4,7 @@
  */
 import path from "node:path";
 import * as vscode from "vscode";
-import type { DocumentPositionParams } from "../shared/messages.ts";
+import { type DocumentPositionParams, migrateFilesRequest, migrationRequest } from "../shared/messages.ts";
 import type { BeforeAfterView } from "./comparison.ts";
 import { offerNextStep } from "./liveObjects.ts";
 import { escapeUiText, notify, promptToOpenManifest } from "./plainText.ts";
@@ -55,7 +55,7 @@ export function createMigrationPreviews(comparison: BeforeAfterView): MigrationP
       vscode.window.withProgress(
         { location: vscode.ProgressLocation.Notification, title: escapeUiText(progressTitle), cancellable: true },
         async (_, token) => {
-          const answer = await server.migrateFiles({ uris: uris.map(String), folder, writesCommands }, token);
+          const answer = await server.request(migrateFilesRequest, { uris: uris.map(String), folder, writesCommands }, token);
           return token.isCancellationRequested ? undefined : answer;
         },
       );
@@ -87,7 +87,8 @@ export function createMigrationPreviews(comparison: BeforeAfterView): MigrationP
     async preview(server, location) {
       if (location === undefined) return promptToOpenManifest();
       const uri = vscode.Uri.parse(location.uri);
-      const previewObject = async (): Promise<void> => comparison.show(location, await server.previewMigration(location), operationName);
+      const previewObject = async (): Promise<void> =>
+        comparison.show(location, await server.request(migrationRequest, location), operationName);
       if (uri.scheme !== "file") return previewObject();
       const scopes: readonly MigrationScopeItem[] = [
         { label: "The object at the cursor", show: previewObject },

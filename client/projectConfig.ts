@@ -1,6 +1,6 @@
 /** Saves a choice in `.field-ownership.yaml`. */
 import * as vscode from "vscode";
-import type { StatusMenuChoice } from "../shared/messages.ts";
+import { projectConfigEditsRequest, type StatusMenuChoice } from "../shared/messages.ts";
 import { toRange } from "./documents.ts";
 import { notify } from "./plainText.ts";
 import type { LanguageServerProxy } from "./server.ts";
@@ -20,7 +20,7 @@ export async function saveInProjectConfig(
       (document) => document,
       () => undefined,
     );
-  const edits = await server.getProjectConfigEdits({ text: existingDocument?.getText() ?? "", path: pattern, chosen: choice });
+  const edits = await server.request(projectConfigEditsRequest, { text: existingDocument?.getText() ?? "", path: pattern, chosen: choice });
   const besideOptions = { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true };
   if (edits === null) {
     void notify(".field-ownership.yaml can't be read: fix it first.");

@@ -1,7 +1,13 @@
 /** Chooses the Helm release of a chart or a values file, and saves it in `.field-ownership.yaml`. */
 import path from "node:path";
 import * as vscode from "vscode";
-import { type ClusterHelmRelease, connectCommand, type DocumentPositionParams, type StatusMenuChoice } from "../shared/messages.ts";
+import {
+  type ClusterHelmRelease,
+  connectCommand,
+  type DocumentPositionParams,
+  helmReleasesRequest,
+  type StatusMenuChoice,
+} from "../shared/messages.ts";
 import { listEnclosingFolders, readTextIfExists } from "./documents.ts";
 import { escapeUiText } from "./plainText.ts";
 import { saveInProjectConfig } from "./projectConfig.ts";
@@ -80,7 +86,7 @@ export async function createHelmReleasePicker(
 
   async function listReleases(): Promise<Record<"all" | "chartReleases", readonly ClusterHelmRelease[]>> {
     // A release is listed once for each of its subcharts.
-    const all = await server.listHelmReleases({ uri: location.uri });
+    const all = await server.request(helmReleasesRequest, { uri: location.uri });
     const chartReleases = all.filter((release) => chart !== undefined && parseChartLabel(release.chart).name === chart.name);
     return { all, chartReleases: [...new Map(chartReleases.map((release) => [`${release.namespace}/${release.name}`, release])).values()] };
   }

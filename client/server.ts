@@ -12,55 +12,25 @@ import {
   TransportKind,
 } from "vscode-languageclient/node";
 import {
-  type ApplyFixParams,
-  type ApprovedClustersParams,
   applyFixCommand,
-  applyFixRequest,
   approvedClustersNotification,
-  type BeforeAfterPreview,
-  type ChosenContextsParams,
-  type ClusterHelmRelease,
   chosenContextsNotification,
   connectCommand,
-  type DocumentPositionParams,
-  type DryRunParams,
-  type DryRunPlanResponse,
-  type DryRunResponse,
   dryRunCommand,
-  dryRunPlanRequest,
-  dryRunRequest,
-  type ExplainWriteParams,
-  explainWriteRequest,
+  fetchHostNotAllowedNotification,
   getServerEnvironment,
-  helmReleasesRequest,
   type InitializationOptions,
-  type LiveObjectParams,
-  type LiveObjectResponse,
-  type LiveObjectsStaleParams,
-  liveObjectRequest,
   liveObjectsStaleNotification,
-  type MigrateFilesParams,
-  type MigrateFilesResponse,
-  migrateFilesRequest,
-  migrationRequest,
+  type NotificationType,
   openLiveObjectCommand,
-  type ProjectConfigEditsParams,
-  type ProjectConfigEditsResponse,
-  projectConfigEditsRequest,
-  readReleaseRequest,
   refreshCommand,
   refreshNotification,
-  type StatusMenu,
   serverNodeFlags,
-  statusMenuRequest,
-  type TargetClusterParams,
   type TargetClusterResponse,
   targetClusterRequest,
-  type VisibleDocumentsParams,
   visibleDocumentsNotification,
   workspaceTrustedNotification,
 } from "../shared/messages.ts";
-import { type FetchHostNotAllowedParams, fetchHostNotAllowedNotification } from "../shared/protocol/fetch.ts";
 import { checkProgressNotification, type WorkspaceCheckProgress } from "../shared/protocol/units.ts";
 import type { ConnectionStore } from "./connections.ts";
 import { supportedLanguageIds } from "./documents.ts";
@@ -73,28 +43,8 @@ import { createServerHangMonitor } from "./watchServer.ts";
 export interface LanguageServerProxy extends vscode.Disposable, Pick<FeatureHost, "request"> {
   /** The cluster that a document is compared with. */
   getTarget(uri: vscode.Uri): Promise<TargetClusterResponse>;
-  /** Returns the status item's menu; null if the server doesn't handle the document. */
-  getStatusMenu(params: DocumentPositionParams): Promise<StatusMenu | null>;
-  /** Returns the edits that save an applier choice in `.field-ownership.yaml`. */
-  getProjectConfigEdits(params: ProjectConfigEditsParams): Promise<ProjectConfigEditsResponse>;
   /** Reloads cached live objects, schemas and files. */
   refresh(): void;
-  getLiveObject(params: LiveObjectParams): Promise<LiveObjectResponse>;
-  /** Previews an object's migration to server-side apply. */
-  previewMigration(params: DocumentPositionParams): Promise<BeforeAfterPreview>;
-  /** Previews the migration of all objects in the given files. */
-  migrateFiles(params: MigrateFilesParams, token: vscode.CancellationToken): Promise<MigrateFilesResponse>;
-  /** Lists the Helm releases in a document's target cluster. */
-  listHelmReleases(params: { readonly uri: string }): Promise<readonly ClusterHelmRelease[]>;
-  /** Reads an object's last Helm release. Returns an error message, or null on success. */
-  readRelease(params: DocumentPositionParams): Promise<string | null>;
-  /** Predicts the live object before and after a write request, without sending it. */
-  explainWrite(params: ExplainWriteParams): Promise<BeforeAfterPreview>;
-  /** Describes an object's dry run and its destination without sending it. */
-  planDryRun(params: DocumentPositionParams): Promise<DryRunPlanResponse>;
-  sendDryRun(params: DryRunParams): Promise<DryRunResponse>;
-  /** Applies a fix. Returns an error message, or null on success. */
-  applyFix(params: ApplyFixParams): Promise<string | null>;
 }
 
 export interface ServerOptions {
@@ -177,35 +127,32 @@ export function startServer({
   );
 
   /** A failed notification is harmless: the server receives the full state when it restarts. */
-  const sendNotification = (notification: string, params?: object): void =>
+  const sendNotification = <Params>(notification: NotificationType<Params>, params?: NoInfer<Params>): void =>
     void client.sendNotification(notification, params).catch((error: unknown) => log.debug(`${notification} was not sent:`, String(error)));
+  const onNotification = <Params>(type: NotificationType<Params>, handler: (params: Params) => void) =>
+    client.onNotification(type, handler);
   const sendVisibleFiles = (): void => {
+    if (!client.isRunning()) return;
     const visibleUris = vscode.window.visibleTextEditors.map(({ document: { uri } }) => findManifestOfLiveObject(uri) ?? uri);
     const uris = [...visibleUris, ...listPreviewedFiles()].map((uri) => client.code2ProtocolConverter.asUri(uri));
-    sendNotification(visibleDocumentsNotification, { uris: [...new Set(uris)] } satisfies VisibleDocumentsParams);
+    sendNotification(visibleDocumentsNotification, { uris: [...new Set(uris)] });
   };
   const subscriptions = vscode.Disposable.from(
     registerStatusBarItem(client),
     serverWatch.start(client),
     client.onNotification(checkProgressNotification, onCheckProgress),
     vscode.window.tabGroups.onDidChangeTabs(() => {
-      if (client.isRunning() && listPreviewedFiles().length > 0) sendVisibleFiles();
+      if (listPreviewedFiles().length > 0) sendVisibleFiles();
     }),
-    client.onNotification(fetchHostNotAllowedNotification, ({ host }: FetchHostNotAllowedParams) => onHostNeeded(host)),
-    client.onNotification(liveObjectsStaleNotification, ({ uris }: LiveObjectsStaleParams) => {
+    onNotification(fetchHostNotAllowedNotification, ({ host }) => onHostNeeded(host)),
+    onNotification(liveObjectsStaleNotification, ({ uris }) => {
       onServerResultsChanged();
       return liveObjects.refresh(uris.map((uri) => client.protocol2CodeConverter.asUri(uri)));
     }),
-    connections.onChange(() =>
-      sendNotification(approvedClustersNotification, { identities: listClusterIdentities() } satisfies ApprovedClustersParams),
-    ),
-    connections.onContextChange(() =>
-      sendNotification(chosenContextsNotification, { contexts: connections.getContextOverrides() } satisfies ChosenContextsParams),
-    ),
+    connections.onChange(() => sendNotification(approvedClustersNotification, { identities: listClusterIdentities() })),
+    connections.onContextChange(() => sendNotification(chosenContextsNotification, { contexts: connections.getContextOverrides() })),
     vscode.workspace.onDidGrantWorkspaceTrust(() => sendNotification(workspaceTrustedNotification)),
-    vscode.window.onDidChangeVisibleTextEditors(() => {
-      if (client.isRunning()) sendVisibleFiles();
-    }),
+    vscode.window.onDidChangeVisibleTextEditors(sendVisibleFiles),
     client.onDidChangeState(({ newState }) => {
       if (newState !== State.Running) return;
       sendVisibleFiles();
@@ -215,23 +162,9 @@ export function startServer({
   client.start().catch((error: unknown) => log.error("The language server did not start.", String(error)));
 
   return {
-    request: ({ method }, params, token) => (token ? client.sendRequest(method, params, token) : client.sendRequest(method, params)),
-    getTarget(uri) {
-      const params: TargetClusterParams = { uri: client.code2ProtocolConverter.asUri(uri) };
-      return client.sendRequest(targetClusterRequest, params);
-    },
-    getStatusMenu: (params) => client.sendRequest(statusMenuRequest, params),
-    getProjectConfigEdits: (params) => client.sendRequest(projectConfigEditsRequest, params),
+    request: (method, params, token) => (token ? client.sendRequest(method, params, token) : client.sendRequest(method, params)),
+    getTarget: (uri) => client.sendRequest(targetClusterRequest, { uri: client.code2ProtocolConverter.asUri(uri) }),
     refresh: () => sendNotification(refreshNotification),
-    getLiveObject: (params) => client.sendRequest(liveObjectRequest, params),
-    previewMigration: (params) => client.sendRequest(migrationRequest, params),
-    migrateFiles: (params, token) => client.sendRequest(migrateFilesRequest, params, token),
-    listHelmReleases: (params) => client.sendRequest(helmReleasesRequest, params),
-    readRelease: (params) => client.sendRequest(readReleaseRequest, params),
-    explainWrite: (params) => client.sendRequest(explainWriteRequest, params),
-    planDryRun: (params) => client.sendRequest(dryRunPlanRequest, params),
-    sendDryRun: (params) => client.sendRequest(dryRunRequest, params),
-    applyFix: (params) => client.sendRequest(applyFixRequest, params),
     dispose() {
       subscriptions.dispose();
       return client.dispose();

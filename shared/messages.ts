@@ -12,8 +12,15 @@ export function getServerEnvironment(bundlePath: string): Readonly<Record<string
   return { NODE_COMPILE_CACHE: `${bundlePath}.compiled` };
 }
 
+/** The name of a custom request, typed so that client and server agree on its parameters and result. `types` is never set at run time. */
+export type RequestType<Params, Result> = string & { readonly types?: readonly [Params, Result] };
+export type NotificationType<Params> = RequestType<Params, void>;
+
+/** Server to client: an uncached chart or base is on a host that the user has not allowed. */
+export const fetchHostNotAllowedNotification: NotificationType<{ readonly host: string }> = "fieldOwnership/hostNeeded";
+
 /** Server to client: what the status bar shows for a document; sent when it changes. */
-export const statusNotification = "fieldOwnership/status";
+export const statusNotification: NotificationType<StatusBarParams> = "fieldOwnership/status";
 export interface StatusBarParams {
   readonly uri: string;
   /** Absent if the status bar has nothing to show for this document. */
@@ -41,7 +48,7 @@ export type StatusIcon =
   | "information";
 
 /** Client to server: get the content of the status bar item's menu for a document. The cursor position selects the object. */
-export const statusMenuRequest = "fieldOwnership/menu";
+export const statusMenuRequest: RequestType<DocumentPositionParams, StatusMenu | null> = "fieldOwnership/menu";
 export interface StatusMenu {
   /** The menu row that needs the user's input. */
   readonly opensAt?: "appliedBy" | "comparedWith" | "overlay" | "release";
@@ -103,7 +110,7 @@ export interface ClusterMenuRow {
   readonly context?: string;
   /** The contexts in the user's own kubeconfig. */
   readonly contexts: readonly string[];
-  /** The kubeconfig context that is overridden if the user picks another one; see ChosenContextsParams. */
+  /** The kubeconfig context that is overridden if the user picks another one; see `chosenContextsNotification`. */
   readonly insteadOf: string;
   readonly isChosen: boolean;
   /** Absent if the file sets its own namespace or the kind is cluster-scoped. */
@@ -128,7 +135,7 @@ export type StatusMenuChoice =
   | { readonly release: string; readonly namespace?: string; readonly values?: string; readonly chart?: string; readonly version?: string };
 
 /** Client to server: compute the edits that save a choice in `.field-ownership.yaml`. Returns null if the file is invalid. */
-export const projectConfigEditsRequest = "fieldOwnership/ruleEdits";
+export const projectConfigEditsRequest: RequestType<ProjectConfigEditsParams, ProjectConfigEditsResponse> = "fieldOwnership/ruleEdits";
 export interface ProjectConfigEditsParams {
   readonly text: string;
   readonly path: string;
@@ -139,28 +146,20 @@ export type ProjectConfigEditsResponse =
   | null;
 
 /** Client to server: the user's local context overrides, keyed by the context that each replaces ("" for the current one). */
-export const chosenContextsNotification = "fieldOwnership/chosenContexts";
-export interface ChosenContextsParams {
-  readonly contexts: Readonly<Record<string, string>>;
-}
+export const chosenContextsNotification: NotificationType<{ readonly contexts: ContextOverrides }> = "fieldOwnership/chosenContexts";
+type ContextOverrides = Readonly<Record<string, string>>;
 
 /** Client to server: the workspace was trusted. Until then nothing is executed and no kubeconfig is read. */
-export const workspaceTrustedNotification = "fieldOwnership/trusted";
+export const workspaceTrustedNotification: NotificationType<undefined> = "fieldOwnership/trusted";
 
 /** Client to server: which documents are visible now; only those query the cluster. */
-export const visibleDocumentsNotification = "fieldOwnership/visible";
-export interface VisibleDocumentsParams {
-  readonly uris: readonly string[];
-}
+export const visibleDocumentsNotification: NotificationType<{ readonly uris: readonly string[] }> = "fieldOwnership/visible";
 
 /** Client to server: clear all caches and reload live objects, schemas and files. */
-export const refreshNotification = "fieldOwnership/refresh";
+export const refreshNotification: NotificationType<undefined> = "fieldOwnership/refresh";
 
 /** Client to server: the cluster that a document is compared with. */
-export const targetClusterRequest = "fieldOwnership/target";
-export interface TargetClusterParams {
-  readonly uri: string;
-}
+export const targetClusterRequest: RequestType<{ readonly uri: string }, TargetClusterResponse> = "fieldOwnership/target";
 export type TargetClusterResponse = TargetCluster | { readonly problem: string };
 export interface TargetCluster {
   readonly context: string;
@@ -178,15 +177,12 @@ export interface TargetCluster {
 export const livenessRequest = "fieldOwnership/alive";
 
 /** Client to server: the identities of the approved connections. No other cluster is queried while `cluster.connect` is `ask`. */
-export const approvedClustersNotification = "fieldOwnership/connected";
-export interface ApprovedClustersParams {
-  readonly identities: readonly string[];
-}
+export const approvedClustersNotification: NotificationType<{ readonly identities: readonly string[] }> = "fieldOwnership/connected";
 
 /** Client to server: describe the dry run for the object at a position, so that the user can approve it. Sends nothing to the cluster. */
-export const dryRunPlanRequest = "fieldOwnership/verifyPlan";
+export const dryRunPlanRequest: RequestType<DocumentPositionParams, DryRunPlanResponse> = "fieldOwnership/verifyPlan";
 /** Client to server: send the dry run. The result also appears in the object's CodeLens and hover. */
-export const dryRunRequest = "fieldOwnership/verify";
+export const dryRunRequest: RequestType<DryRunParams, DryRunResponse> = "fieldOwnership/verify";
 export interface DocumentPositionParams {
   readonly uri: string;
   readonly position: TextPosition;
@@ -206,13 +202,7 @@ export interface PlannedDryRun {
 }
 /** The confirmation prompt, or why no dry run can be sent. */
 export type DryRunPlanResponse =
-  | {
-      readonly question: string;
-      readonly detail: string;
-      readonly plan: PlannedDryRun;
-      /** The object's position in the document. */
-      readonly position: TextPosition;
-    }
+  | { readonly question: string; readonly detail: string; readonly plan: PlannedDryRun }
   | { readonly problem: string };
 export interface DryRunResponse {
   /** The result of the dry run, in one sentence. */
@@ -231,7 +221,7 @@ export const showStatusMenuCommand = "fieldOwnership.showMenu";
 export const openLiveObjectCommand = "fieldOwnership.openLiveObject";
 
 /** Client to server: get a live object as a read-only document, by manifest position or by an id from an earlier response. */
-export const liveObjectRequest = "fieldOwnership/liveObject";
+export const liveObjectRequest: RequestType<LiveObjectParams, LiveObjectResponse> = "fieldOwnership/liveObject";
 export type LiveObjectParams = (DocumentPositionParams | { readonly uri: string; readonly id: string }) & {
   /** If set, requests a manifest of the fields that this field manager owns, instead of the whole live object. */
   readonly manager?: string;
@@ -262,7 +252,7 @@ export interface LiveObjectUnavailable {
 export const previewMigrationCommand = "fieldOwnership.previewMove";
 
 /** Client to server: get the live object at a position before and after migration to server-side apply. */
-export const migrationRequest = "fieldOwnership/move";
+export const migrationRequest: RequestType<DocumentPositionParams, BeforeAfterPreview> = "fieldOwnership/move";
 /** A live object before and after a predicted change, as YAML. */
 export type BeforeAfterPreview =
   | {
@@ -275,7 +265,7 @@ export type BeforeAfterPreview =
   | LiveObjectUnavailable;
 
 /** Client to server: predict the migration of all objects in these saved files. Reads their live objects. */
-export const migrateFilesRequest = "fieldOwnership/moveFiles";
+export const migrateFilesRequest: RequestType<MigrateFilesParams, MigrateFilesResponse> = "fieldOwnership/moveFiles";
 export interface MigrateFilesParams {
   readonly uris: readonly string[];
   /** The folder in which the migration commands are to be run. */
@@ -296,22 +286,22 @@ export type MigrateFilesResponse =
   | LiveObjectUnavailable;
 
 /** Client to server: list the Helm releases in a document's cluster. Empty if the user has not connected to it. */
-export const helmReleasesRequest = "fieldOwnership/helmReleases";
+export const helmReleasesRequest: RequestType<{ readonly uri: string }, readonly ClusterHelmRelease[]> = "fieldOwnership/helmReleases";
 export interface ClusterHelmRelease {
   readonly name: string;
   readonly namespace: string;
   /** The chart's name and version, such as "shop-1.2.0". */
-  readonly chart?: string;
+  readonly chart?: string | undefined;
 }
 
 /** Client to server: read the Helm release Secret for the object at a position. Returns the reason for a failure, or null. */
-export const readReleaseRequest = "fieldOwnership/readRelease";
+export const readReleaseRequest: RequestType<DocumentPositionParams, string | null> = "fieldOwnership/readRelease";
 
 /**
  * Client to server: predict the effect of a write (PUT or patch) on the live counterpart of the object at a position. Sends nothing to the
  * cluster.
  */
-export const explainWriteRequest = "fieldOwnership/explainWrite";
+export const explainWriteRequest: RequestType<ExplainWriteParams, BeforeAfterPreview> = "fieldOwnership/explainWrite";
 export interface ExplainWriteParams extends DocumentPositionParams {
   /** The kind of write: `replace` is a PUT, and the other values are patch types. */
   readonly how: "replace" | "apply" | "merge" | "strategic" | "json";
@@ -322,7 +312,7 @@ export interface ExplainWriteParams extends DocumentPositionParams {
   readonly force: boolean;
 }
 /** Server to client: the live objects previously sent for these documents may be out of date. */
-export const liveObjectsStaleNotification = "fieldOwnership/liveObjects";
+export const liveObjectsStaleNotification: NotificationType<LiveObjectsStaleParams> = "fieldOwnership/liveObjects";
 export interface LiveObjectsStaleParams {
   readonly uris: readonly string[];
 }
@@ -333,7 +323,7 @@ export const connectCommand = "fieldOwnership.connect";
 export const applyFixCommand = "fieldOwnership.applyFix";
 
 /** Client to server: apply one of the fixes offered at the position. Returns the reason for a failure, or null. */
-export const applyFixRequest = "fieldOwnership/applyFix";
+export const applyFixRequest: RequestType<ApplyFixParams, string | null> = "fieldOwnership/applyFix";
 export interface ApplyFixParams extends DocumentPositionParams {
   readonly title: string;
 }
@@ -370,7 +360,7 @@ export interface InitializationOptions {
   readonly trusted: boolean;
   /** The approved connections. Absent if the editor cannot prompt, in which case the user sets `cluster.connect` to `auto`. */
   readonly connected?: readonly string[];
-  readonly contexts?: ChosenContextsParams["contexts"];
+  readonly contexts?: ContextOverrides;
   readonly settings: unknown;
   /** URI of the folder with a page CODE.md for each rule, if available. */
   readonly ruleDocs?: string;

@@ -46,15 +46,9 @@ export function handleCodeActions(context: LspHandlerContext): void {
     if (clientAbilities.supportsCopyCommand)
       return [{ title: `${title}…`, kind, command: { title, command: removeUnownedFieldsCommand, arguments: [scope] } }];
     const tickedCount = removal.fields.filter(({ state }) => state === "ticked").length;
-    return tickedCount === 0
-      ? []
-      : [
-          {
-            title: `${title} (${formatCount(tickedCount, "field")})`,
-            kind,
-            ...toCodeActionEdit(document, removal, clientAbilities.supportsVersionedEdits),
-          },
-        ];
+    if (tickedCount === 0) return [];
+    const edit = toCodeActionEdit(document, removal, clientAbilities.supportsVersionedEdits);
+    return [{ title: `${title} (${formatCount(tickedCount, "field")})`, kind, ...edit }];
   }
 
   async function findQuickFixes(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
@@ -82,15 +76,9 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const combinedFix = requestedKinds.fixAll ? await session.getFixAll(uri, isExplicit) : undefined;
     // Never remove unowned fields on save: the user must first review what the file will lose.
     const removal = requestedKinds.removeUnowned && isExplicit ? await session.getUnownedFields(uri, { skipsCommands }) : undefined;
+    const showsPreview = clientAbilities.supportsCopyCommand && isExplicit;
     return [
-      ...(combinedFix === undefined
-        ? []
-        : [
-            toFixAllAction(document, combinedFix, {
-              supportsVersionedEdits: clientAbilities.supportsVersionedEdits,
-              showsPreview: clientAbilities.supportsCopyCommand && isExplicit,
-            }),
-          ]),
+      ...(combinedFix === undefined ? [] : [toFixAllAction(document, combinedFix, clientAbilities.supportsVersionedEdits, showsPreview)]),
       ...toRemoveUnownedActions(document, removal, removeUnownedActionKind, { uri }),
     ];
   }

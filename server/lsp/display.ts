@@ -12,6 +12,7 @@ import {
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { type StatusBarParams, type StatusBarState, statusNotification } from "../../shared/messages.ts";
 import { composeMessageWithCommand } from "../../shared/ownership/finding.ts";
+import { groupBy } from "../common/groupBy.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import { limitInformationFindings } from "../features/foldFindings.ts";
 import type { Session, ShownFinding } from "../model/session.ts";
@@ -141,12 +142,6 @@ export function createEditorResultPublisher(
 
 /** Applies `foldFindings` to each object's findings. */
 function foldFindingsPerObject(findings: readonly ShownFinding[]): readonly ShownFinding[] {
-  const findingsByObject = new Map<string, ShownFinding[]>();
-  for (const finding of findings) {
-    const objectId = finding.object === undefined ? "" : `${finding.document} ${finding.item}`;
-    const objectFindings = findingsByObject.get(objectId);
-    if (objectFindings === undefined) findingsByObject.set(objectId, [finding]);
-    else objectFindings.push(finding);
-  }
+  const findingsByObject = groupBy(findings, (finding) => finding.object && `${finding.document} ${finding.item}`);
   return [...findingsByObject.values()].flatMap((objectFindings) => limitInformationFindings(objectFindings));
 }

@@ -48,7 +48,11 @@ export function shareSettingsAcrossFolders(settings: Settings, roots: readonly s
 
 /** Returns the paths of the workspace folders that are on disk. */
 export function listWorkspaceRoots(folders: readonly WorkspaceFolder[] | null | undefined): string[] {
-  return (folders ?? []).flatMap(({ uri }) => toFilePath(uri) ?? []);
+  return toFilePaths((folders ?? []).map(({ uri }) => uri));
+}
+
+export function toFilePaths(uris: readonly string[]): string[] {
+  return uris.flatMap((uri) => toFilePath(uri) ?? []);
 }
 
 /** Converts a `file:` URI to a path; undefined for other URIs, such as unsaved buffers. */

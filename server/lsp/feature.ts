@@ -1,7 +1,7 @@
 /** The context that the language server passes to each feature's request handlers. */
 import type { CancellationToken, Connection } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import type { RequestType } from "../../shared/protocol/request.ts";
+import type { NotificationType, RequestType } from "../../shared/messages.ts";
 import type { Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 
@@ -18,7 +18,7 @@ export interface LspHandlerContext {
 
 export function handleRequest<Params, Result>(
   { connection, answer }: LspHandlerContext,
-  { method }: RequestType<Params, Result>,
+  method: RequestType<Params, Result>,
   fallback: NoInfer<Result>,
   handler: (session: Session, params: Params, token: CancellationToken) => Promise<NoInfer<Result>>,
 ): void {
@@ -26,3 +26,17 @@ export function handleRequest<Params, Result>(
     answer<unknown>(token, fallback, (session) => handler(session, params, token)),
   );
 }
+
+/** A failure to send is logged. */
+export function notifyClient<Params>(context: LspHandlerContext, type: NotificationType<Params>, params: NoInfer<Params>): void {
+  void context.answer(undefined, undefined, () => context.connection.sendNotification(type, params));
+}
+
+export function toAbortSignal(token: CancellationToken): AbortSignal {
+  const controller = new AbortController();
+  token.onCancellationRequested(() => controller.abort());
+  return controller.signal;
+}
+
+/** The fallback of a request that the user made. */
+export const requestFailed = { problem: 'The request failed. Run "Field Ownership: Show Log" for details' } as const;

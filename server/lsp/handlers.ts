@@ -17,49 +17,31 @@ import {
 } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import {
-  type ApplyFixParams,
-  type ApprovedClustersParams,
   applyFixRequest,
   approvedClustersNotification,
-  type BeforeAfterPreview,
-  type ChosenContextsParams,
-  type ClusterHelmRelease,
   chosenContextsNotification,
   type DocumentPositionParams,
-  type DryRunParams,
-  type DryRunPlanResponse,
-  type DryRunResponse,
   dryRunPlanRequest,
   dryRunRequest,
-  type ExplainWriteParams,
   explainWriteRequest,
   helmReleasesRequest,
-  type LiveObjectParams,
-  type LiveObjectResponse,
-  type LiveObjectsStaleParams,
   livenessRequest,
   liveObjectRequest,
   liveObjectsStaleNotification,
-  type MigrateFilesParams,
-  type MigrateFilesResponse,
   migrateFilesRequest,
   migrationRequest,
-  type ProjectConfigEditsParams,
-  type ProjectConfigEditsResponse,
+  type NotificationType,
   projectConfigEditsRequest,
   readReleaseRequest,
   refreshNotification,
-  type StatusBarParams,
-  type StatusMenu,
+  type StatusBarState,
   statusMenuRequest,
   statusNotification,
-  type TargetClusterParams,
-  type TargetClusterResponse,
   targetClusterRequest,
-  type VisibleDocumentsParams,
   visibleDocumentsNotification,
   workspaceTrustedNotification,
 } from "../../shared/messages.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Session } from "../model/session.ts";
@@ -67,11 +49,14 @@ import type { ClientAbilities } from "./abilities.ts";
 import { handleCodeActions } from "./codeActions.ts";
 import { createEditorResultPublisher } from "./display.ts";
 import { listWorkspaceRoots, readSettings, requestSettings, shareSettingsAcrossFolders, toFilePath } from "./editorSettings.ts";
-import type { LspHandlerContext } from "./feature.ts";
+import { handleExplanations } from "./explain.ts";
+import { handleRequest, type LspHandlerContext, notifyClient, requestFailed, toAbortSignal } from "./feature.ts";
 import { formatHoverLinks } from "./hoverLinks.ts";
 import { createConnectionLog } from "./log.ts";
 import { handleNavigation } from "./navigation.ts";
 import { registerFieldOwnerHandlers } from "./owners.ts";
+import { createPlanStore } from "./planStore.ts";
+import { handlePreviews } from "./preview.ts";
 import {
   toBeforeAfterPreview,
   toCodeAction,
@@ -81,10 +66,13 @@ import {
   toRulesFileEdits,
   toStatusMenu,
 } from "./protocol.ts";
-import { registerViewHandlers } from "./views.ts";
+import { handleUnitViews } from "./units.ts";
 
-/** The message for a cancelled or failed request. */
-const requestFailedMessage = "The request was cancelled or failed";
+const skippedStatus: StatusBarState = {
+  icon: "information",
+  text: "not checked: this file took too long",
+  tooltip: "Checking this file took more than 10 seconds. It is skipped until you edit it.",
+};
 
 export function registerHandlers(
   connection: Connection,
@@ -134,44 +122,33 @@ export function registerHandlers(
         });
       }
       const changedLiveViewUris = uris.filter((uri) => liveViewUris.has(uri));
-      if (changedLiveViewUris.length > 0) {
-        void connection
-          .sendNotification(liveObjectsStaleNotification, { uris: changedLiveViewUris } satisfies LiveObjectsStaleParams)
-          .catch(logRefreshFailure);
-      }
+      if (changedLiveViewUris.length > 0) notifyClient(context, liveObjectsStaleNotification, { uris: changedLiveViewUris });
       publishResults(uris);
     });
   });
 
   const follow = (uri: string): void => void (documents.has(uri) && liveViewUris.add(uri));
-  const featureContext: LspHandlerContext = {
+  const context: LspHandlerContext = {
     connection,
     clientAbilities: client,
     documents,
     answer: runWithFallback,
     subscribeToLiveChanges: follow,
   };
-  handleCodeActions(featureContext);
-  handleNavigation(featureContext, () => listWorkspaceRoots(folders));
-  registerFieldOwnerHandlers(featureContext);
-  const views = registerViewHandlers(featureContext);
+  handleCodeActions(context);
+  handleNavigation(context, () => listWorkspaceRoots(folders));
+  registerFieldOwnerHandlers(context);
+  const getPlanStore = memoize((session: Session) => createPlanStore(session, context));
+  handlePreviews(context, getPlanStore);
+  handleUnitViews(context, getPlanStore);
+  handleExplanations(context, getPlanStore);
 
   // Document synchronization.
   const skippedUris = new Set(client.skippedUris);
   connection.onDidOpenTextDocument(({ textDocument: { uri, languageId, version, text } }) => {
     const document = TextDocument.create(uri, languageId, version, text);
     documents.set(uri, document);
-    if (skippedUris.has(uri)) {
-      const params: StatusBarParams = {
-        uri,
-        status: {
-          icon: "information",
-          text: "not checked: this file took too long",
-          tooltip: "Checking this file took more than 10 seconds. It is skipped until you edit it.",
-        },
-      };
-      return enqueue(() => connection.sendNotification(statusNotification, params));
-    }
+    if (skippedUris.has(uri)) return notifyClient(context, statusNotification, { uri, status: skippedStatus });
     enqueue((session) => session.open({ uri, path: toFilePath(uri), text, version }));
     publishResults([uri]);
   });
@@ -222,98 +199,59 @@ export function registerHandlers(
   // Custom requests and notifications from our extension.
   connection.onRequest(livenessRequest, () => inspectorUrl() !== undefined);
   const getOffset = ({ uri, position }: DocumentPositionParams): number => documents.get(uri)?.offsetAt(position) ?? 0;
-  connection.onRequest<DryRunPlanResponse, void>(dryRunPlanRequest, (params: DocumentPositionParams, token: CancellationToken) =>
-    runWithFallback<DryRunPlanResponse>(token, { problem: requestFailedMessage }, async (session) => {
-      const offset = getOffset(params);
-      const plan = await session.verifyPlanAt(params.uri, offset);
-      const object = (await session.getObjects(params.uri)).findLast(({ range }) => range.start <= offset);
-      return toDryRunPlanResponse(plan, documents.get(params.uri)?.positionAt(object?.range.start ?? offset) ?? params.position);
-    }),
+  handleRequest(context, dryRunPlanRequest, requestFailed, async (session, params) =>
+    toDryRunPlanResponse(await session.verifyPlanAt(params.uri, getOffset(params))),
   );
-  connection.onRequest<DryRunResponse, void>(dryRunRequest, (params: DryRunParams, token: CancellationToken) =>
-    runWithFallback<DryRunResponse>(token, { summary: requestFailedMessage, details: [], severity: "warning" }, async (session) =>
-      toDryRunResponse(await session.verifyAt(params.uri, getOffset(params), params.agreed)),
-    ),
+  handleRequest(context, dryRunRequest, { summary: requestFailed.problem, details: [], severity: "warning" }, async (session, params) =>
+    toDryRunResponse(await session.verifyAt(params.uri, getOffset(params), params.agreed)),
   );
-  connection.onRequest<LiveObjectResponse, void>(liveObjectRequest, (params: LiveObjectParams, token: CancellationToken) =>
-    runWithFallback<LiveObjectResponse>(token, { problem: requestFailedMessage }, (session) => {
-      follow(params.uri);
-      return session.getLiveObject(params.uri, "id" in params ? params.id : getOffset(params), params.manager);
-    }),
-  );
-  connection.onRequest<BeforeAfterPreview, void>(migrationRequest, (params: DocumentPositionParams, token: CancellationToken) =>
-    runWithFallback<BeforeAfterPreview>(token, { problem: requestFailedMessage }, (session) =>
-      session.migrationAt(params.uri, getOffset(params)),
-    ),
-  );
-  connection.onRequest<MigrateFilesResponse, void>(migrateFilesRequest, (params: MigrateFilesParams, token: CancellationToken) =>
-    runWithFallback<MigrateFilesResponse>(token, { problem: requestFailedMessage }, async (session) =>
-      (await import("./migration.ts")).migrateFiles(session, params, { token, log }),
-    ),
-  );
-  connection.onRequest<readonly ClusterHelmRelease[], void>(
-    helmReleasesRequest,
-    ({ uri }: { readonly uri: string }, token: CancellationToken) =>
-      runWithFallback<readonly ClusterHelmRelease[]>(token, [], async (session) =>
-        (await session.listHelmReleases(uri)).map(({ chart, ...release }) => ({ ...release, ...(chart !== undefined && { chart }) })),
-      ),
-  );
-  connection.onRequest<string | null, void>(readReleaseRequest, (params: DocumentPositionParams, token: CancellationToken) =>
-    runWithFallback<string | null>(
-      token,
-      requestFailedMessage,
-      async (session) => (await session.readReleaseAt(params.uri, getOffset(params))) ?? null,
-    ),
-  );
-  connection.onRequest<BeforeAfterPreview, void>(explainWriteRequest, (params: ExplainWriteParams, token: CancellationToken) =>
-    runWithFallback<BeforeAfterPreview>(token, { problem: requestFailedMessage }, async (session) =>
-      toBeforeAfterPreview(await session.explainWriteAt(params.uri, getOffset(params), params)),
-    ),
-  );
-  connection.onRequest<StatusMenu | null, void>(statusMenuRequest, (params: DocumentPositionParams, token: CancellationToken) =>
-    runWithFallback<StatusMenu | null>(token, null, async (session) => {
-      const menu = await session.menuAt(params.uri, getOffset(params));
-      const document = documents.get(params.uri);
-      return menu === undefined || document === undefined ? null : toStatusMenu(document, menu);
-    }),
-  );
-  connection.onRequest<ProjectConfigEditsResponse, void>(projectConfigEditsRequest, (params: ProjectConfigEditsParams) =>
-    toRulesFileEdits(params),
-  );
-  connection.onRequest<TargetClusterResponse, void>(targetClusterRequest, ({ uri }: TargetClusterParams, token: CancellationToken) =>
-    runWithFallback<TargetClusterResponse>(token, { problem: requestFailedMessage }, (session) => session.getTarget(uri)),
-  );
-  connection.onRequest<string | null, void>(applyFixRequest, ({ uri, position, title }: ApplyFixParams, token: CancellationToken) =>
-    runWithFallback<string | null>(token, requestFailedMessage, async (session) => {
-      const fixOutdatedMessage = "The text or the live object has changed, so this fix is no longer offered";
-      const offset = getOffset({ uri, position });
-      const fix = (await session.fixesAt(uri, { start: offset, end: offset })).find(
-        (offeredFix) => offeredFix.title === title || offeredFix.link === title,
-      );
-      const document = documents.get(uri);
-      if (fix === undefined || document === undefined) return fixOutdatedMessage;
-      if (fix.refusal !== undefined) return toSanitizedLine(fix.refusal);
-      const { edit = {} } = toCodeAction(document, fix, [], client.supportsVersionedEdits);
-      const { applied, failureReason } = await connection.workspace.applyEdit({ label: title, edit });
-      if (!applied) return failureReason ?? fixOutdatedMessage;
-      // A link cannot copy a command.
-      return fix.copies === undefined ? null : "Before you apply, run the command that the remaining finding's first quick fix copies";
-    }),
-  );
-  connection.onNotification(approvedClustersNotification, ({ identities }: ApprovedClustersParams) =>
-    enqueue((session) => session.connect(identities)),
-  );
-  connection.onNotification(chosenContextsNotification, ({ contexts }: ChosenContextsParams) =>
-    enqueue((session) => session.setContextOverrides(contexts)),
-  );
-  connection.onNotification(refreshNotification, () => enqueue((session) => session.refresh()));
-  connection.onNotification(workspaceTrustedNotification, () => {
-    trusted = true;
-    enqueue((session) => session.markWorkspaceTrusted());
+  handleRequest(context, liveObjectRequest, requestFailed, (session, params) => {
+    follow(params.uri);
+    return session.getLiveObject(params.uri, "id" in params ? params.id : getOffset(params), params.manager);
   });
-  connection.onNotification(visibleDocumentsNotification, ({ uris }: VisibleDocumentsParams) =>
-    enqueue((session) => session.setVisible(uris)),
+  handleRequest(context, migrationRequest, requestFailed, (session, params) => session.migrationAt(params.uri, getOffset(params)));
+  handleRequest(context, migrateFilesRequest, requestFailed, async (session, params, token) =>
+    (await import("./migration.ts")).migrateFiles(session, params, toAbortSignal(token), log),
   );
+  handleRequest(context, helmReleasesRequest, [], (session, { uri }) => session.listHelmReleases(uri));
+  handleRequest(context, readReleaseRequest, requestFailed.problem, async (session, params) => {
+    return (await session.readReleaseAt(params.uri, getOffset(params))) ?? null;
+  });
+  handleRequest(context, explainWriteRequest, requestFailed, async (session, params) =>
+    toBeforeAfterPreview(await session.explainWriteAt(params.uri, getOffset(params), params)),
+  );
+  handleRequest(context, statusMenuRequest, null, async (session, params) => {
+    const menu = await session.menuAt(params.uri, getOffset(params));
+    const document = documents.get(params.uri);
+    return menu === undefined || document === undefined ? null : toStatusMenu(document, menu);
+  });
+  connection.onRequest(projectConfigEditsRequest, toRulesFileEdits);
+  handleRequest(context, targetClusterRequest, requestFailed, (session, { uri }) => session.getTarget(uri));
+  handleRequest(context, applyFixRequest, requestFailed.problem, async (session, { uri, position, title }) => {
+    const fixOutdatedMessage = "The text or the live object has changed, so this fix is no longer offered";
+    const offset = getOffset({ uri, position });
+    const fix = (await session.fixesAt(uri, { start: offset, end: offset })).find(
+      (offeredFix) => offeredFix.title === title || offeredFix.link === title,
+    );
+    const document = documents.get(uri);
+    if (fix === undefined || document === undefined) return fixOutdatedMessage;
+    if (fix.refusal !== undefined) return toSanitizedLine(fix.refusal);
+    const { edit = {} } = toCodeAction(document, fix, [], client.supportsVersionedEdits);
+    const { applied, failureReason } = await connection.workspace.applyEdit({ label: title, edit });
+    if (!applied) return failureReason ?? fixOutdatedMessage;
+    // A link cannot copy a command.
+    return fix.copies === undefined ? null : "Before you apply, run the command that the remaining finding's first quick fix copies";
+  });
+  const handleNotification = <Params>(type: NotificationType<Params>, handler: (session: Session, params: Params) => void): void =>
+    void connection.onNotification(type, (params: Params) => enqueue((session) => handler(session, params)));
+  handleNotification(approvedClustersNotification, (session, { identities }) => session.connect(identities));
+  handleNotification(chosenContextsNotification, (session, { contexts }) => session.setContextOverrides(contexts));
+  handleNotification(refreshNotification, (session) => session.refresh());
+  handleNotification(workspaceTrustedNotification, (session) => {
+    trusted = true;
+    session.markWorkspaceTrusted();
+  });
+  handleNotification(visibleDocumentsNotification, (session, { uris }) => session.setVisible(uris));
 
   // Workspace and configuration changes.
   connection.onDidChangeWatchedFiles(({ changes }) =>
@@ -322,7 +260,7 @@ export function registerHandlers(
       const mayBeFolder = ({ type, uri }: FileEvent): boolean =>
         type === FileChangeType.Deleted && !/\.\w+$|\/(?:\.git|node_modules)\//.test(uri);
       session.filesChanged(changes.some(mayBeFolder) ? undefined : files);
-      return views.filesChanged(files);
+      if (getPlanStore(session).invalidate(files)) notifyClient(context, liveObjectsStaleNotification, { uris: [] });
     }),
   );
   connection.onDidChangeConfiguration(({ settings }) =>
@@ -332,11 +270,8 @@ export function registerHandlers(
       if (pulledSettings !== undefined) session.configure(pulledSettings.settings, pulledSettings.folders);
       // Use pushed settings only if the client can't be queried, since they don't reveal which values the workspace chose.
       else if (pushedSettings !== undefined && !client.supportsConfiguration) {
-        const { settings: windowSettings, folders: folderSettings } = shareSettingsAcrossFolders(
-          readSettings(pushedSettings),
-          listWorkspaceRoots(folders),
-        );
-        session.configure(windowSettings, folderSettings);
+        const shared = shareSettingsAcrossFolders(readSettings(pushedSettings), listWorkspaceRoots(folders));
+        session.configure(shared.settings, shared.folders);
       }
     }),
   );

@@ -1,7 +1,6 @@
 /** Plans the migration of many files to server-side apply for the editor, as diffs and a script. Loaded on demand. */
 
 import path from "node:path";
-import type { CancellationToken } from "vscode-languageserver";
 import type { LiveObjectUnavailable, MigrateFilesParams, MigrateFilesResponse } from "../../shared/messages.ts";
 import { predictMigration } from "../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -24,7 +23,7 @@ import type { InputFileText } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { listSentObjects } from "../plan/summary.ts";
 import { explainNoLiveObject } from "../queries/liveDocuments.ts";
-import { toFilePath } from "./editorSettings.ts";
+import { toFilePath, toFilePaths } from "./editorSettings.ts";
 
 type MigrationDiff = Extract<MigrateFilesResponse, { readonly states: unknown }>["states"][number];
 
@@ -36,24 +35,19 @@ const maxManifestMebibytes = 10;
 export async function migrateFiles(
   session: Session,
   { uris, folder: folderUri, writesCommands }: MigrateFilesParams,
-  { token, log }: { readonly token: CancellationToken; readonly log: Log },
+  signal: AbortSignal,
+  log: Log,
 ): Promise<MigrateFilesResponse> {
   const folder = toFilePath(folderUri) ?? "";
   const service = session.createService();
-  const abortController = new AbortController();
-  const cancelSubscription = token.onCancellationRequested(() => abortController.abort());
   const diffs: MigrationDiff[] = [];
   try {
-    const { inputs, gaps: unreadFileGaps } = await readManifests(
-      uris.flatMap((uri) => toFilePath(uri) ?? []),
-      folder,
-      log,
-    );
+    const { inputs, gaps: unreadFileGaps } = await readManifests(toFilePaths(uris), folder, log);
     const units = await service.findUnits(inputs, { whole: true });
     const getFileName = (file: string): string => path.relative(folder, file);
     const plans: MigrationPlan[] = [];
     let firstLiveProblem: LiveObjectUnavailable | undefined;
-    for await (const unitPlan of service.analyze(units, { snapshots: true, signal: abortController.signal })) {
+    for await (const unitPlan of service.analyze(units, { snapshots: true, signal })) {
       plans.push(planMigration(unitPlan, { folder, isForced: false, getFileName }));
       for (const { file, snapshot } of listSentObjects([unitPlan])) {
         if (snapshot === undefined) continue;
@@ -62,7 +56,7 @@ export async function migrateFiles(
         if (!("live" in live) && live.state !== "absent") firstLiveProblem ??= explainNoLiveObject(live, `${object.kind} ${object.name}`);
       }
     }
-    if (abortController.signal.aborted) return { problem: "Cancelled" };
+    if (signal.aborted) return { problem: "Cancelled" };
     const mergedPlan = mergeMigrationPlans(plans);
     const plan = { ...mergedPlan, gaps: [...unreadFileGaps, ...mergedPlan.gaps] };
     if (plan.objects.length === 0) return firstLiveProblem ?? { problem: formatMigrationPlan(plan) };
@@ -75,7 +69,6 @@ export async function migrateFiles(
       ? undoFile
       : { summary, states: diffs, hasCommands, script: printMigrationScript(plan, folder, undoFile.name) };
   } finally {
-    cancelSubscription.dispose();
     service.dispose();
   }
 }

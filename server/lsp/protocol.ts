@@ -9,8 +9,7 @@ import {
   type CodeLens,
   type Diagnostic,
   DiagnosticSeverity,
-  type Position,
-  Range as ProtocolRange,
+  type Range as ProtocolRange,
   type TextEdit,
 } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
@@ -44,7 +43,7 @@ import type {
   LocatedStatusMenu,
   ShownFinding,
 } from "../model/session.ts";
-import { getViewObjectId } from "../views/identity.ts";
+import { getViewObjectId, toLineRange } from "../views/identity.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {
   return { start: document.positionAt(start), end: document.positionAt(end) };
@@ -80,23 +79,10 @@ export function toDiagnostic(
     ...(ruleDocsUrl !== undefined && { codeDescription: { href: ruleDocsUrl } }),
     source: diagnosticSource,
     message: toSanitizedLine(finding.message),
-    relatedInformation: finding.related.flatMap(({ message, range, uri, closedFileText, positionAt }) => {
-      if (uri !== undefined && positionAt !== undefined) {
-        const [start, end] = [positionAt(range.start), positionAt(range.end)];
-        return {
-          message: toSanitizedLine(message),
-          location: { uri, range: ProtocolRange.create(start.line, start.column, end.line, end.column) },
-        };
-      }
-      const relatedDocument =
-        uri === undefined
-          ? document
-          : closedFileText === undefined
-            ? openDocuments.get(uri)
-            : TextDocument.create(uri, "yaml", 0, closedFileText);
-      return relatedDocument === undefined
-        ? []
-        : [{ message: toSanitizedLine(message), location: { uri: relatedDocument.uri, range: toProtocolRange(relatedDocument, range) } }];
+    relatedInformation: finding.related.flatMap(({ message, range, uri, positionAt }) => {
+      const openDocument = uri === undefined ? document : openDocuments.get(uri);
+      const lines = positionAt ? toLineRange(range, positionAt) : openDocument && toProtocolRange(openDocument, range);
+      return lines === undefined ? [] : { message: toSanitizedLine(message), location: { uri: uri ?? document.uri, range: lines } };
     }),
     data: { object: finding.object, path: serializePath(finding.path), ordinal: finding.ordinal },
   };
@@ -168,18 +154,14 @@ function getDiagnosticKey({ code, range }: Diagnostic): string {
 export function toFixAllAction(
   document: TextDocument,
   fix: LocatedFix,
-  { supportsVersionedEdits, showsPreview }: FixAllOptions,
+  supportsVersionedEdits: boolean,
+  showsPreview: boolean,
 ): CodeAction {
   const { title, version } = fix;
   if (!showsPreview || fix.findings.length < 2)
     return { title, kind: fixAllActionKind, ...toCodeActionEdit(document, fix, supportsVersionedEdits) };
   const params: PreviewFixesParams = { uri: document.uri, version, title, edits: toProtocolEdits(document, fix) };
   return { title, kind: fixAllActionKind, command: { title, command: previewFixesCommand, arguments: [params] } };
-}
-
-interface FixAllOptions {
-  readonly supportsVersionedEdits: boolean;
-  readonly showsPreview: boolean;
 }
 
 export function toProtocolEdits(document: TextDocument, { edits }: Pick<LocatedFix, "edits">): TextEdit[] {
@@ -246,7 +228,7 @@ export function toRulesFileEdits({ text, path, chosen }: ProjectConfigEditsParam
   return edits?.map(({ range, newText }) => ({ ...toProtocolRange(document, range), newText })) ?? null;
 }
 
-export function toDryRunPlanResponse(plan: DryRunProposal, position: Position): DryRunPlanResponse {
+export function toDryRunPlanResponse(plan: DryRunProposal): DryRunPlanResponse {
   if ("problem" in plan) return plan;
   return {
     question: toSanitizedLine(`Send a dry run to ${plan.context}?`),
@@ -257,7 +239,6 @@ export function toDryRunPlanResponse(plan: DryRunProposal, position: Position): 
       .map(toSanitizedLine)
       .join("\n"),
     plan,
-    position,
   };
 }
 

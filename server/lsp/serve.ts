@@ -11,8 +11,7 @@ import {
   TextDocumentSyncKind,
   WatchKind,
 } from "vscode-languageserver";
-import type { InitializationOptions } from "../../shared/messages.ts";
-import { type FetchHostNotAllowedParams, fetchHostNotAllowedNotification } from "../../shared/protocol/fetch.ts";
+import { fetchHostNotAllowedNotification, type InitializationOptions } from "../../shared/messages.ts";
 import type { Cluster, Log } from "../cluster/ports.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
@@ -53,7 +52,7 @@ export function runLanguageServer(connection: Connection, ports: ServerDependenc
     const onHostApprovalNeeded = (host: string): void => {
       if (!isOwnVsCodeExtension(params.initializationOptions)) return;
       connection
-        .sendNotification(fetchHostNotAllowedNotification, { host } satisfies FetchHostNotAllowedParams)
+        .sendNotification(fetchHostNotAllowedNotification, { host })
         .catch((error: unknown) => log("warn", formatStackWithoutMessage(error)));
     };
     const sessionPromise = startSession(params, ports, settingsPromise, log, onHostApprovalNeeded);

@@ -16,7 +16,7 @@ import type {
 } from "../../shared/messages.ts";
 import type { PodPolicyChange } from "../../shared/ownership/admission/model.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
-import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { WriteRequest } from "../../shared/ownership/writes/predictWrite.ts";
 import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
@@ -35,7 +35,6 @@ import type { RenderedObject } from "../render/model.ts";
 import type { ChangesQueries } from "./changes.ts";
 import type {
   DryRunReport,
-  ObjectOutcome,
   OwnershipService,
   Plan,
   PlannedFix,
@@ -123,9 +122,7 @@ export interface RelatedLocation {
   readonly message: string;
   readonly range: Range;
   readonly uri?: string;
-  /** The text that the range refers to, where that file is not open. */
-  readonly closedFileText?: string;
-  /** Converts the range's offsets, where a plan holds the text. */
+  /** Converts the range's offsets, where they do not refer to the text of an open file. */
   readonly positionAt?: (offset: number) => Position;
 }
 
@@ -140,13 +137,6 @@ export interface LocatedFinding extends Finding {
 
 /** A finding that an open file shows: about one of its objects, or about a whole unit. */
 export type ShownFinding = LocatedFinding | (Omit<LocatedFinding, "object" | "document" | "item"> & { readonly object?: undefined });
-
-/** One object of a file, with its live object. */
-export interface ObjectReport extends ObjectOutcome {
-  readonly object: ObjectKey;
-  readonly range: Range;
-  readonly live: LiveLookupResult;
-}
 
 export type { DryRunReport };
 
@@ -284,7 +274,6 @@ export interface UnitPlanner {
 /** Answers questions about open files, always for the latest text. */
 export interface EditorQueries {
   getDiagnostics(uri: string): Promise<readonly ShownFinding[]>;
-  getObjects(uri: string): Promise<readonly ObjectReport[]>;
   /** Returns the plans of the units that a file belongs to or declares. A shared kustomize base gets one plan per candidate overlay. */
   getPlans(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
   /** Returns the hover at an offset. Waits at most 250 ms for a live object that has not been read yet. */

@@ -18,9 +18,7 @@ import { listShownFindings } from "./shownFindings.ts";
 /** A file with more objects than this waits for its whole overlay instead of being analyzed first. */
 const maxObjectsLoadedEarly = 10;
 
-export type DiagnosticQueries = Pick<Session, "getDiagnostics" | "getRulesProblems">;
-
-export function createDiagnosticQueries(context: QueryContext): DiagnosticQueries {
+export function createDiagnosticQueries(context: QueryContext): Pick<Session, "getDiagnostics" | "getRulesProblems"> {
   const { openFiles, analysis, builds, sources, changeEvents, waitUntilReadyWhileTyping, typingPauseMs, isVisible, analyzeWithoutWaiting } =
     context;
   const { live } = sources;

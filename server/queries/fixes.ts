@@ -4,7 +4,7 @@ import type { Range } from "../../shared/manifest/model.ts";
 import { addCopyCommandFixes } from "../analysis/commandFixes.ts";
 import { hasConflict, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import type { LocatedFix, Session } from "../model/session.ts";
+import type { LocatedFix } from "../model/session.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../units/fixes/sourceFixes.ts";
@@ -14,45 +14,31 @@ import { addLeaveFixes } from "./leaveFields.ts";
 import { addSettleFixes } from "./settleFixes.ts";
 import { listFindingsInSameCluster, listShownFindings } from "./shownFindings.ts";
 
-export type FixQueries = Pick<Session, "fixesAt" | "getFixAll">;
+export async function listQuickFixes(context: QueryContext, file: OpenFile, range: Range): Promise<readonly LocatedFix[]> {
+  const { analysis, builds } = context;
+  const build = builds.getBuild(file);
+  const otherBuildFixes: LocatedFix[] = [];
+  for (const otherBuild of listBuilds(builds.listUnits(file), "candidate", "configures"))
+    otherBuildFixes.push(
+      ...(await addRenderedFixes(context, file, otherBuild, range, listFixesForUnitSource(context, otherBuild, file, range, false))),
+    );
+  const isSaved = await isUnitSaved(context, file);
+  const sourceArguments = isSaved && file.path !== undefined ? (["-f", file.path] as const) : undefined;
+  const ownFixes =
+    build === undefined
+      ? listFixesInRange(analysis, file, range, sourceArguments)
+      : listFixesForUnitSource(context, build, file, range, isSaved);
+  const fixes = [...(await addRenderedFixes(context, file, build, range, ownFixes)), ...otherBuildFixes];
+  const findings = listShownFindings(context, file);
+  const menu = await addExportFix(context, file, range, findings, mergeEqualFixes(fixes));
+  return addCopyCommandFixes(menu, findings, () => listFindingsInSameCluster(context, file), file, range);
+}
 
-export function createFixQueries(context: QueryContext): FixQueries {
-  const { analysis, builds, withFile } = context;
-
-  return {
-    fixesAt: (uri, range) =>
-      withFile(uri, [], async (file) => {
-        const build = builds.getBuild(file);
-        const otherBuildFixes: LocatedFix[] = [];
-        for (const otherBuild of listBuilds(builds.listUnits(file), "candidate", "configures"))
-          otherBuildFixes.push(
-            ...(await addRenderedFixes(context, file, otherBuild, range, listFixesForUnitSource(context, otherBuild, file, range, false))),
-          );
-        const isSaved = await isUnitSaved(context, file);
-        const sourceArguments = isSaved && file.path !== undefined ? (["-f", file.path] as const) : undefined;
-        const ownFixes =
-          build === undefined
-            ? listFixesInRange(analysis, file, range, sourceArguments)
-            : listFixesForUnitSource(context, build, file, range, isSaved);
-        const fixes = [...(await addRenderedFixes(context, file, build, range, ownFixes)), ...otherBuildFixes];
-        const findings = listShownFindings(context, file);
-        const menu = await addExportFix(context, file, range, findings, mergeEqualFixes(fixes));
-        return addCopyCommandFixes(menu, findings, () => listFindingsInSameCluster(context, file), file, range);
-      }),
-    // On save or "Fix all", typing counts as finished, so the word last typed is checked too.
-    getFixAll: (uri, isExplicit) =>
-      withFile(
-        uri,
-        undefined,
-        (file) => {
-          const build = builds.getBuild(file);
-          if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, isExplicit));
-          if (builds.isStaleBuildKeptWhileTyping(build.file)) return undefined;
-          return mergeFixes(listSafeFixesForSourceFile(analysis, build, file, isExplicit));
-        },
-        true,
-      ),
-  };
+export function findFixAll({ analysis, builds }: QueryContext, file: OpenFile, isExplicit: boolean): LocatedFix | undefined {
+  const build = builds.getBuild(file);
+  if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, isExplicit));
+  if (builds.isStaleBuildKeptWhileTyping(build.file)) return undefined;
+  return mergeFixes(listSafeFixesForSourceFile(analysis, build, file, isExplicit));
 }
 
 /** One line of a template may cause several findings, which then have the same fixes. */

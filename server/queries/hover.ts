@@ -13,7 +13,7 @@ import { escapeMarkdown } from "../features/markdown.ts";
 import { exportFixLink } from "../fixes/cleanExport.ts";
 import { listHoverLinkFixes } from "../fixes/fixes.ts";
 import { usesEmbeddedManagedFields } from "../live/dumps.ts";
-import type { DryRunReport, LocatedFix, LocatedHover, Session } from "../model/session.ts";
+import type { DryRunReport, LocatedFix, LocatedHover } from "../model/session.ts";
 import { explainSkippedFileRole, formatNotChecked } from "../plan/skipping.ts";
 import { describeObjectVerdict } from "../plan/verdicts.ts";
 import type { UnitBuild } from "../units/builds.ts";
@@ -30,45 +30,37 @@ const hoverWaitMs = 250;
 /** How many differences between a dry run and the prediction a hover lists. */
 const maxDryRunDetails = 5;
 
-export type HoverQueries = Pick<Session, "hoverAt">;
-
-export function createHoverQueries(context: QueryContext): HoverQueries {
+export async function findHover(context: QueryContext, uri: string, offset: number): Promise<LocatedHover | undefined> {
   const { openFiles, analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findObjectPositionAt } = context;
   const { live, documentCache } = sources;
-
-  return {
-    async hoverAt(uri, offset) {
-      await waitUntilReadyWhileTyping();
-      const file = openFiles.get(uri);
-      const overlay = file && chooseOverlayForHover(context, file, offset);
-      const build = overlay ?? (file && findBuildAt(file, offset));
-      const removalHover = file && findDeletedObjectsHover(context, file, build, offset);
-      if (removalHover !== undefined) return removalHover;
-      const overrideHover = file && build && buildOverriddenValueHover(analysis, documentCache, build, file, offset);
-      if (overrideHover !== undefined) return overrideHover;
-      const position = file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findObjectPositionAt(file, offset));
-      if (file === undefined || position === undefined) return undefined;
-      // A kustomization line that sets no field belongs to no object.
-      if (file.role.kind === "kustomization" && isRenderedPosition(position) && position.range.start === position.range.end)
-        return undefined;
-      const { version } = file;
-      const { object } = position;
-      const { role, target } = object.file;
-      if (isComparedWithLive(object.summary, role) && live.answer(target, object.summary.key).state === "pending") {
-        await Promise.race([live.fetch(target, object.summary.key, true), new Promise((resolve) => setTimeout(resolve, hoverWaitMs))]);
-      }
-      if (openFiles.get(uri) !== file || file.version !== version) return undefined;
-      const isLineRemovable = !isRenderedPosition(position) || position.isInDeclaringFile;
-      const request = { isLineRemovable, describeVerdict: () => describeVerdictOf(context, file, object) };
-      const hover = buildObjectHover(analysis, sources, object, position.offset, request, findUnitProblem(builds.listUnits(file)));
-      if (build !== undefined && hover !== undefined && isRenderedPosition(position)) {
-        const fixes = listFixesForUnitSource(context, build, file, position.range, false);
-        const links = [...listLeaveLinks(context, file, build, position.range, fixes), ...selectHoverLinkFixes(fixes)];
-        return adaptHoverToSource(hover, position, build, links);
-      }
-      return hover && prependDryRunReport(hover, verifications.getReport(object));
-    },
-  };
+  await waitUntilReadyWhileTyping();
+  const file = openFiles.get(uri);
+  const overlay = file && chooseOverlayForHover(context, file, offset);
+  const build = overlay ?? (file && findBuildAt(file, offset));
+  const removalHover = file && findDeletedObjectsHover(context, file, build, offset);
+  if (removalHover !== undefined) return removalHover;
+  const overrideHover = file && build && buildOverriddenValueHover(analysis, documentCache, build, file, offset);
+  if (overrideHover !== undefined) return overrideHover;
+  const position = file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findObjectPositionAt(file, offset));
+  if (file === undefined || position === undefined) return undefined;
+  // A kustomization line that sets no field belongs to no object.
+  if (file.role.kind === "kustomization" && isRenderedPosition(position) && position.range.start === position.range.end) return undefined;
+  const { version } = file;
+  const { object } = position;
+  const { role, target } = object.file;
+  if (isComparedWithLive(object.summary, role) && live.answer(target, object.summary.key).state === "pending") {
+    await Promise.race([live.fetch(target, object.summary.key, true), new Promise((resolve) => setTimeout(resolve, hoverWaitMs))]);
+  }
+  if (openFiles.get(uri) !== file || file.version !== version) return undefined;
+  const isLineRemovable = !isRenderedPosition(position) || position.isInDeclaringFile;
+  const request = { isLineRemovable, describeVerdict: () => describeVerdictOf(context, file, object) };
+  const hover = buildObjectHover(analysis, sources, object, position.offset, request, findUnitProblem(builds.listUnits(file)));
+  if (build !== undefined && hover !== undefined && isRenderedPosition(position)) {
+    const fixes = listFixesForUnitSource(context, build, file, position.range, false);
+    const links = [...listLeaveLinks(context, file, build, position.range, fixes), ...selectHoverLinkFixes(fixes)];
+    return adaptHoverToSource(hover, position, build, links);
+  }
+  return hover && prependDryRunReport(hover, verifications.getReport(object));
 }
 
 /**

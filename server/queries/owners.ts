@@ -8,30 +8,23 @@ import { rangesTouch } from "../analysis/locations.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { mapOffsetToLastParse } from "../documents/unfinished.ts";
 import { describeLineOwners } from "../features/ownerNote.ts";
-import type { LocatedFieldOwners, Session } from "../model/session.ts";
+import type { LocatedFieldOwners } from "../model/session.ts";
 import { appendToPointer, type FieldSource } from "../render/model.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
 import { jsonPointerToFieldPath } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
-export type FieldOwnerQueries = Pick<Session, "ownersIn">;
-
-export function createFieldOwnerQueries({ analysis, builds, withFile }: QueryContext): FieldOwnerQueries {
-  return {
-    ownersIn: (uri, range) =>
-      withFile(uri, [], (file) => {
-        const build = builds.getBuild(file);
-        const applyingBuilds = listBuilds(builds.listUnits(file), "applies", "candidate");
-        if (applyingBuilds.length === 0) return file.parts.flatMap((part) => findManifestFieldOwners(analysis, file, part, range));
-        const lineOwners = applyingBuilds.flatMap((applyingBuild) =>
-          findRenderedFieldOwners(analysis, applyingBuild, file, range).map((owners) =>
-            build === undefined ? prefixNoteWithOverlay(owners, applyingBuild) : owners,
-          ),
-        );
-        return keepOneOwnersEntryPerLine(lineOwners, file.text);
-      }),
-  };
+export function listLineOwners({ analysis, builds }: QueryContext, file: OpenFile, range: Range): readonly LocatedFieldOwners[] {
+  const build = builds.getBuild(file);
+  const applyingBuilds = listBuilds(builds.listUnits(file), "applies", "candidate");
+  if (applyingBuilds.length === 0) return file.parts.flatMap((part) => findManifestFieldOwners(analysis, file, part, range));
+  const lineOwners = applyingBuilds.flatMap((applyingBuild) =>
+    findRenderedFieldOwners(analysis, applyingBuild, file, range).map((owners) =>
+      build === undefined ? prefixNoteWithOverlay(owners, applyingBuild) : owners,
+    ),
+  );
+  return keepOneOwnersEntryPerLine(lineOwners, file.text);
 }
 
 function findManifestFieldOwners(

@@ -33,9 +33,7 @@ import { planFileRewrites } from "./rewrites.ts";
 import { addSettleFixesToObjects } from "./settleFixes.ts";
 import { createFailedDryRunReport } from "./verifications.ts";
 
-export type PlanQueries = Pick<EditorQueries, "getPlans" | "objectKeyAt"> & Pick<UnitPlanner, "planUnit">;
-
-export function createPlanQueries(context: QueryContext): PlanQueries {
+export function createPlanQueries(context: QueryContext): Pick<EditorQueries & UnitPlanner, "getPlans" | "objectKeyAt" | "planUnit"> {
   const { builds, withFile, withObjectAt, getUpToDateFile } = context;
   return {
     getPlans: (uri, options = {}) =>
@@ -110,8 +108,8 @@ export interface PlannedFileUnit extends FileUnit {
 }
 
 /** Plans an up-to-date file: first its own unit, or one unit per candidate overlay, then the units that it configures or declares. */
-export function planOpenFile(context: QueryContext, file: OpenFile, options: PlanOptions = {}, isSaved = false): readonly Plan[] {
-  return planFileUnits(context, file, options, isSaved).map(({ plan }) => plan);
+export function planOpenFile(context: QueryContext, file: OpenFile): readonly Plan[] {
+  return planFileUnits(context, file, {}, false).map(({ plan }) => plan);
 }
 
 /** Like `planOpenFile`, but cheap enough for each keystroke, since no finding of an object is located. */

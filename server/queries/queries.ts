@@ -1,40 +1,35 @@
 /** All queries about open files, one module per feature. Each answer is about the newest text. */
 
-import { type ClusterQueries, createClusterQueries } from "./cluster.ts";
+import type { EditorQueries, UnitPlanner } from "../model/session.ts";
+import { createClusterQueries } from "./cluster.ts";
 import { createQueryContext, type QueriesOptions } from "./context.ts";
-import { createDiagnosticQueries, type DiagnosticQueries } from "./diagnostics.ts";
-import { createFixQueries, type FixQueries } from "./fixes.ts";
-import { createHoverQueries, type HoverQueries } from "./hover.ts";
-import { createFieldOwnerQueries, type FieldOwnerQueries } from "./owners.ts";
-import { createPlanQueries, type PlanQueries } from "./plans.ts";
-import { createObjectReportQueries, type ObjectReportQueries } from "./reports.ts";
-import { createStatusQueries, type StatusQueries } from "./status.ts";
-import { createGeneratorDeletionQueries, type GeneratorDeletionQueries } from "./ungenerated.ts";
-import { createUnownedFieldQueries, type UnownedFieldQueries } from "./unowned.ts";
+import { createDiagnosticQueries } from "./diagnostics.ts";
+import { findFixAll, listQuickFixes } from "./fixes.ts";
+import { findHover } from "./hover.ts";
+import { listLenses } from "./lenses.ts";
+import { listLineOwners } from "./owners.ts";
+import { createPlanQueries } from "./plans.ts";
+import { buildStatusMenu } from "./statusMenu.ts";
+import { createGeneratorDeletionQueries } from "./ungenerated.ts";
+import { describeFileStatus } from "./unitStatus.ts";
+import { getUnownedFields } from "./unowned.ts";
 
-type Queries = PlanQueries &
-  DiagnosticQueries &
-  FixQueries &
-  UnownedFieldQueries &
-  HoverQueries &
-  FieldOwnerQueries &
-  StatusQueries &
-  ObjectReportQueries &
-  GeneratorDeletionQueries &
-  ClusterQueries;
-
-export function createQueries(options: QueriesOptions): Queries {
+export function createQueries(options: QueriesOptions): EditorQueries & Pick<UnitPlanner, "planUnit" | "planUngenerated" | "readRelease"> {
   const context = createQueryContext(options);
+  const { withFile } = context;
   return {
+    getStatus: (uri) => withFile(uri, undefined, (file) => describeFileStatus(context, file)),
+    menuAt: (uri, offset) => withFile(uri, undefined, (file) => buildStatusMenu(context, file, offset)),
+    getLenses: (uri) => withFile(uri, [], (file) => listLenses(context, file)),
+    ownersIn: (uri, range) => withFile(uri, [], (file) => listLineOwners(context, file, range)),
+    fixesAt: (uri, range) => withFile(uri, [], (file) => listQuickFixes(context, file, range)),
+    // On save or "Fix all", typing counts as finished, so the word last typed is checked too.
+    getFixAll: (uri, isExplicit) => withFile(uri, undefined, (file) => findFixAll(context, file, isExplicit), true),
+    getUnownedFields: (uri, removalOptions) => getUnownedFields(context, uri, removalOptions),
+    hoverAt: (uri, offset) => findHover(context, uri, offset),
     ...createDiagnosticQueries(context),
-    ...createFixQueries(context),
-    ...createUnownedFieldQueries(context),
-    ...createHoverQueries(context),
-    ...createFieldOwnerQueries(context),
-    ...createStatusQueries(context),
     ...createPlanQueries(context),
     ...createGeneratorDeletionQueries(context),
-    ...createObjectReportQueries(context),
     ...createClusterQueries(context),
   };
 }

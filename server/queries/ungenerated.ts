@@ -21,9 +21,7 @@ import { planRemovedObjects, toDeletionGap } from "../plan/planDeletions.ts";
 import type { QueryContext } from "./context.ts";
 import { createPlanContext } from "./plans.ts";
 
-export type GeneratorDeletionQueries = Pick<UnitPlanner, "planUngenerated">;
-
-export function createGeneratorDeletionQueries(context: QueryContext): GeneratorDeletionQueries {
+export function createGeneratorDeletionQueries(context: QueryContext): Pick<UnitPlanner, "planUngenerated"> {
   const { live } = context.sources;
   const objectListCache = new Map<string, Promise<ObjectList>>();
 

@@ -14,7 +14,6 @@ import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/
 import { keepsWritingField, mayKeepWritingField } from "../fixes/leaveField.ts";
 import { isExportedFromCluster } from "../fixes/unowned/candidates.ts";
 import { findUnownedFields, type UnownedField } from "../fixes/unowned/unownedFields.ts";
-import type { Session } from "../model/session.ts";
 import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../model/unowned.ts";
 import { findFieldSource } from "../render/model.ts";
 import { isManualEdit } from "../rules/ownership/applyConflict.ts";
@@ -27,18 +26,16 @@ import { noObjectHereMessage, type QueryContext } from "./context.ts";
 import { leavePendingFields, type PendingField } from "./leaveUnowned.ts";
 import { listFindingsInSameCluster } from "./shownFindings.ts";
 
-export type UnownedFieldQueries = Pick<Session, "getUnownedFields">;
-
-export function createUnownedFieldQueries(context: QueryContext): UnownedFieldQueries {
-  return {
-    async getUnownedFields(uri, options) {
-      // Only a request for the whole file counts as finished typing. Editors send requests for the object at the cursor while the user
-      // still types.
-      const isWholeFile = options.offset === undefined;
-      if (isWholeFile) await context.withFile(uri, undefined, (file) => fetchPendingLiveObjects(context, file));
-      return context.withFile(uri, undefined, (file) => planRemovalInOpenFile(context, file, options), isWholeFile);
-    },
-  };
+export async function getUnownedFields(
+  context: QueryContext,
+  uri: string,
+  options: RemoveUnownedFieldsOptions,
+): Promise<UnownedFieldRemoval | undefined> {
+  // Only a request for the whole file counts as finished typing. Editors send requests for the object at the cursor while the user
+  // still types.
+  const isWholeFile = options.offset === undefined;
+  if (isWholeFile) await context.withFile(uri, undefined, (file) => fetchPendingLiveObjects(context, file));
+  return context.withFile(uri, undefined, (file) => planRemovalInOpenFile(context, file, options), isWholeFile);
 }
 
 export async function planRemovalInOpenFile(

@@ -92,7 +92,9 @@ export function listChartLineNotes(build: UnitBuild): readonly RelatedLocation[]
 
 function toLocatedNote({ findOpenFileUri, rendering }: UnitBuild, { file, ...note }: PlannedFinding["related"][number]): RelatedLocation {
   const uri = findOpenFileUri(file);
-  return uri === undefined ? { ...note, uri: pathToFileURL(file).href, closedFileText: rendering.files.get(file) ?? "" } : { ...note, uri };
+  if (uri !== undefined) return { ...note, uri };
+  const positionAt = (offset: number) => createLineIndex(rendering.files.get(file) ?? "").positionAt(offset);
+  return { ...note, uri: pathToFileURL(file).href, positionAt };
 }
 
 /**
@@ -185,20 +187,6 @@ export function isInFileDeclaringObject({ sources }: RenderedObject, { file }: F
 /** Lists the rendered documents that a file contributes to, so that a large build is not parsed in full for each file. */
 export function listDocumentsFromFile({ file: buildFile, rendering }: UnitBuild, { path = "" }: OpenFile): readonly YamlDocument[] {
   return buildFile.parts.filter((_, index) => hasFieldSetInFile(rendering.objects[index], path));
-}
-
-/** Keeps the items for objects declared in this file and maps their ranges to it. */
-export function mapRangesToSource<T extends { readonly range: Range }>(
-  build: UnitBuild,
-  file: OpenFile,
-  items: readonly T[],
-): readonly T[] {
-  return items.flatMap((item) => {
-    const document = findDocumentAt(build.file, item.range.start);
-    const source = document && build.rendering.objects[build.file.parts.indexOf(document)]?.sources.get("");
-    const range = source !== undefined && source.file === file.path ? source.value : undefined;
-    return range === undefined ? [] : [{ ...item, range }];
-  });
 }
 
 /** Moves a build's code lenses to each object's declaration in this file, or to a patch that targets only that object. */

@@ -2,6 +2,8 @@
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
+import type { Position } from "../../shared/manifest/lineIndex.ts";
+import type { Range } from "../../shared/manifest/model.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import type { FileLocation } from "../../shared/protocol/preview.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
@@ -33,9 +35,10 @@ export function toUri(file: string): string {
 }
 
 export function toFileLocation({ texts }: Plan, { file, range }: SourceLocation): FileLocation {
-  const toPosition = (offset: number): FileLocation["range"]["start"] => {
-    const { line, column } = texts.positionAt(file, offset);
-    return { line, character: column };
-  };
-  return { uri: toUri(file), range: { start: toPosition(range.start), end: toPosition(range.end) } };
+  return { uri: toUri(file), range: toLineRange(range, (offset) => texts.positionAt(file, offset)) };
+}
+
+export function toLineRange(range: Range, positionAt: (offset: number) => Position): FileLocation["range"] {
+  const [start, end] = [positionAt(range.start), positionAt(range.end)];
+  return { start: { line: start.line, character: start.column }, end: { line: end.line, character: end.column } };
 }

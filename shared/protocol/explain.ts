@@ -1,13 +1,12 @@
 /** Messages for the commands that need no manifest: Explain Apply Error, and Open Live Object by name. */
-import type { LiveObjectResponse } from "../messages.ts";
+import type { LiveObjectResponse, RequestType } from "../messages.ts";
 import type { FileLocation } from "./preview.ts";
-import type { RequestType } from "./request.ts";
 
 /** Asks the server to explain the text of an apply error. `uris`: the files in which to look for the manifest lines that caused it. */
 export const explainErrorRequest: RequestType<
   { readonly text: string; readonly uris: readonly string[] },
   { readonly errors: readonly ExplainedError[] } | { readonly problem: string }
-> = { method: "fieldOwnership/explainError" };
+> = "fieldOwnership/explainError";
 
 export interface ExplainedError {
   readonly summary: string;
@@ -24,7 +23,7 @@ export interface ApplyErrorSourceLocation extends FileLocation {
 }
 
 /** Reads a live object by type and name. Afterwards `uri` identifies it in other requests, as a manifest's URI would. */
-export const liveObjectByNameRequest: RequestType<LiveObjectByNameParams, LiveObjectResponse> = { method: "fieldOwnership/namedObject" };
+export const liveObjectByNameRequest: RequestType<LiveObjectByNameParams, LiveObjectResponse> = "fieldOwnership/namedObject";
 
 export interface LiveObjectByNameParams {
   readonly uri: string;

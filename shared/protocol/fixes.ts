@@ -1,6 +1,5 @@
 /** Messages between the language server and the client for the "Remove Fields I Don't Own" command. */
-import type { PreviewFixesParams, TextPosition } from "../messages.ts";
-import type { RequestType } from "./request.ts";
+import type { PreviewFixesParams, RequestType, TextPosition } from "../messages.ts";
 
 /**
  * The command that opens a diff of the fields to remove. Its optional argument is an `UnownedFieldsScope`; the default is the active file.
@@ -34,6 +33,5 @@ export interface UnownedFieldsPreview extends PreviewFixesParams {
   readonly fields: readonly UnownedFieldRow[];
 }
 
-export const unownedFieldsRequest: RequestType<UnownedFieldsParams, UnownedFieldsPreview | { readonly problem: string }> = {
-  method: "fieldOwnership/unownedFields",
-};
+export const unownedFieldsRequest: RequestType<UnownedFieldsParams, UnownedFieldsPreview | { readonly problem: string }> =
+  "fieldOwnership/unownedFields";

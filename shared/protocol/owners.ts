@@ -1,7 +1,7 @@
 /** Messages for the field managers that are shown beside the lines of a manifest. */
-import type { RequestType } from "./request.ts";
+import type { RequestType } from "../messages.ts";
 
-export const lineOwnersRequest: RequestType<LineOwnersParams, readonly LineOwners[]> = { method: "fieldOwnership/lineOwners" };
+export const lineOwnersRequest: RequestType<LineOwnersParams, readonly LineOwners[]> = "fieldOwnership/lineOwners";
 
 export interface LineOwnersParams {
   readonly uri: string;

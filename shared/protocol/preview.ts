@@ -1,6 +1,5 @@
 /** Messages for the Preview Apply command, which shows diffs between live objects and their predicted state after the apply. */
-import type { LiveObjectUnavailable, TextPosition } from "../messages.ts";
-import type { RequestType } from "./request.ts";
+import type { LiveObjectUnavailable, RequestType, TextPosition } from "../messages.ts";
 
 /** The Preview Apply command. Its optional argument is a `PreviewTarget`; the default is the apply unit of the active editor. */
 export const previewApplyCommand = "fieldOwnership.previewApply";
@@ -14,9 +13,7 @@ export interface PreviewTarget {
   readonly object?: string;
 }
 
-export const previewApplyRequest: RequestType<PreviewApplyParams, ApplyPreview | LiveObjectUnavailable> = {
-  method: "fieldOwnership/preview",
-};
+export const previewApplyRequest: RequestType<PreviewApplyParams, ApplyPreview | LiveObjectUnavailable> = "fieldOwnership/preview";
 
 export interface PreviewApplyParams extends PreviewTarget {
   /** Selects the object by its position in the file. */
@@ -62,7 +59,7 @@ export interface FileLocation {
 /**
  * Carries out the user's choice for a problem in the preview, if it is still offered: edits the source file, or returns a command to copy.
  */
-export const chooseResolutionRequest: RequestType<ChooseResolutionParams, ChooseResolutionResult> = { method: "fieldOwnership/choose" };
+export const chooseResolutionRequest: RequestType<ChooseResolutionParams, ChooseResolutionResult> = "fieldOwnership/choose";
 
 export interface ChooseResolutionParams {
   readonly target: PreviewTarget;

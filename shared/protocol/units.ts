@@ -1,7 +1,6 @@
 /** Messages for the Field Ownership view, Check Workspace, and findings in closed files. */
-import type { LiveObjectResponse } from "../messages.ts";
+import type { LiveObjectResponse, RequestType } from "../messages.ts";
 import type { FileLocation, PreviewTarget } from "./preview.ts";
-import type { RequestType } from "./request.ts";
 
 export interface OpenFilesParams {
   /** URIs of the documents that have a tab. The editor pulls their diagnostics itself. */
@@ -11,10 +10,10 @@ export interface OpenFilesParams {
 }
 
 /** The units of the open files and of the last workspace check, with their objects. */
-export const applyUnitTreeRequest: RequestType<OpenFilesParams, readonly OwnershipTreeNode[]> = { method: "fieldOwnership/unitTree" };
+export const applyUnitTreeRequest: RequestType<OpenFilesParams, readonly OwnershipTreeNode[]> = "fieldOwnership/unitTree";
 
 /** What the user's Git changes will do; null if the workspace has no Git history. Answers at once, with "Checking…" if need be. */
-export const changesTreeRequest: RequestType<Record<string, never>, ChangesTree | null> = { method: "fieldOwnership/changesTree" };
+export const changesTreeRequest: RequestType<Record<string, never>, ChangesTree | null> = "fieldOwnership/changesTree";
 
 export interface ChangesTree {
   /** Such as "since origin/main · prod-eu". */
@@ -30,7 +29,7 @@ export const showChangesCommand = "fieldOwnership.showChanges";
 export const changesStatusUri = "field-ownership:changes";
 
 /** The field managers of one object, with their fields. */
-export const fieldManagerTreeRequest: RequestType<PreviewTarget, readonly OwnershipTreeNode[]> = { method: "fieldOwnership/managerTree" };
+export const fieldManagerTreeRequest: RequestType<PreviewTarget, readonly OwnershipTreeNode[]> = "fieldOwnership/managerTree";
 
 export interface OwnershipTreeNode {
   /** Unique among its siblings. */
@@ -59,7 +58,7 @@ export interface OwnershipTreeNode {
  * Requests the findings for the units of the open files and of the last workspace check, except the diagnostics that the editor pulls
  * itself.
  */
-export const unitProblemsRequest: RequestType<OpenFilesParams, readonly ApplyUnitDiagnostic[]> = { method: "fieldOwnership/unitProblems" };
+export const unitProblemsRequest: RequestType<OpenFilesParams, readonly ApplyUnitDiagnostic[]> = "fieldOwnership/unitProblems";
 
 export interface ApplyUnitDiagnostic extends FileLocation {
   readonly code: string;
@@ -71,7 +70,7 @@ export interface ApplyUnitDiagnostic extends FileLocation {
 }
 
 /** Plans all units that these files belong to, replacing the last check. Returns a summary. */
-export const checkWorkspaceRequest: RequestType<{ readonly uris: readonly string[] }, string> = { method: "fieldOwnership/checkWorkspace" };
+export const checkWorkspaceRequest: RequestType<{ readonly uris: readonly string[] }, string> = "fieldOwnership/checkWorkspace";
 
 export const checkProgressNotification = "fieldOwnership/checkProgress";
 
@@ -81,9 +80,7 @@ export interface WorkspaceCheckProgress {
 }
 
 /** Requests the live object of a tree node as a document, with the position of a field to reveal. */
-export const treeNodeLiveObjectRequest: RequestType<TreeNodeLiveObjectParams, LiveObjectResponse> = {
-  method: "fieldOwnership/plannedLiveObject",
-};
+export const treeNodeLiveObjectRequest: RequestType<TreeNodeLiveObjectParams, LiveObjectResponse> = "fieldOwnership/plannedLiveObject";
 
 export interface TreeNodeLiveObjectParams extends PreviewTarget {
   readonly path?: readonly string[];

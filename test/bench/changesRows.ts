@@ -37,7 +37,7 @@ export async function changesRows({ root, env }: Bench, file: string, tagPattern
       .slice(13, 17)
       .reduce((sum, field) => sum + Number(field), 0);
   const getVerdict = async (): Promise<string> =>
-    (await client.connection.sendRequest<ChangesTree>(changesTreeRequest.method, {})).nodes[0]?.label ?? "";
+    (await client.connection.sendRequest<ChangesTree>(changesTreeRequest, {})).nodes[0]?.label ?? "";
   async function timeEdit(number: number): Promise<number> {
     const start = performance.now();
     await client.change(uri, text.replace(tagPattern, `$1v${number}-`));

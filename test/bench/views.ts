@@ -5,7 +5,7 @@ import { applyUnitTreeRequest, unitProblemsRequest } from "../../shared/protocol
 import type { LspClient } from "../support/lspClient.ts";
 
 export async function requestPreview({ connection }: LspClient, uri: string): Promise<void> {
-  const answer = await connection.sendRequest<object>(previewApplyRequest.method, { uri });
+  const answer = await connection.sendRequest<object>(previewApplyRequest, { uri });
   if (!("diffs" in answer)) throw new Error(`no preview: ${JSON.stringify(answer)}`);
 }
 
@@ -14,9 +14,9 @@ export async function refreshViews(client: LspClient, uri: string, line: number)
   const { connection } = client;
   const open = { tabs: [uri], previewed: [uri] };
   const [owners, units] = await Promise.all([
-    connection.sendRequest<unknown[]>(lineOwnersRequest.method, { uri, firstLine: line - 200, lastLine: line + 240 }),
-    connection.sendRequest<unknown[]>(applyUnitTreeRequest.method, open),
-    connection.sendRequest(unitProblemsRequest.method, open),
+    connection.sendRequest<unknown[]>(lineOwnersRequest, { uri, firstLine: line - 200, lastLine: line + 240 }),
+    connection.sendRequest<unknown[]>(applyUnitTreeRequest, open),
+    connection.sendRequest(unitProblemsRequest, open),
     requestPreview(client, uri),
   ]);
   if (owners.length === 0 || units.length === 0) throw new Error("no owners or no units");

@@ -9,6 +9,7 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { liveCluster } from "../support/cluster.ts";
 import { collectGarbage } from "../support/collectGarbage.ts";
+import { listObjectReports } from "../support/objectReports.ts";
 import { listSkipped, listSnapshots } from "../support/plans.ts";
 import { startSession } from "../support/session.ts";
 import { liveObject, manifest } from "../support/shop.ts";
@@ -82,7 +83,7 @@ describe("C28: 40 managers with 500 keys each", () => {
 
   test("reports one conflict, with the manager that owns the key", async () => {
     expect(await session.getDiagnostics(uri)).toMatchObject([{ code: "apply-conflict", managers: [{ manager: "bot-7" }] }]);
-    expect((await session.getObjects(uri))[0]?.serverMessage).toBe(
+    expect((await listObjectReports(session, uri))[0]?.serverMessage).toBe(
       'Apply failed with 1 conflict: conflict with "bot-7": .data.key-007-0003',
     );
   });

@@ -36,6 +36,7 @@ import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { expectActionable } from "../support/advice.ts";
 import { applied, isFix } from "../support/check.ts";
 import { liveCluster } from "../support/cluster.ts";
+import { listObjectReports } from "../support/objectReports.ts";
 import { listSkipped, listSnapshots } from "../support/plans.ts";
 import { type SessionFixture, startSession } from "../support/session.ts";
 import { now, objectOf } from "../support/snapshots.ts";
@@ -94,7 +95,7 @@ async function answerTo(question: string, asked: Asked): Promise<string> {
     case "skipped":
       return listOf((await listSkipped(session, uri)).map(({ range, reason }) => `from line ${lineAt(text, range.start)}: ${reason}`));
     case "server says":
-      return listOf((await session.getObjects(uri)).flatMap(({ serverMessage }) => serverMessage ?? []));
+      return listOf((await listObjectReports(session, uri)).flatMap(({ serverMessage }) => serverMessage ?? []));
     case "afterwards":
       return listOf((await listSnapshots(session, uri)).map((snapshot) => afterwardsAt(snapshot, rest)));
     case "fix":

@@ -1,4 +1,5 @@
 /** CustomResourceDefinitions that are created and changed while a manifest is open, and schemas that a later start finds on disk. */
+
 import { mkdtempSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,6 +13,7 @@ import type { Session } from "../../server/model/session.ts";
 import { createSession } from "../../server/service/session.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
+import { listObjectReports } from "../support/objectReports.ts";
 import { sharedServer } from "./sharedServer.ts";
 
 const server = sharedServer();
@@ -84,7 +86,7 @@ function shown(session: Session, paths: readonly string[]): Promise<unknown> {
 test("findings update when a CRD is added and when its list type changes", async () => {
   const session = openManifest(object("Gadget", "mine"));
   await session.waitForLiveReads(uri);
-  expect((await session.getObjects(uri))[0]?.live.state).toBe("noSuchKind");
+  expect((await listObjectReports(session, uri))[0]?.live.state).toBe("noSuchKind");
 
   await apply(definition("Gadget", "atomic"));
   await vi.waitFor(() => apply(object("Gadget", "theirs"), "operator"), { timeout: 100_000, interval: 200 });

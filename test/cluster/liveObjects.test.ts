@@ -1,4 +1,5 @@
 /** Reading many live objects, as users with and without watch permission, and during a server outage. */
+
 import { dirname } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { createCluster } from "../../server/cluster/cluster.ts";
@@ -6,6 +7,7 @@ import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { Session } from "../../server/model/session.ts";
 import { createSession } from "../../server/service/session.ts";
+import { listObjectReports } from "../support/objectReports.ts";
 import type { ClusterClient } from "./connect.ts";
 import { startServer } from "./server.ts";
 import { sharedServer } from "./sharedServer.ts";
@@ -73,7 +75,7 @@ async function counted(server: ClusterClient): Promise<Readonly<Record<string, n
 }
 
 const states = async (session: Session): Promise<readonly string[]> => [
-  ...new Set((await session.getObjects(uri)).map(({ live }) => (live.state === "live" && live.stale ? "stale" : live.state))),
+  ...new Set((await listObjectReports(session, uri)).map(({ live }) => (live.state === "live" && live.stale ? "stale" : live.state))),
 ];
 
 describe("500 objects in one file", () => {

@@ -5,7 +5,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { getSourceCacheFolder } from "../../server/sources/resolver.ts";
-import { fetchHostNotAllowedNotification } from "../../shared/protocol/fetch.ts";
+import { fetchHostNotAllowedNotification } from "../../shared/messages.ts";
 import { buildDeployers } from "../cluster/repositories/programs.ts";
 import { eventually } from "../support/eventually.ts";
 import { createSourceEnvironment, startChartRepository, startHttpServer } from "../support/remoteSources.ts";

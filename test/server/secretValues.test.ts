@@ -15,6 +15,7 @@ import type { Session } from "../../server/model/session.ts";
 import { createSession } from "../../server/service/session.ts";
 import { type ApiServer, startApiServer } from "../support/apiServer.ts";
 import { folderWith } from "../support/folder.ts";
+import { listObjectReports } from "../support/objectReports.ts";
 import { patientLimits } from "../support/patientLimits.ts";
 import { listSkipped, listSnapshots } from "../support/plans.ts";
 import { collectViews } from "../support/views.ts";
@@ -158,7 +159,7 @@ const manifests: Readonly<Record<string, string>> = {
 async function shownBy(session: Session, uri: string, text: string): Promise<string> {
   const all: unknown[] = [
     await session.getDiagnostics(uri),
-    await session.getObjects(uri),
+    await listObjectReports(session, uri),
     await listSkipped(session, uri),
     await session.getStatus(uri),
     await session.menuAt(uri, 0),

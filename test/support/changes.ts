@@ -46,7 +46,7 @@ export async function editRepository({ root, write, git, commit }: Repository, o
   const texts = new Map<string, string>();
   const notify = (name: string, type: FileChangeType = FileChangeType.Changed): Promise<void> =>
     editor.connection.sendNotification(DidChangeWatchedFilesNotification.type, { changes: [{ uri: uriOf(name), type }] });
-  const getTree = (): Promise<ChangesTree | null> => editor.connection.sendRequest(changesTreeRequest.method, {});
+  const getTree = (): Promise<ChangesTree | null> => editor.connection.sendRequest(changesTreeRequest, {});
   const getView = async (): Promise<string> => {
     const tree = await getTree();
     return tree === null ? "" : [tree.header, ...printNodes(tree.nodes)].join("\n");
@@ -91,7 +91,7 @@ export async function editRepository({ root, write, git, commit }: Repository, o
     async getProblems(): Promise<string[]> {
       const params = { tabs: [...texts.keys()].map(uriOf), previewed: [] };
       const problems = await editor.connection.sendRequest<{ uri: string; severity: string; message: string }[]>(
-        unitProblemsRequest.method,
+        unitProblemsRequest,
         params,
       );
       return problems.flatMap(({ uri, severity, message }) =>

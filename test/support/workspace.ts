@@ -2,7 +2,7 @@
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { onTestFinished } from "vitest";
-import type { RequestType } from "../../shared/protocol/request.ts";
+import type { RequestType } from "../../shared/messages.ts";
 import { folderWith } from "./folder.ts";
 import type { LspClient } from "./lspClient.ts";
 import { liveObject, manifest } from "./shop.ts";
@@ -44,6 +44,6 @@ export async function startWorkspace(files: Files, options: WireOptions = { conn
       await editor.open(uriOf(name), files[name] ?? "");
       return uriOf(name);
     },
-    request: ({ method }, params) => editor.connection.sendRequest(method, params),
+    request: (method, params) => editor.connection.sendRequest(method, params),
   };
 }

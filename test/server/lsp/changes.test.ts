@@ -77,7 +77,7 @@ describe.each([
     await type("wiki/deployment.yaml", "wiki:5", "wiki:6");
     expect(await viewWith("to update")).toContain("1 to update\nwiki (Argo CD · 1 to update)\n  update wiki/wiki (Deployment)");
     expect(await getLenses("wiki/deployment.yaml")).toEqual(["1: Apply of wiki would change 1 field and restart pods"]);
-    const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest.method, { uri: uriOf("wiki/deployment.yaml") });
+    const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri: uriOf("wiki/deployment.yaml") });
     expect(diffs).toMatchObject([{ before: expect.stringContaining("wiki:5"), after: expect.stringContaining("wiki:6") }]);
   });
 });
@@ -184,7 +184,7 @@ test("a Secret's value is in no answer", async () => {
   const { type, viewWith, getLenses, getStatus, getTree, editor, uriOf } = await start({}, { ...applications, "files/login.yaml": secret });
   await type("files/login.yaml", "planted-old", "planted-new");
   await viewWith("update files/login (Secret)");
-  const preview = await editor.connection.sendRequest(previewApplyRequest.method, { uri: uriOf("files/login.yaml") });
+  const preview = await editor.connection.sendRequest(previewApplyRequest, { uri: uriOf("files/login.yaml") });
   const answers = [preview, await getTree(), await getLenses("files/login.yaml"), await getStatus("files/login.yaml")];
   expect(JSON.stringify(answers)).toContain("password");
   expect(JSON.stringify(answers)).not.toMatch(/planted|cGxhbnRlZ/);

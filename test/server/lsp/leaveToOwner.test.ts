@@ -57,7 +57,7 @@ async function open(files: Readonly<Record<string, string>>, name: string, isOwn
     root,
     fixes: await editor.fixes(uri, range, diagnostics),
     hover: async () => JSON.stringify(await editor.hover(uri, range.start)),
-    listUnowned: (): Promise<UnownedFieldsPreview> => editor.connection.sendRequest(unownedFieldsRequest.method, { uri }),
+    listUnowned: (): Promise<UnownedFieldsPreview> => editor.connection.sendRequest(unownedFieldsRequest, { uri }),
   };
 }
 

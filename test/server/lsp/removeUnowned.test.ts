@@ -33,7 +33,7 @@ async function open(text: string, options: WireOptions = {}): Promise<LspClient>
 }
 
 function preview(editor: LspClient, params: Partial<UnownedFieldsParams> = {}): Promise<UnownedFieldsPreview> {
-  return editor.connection.sendRequest(unownedFieldsRequest.method, { uri, ...params });
+  return editor.connection.sendRequest(unownedFieldsRequest, { uri, ...params });
 }
 
 function textAfter(editor: LspClient, { edits }: UnownedFieldsPreview): string {

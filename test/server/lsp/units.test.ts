@@ -127,10 +127,6 @@ test("a cancelled check says that it is incomplete", async () => {
   const { editor, uriOf } = await startWorkspace(files);
   const cancellation = new CancellationTokenSource();
   editor.connection.onNotification(checkProgressNotification, () => cancellation.cancel());
-  const summary = await editor.connection.sendRequest(
-    checkWorkspaceRequest.method,
-    { uris: Object.keys(files).map(uriOf) },
-    cancellation.token,
-  );
+  const summary = await editor.connection.sendRequest(checkWorkspaceRequest, { uris: Object.keys(files).map(uriOf) }, cancellation.token);
   expect(summary).toMatch(/^cancelled after \d+ units?, so the results are incomplete$/);
 });

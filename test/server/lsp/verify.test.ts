@@ -94,7 +94,6 @@ test("confirmation precedes the dry run, whose result goes to the caller and the
   expect(plan).toEqual({
     question: "Send a dry run to test?",
     detail: expect.stringContaining(`Deployment shop/api is sent to ${server.url} as a dry run by team-cd. `),
-    position: params.position,
     plan: { object: "Deployment shop/api", context: "test", server: server.url, as: "team-cd" },
   });
   expect(server.requests.filter(isSent)).toEqual([]);

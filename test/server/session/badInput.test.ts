@@ -1,6 +1,7 @@
 /** Any input gets a timely result, a status message, and no false finding. */
 
 import { expect, test } from "vitest";
+import { listObjectReports } from "../../support/objectReports.ts";
 import { listSkipped } from "../../support/plans.ts";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
@@ -104,7 +105,7 @@ test.each<[string, object]>([
   const { session, open } = startSession({ "live/web.json": JSON.stringify(live) });
   open("web.yaml", manifest);
   expect(await session.getDiagnostics("web.yaml")).toEqual([]);
-  expect(await session.getObjects("web.yaml")).toMatchObject([{ live: { state: "off" }, verdict: undefined }]);
+  expect(await listObjectReports(session, "web.yaml")).toMatchObject([{ live: { state: "off" }, verdict: undefined }]);
   session.dispose();
 });
 

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { applied } from "../../support/check.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { eventually } from "../../support/eventually.ts";
+import { listObjectReports } from "../../support/objectReports.ts";
 import { listSkipped } from "../../support/plans.ts";
 import { type SessionFixture, startSession } from "../../support/session.ts";
 
@@ -92,7 +93,7 @@ test("settled() waits for the live objects of rendered objects too", async () =>
   it.open(base, deployment);
   await it.session.waitForLiveReads(base);
   expect(asked).toContain("test: web");
-  expect(await it.session.getObjects(base)).toMatchObject([{ live: { state: "absent" }, verdict: expect.any(String) }]);
+  expect(await listObjectReports(it.session, base)).toMatchObject([{ live: { state: "absent" }, verdict: expect.any(String) }]);
 });
 
 test("a save rereads the live objects of rendered objects", async () => {

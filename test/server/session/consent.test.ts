@@ -1,8 +1,10 @@
 /** No request is sent before the user connects, and consent for one context does not extend to others. */
+
 import path from "node:path";
 import { expect, test } from "vitest";
 import type { TargetCluster } from "../../../shared/messages.ts";
 import { createFakeCluster, description } from "../../support/cluster.ts";
+import { listObjectReports } from "../../support/objectReports.ts";
 import { type SessionOverrides, startSession } from "../../support/session.ts";
 import { manifest } from "../../support/shop.ts";
 
@@ -11,7 +13,7 @@ function start(connect: string, more: SessionOverrides = {}) {
   const settings = { cluster: { connect, context: "prod" } };
   const { session, open } = startSession({}, { cluster: played.cluster, settings, connected: [], ...more });
   open("web.yaml", manifest);
-  return { ...played, session, answer: async () => (await session.getObjects("web.yaml"))[0]?.live };
+  return { ...played, session, answer: async () => (await listObjectReports(session, "web.yaml"))[0]?.live };
 }
 
 async function identityOf({ session }: ReturnType<typeof start>): Promise<string> {

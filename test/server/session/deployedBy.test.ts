@@ -1,5 +1,7 @@
 /** How the Flux and Argo CD objects in the workspace determine the way a file is applied. */
+
 import { expect, test } from "vitest";
+import { listObjectReports } from "../../support/objectReports.ts";
 import { startSession } from "../../support/session.ts";
 
 const kustomization = (spec: string, name = "apps"): string =>
@@ -33,7 +35,7 @@ async function look(tree: Readonly<Record<string, string>>) {
   const started = startSession(tree);
   started.open("apps/web.yaml", manifest);
   for (let round = 0; round < 2; round++) await started.session.waitForLiveReads("apps/web.yaml");
-  const [object] = await started.session.getObjects("apps/web.yaml");
+  const [object] = await listObjectReports(started.session, "apps/web.yaml");
   const found = (await started.session.getDiagnostics("apps/web.yaml")).map(({ code }) => code);
   return { ...started, applier: object?.applier, found };
 }

@@ -1,9 +1,11 @@
 /** How the live objects of visible files stay fresh, and how stale ones are shown. */
+
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Cluster, ObjectReadResult, WatchListener } from "../../../server/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { eventually } from "../../support/eventually.ts";
+import { listObjectReports } from "../../support/objectReports.ts";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
 
@@ -104,7 +106,7 @@ test("a stale object shows its age, has no findings, and does not affect other d
   expect(hover?.markdown).toContain("Possibly outdated, last read 3 minutes ago: 10.0.0.1 cannot be reached");
   expect(hover?.markdown).not.toContain("Apply will");
   expect(hover?.markdown).toContain("kube-controller-manager");
-  expect((await one.session.getObjects("web.yaml")).map(({ verdict }) => verdict)).toEqual(["conflict", "undecided"]);
+  expect((await listObjectReports(one.session, "web.yaml")).map(({ verdict }) => verdict)).toEqual(["conflict", "undecided"]);
 
   one.tell("web", 5);
   await one.save();
@@ -273,7 +275,7 @@ test("a kind without the patch verb is reported as not tracking owners", async (
   const { session, open } = startSession({}, { cluster });
   open("p.yaml", "apiVersion: metrics.k8s.io/v1beta1\nkind: PodMetrics\nmetadata: {name: p, namespace: shop}\n");
   await session.waitForLiveReads("p.yaml");
-  expect(await session.getObjects("p.yaml")).toMatchObject([
+  expect(await listObjectReports(session, "p.yaml")).toMatchObject([
     {
       live: {
         state: "ownersNotTracked",

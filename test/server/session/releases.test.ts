@@ -1,7 +1,9 @@
 /** Helm 3's last release is read on request, and is valid until Helm writes again. */
+
 import { expect, test } from "vitest";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { liveCluster } from "../../support/cluster.ts";
+import { listObjectReports } from "../../support/objectReports.ts";
 import { startSession } from "../../support/session.ts";
 
 const configMap = (name: string, data: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata: ${data}\n`;
@@ -45,7 +47,7 @@ test("reading a release makes removals certain for all its open objects, until H
     return (await session.getDiagnostics(file)).map(({ message }) => message);
   };
   for (const name of ["one", "two"]) open(`${name}.yaml`, configMap(name, '{a: "1"}'));
-  const isKnown = async (file: string) => (await session.getObjects(file))[0]?.release?.isKnown;
+  const isKnown = async (file: string) => (await listObjectReports(session, file))[0]?.release?.isKnown;
   const guess = [`Apply won't delete data.gone (live "2"), added in the cluster with kubectl edit: it is not in the file`];
   // Only its live object tells which release an object belongs to, so both must have been read.
   for (const file of ["one.yaml", "two.yaml"]) expect([await said(file), await isKnown(file)]).toEqual([guess, false]);

@@ -4,6 +4,7 @@ import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { eventually, runAndFlushTimers } from "../../support/eventually.ts";
+import { listObjectReports } from "../../support/objectReports.ts";
 import { listSkipped, listSnapshots } from "../../support/plans.ts";
 import { startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
@@ -33,7 +34,7 @@ const counted = (asked: readonly unknown[], count: number): Promise<void> => eve
 test("getObjects gives each object's live source and verdict", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open("web.yaml", `${manifest}---\n${named("api")}`);
-  expect(await session.getObjects("web.yaml")).toMatchObject([
+  expect(await listObjectReports(session, "web.yaml")).toMatchObject([
     {
       object: { name: "web" },
       range: { start: 0 },
@@ -58,7 +59,7 @@ test.each([
   const { session, open } = startSession(Object.fromEntries(live));
   const text = `${manifest}---\n${row.own ?? ""}${named("api")}`;
   const applied = async () =>
-    (await session.getObjects("web.yaml")).map(({ applier }) => applier.decided && [applier.manager, applier.with]);
+    (await listObjectReports(session, "web.yaml")).map(({ applier }) => applier.decided && [applier.manager, applier.with]);
   const expected = [
     [row.first, row.with ?? "server-side"],
     [row.second, row.with ?? "server-side"],
@@ -67,7 +68,7 @@ test.each([
   expect(await applied()).toEqual(expected);
   await session.getDiagnostics("web.yaml");
   session.change("web.yaml", `# field-manager: other\n---\n${text}`, 2);
-  const managers = (await session.getObjects("web.yaml")).map(({ applier }) => applier.decided && applier.manager);
+  const managers = (await listObjectReports(session, "web.yaml")).map(({ applier }) => applier.decided && applier.manager);
   expect(managers).toEqual(["other", row.own?.includes("manager") ? "cd" : "other"]);
   session.dispose();
 });
@@ -108,7 +109,7 @@ test("the items of a List are separate objects", async () => {
 test("the applier is inferred from the saved text, and is stable while editing", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open("web.yaml", manifest);
-  const applier = async () => (await session.getObjects("web.yaml"))[0]?.applier;
+  const applier = async () => (await listObjectReports(session, "web.yaml"))[0]?.applier;
   const before = await applier();
   expect(before).toMatchObject({ decided: true, manager: "team-cd", evidence: expect.stringMatching(/^because it set/) });
   const stump = manifest.slice(0, replicasAt);
@@ -140,7 +141,7 @@ test("an object from kubectl create takes its folder's applier, or else client-s
     "live/a.json": JSON.stringify(liveObject("a")),
   });
   open("made.yaml", named("made"));
-  const applier = async () => (await session.getObjects("made.yaml"))[0]?.applier;
+  const applier = async () => (await listObjectReports(session, "made.yaml"))[0]?.applier;
   expect(await applier()).toMatchObject({
     with: "client-side",
     evidence: "because it was made with kubectl create, and nothing has applied it yet",
@@ -161,7 +162,7 @@ test("an undecided object takes its folder's applier once three others agree", a
     open(`${name}.yaml`, named(name));
     await session.getDiagnostics(`${name}.yaml`);
   }
-  expect(await session.getObjects("stranger.yaml")).toMatchObject([
+  expect(await listObjectReports(session, "stranger.yaml")).toMatchObject([
     { applier: { manager: "team-cd", evidence: expect.stringMatching(/3 of the 3 objects/) } },
   ]);
   session.dispose();
@@ -261,7 +262,7 @@ test("an object with managedFields at another version is read at that version to
   asked[1]?.answer(autoscaler("autoscaling/v1", { maxReplicas: 7 }));
   await session.waitForLiveReads("web.yaml");
   expect(await session.getDiagnostics("web.yaml")).toEqual([]);
-  expect(await session.getObjects("web.yaml")).toMatchObject([{ verdict: "undecided", live: { state: "live" } }]);
+  expect(await listObjectReports(session, "web.yaml")).toMatchObject([{ verdict: "undecided", live: { state: "live" } }]);
   session.dispose();
 });
 
@@ -327,7 +328,7 @@ test("the applier is inferred again only when the live object's managers change"
     await counted(asked, before + 1);
     asked.at(-1)?.answer({ ...live, metadata: { ...live.metadata, resourceVersion, managedFields } });
     await session.waitForLiveReads("web.yaml");
-    const [report] = await session.getObjects("web.yaml");
+    const [report] = await listObjectReports(session, "web.yaml");
     return report?.applier.decided === true ? report.applier.manager : undefined;
   };
   expect(await saveAndAnswer("1", (first) => first)).toBe("team-cd");
@@ -345,7 +346,7 @@ test("Secret values from a cluster are masked too", async () => {
   const data = { password: Buffer.from("live-word").toString("base64") };
   asked[0]?.answer({ apiVersion: "v1", kind: "Secret", metadata: { name: "s", namespace: "shop", uid: "u" }, data });
   await session.waitForLiveReads("s.yaml");
-  const [report] = await session.getObjects("s.yaml");
+  const [report] = await listObjectReports(session, "s.yaml");
   const live = report?.live.state === "live" ? report.live.live.object : expect.fail("no live object");
   expect(stringAt(live, "data", "password")).toMatch(/hidden:9:/);
   session.dispose();
@@ -368,7 +369,7 @@ test("an exception in the cluster module becomes a state", async () => {
   const { session, open } = startSession({}, { cluster: { ...cluster, get: () => Promise.reject(new Error("secret")) } });
   open("web.yaml", manifest);
   await session.waitForLiveReads("web.yaml");
-  expect(await session.getObjects("web.yaml")).toMatchObject([
+  expect(await listObjectReports(session, "web.yaml")).toMatchObject([
     { live: { state: "off", message: expect.stringContaining("The cluster could not be asked: the log says why") } },
   ]);
   session.dispose();
@@ -404,10 +405,10 @@ test("deployer annotations also apply to a configured manager, as soon as they a
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   const text = `# field-manager: kustomize-controller\n${manifest}`;
   open("web.yaml", text);
-  expect(await session.getObjects("web.yaml")).toMatchObject([{ applier: { decided: true, force: true } }]);
+  expect(await listObjectReports(session, "web.yaml")).toMatchObject([{ applier: { decided: true, force: true } }]);
   const left = text.replace("metadata:\n", "metadata:\n  labels: {kustomize.toolkit.fluxcd.io/reconcile: disabled}\n");
   session.change("web.yaml", left, 2);
-  expect(await session.getObjects("web.yaml")).toMatchObject([
+  expect(await listObjectReports(session, "web.yaml")).toMatchObject([
     { applier: { decided: false, ask: false, evidence: "Flux ignores it (reconcile: disabled)" } },
   ]);
   session.dispose();

@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { createFakeCluster } from "../../support/cluster.ts";
+import { listObjectReports } from "../../support/objectReports.ts";
 import { listSkipped } from "../../support/plans.ts";
 import { type SessionOverrides, startSession } from "../../support/session.ts";
 import { liveObject, manifest } from "../../support/shop.ts";
@@ -23,7 +24,7 @@ function start(tree: Readonly<Record<string, string>>, more: SessionOverrides = 
     async placeOf(name: string, text = manifest): Promise<string> {
       started.open(name, text);
       await started.session.waitForLiveReads(name);
-      const [report] = await started.session.getObjects(name);
+      const [report] = await listObjectReports(started.session, name);
       const { live } = report ?? expect.fail(`${name} holds no object that is compared`);
       if (!("source" in live) || live.source.from === "file") return live.state;
       return `${live.source.context} / ${live.source.namespace}`;
@@ -83,9 +84,9 @@ test("a changed project config switches context, and drops the old cluster's dat
   expect(await placeOf("prod/web.yaml")).toBe("prod / shop");
   write(".field-ownership.yaml", rules.replace("context: prod", "context: production"));
   session.filesChanged();
-  expect(await session.getObjects("prod/web.yaml")).toMatchObject([{ live: { state: "pending" } }]);
+  expect(await listObjectReports(session, "prod/web.yaml")).toMatchObject([{ live: { state: "pending" } }]);
   await session.waitForLiveReads("prod/web.yaml");
-  expect(await session.getObjects("prod/web.yaml")).toMatchObject([{ live: { source: { context: "production" } } }]);
+  expect(await listObjectReports(session, "prod/web.yaml")).toMatchObject([{ live: { source: { context: "production" } } }]);
   session.dispose();
 });
 
@@ -118,7 +119,7 @@ test.each<[string, string, string, SessionOverrides, string, string]>([
 ])("field manager from %s", async (_, name, head, more, manager, evidence) => {
   const { session, open } = startSession(saved, { settings: offline, ...more });
   open(name, head + manifest);
-  expect(await session.getObjects(name)).toMatchObject([{ applier: { manager, evidence } }]);
+  expect(await listObjectReports(session, name)).toMatchObject([{ applier: { manager, evidence } }]);
   session.dispose();
 });
 
@@ -126,7 +127,7 @@ test("where .field-ownership.yaml is broken nothing is compared, and every manif
   const { session, open, write } = startSession({ ...saved, ".field-ownership.yaml": "paths: prod\n" }, { settings: offline });
   open("web.yaml", manifest);
   const reason = ".field-ownership.yaml, line 1: paths must be a list";
-  expect(await session.getObjects("web.yaml")).toEqual([]);
+  expect(await listObjectReports(session, "web.yaml")).toEqual([]);
   expect(await listSkipped(session, "web.yaml")).toMatchObject([{ reason, broken: true }]);
   expect(await session.getStatus("web.yaml")).toMatchObject({
     text: ".field-ownership.yaml is broken",
