@@ -1,7 +1,10 @@
-import type { Disposable } from "vscode";
+import type { Disposable, TextDocument } from "vscode";
+import { isSyncedWithServer } from "./documents.ts";
 
 export interface DebouncedTask extends Disposable {
   schedule(): void;
+  /** Schedules the work if the language server knows the document. */
+  scheduleFor(document: TextDocument): void;
 }
 
 /**
@@ -14,12 +17,14 @@ export function debounce(
   onError: (error: unknown) => void,
 ): DebouncedTask {
   let timer: ReturnType<typeof setTimeout> | undefined;
+  function schedule(): void {
+    clearTimeout(timer);
+    const scheduledTimer = setTimeout(() => work(() => timer === scheduledTimer).catch(onError), delayMs);
+    timer = scheduledTimer;
+  }
   return {
-    schedule() {
-      clearTimeout(timer);
-      const scheduledTimer = setTimeout(() => work(() => timer === scheduledTimer).catch(onError), delayMs);
-      timer = scheduledTimer;
-    },
+    schedule,
+    scheduleFor: (document) => (isSyncedWithServer(document) ? schedule() : undefined),
     dispose() {
       clearTimeout(timer);
       timer = undefined;

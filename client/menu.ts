@@ -22,6 +22,7 @@ import {
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import type { ConnectionStore } from "./connections.ts";
+import { revealSource } from "./documents.ts";
 import { allowFetchingCommand, type FetchConsent } from "./fetchConsent.ts";
 import { openByNameCommand } from "./liveObjects.ts";
 import { escapeUiText, notify, promptToOpenManifest } from "./plainText.ts";
@@ -48,7 +49,7 @@ export async function showStatusMenu(options: StatusMenuOptions): Promise<void> 
   const { appliedBy, comparedWith } = menu;
   const errorRows = menu.errors.map(({ message, uri, position }): QuickPickRow => {
     const description = escapeUiText(`${path.posix.basename(vscode.Uri.parse(uri).path)}:${position.line + 1}`);
-    return { label: `$(error) ${escapeUiText(message)}`, description, run: () => jumpTo({ uri, position }, position) };
+    return { label: `$(error) ${escapeUiText(message)}`, description, run: () => jumpTo(uri, position) };
   });
   const applierRow: QuickPickRow | undefined = appliedBy && {
     label: "Applied by",
@@ -158,7 +159,7 @@ async function chooseApplyTool(options: StatusMenuOptions, { ruleFile, partOf }:
   const saveApplier = ({ manager, applyWith }: FieldManagerChoice): Promise<void> =>
     saveChoice(options, { manager, applyWith }, { projectConfigPath: ruleFile, isSetByProjectConfig, partOf });
   // A directive comment in the manifest overrides any other choice of field manager, so jump to the comment instead of offering choices.
-  if (comment !== undefined) return jumpTo(options.location, comment);
+  if (comment !== undefined) return jumpTo(options.location.uri, comment);
   const rows = choices.map((choice): QuickPickRow => {
     const description = escapeUiText(choice.text === appliedBy.text ? `${choice.detail} · current` : choice.detail);
     return { label: escapeUiText(choice.text), description, run: () => saveApplier(choice) };
@@ -312,11 +313,6 @@ async function chooseSavedObjectsFile({ uri }: DocumentPositionParams): Promise<
   await settings.update("live.files", [...new Set([...files, settingPath])], target);
 }
 
-async function jumpTo({ uri }: DocumentPositionParams, position: TextPosition): Promise<void> {
-  const cursor = toPosition(position);
-  await vscode.window.showTextDocument(vscode.Uri.parse(uri), { selection: new vscode.Range(cursor, cursor) });
-}
-
-function toPosition({ line, character }: TextPosition): vscode.Position {
-  return new vscode.Position(line, character);
+function jumpTo(uri: string, position: TextPosition): Promise<void> {
+  return revealSource({ uri, range: { start: position, end: position } });
 }

@@ -71,8 +71,6 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
   }
 
   const debouncedUpdate = debounce(debounceMs, async (isCurrent) => void (await decorateVisibleEditors(isCurrent)), host.logError);
-  const scheduleUpdateFor = (document: vscode.TextDocument): void =>
-    isSyncedWithServer(document) ? debouncedUpdate.schedule() : undefined;
   return vscode.Disposable.from(
     noteDecoration,
     columnDecoration,
@@ -81,9 +79,9 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
     vscode.commands.registerCommand("fieldOwnership.toggleOwners", toggleOwnerColumn),
     host.onDidChangeServerResults(debouncedUpdate.schedule),
     vscode.window.onDidChangeVisibleTextEditors(debouncedUpdate.schedule),
-    vscode.window.onDidChangeTextEditorSelection(({ textEditor }) => scheduleUpdateFor(textEditor.document)),
-    vscode.window.onDidChangeTextEditorVisibleRanges(({ textEditor }) => scheduleUpdateFor(textEditor.document)),
-    vscode.workspace.onDidChangeTextDocument(({ document }) => scheduleUpdateFor(document)),
+    vscode.window.onDidChangeTextEditorSelection(({ textEditor }) => debouncedUpdate.scheduleFor(textEditor.document)),
+    vscode.window.onDidChangeTextEditorVisibleRanges(({ textEditor }) => debouncedUpdate.scheduleFor(textEditor.document)),
+    vscode.workspace.onDidChangeTextDocument(({ document }) => debouncedUpdate.scheduleFor(document)),
     vscode.workspace.onDidChangeConfiguration(debouncedUpdate.schedule),
   );
 }

@@ -96,8 +96,6 @@ export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyP
   }
 
   const debouncedRefresh = debounce(debounceMs, refresh, host.logError);
-  const scheduleRefreshFor = (document: vscode.TextDocument): void =>
-    isSyncedWithServer(document) ? debouncedRefresh.schedule() : undefined;
   const subscriptions = vscode.Disposable.from(
     changeEmitter,
     debouncedRefresh,
@@ -105,9 +103,9 @@ export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyP
     host.onDidChangeServerResults(debouncedRefresh.schedule),
     vscode.window.tabGroups.onDidChangeTabs(debouncedRefresh.schedule),
     vscode.window.tabGroups.onDidChangeTabGroups(debouncedRefresh.schedule),
-    vscode.workspace.onDidChangeTextDocument(({ document }) => scheduleRefreshFor(document)),
-    vscode.workspace.onDidSaveTextDocument(scheduleRefreshFor),
-    vscode.workspace.onDidCloseTextDocument(scheduleRefreshFor),
+    vscode.workspace.onDidChangeTextDocument(({ document }) => debouncedRefresh.scheduleFor(document)),
+    vscode.workspace.onDidSaveTextDocument(debouncedRefresh.scheduleFor),
+    vscode.workspace.onDidCloseTextDocument(debouncedRefresh.scheduleFor),
   );
   return {
     list,

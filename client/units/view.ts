@@ -91,8 +91,6 @@ export function registerUnitView(
   }
 
   const { registerCommand } = vscode.commands;
-  const scheduleRefreshFor = (document: vscode.TextDocument): void =>
-    isSyncedWithServer(document) ? debouncedRefresh.schedule() : undefined;
   return vscode.Disposable.from(
     treeChangeEmitter,
     diagnosticCollection,
@@ -111,8 +109,8 @@ export function registerUnitView(
     connections.onContextChange(clearWorkspaceCheck),
     vscode.workspace.onDidChangeConfiguration((event) => event.affectsConfiguration("fieldOwnership") && clearWorkspaceCheck()),
     vscode.window.tabGroups.onDidChangeTabs(({ opened, closed }) => opened.length + closed.length > 0 && debouncedRefresh.schedule()),
-    vscode.workspace.onDidOpenTextDocument(scheduleRefreshFor),
-    vscode.workspace.onDidChangeTextDocument(({ document }) => scheduleRefreshFor(document)),
+    vscode.workspace.onDidOpenTextDocument(debouncedRefresh.scheduleFor),
+    vscode.workspace.onDidChangeTextDocument(({ document }) => debouncedRefresh.scheduleFor(document)),
   );
 }
 

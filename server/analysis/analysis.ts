@@ -5,6 +5,7 @@
  * them on demand would block a hover on a long file. Work runs in time slices so that other requests are served in between.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { getFinalApplyOutcome } from "../../shared/ownership/outcome.ts";
@@ -13,6 +14,7 @@ import { getObjectNameWithoutContext } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
 import { type Derived, type GraphInput, hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { createPerDocumentCache, deferredParseMinLength, isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { isValidDespiteSyntaxErrors } from "../documents/unfinished.ts";
@@ -26,7 +28,6 @@ import {
   type DuplicateObject,
   emptyApplySet,
   isSameApplySet,
-  isSameApplySetIds,
   type ObjectLocation,
 } from "./applySet.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
@@ -51,8 +52,8 @@ export interface DocumentAnalysis {
 export interface DocumentFinding {
   readonly finding: Finding;
   readonly objectIndex: number;
-  /** Related objects in other documents. `uri` is set if the object is in another file. */
-  readonly relatedObjects?: readonly { readonly location: ObjectLocation; readonly message: string; readonly uri?: string }[];
+  /** Where the object is first declared, for a finding about a duplicate. `uri` is set if that is in another file. */
+  readonly firstOccurrence?: ObjectLocation & { readonly uri?: string };
 }
 
 export interface FileAnalyzer {
@@ -149,9 +150,7 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
   /** Returns a document's derived values. They are keyed by its last valid parse, so that it keeps its results while the user types. */
   function getDerivedDocument(file: OpenFile, document: YamlDocument): DerivedDocument {
     const analyzedDocument = documentCache.getDocumentToAnalyze(document);
-    const derivedDocument = derivedByDocument.get(analyzedDocument) ?? deriveDocument(file, analyzedDocument);
-    derivedByDocument.set(analyzedDocument, derivedDocument);
-    return derivedDocument;
+    return getOrCompute(derivedByDocument, analyzedDocument, () => deriveDocument(file, analyzedDocument));
   }
 
   function deriveDocument(file: OpenFile, document: YamlDocument): DerivedDocument {
@@ -177,15 +176,10 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
 
   /** Files that are applied together share one state, keyed by the first file. */
   const deriveApplySet = memoize((firstFile: OpenFile): SharedApplySet => {
-    const applySetIds = graph.derived(
-      () => collectApplySetIds(listFilesCheckedWith(firstFile), documentCache, areFilesAppliedTogether),
-      isSameApplySetIds,
-    );
+    const getGroup = () => ({ files: listFilesCheckedWith(firstFile), documentCache, isSingleCommand: areFilesAppliedTogether });
+    const applySetIds = graph.derived(() => collectApplySetIds(getGroup()), isDeepStrictEqual);
     return {
-      computedApplySet: graph.derived(
-        () => buildApplySet(applySetIds.get(), listFilesCheckedWith(firstFile), documentCache, areFilesAppliedTogether),
-        isSameApplySet,
-      ),
+      computedApplySet: graph.derived(() => buildApplySet(applySetIds.get(), getGroup()), isSameApplySet),
       publishedApplySet: graph.input(emptyApplySet, isSameApplySet),
       pendingScan: undefined,
     };
@@ -240,11 +234,9 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
 
   function getSnapshots(file: OpenFile, document: YamlDocument): readonly (Snapshot | undefined)[] {
     const { snapshotFacts, analysis } = getDerivedDocument(file, document);
-    const documentAnalysis = analysis.get();
-    const objectSnapshots =
-      snapshotCache.get(documentAnalysis) ?? buildSnapshots(file, documentCache.getDocumentToAnalyze(document), snapshotFacts.get());
-    snapshotCache.set(documentAnalysis, objectSnapshots);
-    return objectSnapshots;
+    return getOrCompute(snapshotCache, analysis.get(), () =>
+      buildSnapshots(file, documentCache.getDocumentToAnalyze(document), snapshotFacts.get()),
+    );
   }
 
   /**
@@ -252,14 +244,11 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
    * N slices.
    */
   function waitForNextSlice(file: OpenFile): Promise<void> {
-    const slice =
-      nextSliceByFile.get(file) ??
-      new Promise((resolve) => setImmediate(resolve)).then(() => {
-        nextSliceByFile.delete(file);
-        sliceDeadline = performance.now() + timeSliceMs;
-      });
-    nextSliceByFile.set(file, slice);
-    return slice;
+    return getOrCompute(nextSliceByFile, file, async () => {
+      await new Promise((resolve) => setImmediate(resolve));
+      nextSliceByFile.delete(file);
+      sliceDeadline = performance.now() + timeSliceMs;
+    });
   }
 
   /** Runs the steps in time slices. Returns false if an edit made the work obsolete. */
@@ -334,13 +323,8 @@ const needsMergeBase = memoize((analyses: readonly DocumentAnalysis[]): boolean 
 function toDocumentFinding(finding: Finding, file: OpenFile, objectIndex: number, duplicate: DuplicateObject | undefined): DocumentFinding {
   if (duplicate === undefined || finding.code !== sameObjectTwice.code) return { finding, objectIndex };
   const { firstOccurrence } = duplicate;
-  return {
-    finding,
-    objectIndex,
-    relatedObjects: [
-      { location: firstOccurrence, message: "the first one", ...(firstOccurrence.file !== file && { uri: firstOccurrence.file.uri }) },
-    ],
-  };
+  const { uri } = firstOccurrence.file;
+  return { finding, objectIndex, firstOccurrence: { ...firstOccurrence, ...(firstOccurrence.file !== file && { uri }) } };
 }
 
 /** Resolves once the file has not been edited for `debounceMs`. */

@@ -8,9 +8,9 @@ import { chooseApplier } from "../../shared/ownership/appliers/applier.ts";
 import { createFolderApplierTally, type MajorityApplier } from "../../shared/ownership/appliers/folderVotes.ts";
 import { inferApplier, inferApplierForFirstApply } from "../../shared/ownership/appliers/inferApplier.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import type { Applier, LiveLookupResult } from "../../shared/ownership/snapshot.ts";
-import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
+import { type Applier, getUpToDateLiveObject, type LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import { type Derived, hasSameElements, type IncrementalGraph } from "../common/graph.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { findTrackingController, getControllerKey, readDeployerConfig, readLiveController } from "../deployers/deployedBy.ts";
 import { adjustApplierForDeployer, findUnitApplier } from "../deployers/policy.ts";
 import { type DocumentCache, isComparedWithLive } from "../documents/documentCache.ts";
@@ -70,27 +70,21 @@ export function createApplierResolver(
     };
   }
 
-  function getFolderVoteState(file: OpenFile) {
-    const folder = voteStateByFolder.get(getFolderKey(file)) ?? createFolderVoteState();
-    voteStateByFolder.set(getFolderKey(file), folder);
-    return folder;
-  }
+  const getFolderVoteState = (file: OpenFile) => getOrCompute(voteStateByFolder, getFolderKey(file), createFolderVoteState);
 
   /**
    * Infers the applier from the object's own managedFields. Uses the saved text and is cached until the live object's managers
    * change, so that the result doesn't flicker during typing.
    */
   function inferFromManagedFields(file: OpenFile, { id, key }: ObjectSummary): Applier {
-    const inferenceCache = getInferenceCache(file);
-    const inference =
-      inferenceCache.get(id) ??
+    const inference = getOrCompute(getInferenceCache(file), id, () =>
       graph.derived<InferredApplier>((previous) => {
         const answer = live.answer(file.target, key);
         const managersKey = getManagersKey(answer);
         if (previous?.applier.decided === true && previous.managersKey === managersKey) return previous;
         return { applier: inferObjectApplier(file, { id, key }, answer, undefined), managersKey };
-      });
-    inferenceCache.set(id, inference);
+      }),
+    );
     return inference.get().applier;
   }
 

@@ -2,9 +2,10 @@
  * Analyzes a set of objects that are applied together: finds duplicates, and the namespaces and kinds that the set creates. Works
  * from document summaries, so unique objects cost nothing.
  */
+import { isDeepStrictEqual } from "node:util";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isPodPolicy, type PodPolicyChange, toPodPolicyChange } from "../../shared/ownership/admission/model.ts";
-import { groupByEachKey } from "../common/maps.ts";
+import { getOrCompute, groupByEachKey } from "../common/maps.ts";
 import { type DocumentCache, isComparedWithLive, toNamespaceId } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { getVersionedId } from "../documents/targets.ts";
@@ -43,15 +44,16 @@ export interface ApplySetNames extends Pick<ApplySet, "provided" | "beforeNamesp
   readonly duplicateIds: ReadonlySet<string>;
 }
 
-/**
- * Collects the duplicate object IDs, and the namespaces and kinds that the files create. `isSingleCommand`: one command applies all files,
- * except those listed in a kustomization.
- */
-export function collectApplySetIds(
-  files: readonly OpenFile[],
-  documentCache: DocumentCache,
-  areFilesAppliedTogether: boolean,
-): ApplySetNames {
+/** Files that are checked together. `isSingleCommand`: one command applies them all, except those listed in a kustomization. */
+interface FileGroup {
+  readonly files: readonly OpenFile[];
+  readonly documentCache: DocumentCache;
+  readonly isSingleCommand: boolean;
+}
+
+/** Collects the duplicate object IDs, and the namespaces and kinds that the files create. */
+export function collectApplySetIds(group: FileGroup): ApplySetNames {
+  const { files, documentCache, isSingleCommand } = group;
   const providedIds = new Set<string>();
   const seenIds = new Set<string>();
   const duplicateIds = new Set<string>();
@@ -59,24 +61,16 @@ export function collectApplySetIds(
     const isManifest = file.role.kind === "manifest";
     for (const summary of documentCache.listObjects(file).flat()) {
       if (isManifest) for (const id of summary.definedNamespaceAndKindIds) providedIds.add(id);
-      const id = getIdInApplySet(file, summary, areFilesAppliedTogether);
+      const id = getIdInApplySet(file, summary, isSingleCommand);
       if (seenIds.has(id) && mayBeDuplicate(summary, file)) duplicateIds.add(id);
       seenIds.add(id);
     }
   }
-  return {
-    provided: providedIds,
-    duplicateIds,
-    beforeNamespace: findObjectsBeforeNamespace(files, documentCache, areFilesAppliedTogether),
-  };
+  return { provided: providedIds, duplicateIds, beforeNamespace: findObjectsBeforeNamespace(group) };
 }
 
 /** Finds the objects that kubectl sends before their Namespace. It keeps the order of files and documents, whereas other tools sort. */
-function findObjectsBeforeNamespace(
-  files: readonly OpenFile[],
-  documentCache: DocumentCache,
-  isSingleCommand: boolean,
-): ReadonlySet<string> {
+function findObjectsBeforeNamespace({ files, documentCache, isSingleCommand }: FileGroup): ReadonlySet<string> {
   const earlyObjectIds = new Set<string>();
   const objects = files
     .filter(({ role }) => role.kind === "manifest")
@@ -102,16 +96,7 @@ export function getIdInFile({ uri }: OpenFile, { id }: ObjectSummary): string {
   return `${uri}\n${id}`;
 }
 
-export function isSameApplySetIds(a: ApplySetNames, b: ApplySetNames): boolean {
-  return isSameSet(a.provided, b.provided) && isSameSet(a.duplicateIds, b.duplicateIds) && isSameSet(a.beforeNamespace, b.beforeNamespace);
-}
-
-export function buildApplySet(
-  { duplicateIds, ...names }: ApplySetNames,
-  files: readonly OpenFile[],
-  documentCache: DocumentCache,
-  areFilesAppliedTogether: boolean,
-): ApplySet {
+export function buildApplySet({ duplicateIds, ...names }: ApplySetNames, { files, documentCache, isSingleCommand }: FileGroup): ApplySet {
   const podPolicies = listPodPolicies(files, documentCache);
   if (duplicateIds.size === 0) return { ...names, podPolicies, duplicates: emptyApplySet.duplicates };
   const locationsById = new Map<string, ObjectLocation[]>([...duplicateIds].map((id) => [id, []]));
@@ -119,7 +104,7 @@ export function buildApplySet(
     for (const document of file.parts) {
       for (const [objectIndex, summary] of documentCache.summary(document).objects.entries()) {
         if (mayBeDuplicate(summary, file))
-          locationsById.get(getIdInApplySet(file, summary, areFilesAppliedTogether))?.push({ file, document, objectIndex });
+          locationsById.get(getIdInApplySet(file, summary, isSingleCommand))?.push({ file, document, objectIndex });
       }
     }
   }
@@ -143,12 +128,10 @@ function listPodPolicies(files: readonly OpenFile[], documentCache: DocumentCach
     );
   const copies = groupByEachKey(policies, ({ kind, namespace, name }) => [`${kind} ${namespace} ${name}`]);
   return [...copies.values()].flatMap(([first, ...others]) =>
-    first === undefined ? [] : { ...first, ...(others.some((other) => !isSamePolicy(first, other)) && { value: undefined }) },
+    first === undefined
+      ? []
+      : { ...first, ...(others.some((other) => !equalValues(first.value ?? null, other.value ?? null)) && { value: undefined }) },
   );
-}
-
-function isSamePolicy(a: PodPolicyChange, b: PodPolicyChange | undefined): boolean {
-  return a.namespace === b?.namespace && a.name === b?.name && equalValues(a.value ?? null, b.value ?? null);
 }
 
 /** A hook often has the name of another hook or of a regular object, because they exist at different times. */
@@ -162,25 +145,20 @@ function indexDuplicates(locationGroups: Iterable<readonly ObjectLocation[]>, do
     const [first] = locations;
     if (first === undefined || locations.length < 2) continue;
     for (const [index, { document, objectIndex }] of locations.entries()) {
-      const analyzedDocument = documentCache.getDocumentToAnalyze(document);
-      const duplicatesByIndex = duplicates.get(analyzedDocument) ?? new Map<number, DuplicateObject>();
-      duplicates.set(
-        analyzedDocument,
-        duplicatesByIndex.set(objectIndex, {
-          firstOccurrence: first,
-          previousOccurrence: locations[index - 1],
-          laterOccurrenceCount: locations.length - 1 - index,
-        }),
-      );
+      getOrCompute(duplicates, documentCache.getDocumentToAnalyze(document), () => new Map()).set(objectIndex, {
+        firstOccurrence: first,
+        previousOccurrence: locations[index - 1],
+        laterOccurrenceCount: locations.length - 1 - index,
+      });
     }
   }
   return duplicates;
 }
 
 /** An ID that is equal for two declarations of one object within an apply set. */
-function getIdInApplySet({ role, uri, target }: OpenFile, { id, key }: ObjectSummary, areFilesAppliedTogether: boolean): string {
+function getIdInApplySet({ role, uri, target }: OpenFile, { id, key }: ObjectSummary, isSingleCommand: boolean): string {
   const isInKustomization = role.kind === "manifest" && role.listedBy !== undefined;
-  const applyScope = isInKustomization ? role.listedBy : areFilesAppliedTogether ? "" : uri;
+  const applyScope = isInKustomization ? role.listedBy : isSingleCommand ? "" : uri;
   // An object without a namespace gets the namespace of its file's target.
   const namespacedId =
     key.namespace !== undefined || target.namespace === undefined ? id : getVersionedId({ ...key, namespace: target.namespace });
@@ -188,10 +166,7 @@ function getIdInApplySet({ role, uri, target }: OpenFile, { id, key }: ObjectSum
 }
 
 export function isSameApplySet(a: ApplySet, b: ApplySet): boolean {
-  if (a.duplicates.size !== b.duplicates.size || !isSameSet(a.provided, b.provided) || !isSameSet(a.beforeNamespace, b.beforeNamespace))
-    return false;
-  if (a.podPolicies.length !== b.podPolicies.length || !a.podPolicies.every((policy, index) => isSamePolicy(policy, b.podPolicies[index])))
-    return false;
+  if (!isDeepStrictEqual({ ...a, duplicates: a.duplicates.size }, { ...b, duplicates: b.duplicates.size })) return false;
   return [...a.duplicates].every(([document, duplicatesInA]) => {
     const duplicatesInB = b.duplicates.get(document);
     return (
@@ -212,8 +187,4 @@ export function isSameDuplicate(a: DuplicateObject | undefined, b: DuplicateObje
 
 function isSameLocation(a: ObjectLocation | undefined, b: ObjectLocation | undefined): boolean {
   return a?.document === b?.document && a?.objectIndex === b?.objectIndex;
-}
-
-function isSameSet(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
-  return a === b || (a.size === b.size && [...a].every((id) => b.has(id)));
 }

@@ -1,9 +1,9 @@
 /** Offers the commands of findings as copy actions, since a message in the editor cannot be copied in parts. */
 import type { Range } from "../../shared/manifest/model.ts";
+import { rangesTouch } from "../../shared/manifest/ranges.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { compareByDrawback } from "../fixes/drawbacks.ts";
 import type { LocatedFinding, LocatedFix } from "../model/session.ts";
-import { rangesTouch } from "./locations.ts";
 
 /**
  * Adds a copy action for each command of the findings in `range`, unless one of `fixes` copies that command already. A command that must

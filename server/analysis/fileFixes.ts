@@ -1,6 +1,7 @@
 /** The fixes of a file's findings, with offsets in the whole file. */
 
 import type { Range } from "../../shared/manifest/model.ts";
+import { rangesTouch } from "../../shared/manifest/ranges.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
@@ -10,7 +11,7 @@ import { listSimulatedFixes } from "../fixes/fixes.ts";
 import type { LocatedFinding, LocatedFix } from "../model/session.ts";
 import type { FileAnalyzer } from "./analysis.ts";
 import { listObjects } from "./fileObjects.ts";
-import { indexFindings, locateDocumentFindings, locateFix, rangesTouch } from "./locations.ts";
+import { indexFindings, locateDocumentFindings, locateFix } from "./locations.ts";
 import { simulateEditsCached } from "./simulationCache.ts";
 
 /** The maximum number of findings whose fixes are listed in one menu. */

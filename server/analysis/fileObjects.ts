@@ -1,5 +1,6 @@
 /** The objects and findings of a whole file, across its YAML documents. */
 
+import { containsOffset } from "../../shared/manifest/ranges.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
 import type { LocatedFinding } from "../model/session.ts";
 import type { FileAnalyzer } from "./analysis.ts";
@@ -14,11 +15,7 @@ export function findObjectAt(analysis: FileAnalyzer, file: OpenFile, offset: num
   const document = findDocumentAt(file, offset);
   if (document === undefined) return undefined;
   const objects = analysis.listObjects(file, document);
-  const offsetInDocument = offset - document.start;
-  return (
-    objects.find(({ range }) => range.start <= offsetInDocument && offsetInDocument <= range.end) ??
-    (objects.length === 1 ? objects[0] : undefined)
-  );
+  return objects.length === 1 ? objects[0] : objects.find(({ range }) => containsOffset(range, offset - document.start));
 }
 
 export function listObjectFindings(analysis: FileAnalyzer, file: OpenFile): readonly LocatedFinding[] {

@@ -1,6 +1,7 @@
 /** Converts document-relative offsets to file offsets. */
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Range } from "../../shared/manifest/model.ts";
+import { shiftEdits, shiftRange } from "../../shared/manifest/ranges.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { mapRangeToCurrentText } from "../documents/unfinished.ts";
 import type { OfferedFix } from "../fixes/fix.ts";
@@ -15,12 +16,11 @@ export function locateDocumentFindings(
   index: number,
 ): readonly LocatedFinding[] {
   const toFileRange = (range: Range): Range => shiftRange(mapRangeToCurrentText(document.lastValidParse, range), document.start);
-  return (analysis?.findings ?? []).flatMap(({ finding, objectIndex, relatedObjects = [] }) => {
+  return (analysis?.findings ?? []).flatMap(({ finding, objectIndex, firstOccurrence: first }) => {
     const objectKey = document.summary?.objects[objectIndex]?.key;
     if (objectKey === undefined) return [];
     const relatedNotes: RelatedLocation[] = finding.related.map(({ message, range }) => ({ message, range: toFileRange(range) }));
-    for (const { location, message, uri } of relatedObjects)
-      relatedNotes.push({ message, range: locateFirstLine(location), ...(uri !== undefined && { uri }) });
+    if (first) relatedNotes.push({ message: "the first one", range: locateFirstLine(first), ...(first.uri && { uri: first.uri }) });
     return [
       { ...finding, object: objectKey, document: index, item: objectIndex, range: toFileRange(finding.range), related: relatedNotes },
     ];
@@ -59,7 +59,7 @@ export function locateFix(
     ...(offer.drawback !== undefined && { drawback: offer.drawback }),
     preferred: offer.preferred,
     findings,
-    edits: offer.edits.map(({ range, newText }) => ({ range: shiftRange(range, document.start), newText })),
+    edits: shiftEdits(offer.edits, document.start),
     ...(offer.copies !== undefined && { copies: offer.copies }),
     version: file.version,
   };
@@ -67,12 +67,4 @@ export function locateFix(
 
 function getFindingKey({ item, code, path }: Pick<LocatedFinding, "item" | "code" | "path">): string {
   return `${item} ${code} ${printPath(path)}`;
-}
-
-export function shiftRange({ start, end }: Range, delta: number): Range {
-  return { start: start + delta, end: end + delta };
-}
-
-export function rangesTouch(a: Range, b: Range): boolean {
-  return a.start <= b.end && b.start <= a.end;
 }

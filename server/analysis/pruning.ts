@@ -190,13 +190,9 @@ export function createPruneAnalyzer(
     const chartUnitId = unit?.source.kind === "chart" ? unit.id : "";
     const id =
       controller === undefined ? file.uri : [controller.file, deployer.kind, controller.namespace, controller.name, chartUnitId].join("\n");
-    const [cache, key] = [
-      getComparisonCache(controller ?? file),
-      [getTargetId(target), release?.namespace, release?.name, newNamespace, chartUnitId].join("\n"),
-    ];
-    const comparison = cache.get(key) ?? createInventoryComparison({ id, target, unit, deployer, controller, release, newNamespace });
-    cache.set(key, comparison);
-    return comparison;
+    const key = [getTargetId(target), release?.namespace, release?.name, newNamespace, chartUnitId].join("\n");
+    const subject = { id, target, unit, deployer, controller, release, newNamespace };
+    return getOrCompute(getComparisonCache(controller ?? file), key, () => createInventoryComparison(subject));
   }
 
   /**

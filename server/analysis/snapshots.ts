@@ -54,11 +54,9 @@ export interface ResolvedApplier {
   readonly timestamps: readonly (string | number)[];
 }
 
-export interface SnapshotFacts
-  extends Pick<
-    Snapshot,
-    "applier" | "namespaceProblem" | "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "podPolicies" | "dryRun"
-  > {
+export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProblem" | "podPolicies"> {
+  /** What the snapshot takes over as it is. Each is compared by identity. */
+  readonly plainInputs?: Pick<Snapshot, "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "dryRun">;
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
@@ -156,18 +154,20 @@ export function collectSnapshotFacts(
     formattedAges: timestamps.map((time) => formatAge(time, now)).join(),
     config,
     podPolicies,
-    dryRun: sources.dryRunFacts.get(object, storedAnswer),
-    storageClass: judgeStorageClass(sources, object),
+    plainInputs: {
+      dryRun: sources.dryRunFacts.get(object, storedAnswer),
+      storageClass: judgeStorageClass(sources, object),
+      ...(precedesNamespace && { precedesNamespace }),
+      ...(liveState === "noSuchKind" && isKindDefined() && !isCrdSkippedOnUpgrade(sources, object) && { definesKind: true }),
+      ...((liveState === "live" || liveState === "absent") && keepsLiveCrd(sources, object, applier, config) && { keepsLiveCrd: true }),
+    },
     ...(uncomparedReason !== undefined && { isHook: true }),
     ...(replacedObjects.length > 0 && { replaces: replacedObjects }),
     ...(namespaceProblem !== undefined && { namespaceProblem }),
-    ...(precedesNamespace && { precedesNamespace }),
-    ...(liveState === "noSuchKind" && isKindDefined() && !isCrdSkippedOnUpgrade(sources, object) && { definesKind: true }),
     ...(liveState === "noSuchKind" &&
       (crds.findKindAppliedEarlier(key.apiVersion, key.kind)?.isNew || (installsChartCrd(sources, object) && isKindDefined())) && {
         installsCrdFirst: true,
       }),
-    ...((liveState === "live" || liveState === "absent") && keepsLiveCrd(sources, object, applier, config) && { keepsLiveCrd: true }),
   };
 }
 
@@ -208,13 +208,9 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
     hasSameElements(a.replaces ?? [], b.replaces ?? []) &&
     a.formattedAges === b.formattedAges &&
     a.namespaceProblem === b.namespaceProblem &&
-    a.precedesNamespace === b.precedesNamespace &&
-    a.definesKind === b.definesKind &&
+    hasSameElements(Object.entries(a.plainInputs ?? {}).flat(), Object.entries(b.plainInputs ?? {}).flat()) &&
     a.isHook === b.isHook &&
-    a.storageClass === b.storageClass &&
     isSamePodPolicies(a.podPolicies, b.podPolicies) &&
-    a.dryRun === b.dryRun &&
-    a.keepsLiveCrd === b.keepsLiveCrd &&
     a.installsCrdFirst === b.installsCrdFirst &&
     isSameDuplicate(a.duplicate, b.duplicate)
   );
@@ -231,7 +227,7 @@ export function buildSnapshot(
   if (writtenObject === undefined) return undefined;
   const manifestObject = facts.isHook ? withHookName(writtenObject) : writtenObject;
   const { levels, ignores, names, target, rendered } = file;
-  const { applier, duplicate, storedLiveAnswer, now, definesKind } = facts;
+  const { applier, duplicate, storedLiveAnswer, now } = facts;
   const ownAnswer = "state" in storedLiveAnswer && storedLiveAnswer.state === "off" ? storedLiveAnswer : live.answer(target, summary.key);
   const answer = facts.isHook ? getHookAnswer(sources, file, summary.key) : ownAnswer;
   const renderFacts = file.renderFacts?.[getObjectId(summary.key)];
@@ -254,13 +250,9 @@ export function buildSnapshot(
     ignores,
     names,
     now,
-    ...(definesKind && { definesKind }),
+    ...facts.plainInputs,
     ...(facts.isHook && { formerHook: getUpToDateLiveObject(ownAnswer) }),
-    ...(facts.precedesNamespace && { precedesNamespace: true }),
-    ...(facts.keepsLiveCrd && { keepsLiveCrd: true }),
-    ...(facts.storageClass && { storageClass: facts.storageClass }),
     ...(facts.podPolicies && { podPolicies: facts.podPolicies }),
-    ...(facts.dryRun && { dryRun: facts.dryRun }),
     ...resolveDeployerFields(facts, manifestObject.value, effectiveAnswer),
     ...(rendered !== undefined && { rendered }),
     ...(renderFacts !== undefined && { renderFacts }),

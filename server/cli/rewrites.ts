@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
-import { rangesTouch } from "../analysis/locations.ts";
+import { rangesTouch } from "../../shared/manifest/ranges.ts";
 import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import { encodeLikeOriginal } from "../files/textEncoding.ts";
 import { writeAtomically } from "../files/writeAtomically.ts";

@@ -2,6 +2,7 @@
 import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
+import { groupBy } from "../common/groupBy.ts";
 import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
 import { type ApiAnswer, describeSecretFailure } from "./model.ts";
 import type { ObjectKey, ObjectReadResult } from "./ports.ts";
@@ -100,15 +101,7 @@ export const abortedAnswer: ObjectReadResult = { state: "off", message: "No long
 
 /** Groups items by kind and namespace, preserving order. */
 export function groupByCollection<T extends { readonly location: RestLocation }>(items: readonly T[]): readonly (readonly T[])[] {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const { collectionPath, key } = item.location;
-    const groupKey = `${collectionPath} ${key.kind}`;
-    const group = groups.get(groupKey);
-    if (group === undefined) groups.set(groupKey, [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
+  return [...groupBy(items, ({ location }) => `${location.collectionPath} ${location.key.kind}`).values()];
 }
 
 /** Returns the REST path of a single object. */

@@ -1,5 +1,5 @@
 /** Returns the map's value for `key`, computing and storing it first if it is missing. */
-export function getOrCompute<K, V>(map: Map<K, V>, key: K, compute: () => V): V {
+export function getOrCompute<K, V>(map: { get(key: K): V | undefined; set(key: K, value: V): unknown }, key: K, compute: () => V): V {
   const value = map.get(key) ?? compute();
   map.set(key, value);
   return value;

@@ -3,7 +3,6 @@ import { fromPlainJson, stringAt, type Value } from "../../shared/fieldpath/valu
 import { printYaml } from "../../shared/manifest/printYaml.ts";
 import { type KeyPath, valueAtKeyPath } from "../../shared/manifest/setValue.ts";
 import { createPatchOperation } from "../../shared/ownership/text/kubectlCommands.ts";
-import { appendToPointer } from "../render/model.ts";
 
 /** A field of a rendered object. */
 export interface FieldOfObject {
@@ -32,10 +31,6 @@ export interface SettlingEdits {
   readonly dryRun?: { readonly keys: KeyPath; readonly value: Value };
   /** Leaves the fields out of the comparison. */
   readonly hide?: readonly ListAddition[];
-}
-
-export function toJsonPointer(keys: KeyPath): string {
-  return keys.map(String).reduce((pointer, key) => appendToPointer(pointer, key), "");
 }
 
 type PatchTarget = Readonly<Record<"kind" | "name", string>>;

@@ -1,4 +1,5 @@
 /** Parses the JSON pointers and jq path expressions of ignore rules. A parser returns undefined for what it does not support. */
+import { splitJsonPointer } from "../../shared/fieldpath/jsonPointer.ts";
 import type { FieldSelector, SelectorStep } from "../../shared/ownership/fieldSelector.ts";
 
 /** Each selector may walk the whole object, so their number and length are bounded. */
@@ -7,10 +8,7 @@ const maxSelectorLength = 1_000;
 
 export function parseJsonPointer(pointer: string): FieldSelector | undefined {
   if (!pointer.startsWith("/") || pointer.length > maxSelectorLength) return undefined;
-  return pointer
-    .slice(1)
-    .split("/")
-    .map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~"));
+  return splitJsonPointer(pointer);
 }
 
 /** Supports `.a.b`, `."a.b"`, `["a/b"]`, `[0]`, `[]`, `?`, pipes, and `select` that compares one field with strings. */

@@ -1,7 +1,8 @@
 /** Handles inputs that a deployer may render differently than we do, by refusing the unit or marking the affected fields as unknown. */
+import { appendToPointer } from "../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { getFields, type LocatedValue } from "../render/locatedValues.ts";
-import { appendToPointer, type Rendering } from "../render/model.ts";
+import type { Rendering } from "../render/model.ts";
 import { throwRenderErrorAt } from "../render/refusals.ts";
 import { hasNonZeroValue } from "./locatedFields.ts";
 

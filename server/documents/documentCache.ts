@@ -18,6 +18,7 @@ import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import { createWeightedLruCache, type LruCache } from "../common/lruCache.ts";
+import { groupByEachKey } from "../common/maps.ts";
 import type { FileRole } from "../files/files.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
 import type { DocumentSummary, LastValidParse, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
@@ -149,17 +150,9 @@ export function createDocumentCache(
   );
 
   /** Maps each object ID to the documents that declare it. */
-  const indexByObjectId = memoize((yamlDocuments: readonly YamlDocument[]) => {
-    const documentsById = new Map<string, YamlDocument[]>();
-    for (const yamlDocument of yamlDocuments) {
-      for (const { id } of getSummary(yamlDocument).objects) {
-        const declaringDocuments = documentsById.get(id);
-        if (declaringDocuments === undefined) documentsById.set(id, [yamlDocument]);
-        else declaringDocuments.push(yamlDocument);
-      }
-    }
-    return documentsById;
-  });
+  const indexByObjectId = memoize((yamlDocuments: readonly YamlDocument[]) =>
+    groupByEachKey(yamlDocuments, (yamlDocument) => getSummary(yamlDocument).objects.map(({ id }) => id)),
+  );
 
   return {
     parse,

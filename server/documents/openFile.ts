@@ -3,6 +3,7 @@
  * identity even if it moved, so its cached results stay valid. Nothing here is parsed.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import { binarySearch } from "../../shared/fieldpath/collections.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { copyDocumentText, findDocumentStarts } from "../../shared/manifest/documents.ts";
@@ -135,7 +136,7 @@ export class OpenFile implements FileConfig {
     this.config = config;
     this.documentsInput = graph.input(documents, Object.is, true);
     this.savedVersionsInput = graph.input({ documents, earlierVersions: [documents] });
-    this.fileDirectivesInput = graph.input(readFileDirectives(text), isSameFileDirectives);
+    this.fileDirectivesInput = graph.input(readFileDirectives(text), isDeepStrictEqual);
   }
 
   get parts(): readonly YamlDocument[] {
@@ -224,14 +225,6 @@ interface SavedVersions {
 }
 
 const maxEarlierVersions = 8;
-
-function isSameFileDirectives(oldDirectives: ApplyDirectiveComments, newDirectives: ApplyDirectiveComments): boolean {
-  return (
-    oldDirectives.manager === newDirectives.manager &&
-    oldDirectives.applyWith === newDirectives.applyWith &&
-    oldDirectives.partial === newDirectives.partial
-  );
-}
 
 /** Reads file-level directives. If the text starts with a separator, comments after it belong to the first document. */
 function readFileDirectives(text: string): ApplyDirectiveComments {

@@ -1,6 +1,7 @@
 /** Tracks the open files and each one's configuration: role, target cluster and applier. */
 
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import { groupBy } from "../common/groupBy.ts";
 import { getControllerKey, listNamesakeAncestors } from "../deployers/deployedBy.ts";
 import { getSettingsObjectKeys } from "../deployers/registry.ts";
 import type { FileRole, WorkspaceFiles } from "../files/files.ts";
@@ -68,16 +69,7 @@ export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, t
     return lastConfig;
   }
 
-  const derivedFilesByCluster = graph.derived(() => {
-    const filesByClusterId = new Map<string, OpenFile[]>();
-    for (const file of fileListInput.get().files.values()) {
-      const clusterId = getClusterId(file);
-      const group = filesByClusterId.get(clusterId);
-      if (group === undefined) filesByClusterId.set(clusterId, [file]);
-      else group.push(file);
-    }
-    return filesByClusterId;
-  });
+  const derivedFilesByCluster = graph.derived(() => groupBy(fileListInput.get().files.values(), getClusterId));
 
   return {
     get: (uri) => filesByUri.get(uri),

@@ -9,7 +9,7 @@ import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { groupByKey } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { type FieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, isAtOrBelow, pathsOverlap } from "../../shared/fieldpath/pathElement.ts";
 import { difference, emptySet, type FieldSet, iteratePaths, leaves, listTopmostPaths, union } from "../../shared/fieldpath/set.ts";
 import { isList, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { findKnownManager, forcesConflicts, getApplyMethod, getManagerDisplayName } from "../../shared/ownership/managers.ts";
@@ -181,10 +181,8 @@ function listWrittenFields({ kind: { type } }: Snapshot, before: LiveObject, aft
   const changedPaths = listTopmostPaths(union(union(removed, modified), added)).filter(
     (path) => !serverSetMetadataPaths.some((metadataPath) => isAtOrBelow(path, metadataPath)),
   );
-  const isReported = (path: FieldPath): boolean =>
-    changedPaths.some((changedPath) => isAtOrBelow(path, changedPath) || isAtOrBelow(changedPath, path));
   const ownerChangePaths = [...iteratePaths(leaves(findOwnershipChanges(before.managedFields, after.managedFields)))].filter(
-    (path) => !isReported(path),
+    (path) => !changedPaths.some((changedPath) => pathsOverlap(path, changedPath)),
   );
   return [...changedPaths, ...ownerChangePaths].map((path) => ({
     path,
@@ -250,15 +248,13 @@ function describeNextApplies(
     const nextApply = predictApply({ live: after, config: appliedConfig, type, typeAt, manager, force, subresource, resetFields });
     const name = getManagerDisplayName(entry, names);
     if (nextApply.verdict === "accepted") {
-      const revertedFields = changedFields.filter(
-        (field) => field.before !== undefined && isValueReverted(field, valueAtPath(nextApply.object, field.path, type)),
+      const revertedFields = changedFields.filter((field) =>
+        isValueUnchanged({ ...field, after: valueAtPath(nextApply.object, field.path, type) }),
       );
       return revertedFields.length === 0 ? [] : [`The next apply by ${name} will undo it: ${formatFieldPaths(revertedFields)}`];
     }
     if (nextApply.verdict !== "conflict") return [];
-    const relatedConflicts = nextApply.conflicts.filter(({ path }) =>
-      changedFields.some((field) => isAtOrBelow(path, field.path) || isAtOrBelow(field.path, path)),
-    );
+    const relatedConflicts = nextApply.conflicts.filter(({ path }) => changedFields.some((field) => pathsOverlap(path, field.path)));
     const conflictingManagers = [...new Set(relatedConflicts.map((conflict) => getManagerDisplayName(conflict.manager, names)))];
     return relatedConflicts.length === 0
       ? []
@@ -266,10 +262,6 @@ function describeNextApplies(
           `The next apply by ${name} will fail: ${formatList(conflictingManagers)} ${pluralize(conflictingManagers.length, "sets", "set")} ${formatFieldPaths(relatedConflicts)}`,
         ];
   });
-}
-
-function isValueReverted({ before }: WrittenField, value: Value | undefined): boolean {
-  return before !== undefined && value !== undefined && equalValues(before, value);
 }
 
 /**

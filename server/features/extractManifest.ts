@@ -2,7 +2,7 @@
 import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { childAt, createFieldSet, difference, emptySet, type FieldSet, has, iteratePaths, union } from "../../shared/fieldpath/set.ts";
-import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { isList, isMap, mapChildren, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { printYaml } from "../../shared/manifest/printYaml.ts";
 import { describeMergeStrategy } from "../../shared/ownership/owners.ts";
 import { renameStringDataToData } from "../../shared/ownership/secrets.ts";
@@ -56,9 +56,7 @@ export function extractManifestOfManager(
   let hasMaskedValues = false;
   // Replaces each masked Secret value with a map, so that the API server rejects the manifest instead of storing a placeholder string.
   function redact(value: Value): Value {
-    if (isList(value)) return value.map(redact);
-    if (isMap(value)) return new Map([...value].map(([key, child]) => [key, redact(child)]));
-    if (typeof value !== "string" || describeMaskedSecrets(value) === value) return value;
+    if (typeof value !== "string" || describeMaskedSecrets(value) === value) return mapChildren(value, redact);
     hasMaskedValues = true;
     return new Map([["REPLACE", describeMaskedSecrets(value)]]);
   }

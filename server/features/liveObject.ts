@@ -8,7 +8,7 @@ import { stripMeta } from "../../shared/apply/stripMeta.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../shared/fieldpath/pathElement.ts";
 import { createFieldSet, isEmpty } from "../../shared/fieldpath/set.ts";
-import { isList, isMap, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
+import { isList, isMap, mapChildren, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { printYaml, type YamlLayout } from "../../shared/manifest/printYaml.ts";
 import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
@@ -192,8 +192,7 @@ export function orderKeysForDisplay(object: Value): Value {
 }
 
 function moveNameKeysFirst(value: Value): Value {
-  if (isList(value)) return value.map(moveNameKeysFirst);
-  return isMap(value) ? new Map([...orderKeys(value, ["name"])].map(([key, item]) => [key, moveNameKeysFirst(item)])) : value;
+  return mapChildren(isMap(value) ? orderKeys(value, ["name"]) : value, moveNameKeysFirst);
 }
 
 function orderKeys(map: ValueMap, firstKeys: readonly string[], lastKeys: readonly string[] = []): Map<string, Value> {
@@ -203,9 +202,7 @@ function orderKeys(map: ValueMap, firstKeys: readonly string[], lastKeys: readon
 
 /** Replaces masked Secret values with readable placeholders, recursively. */
 export function replaceMaskedSecretValues(value: Value): Value {
-  if (typeof value === "string") return describeMaskedSecrets(value);
-  if (isList(value)) return value.map(replaceMaskedSecretValues);
-  return isMap(value) ? new Map([...value].map(([key, item]) => [key, replaceMaskedSecretValues(item)])) : value;
+  return typeof value === "string" ? describeMaskedSecrets(value) : mapChildren(value, replaceMaskedSecretValues);
 }
 
 /** Replaces each masked value in a string with a readable placeholder. */

@@ -1,5 +1,4 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
 import type { Fix } from "./fix.ts";
 
 /**
@@ -9,17 +8,14 @@ import type { Fix } from "./fix.ts";
 export const annotateAsCreateOnly: Fix = {
   id: "create-only",
   findingCodes: ["replaces-list"],
-  propose({ snapshot: { policy, object, kind }, wantsPreferredOnly }) {
+  propose({ snapshot: { policy } }) {
     const createOnlyAnnotation = policy?.advice?.createOnlyAnnotation;
-    if (wantsPreferredOnly || createOnlyAnnotation === undefined) return [];
-    const path = fieldPath("metadata", "annotations", createOnlyAnnotation.key);
-    const edits = buildValueWriteEdits(object, [{ path, value: createOnlyAnnotation.value }], kind.type);
-    if (edits === undefined) return [];
+    if (createOnlyAnnotation === undefined) return [];
     return {
       title: `Change the file to ${createOnlyAnnotation.label} (${policy?.tool} only creates it)`,
       link: `Change to ${createOnlyAnnotation.label}`,
       isDeclarationOnly: true,
-      edits,
+      writes: [{ path: fieldPath("metadata", "annotations", createOnlyAnnotation.key), value: createOnlyAnnotation.value }],
     };
   },
 };

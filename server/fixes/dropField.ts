@@ -13,7 +13,7 @@ import {
   keepsWritingField,
   listSameFields,
   mayKeepWritingField,
-  withoutManifestField,
+  withoutManifestFields,
 } from "./leaveField.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 
@@ -64,7 +64,7 @@ function proposeRemovalAfterCommand(snapshot: Snapshot, code: string, conflict: 
     fieldRemovals: paths.map((removedPath) => ({ path: removedPath })),
     resolves: paths.map((resolvedPath) => ({ snapshot, code, path: resolvedPath })),
     copies: prevention.command.line,
-    afterCommand: () => withoutManifestField(prevention.snapshot, ...paths),
+    afterCommand: () => withoutManifestFields(prevention.snapshot, paths),
   };
 }
 

@@ -2,6 +2,7 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { FieldRemoval } from "../../shared/manifest/dropFields.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
+import type { FieldValueWrite } from "../../shared/manifest/writeValues.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 
 /** The input of a fix: a finding, identified by its data rather than its position, and the current snapshot. */
@@ -36,6 +37,8 @@ export interface SavedFile {
  */
 export type FixDrawback = "reverted" | "dropsItems" | "discardsEdit" | "pinsValue";
 
+export type FixWording = Pick<FixProposal, "remarks" | "shortTitle" | "link" | "drawback">;
+
 /** One way to resolve a finding: by editing the document, by removing fields from it, or by a command for the user to copy. */
 export interface FixProposal {
   /** At most 60 characters (see titles.ts). It states whether the fix edits the file or copies a command. */
@@ -61,6 +64,8 @@ export interface FixProposal {
   readonly edits?: readonly TextEdit[];
   /** The fields to remove. The fix is not offered if the text cannot be edited that way. */
   readonly fieldRemovals?: readonly FieldRemoval[];
+  /** The values to write. The fix is not offered if that takes no edit, or if the text cannot be edited that way. */
+  readonly writes?: readonly FieldValueWrite[];
   /** A command that is copied to the clipboard for the user to run. It never contains a secret. */
   readonly copies?: string;
   /** All findings that the fix resolves, if there are more than the requested one. */

@@ -1,7 +1,7 @@
 /** Implements the fix-all action: combines the preferred fixes of a document's findings into one edit. */
 import { sortEdits } from "../../shared/manifest/applyEdits.ts";
 import { computeRemovalEdits, type FieldRemoval } from "../../shared/manifest/dropFields.ts";
-import type { Range } from "../../shared/manifest/model.ts";
+import { rangesTouch } from "../../shared/manifest/ranges.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { FindingToFix, OfferedFix } from "./fix.ts";
 import { proposeFixes } from "./fixes.ts";
@@ -60,14 +60,10 @@ function combineFixes(chosenFixes: readonly ChosenFix[]): CombinedFix {
     ([{ object, kind }, objectRemovals]) => computeRemovalEdits(object, objectRemovals, kind.type).edits,
   );
   for (const { offer } of chosenFixes) {
-    if (offer.fieldRemovals !== undefined || offer.edits.some(({ range }) => edits.some((edit) => rangesOverlapOrTouch(edit.range, range))))
+    if (offer.fieldRemovals !== undefined || offer.edits.some(({ range }) => edits.some((edit) => rangesTouch(edit.range, range))))
       continue;
     edits.push(...offer.edits);
     resolves.push(...offer.resolves);
   }
   return { edits: sortEdits(edits), resolves };
-}
-
-function rangesOverlapOrTouch(a: Range, b: Range): boolean {
-  return a.start <= b.end && b.start <= a.end;
 }

@@ -4,6 +4,7 @@
  */
 
 import { computeRemovalEdits } from "../../shared/manifest/dropFields.ts";
+import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
 import { declareFieldManager, declarePartialOrComplete } from "./applyAs.ts";
 import { removeServerSetFields } from "./cleanExport.ts";
@@ -114,8 +115,10 @@ function listOffers(fix: Fix, target: FindingToFix): readonly OfferedFix[] {
   const { snapshot, code, path, wantsPreferredOnly } = target;
   if (!fix.findingCodes.includes(code)) return [];
   return [fix.propose(target)].flat().flatMap((proposal): readonly OfferedFix[] => {
-    const { fieldRemovals, preferred = false } = proposal;
+    const { fieldRemovals, writes, preferred = false } = proposal;
     if (wantsPreferredOnly && !preferred) return [];
+    const writeEdits = writes && (buildValueWriteEdits(snapshot.object, writes, snapshot.kind.type) ?? []);
+    if (writeEdits?.length === 0) return [];
     const removalResult = fieldRemovals && computeRemovalEdits(snapshot.object, fieldRemovals, snapshot.kind.type);
     if (fieldRemovals?.length === 0 || (removalResult !== undefined && removalResult.refused.length > 0)) return [];
     return [
@@ -126,7 +129,7 @@ function listOffers(fix: Fix, target: FindingToFix): readonly OfferedFix[] {
         preferred,
         // Lazy, because batched removals never read the individual edits.
         get edits() {
-          return removalResult?.edits ?? proposal.edits ?? [];
+          return removalResult?.edits ?? writeEdits ?? proposal.edits ?? [];
         },
       },
     ];

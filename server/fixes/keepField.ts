@@ -1,10 +1,9 @@
 import { equalPaths, type FieldPath, field } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
 import { findDroppedExceptRekeyed, type RemovedField } from "../../shared/ownership/fields/droppedFields.ts";
 import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/fields/leftovers.ts";
 import { findMissingIgnoredFields } from "../../shared/ownership/fields/missingIgnoredFields.ts";
-import { groupByExistingAncestor } from "../../shared/ownership/text/groupByAncestor.ts";
+import { findAncestorGroup } from "../../shared/ownership/text/groupByAncestor.ts";
 import { formatCount, formatShortValue } from "../../shared/ownership/words.ts";
 import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
 import { areAllAutomaticWriters } from "../rules/ownership/applyConflict.ts";
@@ -20,17 +19,16 @@ export const addLiveFieldsToFile: Fix = {
     const { snapshot, path, wantsPreferredOnly } = target;
     const missingFields = wantsPreferredOnly || snapshot.object.kind === "Secret" ? [] : listMissingFields(target);
     const writes = missingFields.map(({ path: missingPath, live }) => ({ path: missingPath, value: live }));
-    const edits = writes.length === 0 ? undefined : buildValueWriteEdits(snapshot.object, writes, snapshot.kind.type);
-    if (edits === undefined) return [];
+    if (writes.length === 0) return [];
     // The one value that is not the live one, see `listMissingFields`.
-    if (missingFields.some(({ isReplacement }) => isReplacement)) return { title: defaultAccountTitle, link: defaultAccountTitle, edits };
+    if (missingFields.some(({ isReplacement }) => isReplacement)) return { title: defaultAccountTitle, link: defaultAccountTitle, writes };
     const pinsValue = missingFields.some(
       (missing) => isLeftToOwner(snapshot, { others: [], ...missing }) && areAllAutomaticWriters(missing.others ?? []),
     );
     return {
       title: composeAddFieldsTitle(missingFields, path),
       link: useLiveValueName,
-      edits,
+      writes,
       ...(pinsValue && { drawback: "pinsValue" }),
     };
   },
@@ -70,7 +68,5 @@ function listMissingFields({ snapshot, code, path }: FindingToFix): readonly Fie
       : code === "removes-field"
         ? removed
         : keptByOtherOwners;
-  return (
-    groupByExistingAncestor(snapshot, candidates).find((group) => group.some((missingField) => equalPaths(missingField.path, path))) ?? []
-  );
+  return findAncestorGroup(snapshot, candidates, path);
 }

@@ -1,7 +1,7 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, type PathElement } from "../../shared/fieldpath/pathElement.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
-import { buildValueWriteEdits, type FieldValueWrite } from "../../shared/manifest/writeValues.ts";
+import type { FieldValueWrite } from "../../shared/manifest/writeValues.ts";
 import { findRekeyedItems } from "../../shared/ownership/fields/droppedFields.ts";
 import { findIncompleteMergeKeys } from "../../shared/ownership/fields/partialKeys.ts";
 import { formatList, formatShortValue } from "../../shared/ownership/words.ts";
@@ -19,22 +19,13 @@ export const restoreMergeKey: Fix = {
     // Do not create a duplicate item.
     if (liveItemPath === undefined || valueAtPath(snapshot.object.value, liveItemPath, snapshot.kind.type) !== undefined) return [];
     const writes = listMergeKeyWrites(target, liveItemPath);
-    const edits = writes.length === 0 ? undefined : buildValueWriteEdits(snapshot.object, writes, snapshot.kind.type);
-    if (edits === undefined) return [];
+    if (writes.length === 0) return [];
     const keysText = formatList(
       writes.map(({ path: keyPath, value }) => `${getFieldName(keyPath.at(-1))}: ${formatShortValue(value, 30)}`),
     );
-    return code === "moved-item"
-      ? {
-          title: fitTextIntoTitle(keysText, (text) => `Use the live ${text}`),
-          link: fitTextIntoTitle(keysText, (text) => `Change to ${text}`),
-          edits,
-        }
-      : {
-          title: fitTextIntoTitle(keysText, (text) => `Add the live ${text} to the file`),
-          link: fitTextIntoTitle(keysText, (text) => `Add ${text}`),
-          edits,
-        };
+    const isMoved = code === "moved-item";
+    const title = fitTextIntoTitle(keysText, (text) => (isMoved ? `Use the live ${text}` : `Add the live ${text} to the file`));
+    return { title, link: fitTextIntoTitle(keysText, (text) => `${isMoved ? "Change to" : "Add"} ${text}`), writes };
   },
 };
 

@@ -64,7 +64,7 @@ export function getInitialReplicas(snapshot: Snapshot, { path, managers }: Owned
   return typeof initialReplicas === "string" ? undefined : formatShortValue(initialReplicas.value);
 }
 
-export function withoutManifestField(snapshot: Snapshot, ...paths: readonly FieldPath[]): Snapshot {
+export function withoutManifestFields(snapshot: Snapshot, paths: readonly FieldPath[]): Snapshot {
   const { object, kind } = snapshot;
   return { ...snapshot, object: { ...object, value: withoutFields(object.value, paths, kind.type) } };
 }
@@ -96,6 +96,6 @@ export function findResetPrevention(snapshot: Snapshot, ...paths: readonly Field
   const annotation = `${printJson(predictLastApplied(snapshot, paths))}\n`;
   const snapshotAfter = replaceLiveObject(snapshot, { object: withValueAtKeyPath(live.live.object, annotationKeys, annotation) });
   const command = buildLastAppliedRemoval(snapshot, ...paths);
-  const fixed = withoutManifestField(snapshotAfter, ...paths);
+  const fixed = withoutManifestFields(snapshotAfter, paths);
   return command && paths.every((path) => keepsLiveValue(fixed, path)) ? { command, snapshot: snapshotAfter } : undefined;
 }

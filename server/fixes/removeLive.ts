@@ -1,16 +1,14 @@
-import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { comparePathElements, equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { toKeyPath } from "../../shared/manifest/keyPaths.ts";
+import { valueAtKeyPath } from "../../shared/manifest/setValue.ts";
 import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/fields/leftovers.ts";
 import { findManualEdits } from "../../shared/ownership/fields/manualEdits.ts";
 import { withoutFields } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { groupByExistingAncestor } from "../../shared/ownership/text/groupByAncestor.ts";
+import { findAncestorGroup } from "../../shared/ownership/text/groupByAncestor.ts";
 import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../shared/ownership/text/kubectlCommands.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
-import { resolveSchemaType } from "../../shared/schema/resolve.ts";
-import { typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
-import { identifyListItems, isUnidentifiableItem } from "../../shared/typed/listItem.ts";
 import type { FindingToFix, Fix } from "./fix.ts";
 import { replaceLiveObject } from "./simulate.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
@@ -45,13 +43,7 @@ function listFieldsApplyCannotRemove({ snapshot, code, path }: FindingToFix): re
     code === "left-behind"
       ? findFieldsLeftByEarlierApplies(snapshot).filter(({ isFromClientSide }) => !isFromClientSide)
       : findManualEdits(snapshot).filter(({ sent, isDeletedByNextApply }) => sent === undefined && !isDeletedByNextApply);
-  const reportedField = remainingFields.find((field) => equalPaths(field.path, path));
-  return (
-    (
-      reportedField &&
-      groupByExistingAncestor<{ readonly path: FieldPath }>(snapshot, remainingFields).find((group) => group.includes(reportedField))
-    )?.map((field) => field.path) ?? []
-  );
+  return findAncestorGroup<{ readonly path: FieldPath }>(snapshot, remainingFields, path).map((field) => field.path);
 }
 
 /**
@@ -86,36 +78,17 @@ interface JsonPatchTarget {
 }
 
 function locateLiveField(root: Value, path: FieldPath, type: Snapshot["kind"]["type"]): JsonPatchTarget | undefined {
-  const steps: (string | number)[] = [];
-  const tests: Value[] = [];
-  for (const [depth, element] of path.entries()) {
-    if (element.kind === "field") {
-      steps.push(element.name);
-      continue;
-    }
-    const listPath = path.slice(0, depth);
-    const list = valueAtPath(root, listPath, type);
-    const index = isList(list) ? findItemIndex(list, element, typeAtPath(type, listPath)) : -1;
-    if (index < 0 || !isList(list)) return undefined;
-    steps.push(index);
-    if (element.kind !== "key" || depth === path.length - 1) continue;
-    for (const { name } of element.keys) {
-      const value = valueAt(list[index], name);
-      if (value !== undefined) tests.push(createPatchOperation("test", [...steps, name], value));
-    }
-  }
-  const value = valueAtPath(root, path, type);
-  return value === undefined ? undefined : { pointerSegments: steps, value, listItemTestOps: tests };
-}
-
-function findItemIndex(list: readonly Value[], element: FieldPath[number], type: Snapshot["kind"]["type"] | undefined): number {
-  if (element.kind === "index") return element.index < list.length ? Number(element.index) : -1;
-  if (element.kind === "value") return list.findIndex((item) => equalValues(item, element.value));
-  const listType = type && resolveSchemaType(type)?.list;
-  if (type === undefined || listType === undefined) return -1;
-  return identifyListItems(list, listType, type.schema).findIndex(
-    (itemResult) => !isUnidentifiableItem(itemResult) && comparePathElements(itemResult.element, element) === 0,
+  const keys = toKeyPath(root, path, type);
+  const value = keys && valueAtKeyPath(root, keys);
+  if (keys === undefined || value === undefined) return undefined;
+  const listItemTestOps = path.slice(0, -1).flatMap((element, depth) =>
+    (element.kind === "key" ? element.keys : []).flatMap(({ name }) => {
+      const mergeKeyPath = [...keys.slice(0, depth + 1), name];
+      const mergeKey = valueAtKeyPath(root, mergeKeyPath);
+      return mergeKey === undefined ? [] : [createPatchOperation("test", mergeKeyPath, mergeKey)];
+    }),
   );
+  return { pointerSegments: keys, value, listItemTestOps };
 }
 
 /** Orders JSON pointer paths, comparing list indexes numerically. */

@@ -27,15 +27,11 @@ export const addOrRemoveQuotes: Fix = {
         : !isQuoted || sourceText.slice(1, -1) !== text || !plainScalarPatternsByType[expectedType].test(text)
     )
       return [];
-    const displayValue = hasSecretValues(object) ? undefined : addsQuotes ? `"${text}"` : text;
-    const title =
-      displayValue === undefined
-        ? `${addsQuotes ? "Add" : "Remove"} the quotes in the file`
-        : fitTextIntoTitle(displayValue, (value) => `Change the file to ${value}`);
-    const link =
-      displayValue === undefined
-        ? `${addsQuotes ? "Add" : "Remove"} the quotes`
-        : fitTextIntoTitle(displayValue, (value) => `Change to ${value}`);
+    const describeEdit = (action: string, place = ""): string =>
+      hasSecretValues(object)
+        ? `${addsQuotes ? "Add" : "Remove"} the quotes${place}`
+        : fitTextIntoTitle(addsQuotes ? `"${text}"` : text, (value) => `${action} ${value}`);
+    const [title, link] = [describeEdit("Change the file to", " in the file"), describeEdit("Change to")];
     // Edit only the quotes, so that no Secret value is part of the edit. Plain numbers, booleans and dates need no escaping.
     const createQuoteEdit = (from: number, to: number): TextEdit => ({ range: { start: from, end: to }, newText: addsQuotes ? '"' : "" });
     const edits = addsQuotes

@@ -1,7 +1,6 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPathElement } from "../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { Fix } from "./fix.ts";
@@ -12,7 +11,7 @@ export const useLiveOrder: Fix = {
   id: "use-live-order",
   findingCodes: ["reorders-list"],
   propose({ snapshot, path, wantsPreferredOnly }) {
-    const { object, kind, live } = snapshot;
+    const { object, live } = snapshot;
     if (wantsPreferredOnly || live.state !== "live") return [];
     const fileItems = listItemsWithIdentity(snapshot, object.value, path);
     const liveIndexByElement = new Map(
@@ -22,9 +21,8 @@ export const useLiveOrder: Fix = {
       .map((item) => ({ ...item, liveIndex: liveIndexByElement.get(printPathElement(item.element)) ?? -1 }))
       .sort((a, b) => a.liveIndex - b.liveIndex);
     if (sortedItems.some(({ liveIndex }) => liveIndex < 0)) return [];
-    const edits = buildValueWriteEdits(object, [{ path, value: sortedItems.map(({ value }) => value) }], kind.type);
-    if (edits === undefined || edits.length === 0) return [];
-    return { title: fitFieldIntoTitle(path, (name) => `Use the live order of ${name}`), link: "Change the order", edits };
+    const writes = [{ path, value: sortedItems.map(({ value }) => value) }];
+    return { title: fitFieldIntoTitle(path, (name) => `Use the live order of ${name}`), link: "Change the order", writes };
   },
 };
 

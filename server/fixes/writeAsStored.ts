@@ -3,7 +3,6 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { dropFields } from "../../shared/manifest/dropFields.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
-import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
 import { emptiesParent, findUnsettledField, type UnsettledField } from "../../shared/ownership/comparison/settling.ts";
 import { predictStoredObject } from "../../shared/ownership/comparison/storedObject.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -43,19 +42,18 @@ function storesSameObject(snapshot: Snapshot, edits: readonly TextEdit[]): boole
   return before !== undefined && after !== undefined && equalValues(withoutLastApplied(before), withoutLastApplied(after));
 }
 
-function proposeStoredValues({ object, kind }: Snapshot, { path, cause, differences }: UnsettledField): FixProposal | readonly [] {
+function proposeStoredValues({ object }: Snapshot, { path, cause, differences }: UnsettledField): FixProposal | readonly [] {
   const writes = differences.flatMap((difference) =>
     difference.live === undefined ? [] : { path: difference.path, value: difference.live },
   );
-  const edits = writes.length < differences.length ? undefined : buildValueWriteEdits(object, writes, kind.type);
   const [firstWrite] = writes;
-  if (edits === undefined || firstWrite === undefined) return [];
+  if (writes.length < differences.length || firstWrite === undefined) return [];
   if (cause === "defaulted") {
     const defaults = pluralize(writes.length, "default", "defaults");
     const title = fitFieldIntoTitle(path, (name) => `Add the ${defaults} of ${name} to the file`);
-    return { title, link: `Add the ${defaults}`, preferred: true, isSkippedOnSave: true, edits };
+    return { title, link: `Add the ${defaults}`, preferred: true, isSkippedOnSave: true, writes };
   }
   if (object.hasMaskedValues) return [];
   const title = fitValueIntoTitle(firstWrite.value, differences[0]?.expected, (value) => `Change the file to ${value}`);
-  return { title, link: title, edits, ...(cause === "kept" && { drawback: "discardsEdit" }) };
+  return { title, link: title, writes, ...(cause === "kept" && { drawback: "discardsEdit" }) };
 }

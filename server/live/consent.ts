@@ -68,6 +68,18 @@ export function createConsent({ connected: initialIdentities, onTargetQueried, .
     return { refusal: { state: "off", message, connect } };
   }
 
+  /** Wraps a method of the cluster. Without consent it is not called, and `refuse` gives the answer. */
+  function guard<Args extends unknown[], Result>(
+    cluster: Cluster,
+    method: (target: ClusterTarget, ...args: Args) => Promise<Result>,
+    refuse: (refusal: NonNullable<ConsentResult["refusal"]>) => NoInfer<Result>,
+  ): typeof method {
+    return async (requestedTarget, ...args) => {
+      const { target, refusal } = checkConsent(cluster, requestedTarget);
+      return target === undefined ? refuse(refusal) : method.call(cluster, target, ...args);
+    };
+  }
+
   return {
     describeConnection: describe,
     connect(identities) {
@@ -98,46 +110,16 @@ export function createConsent({ connected: initialIdentities, onTargetQueried, .
         queueMicrotask(() => listener.onEnded());
         return () => undefined;
       },
-      async kind(requestedTarget, apiVersion, kind, signal) {
-        const { target } = checkConsent(cluster, requestedTarget);
-        return target && cluster.kind(target, apiVersion, kind, signal);
-      },
-      async findKindByName(requestedTarget, name, signal) {
-        const { target } = checkConsent(cluster, requestedTarget);
-        return target && cluster.findKindByName(target, name, signal);
-      },
-      async getCapabilities(requestedTarget, signal) {
-        const { target } = checkConsent(cluster, requestedTarget);
-        return target === undefined ? {} : cluster.getCapabilities(target, signal);
-      },
-      async dryRun(requestedTarget, key, request, signal) {
-        const { target, refusal } = checkConsent(cluster, requestedTarget);
-        return refusal ?? cluster.dryRun(target, key, request, signal);
-      },
-      async listObjects(requestedTarget, resource, namespace, signal) {
-        const { target, refusal } = checkConsent(cluster, requestedTarget);
-        return target === undefined ? { problem: refusal.message } : cluster.listObjects(target, resource, namespace, signal);
-      },
-      async listHelmReleases(requestedTarget, signal) {
-        const { target } = checkConsent(cluster, requestedTarget);
-        return target === undefined ? [] : cluster.listHelmReleases(target, signal);
-      },
-      async findReleaseObjects(requestedTarget, release, search, signal) {
-        const { target, refusal } = checkConsent(cluster, requestedTarget);
-        return target === undefined ? { problem: refusal.message } : cluster.findReleaseObjects(target, release, search, signal);
-      },
-      async hasRelease(requestedTarget, release, signal) {
-        const { target } = checkConsent(cluster, requestedTarget);
-        return target && cluster.hasRelease(target, release, signal);
-      },
-      async listReleaseRevisions(requestedTarget, release, signal) {
-        const { target } = checkConsent(cluster, requestedTarget);
-        return target && cluster.listReleaseRevisions(target, release, signal);
-      },
-      async readStoredRelease(requestedTarget, release, signal) {
-        const { target, refusal } = checkConsent(cluster, requestedTarget);
-        return target === undefined ? { problem: refusal.message } : cluster.readStoredRelease(target, release, signal);
-      },
+      kind: guard(cluster, cluster.kind, () => undefined),
+      findKindByName: guard(cluster, cluster.findKindByName, () => undefined),
+      getCapabilities: guard(cluster, cluster.getCapabilities, () => ({})),
+      dryRun: guard(cluster, cluster.dryRun, (refusal) => refusal),
+      listObjects: guard(cluster, cluster.listObjects, ({ message }) => ({ problem: message })),
+      listHelmReleases: guard(cluster, cluster.listHelmReleases, () => []),
+      findReleaseObjects: guard(cluster, cluster.findReleaseObjects, ({ message }) => ({ problem: message })),
+      hasRelease: guard(cluster, cluster.hasRelease, () => undefined),
+      listReleaseRevisions: guard(cluster, cluster.listReleaseRevisions, () => undefined),
+      readStoredRelease: guard(cluster, cluster.readStoredRelease, ({ message }) => ({ problem: message })),
       refresh: () => cluster.refresh(),
       dispose: () => cluster.dispose(),
     }),

@@ -13,6 +13,7 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import type { Cluster, ClusterKind, ClusterTarget, Log } from "../cluster/ports.ts";
 import type { Derived, IncrementalGraph } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { waitAtMost } from "../common/orAborted.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 
@@ -145,9 +146,7 @@ export function createKindSchemaResolver(
   return {
     getKindInfo(target, apiVersion, kind) {
       const key = getKindKey(target, apiVersion, kind);
-      const derivedKindInfo = kindInfoCache.get(key) ?? graph.derived(() => buildKindInfo(target, apiVersion, kind));
-      kindInfoCache.set(key, derivedKindInfo);
-      return derivedKindInfo.get();
+      return getOrCompute(kindInfoCache, key, () => graph.derived(() => buildKindInfo(target, apiVersion, kind))).get();
     },
     getClusterKind: (target, apiVersion, kind) =>
       findBundledKind(apiVersion, kind) === undefined ? clusterKinds.get(getKindKey(target, apiVersion, kind)) : undefined,

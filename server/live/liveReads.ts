@@ -4,6 +4,7 @@
  * and flagged as stale.
  */
 import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
+import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { Cluster, ClusterTarget, Log, ObjectKey, ObjectReadResult } from "../cluster/ports.ts";
 import { computeBackoffMs } from "../common/backoff.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
@@ -154,7 +155,7 @@ export function createLiveObjectCache(
     const stop = client.watch(read.address.target, read.address.key, {
       onAnswer: (clusterAnswer) =>
         void onWatchEvent(read, client, clusterAnswer).catch((error: unknown) => {
-          log("error", `${formatKindAndName(read.address)} is not watched any more. ${formatStackWithoutMessage(error)}`);
+          log("error", `${formatObjectKey(read.address.key)} is not watched any more. ${formatStackWithoutMessage(error)}`);
           onEnded();
         }),
       onFreshnessChange(isFresh) {
@@ -206,7 +207,7 @@ export function createLiveObjectCache(
       const { watchEventCount } = read;
       read.pendingRead = readFromCluster(read)
         .catch((error: unknown): LiveLookupResult => {
-          log("error", `${formatKindAndName(address)} could not be read. ${formatStackWithoutMessage(error)}`);
+          log("error", `${formatObjectKey(address.key)} could not be read. ${formatStackWithoutMessage(error)}`);
           return { state: "off", message: "The cluster could not be asked: the log says why" };
         })
         .then((answer) => {
@@ -236,10 +237,6 @@ export function createLiveObjectCache(
       }
     },
   };
-}
-
-function formatKindAndName({ key: { kind, namespace, name } }: LiveObjectAddress): string {
-  return `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
 }
 
 const initialObjectState = {

@@ -125,10 +125,7 @@ export function createLiveObjectStore(
   return {
     answer(target, key) {
       const storedAnswer = getEntry(target, key).stored.get();
-      if ("state" in storedAnswer) return storedAnswer;
-      const answer = decodedAnswers.get(storedAnswer) ?? decodeSavedObject(storedAnswer);
-      decodedAnswers.set(storedAnswer, answer);
-      return answer;
+      return "state" in storedAnswer ? storedAnswer : getOrCompute(decodedAnswers, storedAnswer, () => decodeSavedObject(storedAnswer));
     },
     stored: (target, key) => getEntry(target, key).stored.get(),
     findSavedObjectKeys(target, text, predicate) {

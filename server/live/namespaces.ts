@@ -5,10 +5,10 @@
  */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
+import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
 import { type ClusterObjectKey, getClusterObjectId } from "../documents/targets.ts";
-import { createLiveObjectCache, type LiveObjectAddress } from "./liveReads.ts";
+import { createLiveObjectCache, type LiveObjectAddress, type LiveObjectCacheOptions } from "./liveReads.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
 
 export interface NamespaceChecker {
@@ -24,12 +24,8 @@ export interface NamespaceChecker {
   evictAllExcept(objects: readonly ClusterObjectKey[]): void;
 }
 
-export interface NamespaceCheckerOptions {
+export interface NamespaceCheckerOptions extends Omit<LiveObjectCacheOptions, "kinds"> {
   readonly live: LiveObjectStore;
-  readonly cluster: () => Promise<Cluster> | undefined;
-  readonly now: () => number;
-  readonly clock: () => number;
-  readonly log: Log;
   /** Searches the workspace for Namespaces, once. */
   readonly scanWorkspace: () => Promise<void>;
 }

@@ -2,6 +2,7 @@
 import { basename } from "node:path";
 import { type CodeAction, CodeActionKind, type CodeActionParams } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
+import { rangesTouch } from "../../shared/manifest/ranges.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../shared/ownership/words.ts";
 import {
   removeUnownedFieldsCommand,
@@ -9,8 +10,7 @@ import {
   type UnownedFieldsScope,
   unownedFieldsRequest,
 } from "../../shared/protocol/fixes.ts";
-import { rangesTouch } from "../analysis/locations.ts";
-import { describeWhatNewClusterLacks } from "../fixes/unowned/summary.ts";
+import { describeWhatNewClusterLacks } from "../fixes/unowned/unownedFields.ts";
 import type { Session } from "../model/session.ts";
 import type { UnownedFieldRemoval } from "../model/unowned.ts";
 import { maxExportLength } from "../queries/exportFix.ts";

@@ -2,7 +2,7 @@
 
 import type { GapCause } from "../../shared/manifest/gapCause.ts";
 import type { Position } from "../../shared/manifest/lineIndex.ts";
-import type { Range, TextEdit } from "../../shared/manifest/model.ts";
+import type { Range } from "../../shared/manifest/model.ts";
 import type { ProjectConfigProblem } from "../../shared/manifest/pathRules.ts";
 import type {
   ApplierMenuRow,
@@ -29,7 +29,7 @@ import type { WriteExplanation } from "../features/explainWrite.ts";
 import type { HoverAction } from "../features/hover.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import type { ResolvedProjectConfig } from "../files/projectConfig.ts";
-import type { FixDrawback } from "../fixes/fix.ts";
+import type { FixWording } from "../fixes/fix.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { RenderedObject } from "../render/model.ts";
 import type { ChangesQueries } from "./changes.ts";
@@ -43,7 +43,7 @@ import type {
   PredictedUnit,
   ReadableHelmRelease,
 } from "./plan.ts";
-import type { RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "./unowned.ts";
+import type { FileEdits, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "./unowned.ts";
 
 /** A file to open. Its initial text counts as saved. */
 export interface SourceFile {
@@ -172,25 +172,11 @@ export interface LocatedHover {
 }
 
 /** A quick fix with edits for the text version at the time of the request. */
-export interface LocatedFix extends Pick<PlannedFix, "furtherFiles" | "isShared" | "refusal"> {
-  readonly id: string;
-  readonly title: string;
-  /** The fix's link text in a hover; absent if it is only offered in the menu. */
-  readonly link?: string;
-  readonly preferred: boolean;
+export interface LocatedFix extends Omit<PlannedFix, "file" | "text" | "drawback">, FixWording {
   /** The findings that this fix resolves. */
   readonly findings: readonly LocatedFinding[];
-  /** The fix's side effects. The title lists as many of them in brackets as fit. */
-  readonly remarks?: readonly string[];
-  /** Why a user might regret the fix. Its title says so. */
-  readonly drawback?: FixDrawback;
-  /** The title without its remarks. */
-  readonly shortTitle?: string;
-  /** The file that `edits` change, if it is not the file for which fixes were requested. `uri` is set if that file is open. */
-  readonly otherFile?: { readonly path: string; readonly uri: string | undefined; readonly text: string };
-  readonly edits: readonly TextEdit[];
-  /** A shell command that the fix copies for the user to run. With edits, it must run before the next apply. */
-  readonly copies?: string;
+  /** The file that `edits` change, if it is not the file for which fixes were requested. */
+  readonly otherFile?: Omit<FileEdits, "edits">;
   readonly version: number;
 }
 

@@ -1,9 +1,9 @@
 /** Pairs the planned objects of a file with their manifests and live objects, for the checks that relate one object to another. */
 import { stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
+import { shiftRange } from "../../shared/manifest/ranges.ts";
 import type { FindingStatement, Severity } from "../../shared/ownership/finding.ts";
 import { getUpToDateLiveObject, type LiveSource } from "../../shared/ownership/snapshot.ts";
-import { shiftRange } from "../analysis/locations.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { SequenceStep } from "../deployers/applySequence.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";

@@ -3,10 +3,11 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
+import { shiftRange } from "../../shared/manifest/ranges.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount, formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import { explainUncompared } from "../analysis/hooks.ts";
-import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
+import { locateDocumentFindings } from "../analysis/locations.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { Gap, ObjectOutcome, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../model/plan.ts";

@@ -9,9 +9,9 @@ import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex
 import type { ManifestDocument, Range } from "../../shared/manifest/model.ts";
 import { parsePathRules } from "../../shared/manifest/pathRules.ts";
 import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { shiftRange } from "../../shared/manifest/ranges.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { explainUncompared, isHook } from "../analysis/hooks.ts";
-import { shiftRange } from "../analysis/locations.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";

@@ -24,7 +24,7 @@ export type ClusterQueries = Pick<
 >;
 
 export function createClusterQueries(context: QueryContext): ClusterQueries {
-  const { openFiles, analysis, builds, sources, releases, verifications, clusters, withFile, findObjectPositionAt, withObjectAt } = context;
+  const { openFiles, analysis, builds, releases, verifications, clusters, withFile, findObjectPositionAt, withObjectAt } = context;
 
   return {
     getLiveObject: (uri, offsetOrId, manager) =>
@@ -33,7 +33,7 @@ export function createClusterQueries(context: QueryContext): ClusterQueries {
         const appliedFile = builds.getBuild(file)?.file ?? file;
         const object = position?.object ?? listObjects(analysis, appliedFile).find(({ summary }) => summary.id === offsetOrId);
         if (object === undefined) return { problem: noObjectHereMessage };
-        return buildLiveObjectDocument(analysis, sources, object, position && position.offset - object.yamlDocument.start, manager);
+        return buildLiveObjectDocument(context, object, position && position.offset - object.yamlDocument.start, manager);
       }),
     findKind: (uri, type) =>
       withFile(
@@ -43,7 +43,7 @@ export function createClusterQueries(context: QueryContext): ClusterQueries {
           findBundledKindByName(type) ?? (await clusters.loadAllowed())?.findKindByName(target, type, new AbortController().signal),
       ),
     migrationAt: (uri, offset) =>
-      withObjectAt(uri, offset, { problem: noObjectHereMessage }, (object) => previewMigration(analysis, sources, object)),
+      withObjectAt(uri, offset, { problem: noObjectHereMessage }, (object) => previewMigration(context, object)),
     listHelmReleases: (uri) => withFile(uri, [], (file) => releases.listClusterReleases(file.target)),
     readRelease: (uri, release, knownAnswer) =>
       withFile<string | undefined>(uri, noObjectHereMessage, (file) => releases.readReleaseSecret(file.target, release, knownAnswer)),
@@ -54,7 +54,7 @@ export function createClusterQueries(context: QueryContext): ClusterQueries {
         return release === undefined ? "Helm doesn't apply this object" : releases.readReleaseSecret(object.file.target, release);
       }),
     explainWriteAt: (uri, offset, write) =>
-      withObjectAt(uri, offset, { problem: noObjectHereMessage }, (object) => explainUserWriteRequest(analysis, sources, object, write)),
+      withObjectAt(uri, offset, { problem: noObjectHereMessage }, (object) => explainUserWriteRequest(context, object, write)),
     verifyPlanAt: (uri, offset) => withObjectAt(uri, offset, { problem: noObjectHereMessage }, verifications.propose),
     verifyAt: (uri, offset, confirmedDryRun) =>
       withObjectAt(uri, offset, createFailedDryRunReport(noObjectHereMessage), (object) => verifications.run(object, confirmedDryRun)),

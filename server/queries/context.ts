@@ -1,10 +1,10 @@
 /** What all queries share: bringing a file up to date, and finding the object at an offset. */
 
 import type { Range } from "../../shared/manifest/model.ts";
+import { containsOffset, rangesTouch } from "../../shared/manifest/ranges.ts";
 import type { DocumentFinding, FileAnalyzer } from "../analysis/analysis.ts";
 import type { ChangeEvents } from "../analysis/changeEvents.ts";
 import { findObjectAt } from "../analysis/fileObjects.ts";
-import { rangesTouch } from "../analysis/locations.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { OpenFiles } from "../documents/openFiles.ts";
@@ -96,9 +96,8 @@ export function createQueryContext(options: QueriesOptions): QueryContext {
   }
 
   function findBuildAt(file: OpenFile, offset: number): UnitBuild | undefined {
-    const cursor = { start: offset, end: offset };
     const hasFindingAtCursor = (build: UnitBuild): boolean =>
-      listFindingsFromFile(analysis, build, file).some(({ range }) => rangesTouch(range, cursor));
+      listFindingsFromFile(analysis, build, file).some(({ range }) => containsOffset(range, offset));
     const [ownBuild, configuredBuilds] = [builds.getBuild(file), listBuilds(builds.listUnits(file), "configures")];
     const setsFieldAtCursor = (build: UnitBuild): boolean => findRenderedFieldAt(analysis, build, file, offset) !== undefined;
     // A ConfigMap or Secret generator treats its input file as one string, but a Helm release that uses the file reads each line as a

@@ -5,30 +5,23 @@ import { addCopyCommandFixes } from "../analysis/commandFixes.ts";
 import { hasConflict, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LocatedFix } from "../model/session.ts";
-import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../units/fixes/sourceFixes.ts";
 import type { QueryContext } from "./context.ts";
 import { addExportFix } from "./exportFix.ts";
-import { addLeaveFixes } from "./leaveFields.ts";
-import { addSettleFixes } from "./settleFixes.ts";
+import type { FixScope } from "./leaveFields.ts";
+import { addRenderedFixes } from "./renderedFixes.ts";
 import { listFindingsInSameCluster, listShownFindings } from "./shownFindings.ts";
 
 export async function listQuickFixes(context: QueryContext, file: OpenFile, range: Range): Promise<readonly LocatedFix[]> {
-  const { analysis, builds } = context;
-  const build = builds.getBuild(file);
-  const otherBuildFixes: LocatedFix[] = [];
-  for (const otherBuild of listBuilds(builds.listUnits(file), "candidate", "configures"))
-    otherBuildFixes.push(
-      ...(await addRenderedFixes(context, file, otherBuild, range, listFixesForUnitSource(context, otherBuild, file, range, false))),
-    );
-  const isSaved = await isUnitSaved(context, file);
-  const sourceArguments = isSaved && file.path !== undefined ? (["-f", file.path] as const) : undefined;
-  const ownFixes =
-    build === undefined
-      ? listFixesInRange(analysis, file, range, sourceArguments)
-      : listFixesForUnitSource(context, build, file, range, isSaved);
-  const fixes = [...(await addRenderedFixes(context, file, build, range, ownFixes)), ...otherBuildFixes];
+  const { builds } = context;
+  const ownBuild = builds.getBuild(file);
+  const fixes: LocatedFix[] = [];
+  for (const build of [ownBuild, ...listBuilds(builds.listUnits(file), "candidate", "configures")]) {
+    const scope = { context, file, build };
+    const isSaved = build === ownBuild && (await isUnitSaved(context, file));
+    fixes.push(...(await addRenderedFixes(scope, range, listFixesInScope(scope, range, isSaved))));
+  }
   const findings = listShownFindings(context, file);
   const menu = await addExportFix(context, file, range, findings, mergeEqualFixes(fixes));
   return addCopyCommandFixes(menu, findings, () => listFindingsInSameCluster(context, file), file, range);
@@ -38,7 +31,7 @@ export function findFixAll({ analysis, builds }: QueryContext, file: OpenFile, i
   const build = builds.getBuild(file);
   if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, isExplicit));
   if (builds.isStaleBuildKeptWhileTyping(build.file)) return undefined;
-  return mergeFixes(listSafeFixesForSourceFile(analysis, build, file, isExplicit));
+  return mergeFixes(listSafeFixesForSourceFile({ analysis, build, file }, isExplicit));
 }
 
 /** One line of a template may cause several findings, which then have the same fixes. */
@@ -50,17 +43,6 @@ function mergeEqualFixes(fixes: readonly LocatedFix[]): readonly LocatedFix[] {
     fixesByKey.set(key, earlierFix === undefined ? fix : { ...earlierFix, findings: [...earlierFix.findings, ...fix.findings] });
   }
   return [...fixesByKey.values()];
-}
-
-/** Adds the fixes that are tried by rendering the unit. */
-async function addRenderedFixes(
-  context: QueryContext,
-  file: OpenFile,
-  build: UnitBuild | undefined,
-  range: Range,
-  fixes: readonly LocatedFix[],
-): Promise<readonly LocatedFix[]> {
-  return addSettleFixes(context, file, build, range, await addLeaveFixes(context, file, build, range, fixes));
 }
 
 /**
@@ -75,21 +57,12 @@ export async function isUnitSaved({ analysis, builds, files }: QueryContext, fil
   return savedFlags.every((isSaved) => isSaved);
 }
 
-/**
- * Lists the quick fixes in a source file of a rendered unit. If `isSaved`, all of the unit is on disk, so a fix may be a `kubectl -k`
- * command.
- */
-export function listFixesForUnitSource(
-  { analysis, builds }: QueryContext,
-  build: UnitBuild,
-  file: OpenFile,
-  range: Range,
-  isSaved: boolean,
-): readonly LocatedFix[] {
+/** Lists the quick fixes that need no rendering. If `isSaved`, all of the unit is on disk, so a fix may be a command that reads it. */
+export function listFixesInScope({ context, file, build }: FixScope, range: Range, isSaved: boolean): readonly LocatedFix[] {
+  const { analysis, builds } = context;
+  if (build === undefined) return listFixesInRange(analysis, file, range, isSaved && file.path ? ["-f", file.path] : undefined);
   if (builds.isStaleBuildKeptWhileTyping(build.file)) return [];
   const [, folder] = /^(.*)[\\/]kustomization\.yaml$/.exec(build.path) ?? [];
   const sourceArguments = isSaved && build.deployer === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
-  return listFixesForSourceFile(analysis, build, file, range, (renderedRange) =>
-    listFixesInRange(analysis, build.file, renderedRange, sourceArguments),
-  );
+  return listFixesForSourceFile({ analysis, build, file }, range, sourceArguments);
 }

@@ -1,10 +1,9 @@
 /** The hover at an offset of an open file. */
 
+import { containsOffset, shiftRange } from "../../shared/manifest/ranges.ts";
 import { decodeLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { listFixesInRange } from "../analysis/fileFixes.ts";
-import { rangesTouch, shiftRange } from "../analysis/locations.ts";
-import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { hasUnparsedRanges, mapOffsetToLastParse, mapRangeToCurrentText } from "../documents/unfinished.ts";
@@ -21,7 +20,7 @@ import { findUnitProblem, listBuilds } from "../units/fileUnits.ts";
 import { adaptHoverToSource, buildOverriddenValueHover, findRenderedFieldAt } from "../units/sourceHover.ts";
 import { listFindingsFromFile } from "../units/sourceLocations.ts";
 import { isRenderedPosition, type QueryContext } from "./context.ts";
-import { listFixesForUnitSource } from "./fixes.ts";
+import { listFixesInScope } from "./fixes.ts";
 import { listLeaveLinks } from "./leaveFields.ts";
 import { outlineFileUnits } from "./plans.ts";
 
@@ -54,10 +53,10 @@ export async function findHover(context: QueryContext, uri: string, offset: numb
   if (openFiles.get(uri) !== file || file.version !== version) return undefined;
   const isLineRemovable = !isRenderedPosition(position) || position.isInDeclaringFile;
   const request = { isLineRemovable, describeVerdict: () => describeVerdictOf(context, file, object) };
-  const hover = buildObjectHover(analysis, sources, object, position.offset, request, findUnitProblem(builds.listUnits(file)));
+  const hover = buildObjectHover(context, object, position.offset, request, findUnitProblem(builds.listUnits(file)));
   if (build !== undefined && hover !== undefined && isRenderedPosition(position)) {
-    const fixes = listFixesForUnitSource(context, build, file, position.range, false);
-    const links = [...listLeaveLinks(context, file, build, position.range, fixes), ...selectHoverLinkFixes(fixes)];
+    const fixes = listFixesInScope({ context, file, build }, position.range, false);
+    const links = [...listLeaveLinks({ context, file, build }, position.range, fixes), ...selectHoverLinkFixes(fixes)];
     return adaptHoverToSource(hover, position, build, links);
   }
   return hover && prependDryRunReport(hover, verifications.getReport(object));
@@ -72,9 +71,7 @@ function chooseOverlayForHover({ analysis, builds }: QueryContext, file: OpenFil
 }
 
 function hasErrorAt(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile, offset: number): boolean {
-  return listFindingsFromFile(analysis, build, file).some(
-    ({ range, severity }) => severity === "error" && rangesTouch(range, { start: offset, end: offset }),
-  );
+  return listFindingsFromFile(analysis, build, file).some(({ range, severity }) => severity === "error" && containsOffset(range, offset));
 }
 
 /**
@@ -106,8 +103,7 @@ function describeVerdictOf(context: QueryContext, file: OpenFile, object: Locate
 
 /** Builds the hover for an offset in an object. `problem` is the reason why the object's rendered form is unknown, if it is. */
 function buildObjectHover(
-  analysis: FileAnalyzer,
-  sources: SnapshotDependencies,
+  { analysis, sources }: QueryContext,
   object: LocatedObject,
   offset: number,
   request: Pick<HoverRequest, "isLineRemovable" | "describeVerdict">,
@@ -119,10 +115,7 @@ function buildObjectHover(
   if (!isLiveObjectView && isComparedWithLive(summary, file.role)) {
     const snapshot = analysis.getSnapshot(object);
     if (snapshot === undefined) return undefined;
-    const objectFindings =
-      analysis
-        .getFileAnalysis(file)
-        [file.parts.indexOf(yamlDocument)]?.findings.filter((documentFinding) => documentFinding.objectIndex === objectIndex) ?? [];
+    const objectFindings = analysis.getDocumentAnalysis(file, yamlDocument).findings.filter((entry) => entry.objectIndex === objectIndex);
     const hover = buildHover(
       hasUnparsedRanges(yamlDocument) ? withoutPrediction(snapshot) : snapshot,
       documentOffset,

@@ -1,37 +1,33 @@
-/**
- * Adds "Leave it to its owner" to quick fixes and plans. It renders the unit, so it runs only for the findings that fixes are asked for, and
- * never for a hover or a diagnostic.
- */
-import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
+/** "Leave it to its owner": the findings that it is offered for, its place in their menu, and the advice that follows from its search. */
 import { computeSpanningEdit } from "../../shared/manifest/applyEdits.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { type FindingStatement, rewordFinding } from "../../shared/ownership/finding.ts";
+import { rangesTouch } from "../../shared/manifest/ranges.ts";
+import type { Finding, FindingStatement } from "../../shared/ownership/finding.ts";
 import { getForceConflictsOption } from "../../shared/ownership/managers.ts";
 import { type FieldConflict, findContestedField } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../shared/ownership/words.ts";
-import { listObjectFindings, listObjects } from "../analysis/fileObjects.ts";
-import { rangesTouch } from "../analysis/locations.ts";
+import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import { getObjectId } from "../deployers/objectId.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { dropField } from "../fixes/dropField.ts";
 import { keepsWritingField, mayKeepWritingField } from "../fixes/leaveField.ts";
 import { fitTextIntoTitle } from "../fixes/titles.ts";
-import type { PlannedFinding, PlannedFix, PlannedObject } from "../model/plan.ts";
-import type { LocatedFinding, LocatedFix } from "../model/session.ts";
+import type { PlannedFix } from "../model/plan.ts";
+import type { LocatedFinding, LocatedFix, LocatedHover } from "../model/session.ts";
 import type { FileEdits } from "../model/unowned.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import type { TextsByPath } from "../units/fixes/leave/candidate.ts";
 import { type LeavingResult, leaveFieldToOwner } from "../units/fixes/leave/leaveField.ts";
-import { pairFindingsWithSources } from "../units/sourceLocations.ts";
+import type { FoundEdit } from "../units/fixes/leave/search.ts";
+import { listFindingsFromFile } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
 /** The text of the hover link. The fix's title is not known without rendering, so a click finds the fix by this text. */
 const leaveFieldLink = "Leave it to its owner";
-const leaveFieldId = "leave-field";
+export const leaveFieldId = "leave-field";
 /** The number of fields that one request searches edits for. */
 export const maxFieldSearches = 10;
 
@@ -49,130 +45,33 @@ interface SearchedField extends LeavableField {
   readonly forceFlags: string | undefined;
 }
 
-type MenuEntry = Pick<PlannedFix, "id" | "preferred" | "copies" | "isShared" | "edits">;
-type NewEntry = Pick<PlannedFix, "id" | "title" | "preferred" | "copies" | "refusal"> & { readonly files: readonly FileEdits[] };
-
-/** Adds the fixes for the findings in a range of a file to the `fixes` of that range. `build` is undefined for a plain manifest. */
-export async function addLeaveFixes(
-  context: QueryContext,
-  file: OpenFile,
-  build: UnitBuild | undefined,
-  range: Range,
-  fixes: readonly LocatedFix[],
-): Promise<readonly LocatedFix[]> {
-  const { version } = file;
-  let menu = fixes;
-  for (const { finding, ...field } of listLeavableFields(context, file, build, range).slice(0, maxFieldSearches)) {
-    if (file.version !== version) break;
-    const isForFinding = ({ findings }: LocatedFix): boolean =>
-      findings.some(({ document, item, path }) => document === finding.document && item === finding.item && equalPaths(path, finding.path));
-    const ownFixes = menu.filter(isForFinding);
-    const searched = await searchUnlessRemovable(context, file, build, field, ownFixes);
-    if (searched === undefined) continue;
-    const toLocatedFix = ({ files, ...entry }: NewEntry): LocatedFix => {
-      const [firstFile, ...furtherFiles] = files.toSorted((a, b) => Number(b.path === file.path) - Number(a.path === file.path));
-      const otherFile = firstFile?.path === file.path ? undefined : firstFile;
-      return {
-        ...entry,
-        ...(entry.id === leaveFieldId && entry.copies === undefined && { link: leaveFieldLink }),
-        ...(otherFile && { otherFile }),
-        edits: firstFile?.edits ?? [],
-        furtherFiles,
-        findings: [finding],
-        version,
-      };
-    };
-    const position = ownFixes.length === 0 ? menu.length : menu.findIndex(isForFinding);
-    menu = menu.filter((fix) => !isForFinding(fix)).toSpliced(position, 0, ...mergeIntoMenu(context, searched, ownFixes, toLocatedFix));
-  }
-  return file.version === version ? menu : [];
+/** Where fixes are asked for. `build` is undefined for a plain manifest. */
+export interface FixScope {
+  readonly context: QueryContext;
+  readonly file: OpenFile;
+  readonly build: UnitBuild | undefined;
 }
+
+export type MenuEntry = Pick<PlannedFix, "id" | "preferred" | "copies" | "isShared" | "edits" | "refusal">;
+export type NewEntry = Omit<MenuEntry, "edits"> & Pick<LocatedFix, "title" | "link"> & { readonly files: readonly FileEdits[] };
 
 /** The hover link for a range whose fixes do not remove the field. A link cannot copy a command, so only server-side apply has one. */
-export function listLeaveLinks(
-  context: QueryContext,
-  file: OpenFile,
-  build: UnitBuild,
-  range: Range,
-  fixes: readonly LocatedFix[],
-): readonly Required<Pick<LocatedFix, "title" | "link">>[] {
-  const isOffered = listLeavableFields(context, file, build, range).some(
-    ({ isCertain, snapshot: { applier } }) => isCertain && applier.decided && applier.with === "server-side",
+export function listLeaveLinks(scope: FixScope, range: Range, fixes: readonly LocatedFix[]): LocatedHover["fixes"] {
+  const isOffered = listFindingsWithSnapshots(scope, range).some(
+    ({ finding, snapshot }) =>
+      snapshot.applier.decided && snapshot.applier.with === "server-side" && findLeavableField(snapshot, finding)?.isCertain,
   );
-  return isOffered && !hasSufficientRemoval(build, fixes) ? [{ title: leaveFieldLink, link: leaveFieldLink }] : [];
-}
-
-/**
- * Completes the findings of a plan's objects. Those that list their fixes get this one. With `advises`, the advice for a chart names the
- * edit that works, or says that there is none.
- */
-export async function addLeaveFixesToObjects(
-  context: QueryContext,
-  appliedFile: OpenFile,
-  build: UnitBuild | undefined,
-  objects: readonly PlannedObject[],
-  advises: boolean,
-): Promise<readonly PlannedObject[]> {
-  let remainingSearches = maxFieldSearches;
-  // A rendering without the sources of fields is only planned to see whether there are findings.
-  const wantsAdvice = advises && build?.release !== undefined && build.rendering.objects.some(({ sources }) => sources.size > 1);
-
-  async function completeFinding(finding: PlannedFinding): Promise<PlannedFinding> {
-    if ((finding.fixes === undefined && !wantsAdvice) || !dropField.findingCodes.includes(finding.code)) return finding;
-    const object = listObjects(context.analysis, appliedFile).find(
-      ({ summary }) => getObjectId(summary.key) === getObjectId(finding.object),
-    );
-    const field = findLeavableField(object && context.analysis.getSnapshot(object), finding);
-    if (field === undefined || (finding.fixes === undefined && !field.isCertain) || remainingSearches-- <= 0) return finding;
-    const searched = await searchUnlessRemovable(context, appliedFile, build, field, finding.fixes ?? []);
-    if (searched === undefined) return finding;
-    const toPlannedFix = ({ files: [firstFile, ...furtherFiles], ...entry }: NewEntry): PlannedFix => ({
-      ...entry,
-      file: firstFile?.path ?? finding.file,
-      text: firstFile?.text,
-      edits: firstFile?.edits ?? [],
-      furtherFiles,
-    });
-    return {
-      ...(wantsAdvice && field.isCertain ? rewordFinding(finding, adviseOnChartField(searched)) : finding),
-      ...(finding.fixes && { fixes: mergeIntoMenu(context, searched, finding.fixes, toPlannedFix) }),
-    };
-  }
-
-  const completedObjects: PlannedObject[] = [];
-  for (const object of objects) {
-    const findings: PlannedFinding[] = [];
-    for (const finding of object.findings) findings.push(await completeFinding(finding));
-    completedObjects.push(findings.every((finding, index) => finding === object.findings[index]) ? object : { ...object, findings });
-  }
-  return completedObjects;
-}
-
-function listLeavableFields(
-  context: QueryContext,
-  file: OpenFile,
-  build: UnitBuild | undefined,
-  range: Range,
-): readonly (LeavableField & { readonly finding: LocatedFinding })[] {
-  return listFindingsWithSnapshots(context, file, build, range).flatMap(({ finding, snapshot }) => {
-    const field = findLeavableField(snapshot, finding);
-    return field === undefined ? [] : [{ ...field, finding }];
-  });
+  return isOffered && !hasSufficientRemoval(scope.build, fixes) ? [{ title: leaveFieldLink, link: leaveFieldLink }] : [];
 }
 
 /** The findings in a range of a file that is rendered, or that a deployer applies. */
 export function listFindingsWithSnapshots(
-  { analysis, builds }: QueryContext,
-  file: OpenFile,
-  build: UnitBuild | undefined,
+  { context: { analysis, builds }, file, build }: FixScope,
   range: Range,
 ): readonly { readonly finding: LocatedFinding; readonly snapshot: Snapshot }[] {
   if (build === undefined ? file.deployers.length === 0 : builds.isStaleBuildKeptWhileTyping(build.file)) return [];
   const appliedFile = build?.file ?? file;
-  const findings =
-    build === undefined
-      ? listObjectFindings(analysis, file)
-      : pairFindingsWithSources(analysis, build, file).map((pair) => pair.sourceFinding);
+  const findings = build === undefined ? listObjectFindings(analysis, file) : listFindingsFromFile(analysis, build, file);
   return findings.flatMap((finding) => {
     const document = appliedFile.parts[finding.document];
     if (document === undefined || document.lastValidParse != null || !rangesTouch(finding.range, range)) return [];
@@ -181,12 +80,9 @@ export function listFindingsWithSnapshots(
   });
 }
 
-function findLeavableField(
-  snapshot: Snapshot | undefined,
-  { code, path }: { readonly code: string; readonly path: FieldPath },
-): LeavableField | undefined {
-  const conflict = snapshot && dropField.findingCodes.includes(code) ? findContestedField(snapshot, path)?.conflict : undefined;
-  if (snapshot === undefined || conflict === undefined) return undefined;
+export function findLeavableField(snapshot: Snapshot, { code, path }: Pick<Finding, "code" | "path">): LeavableField | undefined {
+  const conflict = dropField.findingCodes.includes(code) ? findContestedField(snapshot, path)?.conflict : undefined;
+  if (conflict === undefined) return undefined;
   const isCertain = keepsWritingField(snapshot, conflict) || isTightenedAfterInstall(snapshot, conflict);
   return isCertain || mayKeepWritingField(snapshot, conflict) ? { snapshot, conflict, isCertain } : undefined;
 }
@@ -196,16 +92,15 @@ function hasSufficientRemoval(build: UnitBuild | undefined, fixes: readonly Menu
   return build?.release === undefined && fixes.some(({ id, isShared }) => id === dropField.id && !isShared);
 }
 
-async function searchUnlessRemovable(
-  context: QueryContext,
-  file: OpenFile,
-  build: UnitBuild | undefined,
+export async function searchUnlessRemovable(
+  scope: FixScope,
   field: LeavableField,
   fixes: readonly MenuEntry[],
 ): Promise<SearchedField | undefined> {
+  const { context, file, build } = scope;
   if (hasSufficientRemoval(build, fixes) || build?.rendering.hasPendingEdits) return undefined;
   const { version } = file;
-  const unit = build ?? (await findDeployersUnit(context, file, field.snapshot));
+  const unit = await findUnitToEdit(scope, field.snapshot);
   if (unit === undefined) return undefined;
   const texts = collectUnrenderedTexts(context, unit);
   const result = await leaveFieldToOwner(unit, field.snapshot, field.conflict, texts, () => file.version !== version);
@@ -213,14 +108,11 @@ async function searchUnlessRemovable(
   return { ...field, unit, result, forceFlags: build && hasNoWay ? findForceFlags(context, build, field) : undefined };
 }
 
-/** The unit of the Flux or Argo CD object that applies a plain manifest. */
-export async function findDeployersUnit(
-  { builds, sources }: QueryContext,
-  file: OpenFile,
-  { live }: Snapshot,
-): Promise<RenderedUnit | undefined> {
-  const deployer = sources.appliers.findDeployer(file, live);
-  const unit = deployer && (await builds.appliedBy(file, deployer));
+/** The scope's build, or else the unit of the Flux or Argo CD object that applies its plain manifest. */
+export async function findUnitToEdit({ context, file, build }: FixScope, { live }: Snapshot): Promise<RenderedUnit | undefined> {
+  if (build !== undefined) return build;
+  const deployer = context.sources.appliers.findDeployer(file, live);
+  const unit = deployer && (await context.builds.appliedBy(file, deployer));
   return unit === "unfinished" ? undefined : unit;
 }
 
@@ -235,8 +127,12 @@ export function toFileEdits({ openFiles }: QueryContext, path: string, text: str
   return { path, uri, text, edits: [computeSpanningEdit(text, editedText)] };
 }
 
+export function listFileEdits(context: QueryContext, edit: Pick<FoundEdit, "texts" | "textsBefore">): readonly FileEdits[] {
+  return [...edit.texts].map(([path, text]) => toFileEdits(context, path, edit.textsBefore.get(path) ?? "", text));
+}
+
 /** Puts the fix first if the owners are known to write again, and otherwise after the other edits. A refusal comes last. */
-function mergeIntoMenu<Entry extends MenuEntry>(
+export function mergeIntoMenu<Entry extends MenuEntry>(
   context: QueryContext,
   searched: SearchedField,
   fixes: readonly Entry[],
@@ -247,14 +143,9 @@ function mergeIntoMenu<Entry extends MenuEntry>(
     const isRemovable = fixes.some(({ id }) => id === dropField.id);
     return isCertain && !isRemovable ? [...fixes, ...listRefusalEntries(searched, result.reason, fixes).map(convert)] : fixes;
   }
-  const { title, isPreferred, command, texts, textsBefore, otherUnitNames } = result;
-  const fix = convert({
-    id: leaveFieldId,
-    title,
-    preferred: isPreferred,
-    files: [...texts].map(([path, text]) => toFileEdits(context, path, textsBefore.get(path) ?? "", text)),
-    ...(command && { copies: command.line }),
-  });
+  const { title, isPreferred, command, otherUnitNames } = result;
+  const action = command === undefined ? { link: leaveFieldLink } : { copies: command.line };
+  const fix = convert({ id: leaveFieldId, title, preferred: isPreferred, files: listFileEdits(context, result), ...action });
   // Removing the line for all overlays stays a choice beside the fix for this one.
   const keepsRemoval = unit.release === undefined && otherUnitNames.length === 0;
   const otherFixes = fixes.filter(({ id }) => id !== dropField.id || keepsRemoval);
@@ -298,7 +189,7 @@ function findForceFlags({ analysis }: QueryContext, build: UnitBuild, { snapshot
   return hasOtherDamage ? undefined : option.text;
 }
 
-function adviseOnChartField({ snapshot, conflict, result, forceFlags }: SearchedField): Partial<FindingStatement> {
+export function adviseOnChartField({ snapshot, conflict, result, forceFlags }: SearchedField): Partial<FindingStatement> {
   const ownerNames = formatOwnerNames(snapshot, conflict.managers);
   if (!("reason" in result))
     return { advice: `To leave it to ${ownerNames}, ${result.instruction}${result.drawback === undefined ? "" : ` (${result.drawback})`}` };

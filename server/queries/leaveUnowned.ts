@@ -8,7 +8,7 @@ import type { FileEdits, LocatedUnownedField, RemoveUnownedFieldsOptions } from 
 import type { UnitBuild } from "../units/builds.ts";
 import { leaveFieldToOwner } from "../units/fixes/leave/leaveField.ts";
 import type { QueryContext } from "./context.ts";
-import { collectUnrenderedTexts, findDeployersUnit, maxFieldSearches, toFileEdits } from "./leaveFields.ts";
+import { collectUnrenderedTexts, findUnitToEdit, maxFieldSearches, toFileEdits } from "./leaveFields.ts";
 
 /** A row whose edit is not known yet. */
 export interface PendingField {
@@ -42,7 +42,7 @@ export async function leavePendingFields(
     const { row, field, snapshot, file, build, isSafeToRemove } = pending;
     // For a controller's field, the row's reason is about deleting the line, which is not what is done here.
     const knownReason = isKeptWriting(pending) ? `set by ${formatOwnerNames(snapshot, field.managers)}` : row.reason;
-    const unit = index < maxFieldSearches ? (build ?? (await findDeployersUnit(context, file, snapshot))) : undefined;
+    const unit = index < maxFieldSearches ? await findUnitToEdit({ context, file, build }, snapshot) : undefined;
     const editedTexts = [...filesByPath].map(([path, { text, edits }]) => [path, applyEdits(text, edits)] as const);
     const result = unit
       ? await leaveFieldToOwner(unit, snapshot, field, new Map([...collectUnrenderedTexts(context, unit), ...editedTexts]))

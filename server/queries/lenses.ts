@@ -3,8 +3,8 @@
  * and one for each release of a chart or values file.
  */
 
+import { shiftRange } from "../../shared/manifest/ranges.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
-import { shiftRange } from "../analysis/locations.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { startsNothing } from "../deployers/deployer.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";

@@ -7,8 +7,6 @@ import { fieldPathAtOffset } from "../../shared/manifest/locate.ts";
 import type { BeforeAfterPreview, LiveObjectResponse, LiveObjectUnavailable } from "../../shared/messages.ts";
 import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { describeLiveSource } from "../../shared/ownership/words.ts";
-import type { FileAnalyzer } from "../analysis/analysis.ts";
-import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import { raceAbort } from "../common/orAborted.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject } from "../documents/openFile.ts";
@@ -18,6 +16,7 @@ import { usesEmbeddedManagedFields } from "../live/dumps.ts";
 import { type LiveAnswerWithObject, toSavedAnswer } from "../live/liveAnswers.ts";
 import { explainSkippedFileRole, formatNotChecked } from "../plan/skipping.ts";
 import { buildLiveObjectResponse } from "../views/liveObject.ts";
+import type { QueryContext } from "./context.ts";
 
 /** After this time an editor command reports a slow cluster instead of appearing to hang. The read continues in the background. */
 const maxLiveReadWaitMs = 3_000;
@@ -27,13 +26,13 @@ const maxLiveReadWaitMs = 3_000;
  * YAML document, is shown first.
  */
 export async function buildLiveObjectDocument(
-  analysis: FileAnalyzer,
-  sources: SnapshotDependencies,
+  context: QueryContext,
   locatedObject: LocatedObject,
   offset = 0,
   manager?: string,
 ): Promise<LiveObjectResponse> {
   const { file, yamlDocument, objectIndex, summary } = locatedObject;
+  const { sources } = context;
   const { key, id } = summary;
   const object = sources.documentCache.document(yamlDocument).objects[objectIndex];
   const path = object && fieldPathAtOffset(object, offset, sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind).type)?.path;
@@ -45,17 +44,13 @@ export async function buildLiveObjectDocument(
     const name = (file.path ?? file.uri).replace(/^.*[\\/]/s, "");
     return toLiveObjectResponse({ object, kind, names: file.names, live: toSavedAnswer(object.value, name, Number.NaN) });
   }
-  const snapshotOrProblem = await waitForLiveObject(analysis, sources, locatedObject);
+  const snapshotOrProblem = await waitForLiveObject(context, locatedObject);
   return "problem" in snapshotOrProblem ? snapshotOrProblem : toLiveObjectResponse(snapshotOrProblem);
 }
 
 /** Returns the live object before and after migration to server-side apply, for a diff view. */
-export async function previewMigration(
-  analysis: FileAnalyzer,
-  sources: SnapshotDependencies,
-  locatedObject: LocatedObject,
-): Promise<BeforeAfterPreview> {
-  const snapshotOrProblem = await waitForLiveObject(analysis, sources, locatedObject);
+export async function previewMigration(context: QueryContext, locatedObject: LocatedObject): Promise<BeforeAfterPreview> {
+  const snapshotOrProblem = await waitForLiveObject(context, locatedObject);
   if ("problem" in snapshotOrProblem) return snapshotOrProblem;
   const title = formatKindAndName(locatedObject);
   const migration = buildMigrationDiff(snapshotOrProblem);
@@ -68,11 +63,10 @@ function formatKindAndName({ summary: { key } }: LocatedObject): string {
 
 /** Returns the snapshot of an object that has a live object, waiting for the read if necessary. */
 async function waitForLiveObject(
-  analysis: FileAnalyzer,
-  sources: SnapshotDependencies,
+  context: QueryContext,
   locatedObject: LocatedObject,
 ): Promise<(Snapshot & { readonly live: LiveAnswerWithObject }) | LiveObjectUnavailable> {
-  const snapshot = await waitForSnapshot(analysis, sources, locatedObject);
+  const snapshot = await waitForSnapshot(context, locatedObject);
   if ("problem" in snapshot) return snapshot;
   const { live } = snapshot;
   return "live" in live
@@ -82,8 +76,7 @@ async function waitForLiveObject(
 
 /** Returns the snapshot once the live object is read or known to be absent; otherwise the reason why not. */
 export async function waitForSnapshot(
-  analysis: FileAnalyzer,
-  sources: SnapshotDependencies,
+  { analysis, sources }: QueryContext,
   locatedObject: LocatedObject,
 ): Promise<Snapshot | LiveObjectUnavailable> {
   const { file, summary } = locatedObject;

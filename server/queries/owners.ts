@@ -1,15 +1,16 @@
 /** The field managers of the lines in a range of an open file. Only the documents in that range are read. */
 
+import { appendToPointer } from "../../shared/fieldpath/jsonPointer.ts";
 import { endOfLine, startOfLine } from "../../shared/manifest/lineIndex.ts";
 import { fieldPathAtOffset, findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
+import { containsOffset } from "../../shared/manifest/ranges.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
-import { rangesTouch } from "../analysis/locations.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { mapOffsetToLastParse } from "../documents/unfinished.ts";
 import { describeLineOwners } from "../features/ownerNote.ts";
 import type { LocatedFieldOwners } from "../model/session.ts";
-import { appendToPointer, type FieldSource } from "../render/model.ts";
+import type { FieldSource } from "../render/model.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
 import { jsonPointerToFieldPath } from "../units/sourceLocations.ts";
@@ -40,9 +41,7 @@ function findManifestFieldOwners(
     const column = line.search(/[^\s-]/);
     const offset = start + index + column;
     const documentOffset = mapOffsetToLastParse(yamlDocument.lastValidParse, offset - yamlDocument.start);
-    const snapshot = snapshots.find(
-      (candidate) => candidate !== undefined && rangesTouch(candidate.object.range, { start: documentOffset, end: documentOffset }),
-    );
+    const snapshot = snapshots.find((candidate) => candidate !== undefined && containsOffset(candidate.object.range, documentOffset));
     const fieldAtOffset = snapshot && column >= 0 ? fieldPathAtOffset(snapshot.object, documentOffset, snapshot.kind.type) : undefined;
     const location =
       snapshot && fieldAtOffset && findFieldLocations(snapshot.object, fieldAtOffset.path, snapshot.kind.type)[fieldAtOffset.ordinal];

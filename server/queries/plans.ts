@@ -5,7 +5,6 @@
 
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
-import { listFixesInRange } from "../analysis/fileFixes.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
@@ -27,10 +26,9 @@ import { toPlan } from "../plan/toPlan.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../units/fileUnits.ts";
 import type { QueryContext } from "./context.ts";
-import { isUnitSaved, listFixesForUnitSource } from "./fixes.ts";
-import { addLeaveFixesToObjects } from "./leaveFields.ts";
+import { isUnitSaved, listFixesInScope } from "./fixes.ts";
+import { addRenderedFixesToObjects } from "./renderedFixes.ts";
 import { planFileRewrites } from "./rewrites.ts";
-import { addSettleFixesToObjects } from "./settleFixes.ts";
 import { createFailedDryRunReport } from "./verifications.ts";
 
 export function createPlanQueries(context: QueryContext): Pick<EditorQueries & UnitPlanner, "getPlans" | "objectKeyAt" | "planUnit"> {
@@ -41,7 +39,8 @@ export function createPlanQueries(context: QueryContext): Pick<EditorQueries & U
         const isSaved = options.fixes === true && (await isUnitSaved(context, file));
         const plans: Plan[] = [];
         for (const { plan, build } of planFileUnits(context, file, options, isSaved)) {
-          const objects = options.fixes && (await addRenderedFixes(context, build?.file ?? file, build, plan.objects, false));
+          const objects =
+            options.fixes && (await addRenderedFixesToObjects({ context, file: build?.file ?? file, build }, plan.objects, false));
           plans.push(objects ? { ...plan, objects } : plan);
         }
         return plans;
@@ -66,7 +65,8 @@ export function createPlanQueries(context: QueryContext): Pick<EditorQueries & U
         for (const fragment of build === undefined
           ? [planFile(planContext, file, options)]
           : planBuildWithDeletions(planContext, build, options)) {
-          const objects = await addRenderedFixes(context, file, build, fragment.objects ?? [], options.advisesByRendering === true);
+          const scope = { context, file, build };
+          const objects = await addRenderedFixesToObjects(scope, fragment.objects ?? [], options.advisesByRendering === true);
           fragments.push({ ...fragment, objects });
           if (options.links) linked.push(linkObjects(planContext, build?.file ?? file, build, objects));
         }
@@ -183,9 +183,7 @@ export function createPlanContext(context: QueryContext, isSaved = false): PlanC
       openFiles.listAll().find((file) => file.path === path && file.text === text) ?? openFiles.createDetached(path, text),
     getFileName: (uri) => openFiles.get(uri)?.path ?? uri,
     fixesAt: (file, range, build) =>
-      build
-        ? listFixesForUnitSource(context, build, file, range, isSaved && !context.builds.isPartial(build.file))
-        : listFixesInRange(analysis, file, range, isSaved ? ["-f", getPlanFileName(file)] : undefined),
+      listFixesInScope({ context, file, build }, range, isSaved && !(build && context.builds.isPartial(build.file))),
     getDryRun: verifications.getReport,
   };
 }
@@ -209,7 +207,3 @@ async function runDryRuns(
   }
   return dryRunsByPosition;
 }
-
-/** Adds the fixes that are tried by rendering the unit. */
-const addRenderedFixes: typeof addLeaveFixesToObjects = async (context, file, build, objects, advises) =>
-  addSettleFixesToObjects(context, file, build, await addLeaveFixesToObjects(context, file, build, objects, advises));

@@ -26,7 +26,7 @@ export async function planFileRewrites(
   if (kind === "unowned") return planUnownedRewrites(context, build, files);
   const rewrites = files.map((file): FileRewrite => {
     const source = { file: getPlanFileName(file), text: file.text };
-    const fixes = build === undefined ? listSafeFixes(analysis, file, true) : listSafeFixesForSourceFile(analysis, build, file, true);
+    const fixes = build === undefined ? listSafeFixes(analysis, file, true) : listSafeFixesForSourceFile({ analysis, build, file }, true);
     return {
       ...source,
       edits: fixes.flatMap(({ edits }) => edits),
@@ -45,7 +45,7 @@ async function planUnownedRewrites(
   files: readonly OpenFile[],
 ): Promise<readonly FileRewrite[]> {
   const removals = files.map((file) => ({
-    ...planLineRemovals(context, file, build, {}),
+    ...planLineRemovals({ context, file, build }, {}),
     path: getPlanFileName(file),
     uri: undefined,
     text: file.text,

@@ -6,10 +6,10 @@ import { sortEdits } from "../../shared/manifest/applyEdits.ts";
 import { dropFields, type FieldRemovalResult } from "../../shared/manifest/dropFields.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
+import { shiftEdits, shiftRange } from "../../shared/manifest/ranges.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { joinCommandsToRunFirst } from "../analysis/commandFixes.ts";
-import { shiftRange } from "../analysis/locations.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
 import { keepsWritingField, mayKeepWritingField } from "../fixes/leaveField.ts";
 import { isExportedFromCluster } from "../fixes/unowned/candidates.ts";
@@ -23,6 +23,7 @@ import { removeFieldsFromSourceFile } from "../units/fixes/removals.ts";
 import { listOtherUnitsUsing } from "../units/fixes/sourceFixes.ts";
 import { listDocumentsFromFile } from "../units/sourceLocations.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
+import type { FixScope } from "./leaveFields.ts";
 import { leavePendingFields, type PendingField } from "./leaveUnowned.ts";
 import { listFindingsInSameCluster } from "./shownFindings.ts";
 
@@ -46,7 +47,7 @@ export async function planRemovalInOpenFile(
   const { text, version, uri, path = uri } = file;
   const fileBuilds = options.offset === undefined ? listBuildsOfFile(context, file) : [context.findBuildAt(file, options.offset)];
   const removals = fileBuilds.map((build, index) =>
-    planLineRemovals(context, file, build, { ...options, idPrefix: index > 0 ? `${build?.unit.id} ` : "", isEditor: true }),
+    planLineRemovals({ context, file, build }, { ...options, idPrefix: index > 0 ? `${build?.unit.id} ` : "", isEditor: true }),
   );
   const lineEdits = sortEdits(removals.flatMap(({ edits }) => edits));
   const pendingFields = options.skipsRendering ? [] : removals.flatMap(({ pending }) => pending);
@@ -75,13 +76,14 @@ function listBuildsOfFile({ builds }: QueryContext, file: OpenFile): readonly (U
 /** Reads the objects that are still pending: an editor session reads only the first objects of a long file eagerly. */
 export async function fetchPendingLiveObjects(context: QueryContext, file: OpenFile): Promise<void> {
   const { analysis, sources } = context;
-  const objects = listBuildsOfFile(context, file).flatMap((build) =>
-    (build === undefined ? file.parts : listDocumentsFromFile(build, file)).flatMap((yamlDocument) =>
-      analysis.listObjects(build?.file ?? file, yamlDocument),
-    ),
-  );
+  const objects = listBuildsOfFile(context, file).flatMap((build) => listObjectsFromFile({ context, file, build }));
   const pendingObjects = objects.filter((object) => analysis.getSnapshot(object)?.live.state === "pending");
   await Promise.all(pendingObjects.map((object) => sources.live.fetch(object.file.target, object.summary.key, true)));
+}
+
+function listObjectsFromFile({ context, file, build }: FixScope): readonly LocatedObject[] {
+  const documents = build === undefined ? file.parts : listDocumentsFromFile(build, file);
+  return documents.flatMap((yamlDocument) => context.analysis.listObjects(build?.file ?? file, yamlDocument));
 }
 
 interface LineRemovalOptions extends RemoveUnownedFieldsOptions {
@@ -92,12 +94,7 @@ interface LineRemovalOptions extends RemoveUnownedFieldsOptions {
 }
 
 /** Plans what deleting lines of this file achieves. The fields that need another edit are `pending`. */
-export function planLineRemovals(
-  context: QueryContext,
-  file: OpenFile,
-  build: UnitBuild | undefined,
-  options: LineRemovalOptions,
-): LineRemoval {
+export function planLineRemovals({ context, file, build }: FixScope, options: LineRemovalOptions): LineRemoval {
   const { analysis, builds, sources } = context;
   const { offset, isEditor = false } = options;
   const createProblemResult = (problem: string): LineRemoval => ({ ...emptyFieldRemoval, problems: [problem] });
@@ -111,9 +108,7 @@ export function planLineRemovals(
     return createProblemResult("The file does not parse. Correct its syntax first");
   const objects =
     offset === undefined
-      ? (build === undefined ? yamlDocuments : listDocumentsFromFile(build, file)).flatMap((yamlDocument) =>
-          analysis.listObjects(build?.file ?? file, yamlDocument),
-        )
+      ? listObjectsFromFile({ context, file, build })
       : [context.findObjectPositionAt(file, offset)?.object ?? []].flat();
   if (objects.length === 0) return createProblemResult(findUnitProblem(builds.listUnits(file)) ?? noObjectHereMessage);
   if (file.role.kind === "savedLive") return createProblemResult("This file is a saved live object. Copy it to another folder first");
@@ -157,7 +152,7 @@ function createManifestFieldEditor({ yamlDocument }: LocatedObject, { object, ki
     locateField: (path) => findFieldLocations(object, path, kind.type).map(({ entry }) => shiftRange(entry, yamlDocument.start))[0],
     removeFields(paths) {
       const { edits, refused } = dropFields(object, paths, kind.type);
-      return { refused, edits: edits.map(({ range, newText }) => ({ range: shiftRange(range, yamlDocument.start), newText })) };
+      return { refused, edits: shiftEdits(edits, yamlDocument.start) };
     },
     overlaysSharingFile: [],
   };

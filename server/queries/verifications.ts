@@ -14,7 +14,7 @@ import { describeLiveSource, describeUnknownApplier, getObjectNameWithoutContext
 import { getSentObject } from "../../shared/ownership/writes/sentObject.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { DryRunFactStore } from "../analysis/dryRunFacts.ts";
-import type { Cluster, ClusterTarget, ObjectKey, TargetDescription } from "../cluster/ports.ts";
+import type { Cluster } from "../cluster/ports.ts";
 import { hasSameElements, isSameJson } from "../common/graph.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
@@ -86,31 +86,43 @@ export function createDryRuns({ analysis, facts, live, cluster, isHeld, maxDryRu
     return cachedDryRun !== undefined && hasSameElements(cachedDryRun.dependencies, getDependencies(object)) ? cachedDryRun : undefined;
   }
 
-  function getDryRunInput(object: LocatedObject): DryRunInput | undefined {
+  /** Describes the dry run and its destination without sending anything. */
+  async function prepareDryRun(object: LocatedObject) {
     const snapshot = analysis.getSnapshot(object);
-    if (snapshot === undefined) return undefined;
-    const { file, yamlDocument, objectIndex, summary } = object;
-    const { document } = snapshot;
     // Never send the last valid parse of an unfinished text: it is not what the user would apply.
-    const subjectSnapshot =
-      yamlDocument.lastValidParse == null && !isHeld(file) ? snapshot : { ...snapshot, document: { ...document, kind: "broken" as const } };
-    return { snapshot: subjectSnapshot, item: objectIndex, key: summary.key, target: file.target };
+    const isFinished = object.yamlDocument.lastValidParse == null && !isHeld(object.file);
+    const { target } = object.file;
+    const client = await cluster();
+    if (snapshot === undefined || client === undefined) return { problem: "This object is not compared with a cluster" };
+    const problem = isFinished && snapshot.document.kind === "objects" ? explainWhyNoDryRun(snapshot) : "The text does not parse";
+    if (problem !== undefined) return { problem };
+    const description = client.describe(target);
+    if ("problem" in description) return { problem: description.problem };
+    const { manager, force } = snapshot.applier as DecidedApplier;
+    const { context, server } = description;
+    const plan = { object: getObjectNameWithoutContext(snapshot), context, server, as: force === true ? `${manager} with force` : manager };
+    return { plan, client, target, snapshot, request: { manager, force: force === true, createsObject: snapshot.live.state === "absent" } };
   }
 
-  async function sendDryRun(object: LocatedObject, isConfirmed: (plan: DryRunProposal) => boolean): Promise<DryRunReport> {
-    const subject = getDryRunInput(object);
-    const client = await cluster();
-    if (subject === undefined || client === undefined) return createFailedDryRunReport(notComparedMessage);
-    const plan = planDryRun(subject, client.describe(subject.target));
-    if ("problem" in plan) return createFailedDryRunReport(plan.problem);
+  async function sendDryRun(object: LocatedObject, isConfirmed: (plan: PlannedDryRun) => boolean): Promise<DryRunReport> {
+    const { problem, plan, client, target, snapshot, request } = await prepareDryRun(object);
+    if (plan === undefined) return createFailedDryRunReport(problem);
     if (!isConfirmed(plan)) return createFailedDryRunReport("the object or its cluster changed after you confirmed");
-    const liveAnswer = live.stored(subject.target, subject.key);
-    const result = await sendDryRunAndCompare(subject, client, abortController.signal);
-    if ("problem" in result) return { ...createFailedDryRunReport(result.problem), ...(result.isUnreachable && { unreachable: true }) };
-    const { outcome, answer } = result.verification;
-    facts.set(object, liveAnswer, collectFacts(result.verification));
+    const liveAnswer = live.stored(target, object.summary.key);
+    // Parse again, because Secret values are masked in the snapshot.
+    const unmaskedObject = parseDocument(snapshot.document.text).objects[object.objectIndex];
+    if (unmaskedObject === undefined) return createFailedDryRunReport("The text changed");
+    const sentObject = getSentObject({ ...snapshot, object: unmaskedObject });
+    const response = await client.dryRun(target, object.summary.key, { ...request, object: sentObject }, abortController.signal);
+    if (response.state !== "answered") {
+      const isUnreachable = response.state !== "denied" && response.state !== "off";
+      return { ...createFailedDryRunReport(response.message), ...(isUnreachable && { unreachable: true }) };
+    }
+    const verification = verifyPrediction(snapshot, maskEchoedSecrets(response.outcome, sentObject));
+    const { outcome, answer } = verification;
+    facts.set(object, liveAnswer, collectFacts(verification));
     const accepted = answer.kind === "accepted";
-    return { outcome, accepted, ...describeDryRunVerification(result.verification), ...(accepted && { object: answer.object }) };
+    return { outcome, accepted, ...describeDryRunVerification(verification), ...(accepted && { object: answer.object }) };
   }
 
   function startDryRun(object: LocatedObject, isConfirmed: (plan: DryRunProposal) => boolean): Promise<DryRunReport> {
@@ -140,10 +152,8 @@ export function createDryRuns({ analysis, facts, live, cluster, isHeld, maxDryRu
     },
     getReport: (object) => getCachedDryRun(object)?.report,
     async propose(object) {
-      const subject = getDryRunInput(object);
-      const client = await cluster();
-      if (subject === undefined || client === undefined) return { problem: notComparedMessage };
-      return planDryRun(subject, client.describe(subject.target));
+      const { plan, problem } = await prepareDryRun(object);
+      return plan === undefined ? { problem } : plan;
     },
     run: (object, confirmedDryRun) => startDryRun(object, (plan) => isSameJson(plan, confirmedDryRun)),
     async sendAll(file) {
@@ -176,54 +186,8 @@ function describeDryRun({ report }: CachedDryRun): string {
   return report.accepted ? "the cluster would accept it" : "the cluster would refuse it";
 }
 
-const notComparedMessage = "This object is not compared with a cluster";
-
-/** The inputs of a dry-run verification. */
-interface DryRunInput {
-  readonly snapshot: Snapshot;
-  /** The object's index in its document. */
-  readonly item: number;
-  readonly key: ObjectKey;
-  readonly target: ClusterTarget;
-}
-
-/** The comparison of the dry run with the prediction, or the reason why there is none. */
-type DryRunComparisonResult =
-  | { readonly verification: DryRunVerification }
-  | { readonly problem: string; readonly isUnreachable?: boolean };
-
-/** Describes the dry run and its destination without sending anything. */
-function planDryRun({ snapshot }: DryRunInput, description: TargetDescription): DryRunProposal {
-  const problem = explainWhyNoDryRun(snapshot);
-  if (problem !== undefined) return { problem };
-  if ("problem" in description) return description;
-  const { manager, force } = snapshot.applier as DecidedApplier;
-  const { context, server } = description;
-  return { object: getObjectNameWithoutContext(snapshot), context, server, as: force === true ? `${manager} with force` : manager };
-}
-
-/** Sends the dry run. */
-async function sendDryRunAndCompare(
-  { snapshot, item, key, target }: DryRunInput,
-  cluster: Pick<Cluster, "dryRun">,
-  signal: AbortSignal,
-): Promise<DryRunComparisonResult> {
-  const problem = explainWhyNoDryRun(snapshot);
-  if (problem !== undefined) return { problem };
-  const { manager, force } = snapshot.applier as DecidedApplier;
-  // Parse again, because Secret values are masked in the snapshot.
-  const unmaskedObject = parseDocument(snapshot.document.text).objects[item];
-  if (unmaskedObject === undefined) return { problem: "The text changed" };
-  const object = getSentObject({ ...snapshot, object: unmaskedObject });
-  const request = { object, manager, force: force === true, createsObject: snapshot.live.state === "absent" };
-  const answer = await cluster.dryRun(target, key, request, signal);
-  if (answer.state !== "answered") return { problem: answer.message, isUnreachable: answer.state !== "denied" && answer.state !== "off" };
-  return { verification: verifyPrediction(snapshot, maskEchoedSecrets(answer.outcome, object)) };
-}
-
 /** Returns the reason why no dry run can be sent and compared with the prediction, or undefined if one can. */
-function explainWhyNoDryRun({ applier, live, object, document, definesKind }: Snapshot): string | undefined {
-  if (document.kind !== "objects") return "The text does not parse";
+function explainWhyNoDryRun({ applier, live, object, definesKind }: Snapshot): string | undefined {
   if (definesKind && live.state === "absent") return "Its CRD has not been created yet";
   if (live.state === "live" || live.state === "ownersUnknown") {
     if (live.source.from === "file") return `It is compared with ${describeLiveSource(live.source)}, not with a cluster`;

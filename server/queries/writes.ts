@@ -1,15 +1,15 @@
 /** Parses a write request from the user and predicts its effect. Secret values are masked as in live objects. */
+import { splitJsonPointer } from "../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { evaluateYaml } from "../../shared/yaml/evaluate.ts";
 import { YamlError } from "../../shared/yaml/node.ts";
-import type { FileAnalyzer } from "../analysis/analysis.ts";
-import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { LocatedObject } from "../documents/openFile.ts";
 import { explainWrite } from "../features/explainWrite.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
 import type { ExplainedWrite, UserWriteRequest } from "../model/session.ts";
+import type { QueryContext } from "./context.ts";
 import { waitForSnapshot } from "./liveDocuments.ts";
 
 /** Parses a request body or returns the error. Secret values are not yet masked in the result. */
@@ -28,12 +28,11 @@ export function parseRequestBody(text: string): { readonly body: Value } | { rea
 
 /** Predicts the effect of a write request on an object, first waiting for its live object if that has not been read yet. */
 export async function explainUserWriteRequest(
-  analysis: FileAnalyzer,
-  sources: SnapshotDependencies,
+  context: QueryContext,
   object: LocatedObject,
   { text, ...write }: UserWriteRequest,
 ): Promise<ExplainedWrite> {
-  const snapshot = await waitForSnapshot(analysis, sources, object);
+  const snapshot = await waitForSnapshot(context, object);
   if ("problem" in snapshot) return snapshot;
   const { value, kind } = snapshot.object;
   const parsedBody = text === undefined ? { body: value } : parseRequestBody(text);
@@ -49,10 +48,7 @@ function maskRequestBody(body: Value, kind: string): Value {
   return body.map((operation) => {
     const operationValue = isMap(operation) ? operation.get("value") : undefined;
     if (!isMap(operation) || operationValue === undefined) return operation;
-    const pathSegments = (stringAt(operation, "path") ?? "")
-      .split("/")
-      .slice(1)
-      .map((name) => name.replaceAll("~1", "/").replaceAll("~0", "~"));
+    const pathSegments = splitJsonPointer(stringAt(operation, "path") ?? "");
     const partialObject = pathSegments.reduceRight<Value>((childValue, name) => new Map([[name, childValue]]), operationValue);
     if (!isMap(partialObject)) return operation;
     // Descend by position, since masking may have renamed the key.

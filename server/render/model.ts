@@ -1,5 +1,6 @@
 /** Types for the rendered output of a kustomization or Helm chart, and its source map. */
 
+import { appendToPointer } from "../../shared/fieldpath/jsonPointer.ts";
 import { comparePathElements, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../shared/manifest/gapCause.ts";
@@ -184,11 +185,6 @@ export function hasFieldSetInFile(object: RenderedObject | undefined, file: stri
 }
 
 const listSourceFiles = memoize(({ sources }: RenderedObject) => new Set(Array.from(sources.values(), ({ file }) => file)));
-
-/** Appends a field name to a JSON pointer. */
-export function appendToPointer(parentPointer: string, name: string): string {
-  return `${parentPointer}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`;
-}
 
 /**
  * Why rendering produced no result. `remote`, `plugin`, `helm`, `outside`, `tooLarge`, `broken`, `encrypted`: the input was refused without

@@ -2,10 +2,12 @@
  * Applies a text edit to the last rendering, to give immediate results until the next render finishes.
  * Invariant: nothing is guessed. An edit outside rendered values only shifts the source ranges after it.
  */
+import { appendToPointer } from "../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
+import { computeSpanningEdit } from "../../shared/manifest/applyEdits.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { parseDocumentsIfValid } from "./locatedValues.ts";
-import { appendToPointer, type FieldSource, type RenderedObject, type Rendering } from "./model.ts";
+import type { FieldSource, RenderedObject, Rendering } from "./model.ts";
 
 /** Updates a rendering for the new text of one input file. */
 export function applyEditToRendering(rendering: Rendering, file: string, text: string): Rendering {
@@ -34,17 +36,8 @@ interface TextChange extends Range {
 }
 
 function diffTexts(oldText: string, newText: string): TextChange {
-  const minLength = Math.min(oldText.length, newText.length);
-  let start = 0;
-  while (start < minLength && oldText[start] === newText[start]) start++;
-  let commonSuffixLength = 0;
-  while (
-    commonSuffixLength < minLength - start &&
-    oldText[oldText.length - 1 - commonSuffixLength] === newText[newText.length - 1 - commonSuffixLength]
-  )
-    commonSuffixLength++;
-  const insertsNewline = newText.slice(start, newText.length - commonSuffixLength).includes("\n");
-  return { start, end: oldText.length - commonSuffixLength, lengthDelta: newText.length - oldText.length, insertsNewline };
+  const edit = computeSpanningEdit(oldText, newText);
+  return { ...edit.range, lengthDelta: newText.length - oldText.length, insertsNewline: edit.newText.includes("\n") };
 }
 
 function applyEditToObject(object: RenderedObject, file: string, text: string, change: TextChange): RenderedObject {

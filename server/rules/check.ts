@@ -8,6 +8,7 @@ import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
+import { clipToFirstLine } from "../../shared/manifest/ranges.ts";
 import { listSnapshotsPerApplier } from "../../shared/ownership/appliers/possibleAppliers.ts";
 import { composeFindingMessage, type Finding, type FindingStatement, rewordFinding } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
@@ -191,11 +192,6 @@ function locateField({ object, kind }: Snapshot, path: FieldPath, ordinal?: numb
 
 function selectKeyRange(text: string, { key, value }: FieldLocation): Range {
   return key ?? clipToFirstLine(text, value);
-}
-
-function clipToFirstLine(text: string, { start, end }: Range): Range {
-  const lineEnd = text.slice(start, end).search(/[\r\n]/);
-  return { start, end: lineEnd < 0 ? end : start + lineEnd };
 }
 
 /** Whether the user ignores this rule here: in `.field-ownership.yaml`, or by a comment at the end of the line or above it. */

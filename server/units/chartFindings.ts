@@ -23,6 +23,15 @@ import type { UnitBuild } from "./builds.ts";
 
 type ChartFinding = Pick<Finding, "code" | "path" | "removalResult" | "severity" | "managers" | "command" | "advice" | "verdict">;
 
+/** A finding of a rendered object, with the source of its field. */
+interface TracedFinding {
+  readonly build: UnitBuild;
+  readonly object: RenderedObject;
+  readonly source: FieldSource;
+  readonly snapshot: Snapshot;
+  readonly finding: ChartFinding;
+}
+
 /** The rules that only tell a chart's author how to write it, unless the apply fails or other managers are affected. */
 const authoringRuleCodes: ReadonlySet<string> = new Set([
   ...["null-value", "unknown-field", "duplicate-item", "yaml-duplicate-key", "partial-key", "generate-name", "reorders-list"],
@@ -35,20 +44,15 @@ const correctionRuleCodes: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether a finding is about the inside of a remote or packed chart, and gives its user nothing to do or to fear. */
-export function isChartNoise(
-  build: UnitBuild,
-  object: RenderedObject,
-  source: FieldSource,
-  snapshot: Snapshot,
-  finding: ChartFinding,
-): boolean {
+export function isChartNoise(traced: TracedFinding): boolean {
+  const { object, snapshot, finding } = traced;
   const { code, severity, managers } = finding;
   // Until the fields are traced, every source is the chart's line, even that of the user's own values.
-  if (severity === "error" || object.sources.size === 1 || !isSetByRemoteOrPackedChart(build, object, source)) return false;
+  if (severity === "error" || object.sources.size === 1 || !isSetByRemoteOrPackedChart(traced)) return false;
   // A new chart version drops fields as a matter of course. Within one version, only the user's values can be the cause.
   if (code === removesField.code) return severity === "information" && !keepsChartVersion(snapshot);
   if (severity === "hint") return true;
-  return authoringRuleCodes.has(code) && managers.length === 0 && isHardCodedInChart(build, object, source) && !willFail(snapshot);
+  return authoringRuleCodes.has(code) && managers.length === 0 && isHardCodedInChart(traced) && !willFail(snapshot);
 }
 
 function keepsChartVersion({ object, live }: Snapshot): boolean {
@@ -63,20 +67,14 @@ function willFail(snapshot: Snapshot): boolean {
 }
 
 /** Returns the parts of a finding's statement to replace; none unless its source is the chart's line. */
-export function rewordChartFinding(
-  build: UnitBuild,
-  object: RenderedObject,
-  source: FieldSource,
-  snapshot: Snapshot,
-  finding: ChartFinding,
-): Partial<FindingStatement> {
-  if (!isSetByRemoteOrPackedChart(build, object, source)) return {};
+export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatement> {
+  const { snapshot, finding } = traced;
+  if (!isSetByRemoteOrPackedChart(traced)) return {};
   const conflict = findContestedField(snapshot, finding.path)?.conflict;
   const detail = conflict && describeChartConflict(snapshot, finding, conflict);
   return {
     ...(detail !== undefined && { detail }),
-    ...(adviseOnOthersAdditions(build, object, snapshot, finding, conflict) ??
-      (isHardCodedInChart(build, object, source) && adviseOnHardCodedField(build, object, snapshot, finding, conflict))),
+    ...(adviseOnOthersAdditions(traced, conflict) ?? (isHardCodedInChart(traced) && adviseOnHardCodedField(traced, conflict))),
   };
 }
 
@@ -84,13 +82,8 @@ export function rewordChartFinding(
  * Advises on what others added to a list or map that the chart replaces. Charts often extend those from a value that is empty by default,
  * such as `extraArgs`, which tracing cannot see.
  */
-function adviseOnOthersAdditions(
-  build: UnitBuild,
-  object: RenderedObject,
-  snapshot: Snapshot,
-  { code, path, managers, removalResult, verdict }: ChartFinding,
-  conflict: FieldConflict | undefined,
-): Advice | undefined {
+function adviseOnOthersAdditions({ build, object, snapshot, finding }: TracedFinding, conflict?: FieldConflict): Advice | undefined {
+  const { code, path, managers, removalResult, verdict } = finding;
   const losesItems = code === replacesList.code && conflict !== undefined && advisesWritingLiveValue(snapshot, code, conflict);
   if (removalResult !== undefined || !(losesItems || (code === nullValue.code && verdict === "changes" && managers.length > 0)))
     return undefined;
@@ -101,8 +94,9 @@ function adviseOnOthersAdditions(
 }
 
 /** Whether the template of a remote or packed chart sets a field, and no chart value is known to set any part of it. */
-export function isHardCodedInChart(build: UnitBuild, object: RenderedObject, source: FieldSource): boolean {
-  if (!isSetByRemoteOrPackedChart(build, object, source)) return false;
+export function isHardCodedInChart(traced: TracedFinding): boolean {
+  const { object, source } = traced;
+  if (!isSetByRemoteOrPackedChart(traced)) return false;
   const sources = [...object.sources];
   const [fieldPointer = ""] = sources.find(([, candidate]) => candidate === source) ?? [];
   return sources.every(
@@ -112,11 +106,7 @@ export function isHardCodedInChart(build: UnitBuild, object: RenderedObject, sou
 }
 
 /** Whether a field comes from the template or the defaults of a remote or packed chart. */
-function isSetByRemoteOrPackedChart(
-  { release, rendering }: UnitBuild,
-  { sources, chartEntry }: RenderedObject,
-  source: FieldSource,
-): boolean {
+function isSetByRemoteOrPackedChart({ build: { release, rendering }, object: { sources, chartEntry }, source }: TracedFinding): boolean {
   const origin = sources.get("");
   if ((release === undefined && chartEntry === undefined) || chartEntry?.isFetched) return false;
   if (!origin?.isDeclaration || !source.isDeclaration || origin.file !== source.file || origin.value.start !== source.value.start)
@@ -146,13 +136,8 @@ function describeChartConflict(snapshot: Snapshot, { code }: ChartFinding, confl
 }
 
 /** Replaces advice to edit the field's line with the way in which the unit's tool changes a chart's output. */
-function adviseOnHardCodedField(
-  build: UnitBuild,
-  object: RenderedObject,
-  snapshot: Snapshot,
-  { code, path, removalResult, command, advice }: ChartFinding,
-  conflict: FieldConflict | undefined,
-): Advice {
+function adviseOnHardCodedField({ build, object, snapshot, finding }: TracedFinding, conflict?: FieldConflict): Advice {
+  const { code, path, removalResult, command, advice } = finding;
   const patchMethod = describeHowToPatchChart(build, object);
   const method = patchMethod ?? "in a local copy of the chart";
   const ignoreFieldAdvice = patchMethod === undefined ? adviseOnIgnoreRule(snapshot, path) : undefined;

@@ -3,6 +3,7 @@ import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { RenderFacts } from "../../shared/ownership/renderFacts.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import { getObjectId } from "../deployers/objectId.ts";
+import { readObjectKey } from "../live/liveStore.ts";
 import { installsCrds } from "../render/helm/release.ts";
 
 /** Returns the render facts by object id, omitting objects that have none. Errors of the whole unit are attached to its first object. */
@@ -25,13 +26,7 @@ export function collectRenderFacts(
           ...(release && installsCrds(release) && { isCrdInstalledByChart: true }),
         }),
     };
-    const [apiVersion = "", kind = "", name = "", namespace] = [
-      ["apiVersion"],
-      ["kind"],
-      ["metadata", "name"],
-      ["metadata", "namespace"],
-    ].map((keys) => stringAt(value, ...keys));
-    return Object.keys(facts).length === 0 ? [] : [[getObjectId({ apiVersion, kind, namespace, name }), facts] as const];
+    return Object.keys(facts).length === 0 ? [] : [[getObjectId(readObjectKey(value)), facts] as const];
   });
   return Object.fromEntries(entries);
 }

@@ -7,11 +7,11 @@ import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, stringAt } from "../../shared/fieldpath/value.ts";
 import { fieldPathAtOffset, findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
+import { containsOffset, rangesTouch, shiftRange } from "../../shared/manifest/ranges.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
-import { rangesTouch, shiftRange } from "../analysis/locations.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
@@ -48,9 +48,7 @@ export function findRenderedFieldAt(
   file: OpenFile,
   offset: number,
 ): RenderedFieldPosition | undefined {
-  const findingsAtOffset = listFindingsFromFile(analysis, build, file).filter(({ range }) =>
-    rangesTouch(range, { start: offset, end: offset }),
-  );
+  const findingsAtOffset = listFindingsFromFile(analysis, build, file).filter(({ range }) => containsOffset(range, offset));
   const documentsWithFindings = new Set(findingsAtOffset.map(({ document }) => document));
   let innermostField:
     | { readonly index: number; readonly pointer: string; readonly source: FieldSource; readonly sourceRange: Range }
@@ -136,9 +134,7 @@ export function buildOverriddenValueHover(
 ): LocatedHover | undefined {
   const document = findDocumentAt(file, offset);
   const offsetInDocument = offset - (document?.start ?? 0);
-  const sourceObject =
-    document &&
-    documentCache.document(document).objects.find(({ range }) => range.start <= offsetInDocument && offsetInDocument <= range.end);
+  const sourceObject = document && documentCache.document(document).objects.find(({ range }) => containsOffset(range, offsetInDocument));
   if (document === undefined || sourceObject === undefined) return undefined;
   const objectRange = shiftRange(sourceObject.range, document.start);
   const index = build.rendering.objects.findIndex(({ sources, value }) => {

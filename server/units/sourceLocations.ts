@@ -1,16 +1,18 @@
 import { pathToFileURL } from "node:url";
+import { splitJsonPointer } from "../../shared/fieldpath/jsonPointer.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
+import { clipToFirstLine, shiftRange } from "../../shared/manifest/ranges.ts";
 import { type Advice, rewordFinding } from "../../shared/ownership/finding.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { locateChartLine } from "../analysis/chartLines.ts";
-import { locateDocumentFindings, shiftRange } from "../analysis/locations.ts";
+import { locateDocumentFindings } from "../analysis/locations.ts";
 import { locateFileAnchorKey } from "../analysis/removalFindings.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
@@ -64,7 +66,7 @@ export function pairFindingsWithSources(analysis: FileAnalyzer, build: UnitBuild
       return [
         {
           renderedFinding: finding,
-          sourceFinding: { ...finding, ...locatedFinding, range: clipRangeToFirstLine(file.text, range), related: notes },
+          sourceFinding: { ...finding, ...locatedFinding, range: clipToFirstLine(file.text, range), related: notes },
         },
       ];
     });
@@ -109,21 +111,19 @@ export function mapFindingToSource(analysis: FileAnalyzer, build: UnitBuild, fin
   const snapshot = document && analysis.getSnapshots(build.file, document)[finding.item];
   const type = snapshot?.kind.type;
   const source = object && type && findNearestSource(object, finding.causePath ?? finding.path, type);
-  if (source && isChartNoise(build, object, source, snapshot, finding)) return undefined;
+  const traced = source && { build, object, source, snapshot, finding };
+  if (traced && isChartNoise(traced)) return undefined;
   const displayedSource =
     source && type && (isInFileOutsideUnit(build, source) ? findNearestSourceInUnit(build, object, finding.path, type) : source);
   const { file, range } = displayedSource ? toLocation(displayedSource) : locateObjectSource(build, finding.document);
   const notes = [...(source ? describeSourceOutsideUnit(build, source) : []), ...describeOtherUnitsUsingFile(build, file)];
   const templateSource = source && !isInFileOutsideUnit(build, source) ? source.writtenBy : undefined;
-  const wording = source && {
-    ...adaptRemovalAdvice(build, finding, object, source),
-    ...rewordChartFinding(build, object, source, snapshot, finding),
-  };
-  const templateVerb = source && isHardCodedInChart(build, object, source) ? "sets" : "uses";
+  const wording = source && traced && { ...adaptRemovalAdvice(build, finding, object, source), ...rewordChartFinding(traced) };
+  const templateVerb = traced && isHardCodedInChart(traced) ? "sets" : "uses";
   return {
     ...rewordFinding(finding, { unitName: build.name, notes, ...wording }),
     file,
-    range: clipRangeToFirstLine(build.rendering.files.get(file) ?? "", range),
+    range: clipToFirstLine(build.rendering.files.get(file) ?? "", range),
     related: templateSource === undefined ? [] : [{ message: `the template ${templateVerb} it here`, ...toLocation(templateSource) }],
   };
 }
@@ -136,10 +136,6 @@ export function locateObjectSource({ rendering, unit }: UnitBuild, index: number
 
 function toLocation({ file, key, value }: Pick<FieldSource, "file" | "key" | "value">): SourceLocation {
   return { file, range: key ?? value };
-}
-
-function clipRangeToFirstLine(text: string, { start, end }: Range): Range {
-  return { start, end: start + text.slice(start, end).search(/\r?\n|$/) };
 }
 
 /**
@@ -296,11 +292,10 @@ function findNearestSource(object: RenderedObject, path: FieldPath, type: Schema
 export function jsonPointerToFieldPath(object: Value, pointer: string, type: SchemaType): FieldPath {
   const path: FieldPath[number][] = [];
   let [currentValue, currentType]: [Value, SchemaType | undefined] = [object, type];
-  for (const segment of pointer.split("/").slice(1)) {
+  for (const name of splitJsonPointer(pointer)) {
     const children = listValueChildren(currentValue, currentType);
-    const name = segment.replaceAll("~1", "/").replaceAll("~0", "~");
     const child = isList(currentValue)
-      ? children[Number(segment)]
+      ? children[Number(name)]
       : children.find(({ element }) => element.kind === "field" && element.name === name);
     if (child === undefined) break;
     path.push(child.element);

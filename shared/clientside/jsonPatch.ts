@@ -6,7 +6,8 @@
 import { getGoJsonTypeName } from "../apply/goValues.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { printJson, utf8Length } from "../fieldpath/json.ts";
-import { isList, isMap, maxNestingDepth, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { splitJsonPointer } from "../fieldpath/jsonPointer.ts";
+import { isList, isMap, mapChildren, maxNestingDepth, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 
 /** The server's error for a rejected patch. `reason`: why the operation failed, which the server's response omits. */
 export interface PatchRefusal {
@@ -109,7 +110,7 @@ function describeFailedAdd(path: string): string {
 
 /** Resolves a pointer. Undefined if the parent is missing, and for the root, which cannot be added, removed or copied. */
 function resolvePointer({ rootWrapperMap }: JsonPatchState, path: string): JsonPointerTarget | undefined {
-  const [, ...segments] = path.split("/").map((segment) => segment.replaceAll("~1", "/").replaceAll("~0", "~"));
+  const segments = splitJsonPointer(path);
   const lastSegment = segments.pop();
   let parent = rootWrapperMap.get("");
   for (const segment of segments) parent = isContainer(parent) ? readPointerTarget({ parent, keyOrIndex: segment }) : undefined;
@@ -166,8 +167,7 @@ function isContainer(value: MutableValue | undefined): value is MutableContainer
 }
 
 function deepCopy(value: Value): MutableValue {
-  if (isList(value)) return value.map(deepCopy);
-  return isMap(value) ? new Map([...value].map(([key, child]) => [key, deepCopy(child)])) : value;
+  return mapChildren(value, deepCopy) as MutableValue;
 }
 
 /** Whether a value is nested deeper than the parser's limit, which move operations can cause. */

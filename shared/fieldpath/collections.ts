@@ -11,8 +11,8 @@ export function binarySearch(from: number, to: number, predicate: (index: number
   return low;
 }
 
-export function groupByKey<T>(items: readonly T[], getKey: (item: T) => string): ReadonlyMap<string, T[]> {
-  const groups = new Map<string, T[]>();
+export function groupByKey<T>(items: readonly T[], getKey: (item: T) => string): ReadonlyMap<string, [T, ...T[]]> {
+  const groups = new Map<string, [T, ...T[]]>();
   for (const item of items) {
     const group = groups.get(getKey(item));
     if (group === undefined) groups.set(getKey(item), [item]);

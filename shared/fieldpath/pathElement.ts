@@ -66,6 +66,11 @@ export function isAtOrBelow(path: FieldPath, ancestor: FieldPath): boolean {
   return path.length >= ancestor.length && ancestor.every((element, i) => comparePathElements(element, path[i] as PathElement) === 0);
 }
 
+/** Whether one of the paths is the other or lies below it. */
+export function pathsOverlap(a: FieldPath, b: FieldPath): boolean {
+  return isAtOrBelow(a, b) || isAtOrBelow(b, a);
+}
+
 /** Serializes a path element as a FieldsV1 key, such as `f:spec`. */
 export function serializePathElement(element: PathElement): string {
   switch (element.kind) {

@@ -83,3 +83,9 @@ export function isCollection(value: Value | undefined): value is ValueMap | Valu
 export function isTruthy(value: Value | undefined): boolean {
   return isMap(value) ? value.size > 0 : isList(value) ? value.length > 0 : Boolean(value);
 }
+
+/** Transforms the items of a list or the values of a map. A scalar is returned as it is. */
+export function mapChildren(value: Value, transform: (child: Value) => Value): Value {
+  if (isList(value)) return value.map((item) => transform(item));
+  return isMap(value) ? new Map(Array.from(value, ([key, child]) => [key, transform(child)])) : value;
+}

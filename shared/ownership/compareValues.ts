@@ -28,12 +28,14 @@ export function findNotationDifferences(
   if (type === undefined || context.kind.schemaSource === "deduced" || equalValues(live, sent)) return undefined;
   const isCustomResource = findBundledKind(context.object.apiVersion, context.object.kind) === undefined;
   const isBase64Field = isBase64FieldAt(context, path);
-  const causes = listNotationDifferences(live, sent, type, { isCustomResource, isBase64Field });
+  /** The distinct notation differences, or undefined if the values are not equivalent. */
+  const listCauses = (value: Value): readonly NotationDifference[] | undefined => {
+    const foundCauses = new Set<NotationDifference>();
+    return isEquivalent(live, value, type, { isCustomResource, isBase64Field }, foundCauses) ? [...foundCauses] : undefined;
+  };
+  const causes = listCauses(sent);
   if (causes !== undefined || (!isMap(sent) && !isList(sent))) return causes;
-  const causesWithDefaults = listNotationDifferences(live, withDefaults(context, path, sent).value, type, {
-    isCustomResource,
-    isBase64Field,
-  });
+  const causesWithDefaults = listCauses(withDefaults(context, path, sent).value);
   return causesWithDefaults && ["defaults", ...causesWithDefaults];
 }
 
@@ -56,17 +58,6 @@ interface NotationContext {
   /** True for a custom resource. No built-in kind is known to contain durations. */
   readonly isCustomResource: boolean;
   readonly isBase64Field: boolean;
-}
-
-/** The distinct notation differences, or undefined if the values are not equivalent. */
-function listNotationDifferences(
-  live: Value,
-  sent: Value,
-  type: SchemaType,
-  valueContext: NotationContext,
-): readonly NotationDifference[] | undefined {
-  const causes = new Set<NotationDifference>();
-  return isEquivalent(live, sent, type, valueContext, causes) ? [...causes] : undefined;
 }
 
 function isEquivalent(live: Value, sent: Value, type: SchemaType, valueContext: NotationContext, causes: Set<NotationDifference>): boolean {

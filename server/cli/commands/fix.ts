@@ -3,7 +3,7 @@
  * `--write`.
  */
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { describeWhatNewClusterLacks } from "../../fixes/unowned/summary.ts";
+import { describeWhatNewClusterLacks } from "../../fixes/unowned/unownedFields.ts";
 import type { FileRewrite } from "../../model/plan.ts";
 import { countActions, listFindings } from "../../plan/summary.ts";
 import type { CheckOptions } from "../arguments.ts";

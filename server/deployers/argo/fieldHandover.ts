@@ -1,8 +1,9 @@
 /** The edits of an Application that leave a field to another manager. */
+import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { fromPlainJson, stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import { type FieldHandover, type FieldOfObject, toJsonPointer, toPatchTarget } from "../fieldHandover.ts";
+import { type FieldHandover, type FieldOfObject, toPatchTarget } from "../fieldHandover.ts";
 
 export const respectOption = "RespectIgnoreDifferences=true";
 

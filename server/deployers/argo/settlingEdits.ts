@@ -1,10 +1,11 @@
 /** The edits of an Application that end a lasting difference without touching the manifest. */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { fromPlainJson, stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import { removeSelectedFields } from "../../../shared/ownership/comparison/normalize.ts";
-import { type SettlingEdits, toJsonPointer, toPatchTarget } from "../fieldHandover.ts";
+import { type SettlingEdits, toPatchTarget } from "../fieldHandover.ts";
 import { compareOptionsKey, readCompareOptions } from "./comparison.ts";
 import { respectOption, toJqPath } from "./fieldHandover.ts";
 

@@ -1,6 +1,7 @@
 /** The edits of Flux's objects that leave a field to another manager. */
+import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { createRemovalPatch, type FieldHandover, type FieldOfObject, toJsonPointer, toPatchTarget } from "../fieldHandover.ts";
+import { createRemovalPatch, type FieldHandover, type FieldOfObject, toPatchTarget } from "../fieldHandover.ts";
 
 /** An ignore rule alone is not enough for a HelmRelease, because an upgrade applies the field all the same. */
 export function handOverFromHelmRelease(helmRelease: Value, field: FieldOfObject): FieldHandover {

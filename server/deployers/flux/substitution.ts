@@ -2,12 +2,13 @@
  * Flux's post-build variables. Counterpart in Go: `SubstituteVariables` of Flux's pkg/kustomize.
  * Invariant: a variable is substituted only where its value is public and certain; otherwise its `${…}` stays.
  */
+import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { UnsetVariables } from "../../../shared/ownership/renderFacts.ts";
 import { toValueSource } from "../../render/kustomize/sources.ts";
 import { type LocatedValue, listFieldsAt, sliceLocatedText } from "../../render/locatedValues.ts";
-import { appendToPointer, type FieldSource, type RenderedObject, type Rendering } from "../../render/model.ts";
+import type { FieldSource, RenderedObject, Rendering } from "../../render/model.ts";
 import { isSopsEncrypted } from "../chartValues.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { fieldAt } from "../locatedFields.ts";

@@ -14,15 +14,14 @@ import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/inj
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { findKnownManager, isManualClient } from "../../../shared/ownership/managers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { withoutFields } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { lastAppliedPinsResourceVersion } from "../../../shared/ownership/validation/stateRefusals.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
+import { formatList, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
 import { findDefaultOfLiveField, withDefaults } from "../../../shared/ownership/writes/defaults.ts";
 import { isRequiredField } from "../../../shared/ownership/writes/withoutField.ts";
 import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { buildLastAppliedRemoval } from "../../rules/advice/lastApplied.ts";
-import { findResetPrevention, keepsWritingField } from "../leaveField.ts";
+import { findResetPrevention, keepsWritingField, withoutManifestFields } from "../leaveField.ts";
 import { breaksObjectCreation } from "../simulate.ts";
 import {
   findLastSentManifest,
@@ -147,7 +146,7 @@ function findUnremovableReasons(
   const filterRemovable = (subset: Iterable<UnownedFieldCandidate>): readonly UnownedFieldCandidate[] =>
     [...subset].filter((field) => intentionalFields.has(field) && !lockReasons.has(field.path));
   const breaksIfRemoved = (removedFields: readonly UnownedFieldCandidate[]): boolean =>
-    removedFields.length > 0 && breaksObjectCreation(snapshot, removeFromSnapshot(snapshot, removedFields));
+    removedFields.length > 0 && breaksObjectCreation(snapshot, withoutManifestFields(snapshot, listPaths(removedFields)));
   if (!breaksIfRemoved(filterRemovable(safeCandidates)) && !breaksIfRemoved(filterRemovable(intentionalFields))) return lockReasons;
   const removed: UnownedFieldCandidate[] = [];
   for (const [trialIndex, candidate] of filterRemovable(intentionalFields).entries()) {
@@ -165,7 +164,10 @@ function findUnremovableReasons(
 function findLiveChangesIfRemoved(snapshot: Snapshot, candidates: readonly UnownedFieldCandidate[]): ReadonlyMap<FieldPath, string> {
   const { applier, kind, live, released } = snapshot;
   const reasonsByPath = new Map<FieldPath, string>();
-  const [liveObject, predictedObject] = [getUpToDateLiveObject(live), predictObjectAfterApply(removeFromSnapshot(snapshot, candidates))];
+  const [liveObject, predictedObject] = [
+    getUpToDateLiveObject(live),
+    predictObjectAfterApply(withoutManifestFields(snapshot, listPaths(candidates))),
+  ];
   if (liveObject === undefined || predictedObject === undefined) return reasonsByPath;
   const defaultedObject = withDefaults(snapshot, [], predictedObject, liveObject).value;
   const isReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined && !isExportedFromCluster(snapshot);
@@ -180,11 +182,6 @@ function findLiveChangesIfRemoved(snapshot: Snapshot, candidates: readonly Unown
   return reasonsByPath;
 }
 
-function removeFromSnapshot(snapshot: Snapshot, removedFields: readonly UnownedFieldCandidate[]): Snapshot {
-  const { object, kind } = snapshot;
-  return { ...snapshot, object: { ...object, value: withoutFields(object.value, listPaths(removedFields), kind.type) } };
-}
-
 function listPaths(candidates: readonly UnownedFieldCandidate[]): readonly FieldPath[] {
   return candidates.map(({ path }) => path);
 }
@@ -193,4 +190,11 @@ function describeMissingField(snapshot: Snapshot, candidate: UnownedFieldCandida
   if (!mayExpressUserIntent(snapshot, candidate)) return undefined;
   const fieldDefault = findDefaultOfLiveField(snapshot, candidate.path);
   return `${formatShortFieldPath(candidate.path)}${typeof fieldDefault === "string" ? "" : ` (defaults to ${formatShortValue(fieldDefault.value, 20)})`}`;
+}
+
+/** Summarizes what a new object created from the file would lack once the fields selected for removal are removed. */
+export function describeWhatNewClusterLacks(fields: readonly Pick<UnownedField, "state" | "lack">[]): string {
+  const missingFields = new Set(fields.flatMap(({ state, lack }) => (state === "ticked" ? (lack ?? []) : [])));
+  if (missingFields.size > 0) return `A new cluster would lack ${formatList([...missingFields], 8)}`;
+  return fields.some(({ state }) => state === "ticked") ? "The file still creates the same object on a new cluster" : "No field is ticked";
 }

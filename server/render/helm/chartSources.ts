@@ -1,10 +1,11 @@
 /** Compares an object from the plain run with the same object from the traced runs, to find the source of each field. */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { toValueSource } from "../kustomize/sources.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
-import { appendToPointer, type FieldSource } from "../model.ts";
+import type { FieldSource } from "../model.ts";
 import type { TemplateSourceLocator } from "./locator.ts";
 import type { LineSentinels, TemplateLine } from "./templateLines.ts";
 import type { ChartValueSearch } from "./valueSearch.ts";

@@ -3,10 +3,11 @@
  * the second run each template line that depends on an unknown input gets a marker comment.
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { randomInputName, type UnknownTemplateInput } from "../../../shared/ownership/renderFacts.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
-import { appendToPointer, type RenderedObject } from "../model.ts";
+import type { RenderedObject } from "../model.ts";
 import { findTemplate, isManifestTemplate } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";

@@ -4,11 +4,12 @@
  */
 
 import { printJson } from "../../../shared/fieldpath/json.ts";
+import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, listScalars, mergeValues, type Value } from "../../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../../shared/manifest/documents.ts";
 import { hasSecretKind } from "../../../shared/ownership/secrets.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
-import { appendToPointer, type Rendering } from "../model.ts";
+import type { Rendering } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
 import { listDroppedValues } from "./droppedValues.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";

@@ -1,4 +1,5 @@
 /** Lets Helm validate values against values.schema.json without following the schema's references to other files or hosts. */
+import { splitJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { locateValue } from "../locatedValues.ts";
 import type { Rendering } from "../model.ts";
@@ -59,11 +60,7 @@ export function parseValuesSchemaViolations(stderr: string, { chart, layers }: H
     // Before 3.18.5, Helm prints dotted paths.
     const [, jsonPointer, dottedPath, problem] = /^- (?:at '([^']*)'|([^\s:]+)): (.*)$/.exec(findReasonLine(lines, lineIndex)) ?? [];
     if (problem === undefined) return [];
-    const keysInChart =
-      jsonPointer
-        ?.split("/")
-        .slice(1)
-        .map((key) => key.replaceAll("~1", "/").replaceAll("~0", "~")) ?? (dottedPath ?? "").split(".");
+    const keysInChart = jsonPointer === undefined ? (dottedPath ?? "").split(".") : splitJsonPointer(jsonPointer);
     const unexpectedKey = /^additional propert(?:y|ies) '?([^' ]+)/i.exec(problem)?.[1];
     const keys = [
       ...subchartKeys,

@@ -4,11 +4,12 @@
  * Models a subset of kustomize's namespace, label and image filters.
  */
 import path from "node:path";
+import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
-import { appendToPointer, type FieldSource, RenderError, type RenderedObject, type RenderProblem } from "../model.ts";
+import { type FieldSource, RenderError, type RenderedObject, type RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { listDuplicateKeys } from "./duplicateKeys.ts";
 import { isKnownKustomization, isKnownManifest } from "./knownShapes.ts";

@@ -3,6 +3,7 @@
  * Invariant: each remaining object renders exactly as in the full tree. If that is uncertain, the object or the whole result is
  * dropped.
  */
+import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import {
   assembleLocatedList,
@@ -13,7 +14,7 @@ import {
   locateValue,
   parseLocatedDocuments,
 } from "../locatedValues.ts";
-import { appendToPointer, type RenderProblem } from "../model.ts";
+import type { RenderProblem } from "../model.ts";
 import { isInlinePatch } from "./kustomizationFields.ts";
 import { isLayer, type KustomizeLayer } from "./layerModel.ts";
 

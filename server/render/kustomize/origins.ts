@@ -4,10 +4,11 @@
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
-import { appendToPointer, type FieldSource, type RenderedObject } from "../model.ts";
+import type { FieldSource, RenderedObject } from "../model.ts";
 import { isLayer, type KustomizeLayer, type ReferencedFile } from "./layerModel.ts";
 
 /**

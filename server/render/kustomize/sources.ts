@@ -2,6 +2,7 @@
  * Builds a source map by comparing a normal build with a sentinel build of the same kustomization. Both have the same paths, and
  * each sentinel identifies the location that set the corresponding value.
  */
+import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { ScalarNode, ScalarStyle } from "../../../shared/yaml/node.ts";
@@ -16,7 +17,7 @@ import {
   locateWholeFile,
   type TextLocation,
 } from "../locatedValues.ts";
-import { appendToPointer, type FieldSource, type RenderedObject, type Rendering } from "../model.ts";
+import type { FieldSource, RenderedObject, Rendering } from "../model.ts";
 import type { SentinelSource, Sentinels } from "./sentinels.ts";
 
 /** A kustomization's `namespace` field. It cannot be replaced by a sentinel, since objects are matched by namespace. */

@@ -6,10 +6,10 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, type Value } from "../../../shared/fieldpath/value.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { printFlowStyleYaml } from "../../../shared/manifest/printYaml.ts";
+import { shiftEdits } from "../../../shared/manifest/ranges.ts";
 import { valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { buildValueWriteEdits } from "../../../shared/manifest/writeValues.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import { shiftRange } from "../../analysis/locations.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
 import { findObjectOrPatchInFile, jsonPointerToFieldPath, listRenderedObjectIndexes } from "../sourceLocations.ts";
 import { removeFieldsFromSourceFile } from "./removals.ts";
@@ -69,10 +69,8 @@ function addValuesToSource(
       return value !== undefined && equalValues(valueInFile, renderedValue) && !losesItems ? [{ path, value }] : undefined;
     }),
   );
-  return (
-    fieldWrites &&
-    buildValueWriteEdits(written, fieldWrites, type)?.map(({ range, newText }) => ({ range: shiftRange(range, part.start), newText }))
-  );
+  const edits = fieldWrites && buildValueWriteEdits(written, fieldWrites, type);
+  return edits && shiftEdits(edits, part.start);
 }
 
 function concatIfAllDefined<T>(lists: readonly (readonly T[] | undefined)[]): readonly T[] | undefined {

@@ -13,17 +13,17 @@ import {
   valueAtKeyPath,
   withValueAtKeyPath,
 } from "../../../shared/manifest/setValue.ts";
+import { createPatchOperation } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { listValueChildren, typeAtPath } from "../../../shared/typed/atPath.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
-import { toJsonPointer } from "../../deployers/fieldHandover.ts";
 import { kustomizationNames } from "../../files/kustomization.ts";
 import { fitFieldIntoTitle } from "../../fixes/titles.ts";
 import type { FieldSource, RenderedObject } from "../../render/model.ts";
 import { jsonPointerToFieldPath } from "../sourceLocations.ts";
+import type { TextsByPath } from "./leave/candidate.ts";
 import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "./renderedFix.ts";
 
-type TextsByPath = ReadonlyMap<string, string>;
-
+type PatchedFile = Pick<OverlayOrValuesEdit, "file" | "text">;
 type OverlayChanges = Omit<RenderedObjectFix, "analysis" | "build"> & { readonly build: RenderedUnit };
 
 /** Where a YAML value is written: a file, a document in it, and the keys within that. */
@@ -57,7 +57,7 @@ export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: TextsByPat
 }
 
 /** Writes the changes as a patch, without checking whether something that runs later overrides it. */
-export function writeOverlayPatch(fix: OverlayChanges, texts: TextsByPath): Omit<OverlayOrValuesEdit, "title"> | undefined {
+export function writeOverlayPatch(fix: OverlayChanges, texts: TextsByPath): PatchedFile | undefined {
   const [overlay, patchHeader] = [findOverlayDocument(fix.build, texts), buildPatchHeader(fix)];
   if (overlay === undefined || patchHeader === undefined) return undefined;
   return extendExistingPatch(fix, overlay, patchHeader, texts) ?? addPatchToKustomization(fix, overlay, patchHeader, texts);
@@ -136,7 +136,7 @@ function extendExistingPatch(
   overlay: LocatedYamlValue,
   patchHeader: Value,
   texts: TextsByPath,
-): Omit<OverlayOrValuesEdit, "title"> | undefined {
+): PatchedFile | undefined {
   const isForObject = ({ value }: LocatedYamlValue): boolean =>
     [["kind"], ["metadata", "name"]].every((keys) => stringAt(value, ...keys) === stringAt(patchHeader, ...keys));
   const patch = listMergePatches(overlay, texts).findLast(isForObject);
@@ -196,7 +196,7 @@ function addPatchToKustomization(
   overlay: LocatedYamlValue,
   patchHeader: Value,
   texts: TextsByPath,
-): Omit<OverlayOrValuesEdit, "title"> | undefined {
+): PatchedFile | undefined {
   const { changes, snapshot } = fix;
   const printPatch = (value: Value): string => printYaml(value, { indent: 2, indentSeq: true }).trimEnd();
   const patchEntry = changes.every((change) => findKeysInPatch(fix, patchHeader, change) !== undefined)
@@ -205,13 +205,8 @@ function addPatchToKustomization(
         target: { kind: snapshot.object.kind, name: stringAt(patchHeader, "metadata", "name") },
         patch: printPatch(changes.flatMap((change) => toJsonPatchOperations(fix, change))),
       };
-  const patches = valueAt(overlay.value, "patches");
-  const text = setValueInYamlText(
-    texts.get(overlay.file) ?? "",
-    overlay.offset,
-    ["patches", isList(patches) ? patches.length : 0],
-    fromPlainJson(patchEntry),
-  );
+  const entryKeys = ["patches", listAt(overlay.value, "patches").length];
+  const text = setValueInYamlText(texts.get(overlay.file) ?? "", overlay.offset, entryKeys, fromPlainJson(patchEntry));
   return text === undefined ? undefined : { file: overlay.file, text };
 }
 
@@ -220,21 +215,18 @@ function addPatchToKustomization(
  * a different item there.
  */
 function toJsonPatchOperations({ object }: OverlayChanges, { keys, value }: ValueChange): readonly Value[] {
-  const createOperation = (op: string, targetKeys: KeyPath, operand: Value | undefined): Value =>
-    new Map<string, Value>([
-      ["op", op],
-      ["path", toJsonPointer(targetKeys)],
-      ...(operand === undefined ? [] : [["value", operand] as const]),
-    ]);
   const testOperations = keys.flatMap((key, depth) => {
     const itemKeys = keys.slice(0, depth + 1);
     const identifierKeys = isMap(valueAtKeyPath(object.value, itemKeys)) ? [...itemKeys, "name"] : itemKeys;
     const itemIdentifier = typeof key === "number" ? valueAtKeyPath(object.value, identifierKeys) : undefined;
-    return itemIdentifier === undefined ? [] : [createOperation("test", identifierKeys, itemIdentifier)];
+    return itemIdentifier === undefined ? [] : [createPatchOperation("test", identifierKeys, itemIdentifier)];
   });
   const oldValue = valueAtKeyPath(object.value, keys);
   // Append the new items instead of replacing the list, so that the existing items still come from the base.
   if (isList(oldValue) && isList(value) && equalValues(oldValue, value.slice(0, oldValue.length)))
-    return [...testOperations, ...value.slice(oldValue.length).map((item) => createOperation("add", [...keys, "-"], item))];
-  return [...testOperations, createOperation(value === undefined ? "remove" : oldValue === undefined ? "add" : "replace", keys, value)];
+    return [...testOperations, ...value.slice(oldValue.length).map((item) => createPatchOperation("add", [...keys, "-"], item))];
+  return [
+    ...testOperations,
+    createPatchOperation(value === undefined ? "remove" : oldValue === undefined ? "add" : "replace", keys, value),
+  ];
 }

@@ -2,9 +2,9 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { dropFields, type FieldRemovalResult } from "../../../shared/manifest/dropFields.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
+import { shiftEdits } from "../../../shared/manifest/ranges.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
-import { shiftRange } from "../../analysis/locations.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
 import { type FieldSource, findFieldSource, type RenderedObject } from "../../render/model.ts";
 import type { UnitBuild } from "../builds.ts";
@@ -28,7 +28,7 @@ export function removeFieldsFromSourceFile(
     const singleSourcePaths = paths.filter((path) => !multiSourcePaths.has(path));
     const { edits, refused } = dropFields(written, singleSourcePaths, type);
     return {
-      edits: edits.map(({ range, newText }) => ({ range: shiftRange(range, part.start), newText })),
+      edits: shiftEdits(edits, part.start),
       refused: [...refused, ...[...multiSourcePaths].map((path) => ({ path, reason: "another file sets a part of it" }))],
     };
   }

@@ -4,17 +4,17 @@
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { appendToPointer, toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { shiftEdits } from "../../../shared/manifest/ranges.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
-import { shiftRange } from "../../analysis/locations.ts";
-import { toJsonPointer } from "../../deployers/fieldHandover.ts";
-import { appendToPointer, type FieldSource, type RenderedObject } from "../../render/model.ts";
+import type { FieldSource, RenderedObject } from "../../render/model.ts";
 import type { UnitBuild } from "../builds.ts";
 import { jsonPointerToFieldPath } from "../sourceLocations.ts";
 
@@ -58,8 +58,7 @@ export function toRenderedObjectFix(
   const [yamlDocument, object] = [build.file.parts[documentIndex], build.rendering.objects[documentIndex]];
   const snapshot = yamlDocument && analysis.getSnapshots(build.file, yamlDocument)[0];
   if (yamlDocument === undefined || object === undefined || snapshot === undefined) return undefined;
-  const documentEdits = edits.map(({ range, newText }) => ({ range: shiftRange(range, -yamlDocument.start), newText }));
-  const fixedValue = parseDocument(applyEdits(yamlDocument.text, documentEdits)).objects[0]?.value;
+  const fixedValue = parseDocument(applyEdits(yamlDocument.text, shiftEdits(edits, -yamlDocument.start))).objects[0]?.value;
   return fixedValue === undefined
     ? undefined
     : { analysis, build, object, snapshot, fixedObject: fixedValue, changes: listValueChanges(object.value, fixedValue, []) };

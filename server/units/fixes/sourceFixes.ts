@@ -4,12 +4,13 @@
  */
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
+import { rangesTouch } from "../../../shared/manifest/ranges.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
-import { findSafeFix } from "../../analysis/fileFixes.ts";
-import { rangesTouch } from "../../analysis/locations.ts";
+import { findSafeFix, listFixesInRange } from "../../analysis/fileFixes.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
 import { addDrawbackToTitle } from "../../fixes/drawbacks.ts";
+import type { SavedFile } from "../../fixes/fix.ts";
 import { addRemarkToTitle, fitFieldIntoTitle, maxTitleLength } from "../../fixes/titles.ts";
 import type { LocatedFinding, LocatedFix } from "../../model/session.ts";
 import type { UnitBuild } from "../builds.ts";
@@ -22,20 +23,22 @@ import { writeFixAsChartValues } from "./valuesOverride.ts";
 /** Limited because all findings that come from the chart alone are shown on the chart's version line. */
 const maxFindingsPerRange = 20;
 
-/** Lists the fixes for the findings in a range of a source file. `listFixesInRange` returns the fixes for a range of the rendered text. */
-export function listFixesForSourceFile(
-  analysis: FileAnalyzer,
-  build: UnitBuild,
-  file: OpenFile,
-  range: Range,
-  listFixesInRange: (range: Range) => readonly LocatedFix[],
-): readonly LocatedFix[] {
+/** One of the files that a build is made from. */
+interface BuildSource {
+  readonly analysis: FileAnalyzer;
+  readonly build: UnitBuild;
+  readonly file: OpenFile;
+}
+
+/** Lists the fixes for the findings in a range of a source file. For `savedSource`, see `listFixesInRange`. */
+export function listFixesForSourceFile(source: BuildSource, range: Range, savedSource?: SavedFile["source"]): readonly LocatedFix[] {
+  const { analysis, build, file } = source;
   const findingsInRange = pairFindingsWithSources(analysis, build, file).filter(({ sourceFinding }) =>
     rangesTouch(sourceFinding.range, range),
   );
   return findingsInRange.slice(0, maxFindingsPerRange).flatMap(({ renderedFinding, sourceFinding }) => {
-    const fixes = listFixesInRange(renderedFinding.range).flatMap((fix) =>
-      fix.edits.length === 0 ? [fix] : translateFixToSource(analysis, build, file, renderedFinding, fix),
+    const fixes = listFixesInRange(analysis, build.file, renderedFinding.range, savedSource).flatMap((fix) =>
+      fix.edits.length === 0 ? [fix] : translateFixToSource(source, renderedFinding, fix),
     );
     // List edits of a shared file last, because they were simulated for this unit only.
     const editsSharedFile = ({ edits, otherFile }: LocatedFix): boolean =>
@@ -56,13 +59,7 @@ export function listOtherUnitsUsing(build: UnitBuild, file: OpenFile): readonly 
   return build.listOtherUnitNamesUsing(file.path ?? "");
 }
 
-function translateFixToSource(
-  analysis: FileAnalyzer,
-  build: UnitBuild,
-  file: OpenFile,
-  finding: LocatedFinding,
-  fix: LocatedFix,
-): readonly LocatedFix[] {
+function translateFixToSource({ analysis, build, file }: BuildSource, finding: LocatedFinding, fix: LocatedFix): readonly LocatedFix[] {
   const renderedFix = toRenderedObjectFix(analysis, build, finding.document, fix.edits);
   if (renderedFix === undefined) return [];
   const otherUnitNames = listOtherUnitsUsing(build, file);
@@ -169,12 +166,7 @@ function addOtherUnitsToTitle(
 }
 
 /** Lists the safe fixes that can be made by editing this file, one per object. Empty if other units use the file too. */
-export function listSafeFixesForSourceFile(
-  analysis: FileAnalyzer,
-  build: UnitBuild,
-  file: OpenFile,
-  isExplicitRequest: boolean,
-): readonly LocatedFix[] {
+export function listSafeFixesForSourceFile({ analysis, build, file }: BuildSource, isExplicitRequest: boolean): readonly LocatedFix[] {
   if (listOtherUnitsUsing(build, file).length > 0) return [];
   const mappedFindings = pairFindingsWithSources(analysis, build, file);
   const seenEdits = new Set<string>();

@@ -1,9 +1,9 @@
 /** Applies a fix for an object of a Helm chart by editing the user's values. Invariant: no file of a fetched or packed chart is edited. */
 import path from "node:path";
+import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { type KeyPath, setValueInYamlText, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { formatCount, formatShortValue } from "../../../shared/ownership/words.ts";
-import { toJsonPointer } from "../../deployers/fieldHandover.ts";
 import { fitTextIntoTitle } from "../../fixes/titles.ts";
 import type { FieldSource, RenderedObject } from "../../render/model.ts";
 import {

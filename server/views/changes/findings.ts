@@ -1,8 +1,9 @@
 /** Combines an open file's own findings, which are ready at once, with those of the plan of the user's changes, which knows more. */
 
+import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
+import { rangesTouch, shiftRange } from "../../../shared/manifest/ranges.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { rangesTouch } from "../../analysis/locations.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getObjectId } from "../../deployers/objectId.ts";
 import type { Plan, PlanFinding } from "../../model/plan.ts";
@@ -109,12 +110,8 @@ export function toShownFinding({ file, related, ...finding }: PlanFinding, { tex
 export function followEdit(revision: FindingRevision, text: string): FindingRevision {
   const { text: oldText } = revision;
   if (oldText === text || revision.added.length === 0) return revision;
-  const shortest = Math.min(oldText.length, text.length);
-  let [prefix, suffix] = [0, 0];
-  while (prefix < shortest && oldText[prefix] === text[prefix]) prefix++;
-  while (suffix < shortest - prefix && oldText[oldText.length - 1 - suffix] === text[text.length - 1 - suffix]) suffix++;
-  const [edit, shift] = [{ start: prefix, end: oldText.length - suffix }, text.length - oldText.length];
-  const move = (range: Range): Range => (range.start < edit.start ? range : { start: range.start + shift, end: range.end + shift });
+  const [edit, shift] = [computeSpanningEdit(oldText, text).range, text.length - oldText.length];
+  const move = (range: Range): Range => (range.start < edit.start ? range : shiftRange(range, shift));
   const added = revision.added
     .filter(({ range }) => !rangesTouch(range, edit))
     .map((finding) => ({

@@ -1,6 +1,6 @@
 /** The quick fixes of the findings that only the plan of the user's changes has. */
 import type { Range } from "../../../shared/manifest/model.ts";
-import { rangesTouch } from "../../analysis/locations.ts";
+import { rangesTouch } from "../../../shared/manifest/ranges.ts";
 import type { Plan } from "../../model/plan.ts";
 import type { LocatedFix } from "../../model/session.ts";
 import { listFindings } from "../../plan/summary.ts";

@@ -1,5 +1,6 @@
 /** The lenses of a file that the user's changes affect: one for each YAML document, with the verdict of all that follows from it. */
 
+import { binarySearch } from "../../../shared/fieldpath/collections.ts";
 import { findDocumentStarts } from "../../../shared/manifest/documents.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import type { SourceLocation } from "../../deployers/applyUnit.ts";
@@ -22,15 +23,7 @@ export function groupByDocument(lenses: readonly LocatedLens[], text: string): L
 
 function createDocumentFinder(text: string): (offset: number) => number {
   const starts = findDocumentStarts(text);
-  return (offset) => {
-    let [low, high] = [0, starts.length - 1];
-    while (low < high) {
-      const middle = Math.ceil((low + high) / 2);
-      if ((starts[middle] ?? 0) <= offset) low = middle;
-      else high = middle - 1;
-    }
-    return low;
-  };
+  return (offset) => binarySearch(1, starts.length, (index) => (starts[index] ?? 0) > offset) - 1;
 }
 
 /** Lists the lenses by the plans of the changes. `ownLenses` stay if `ownPlans` have the same answer, since they also tell of dry runs. */

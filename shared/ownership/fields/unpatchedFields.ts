@@ -1,6 +1,6 @@
 /** Helm 3 patches a custom resource with the difference between two releases only, so it never corrects what others have changed. */
 
-import { type FieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
+import { type FieldPath, pathsOverlap } from "../../fieldpath/pathElement.ts";
 import { iteratePaths } from "../../fieldpath/set.ts";
 import { isSatisfiedByLive } from "../../fieldpath/subset.ts";
 import type { Value } from "../../fieldpath/value.ts";
@@ -37,8 +37,6 @@ export const findFieldsHelm3LeavesDrifted: (snapshot: Snapshot) => readonly Fiel
   return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].flatMap((path) => {
     const [sentValue = null, live] = [object.value, objectAfter].map((value) => valueAtPath(value, path, kind.type));
     if (isSatisfiedByLive(sentValue, live) || hasPlaceholderAtOrBelow(object, path, kind.type)) return [];
-    return invalidPaths.some((invalidPath) => isAtOrBelow(path, invalidPath) || isAtOrBelow(invalidPath, path))
-      ? []
-      : { path, live, sent: sentValue };
+    return invalidPaths.some((invalidPath) => pathsOverlap(path, invalidPath)) ? [] : { path, live, sent: sentValue };
   });
 });

@@ -2,7 +2,8 @@
  * Groups fields that are missing from the manifest. A finding for such a field is shown at its nearest existing ancestor, and fields with
  * the same ancestor share one finding.
  */
-import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import { groupByKey } from "../../fieldpath/collections.ts";
+import { equalPaths, type FieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../../fieldpath/value.ts";
 import { findExistingPathPrefix } from "../../typed/atPath.ts";
@@ -14,14 +15,13 @@ export function groupByExistingAncestor<T extends { readonly path: FieldPath }>(
   { object, kind }: Snapshot,
   missingFields: readonly T[],
 ): readonly NonEmptyArray<T>[] {
-  const groupsByAncestor = new Map<string, NonEmptyArray<T>>();
-  for (const item of missingFields) {
-    const ancestor = printPath(findExistingPathPrefix(object.value, item.path.slice(0, -1), kind.type));
-    const group = groupsByAncestor.get(ancestor);
-    if (group === undefined) groupsByAncestor.set(ancestor, [item]);
-    else group.push(item);
-  }
-  return [...groupsByAncestor.values()];
+  const getAncestor = ({ path }: T): string => printPath(findExistingPathPrefix(object.value, path.slice(0, -1), kind.type));
+  return [...groupByKey(missingFields, getAncestor).values()];
+}
+
+/** The group that has the field at `path`; empty if none has. */
+export function findAncestorGroup<T extends { readonly path: FieldPath }>(snapshot: Snapshot, fields: readonly T[], path: FieldPath): T[] {
+  return groupByExistingAncestor(snapshot, fields).find((group) => group.some((field) => equalPaths(field.path, path))) ?? [];
 }
 
 /** A non-empty array. */

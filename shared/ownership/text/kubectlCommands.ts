@@ -6,7 +6,9 @@
  */
 import { kubectlManager } from "../../apply/lastApplied.ts";
 import { printJson } from "../../fieldpath/json.ts";
+import { toJsonPointer } from "../../fieldpath/jsonPointer.ts";
 import { stringAt, type Value } from "../../fieldpath/value.ts";
+import type { KeyPath } from "../../manifest/setValue.ts";
 import type { LiveObject, LiveSource, Snapshot } from "../snapshot.ts";
 
 /** The cluster and namespace that a command targets. */
@@ -79,12 +81,8 @@ export function getUid({ object }: LiveObject): string | undefined {
 }
 
 /** An operation of a JSON patch (RFC 6902). `pathSegments`: the path to the value, as map keys and list indexes. */
-export function createPatchOperation(
-  op: "test" | "add" | "replace" | "remove",
-  pathSegments: readonly (string | number)[],
-  value?: Value,
-): Value {
-  const path = pathSegments.map((step) => `/${String(step).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
+export function createPatchOperation(op: "test" | "add" | "replace" | "remove", pathSegments: KeyPath, value?: Value): Value {
+  const path = toJsonPointer(pathSegments);
   return new Map<string, Value>([["op", op], ["path", path], ...(value === undefined ? [] : [["value", value] as const])]);
 }
 

@@ -1,7 +1,7 @@
 import { normalizeAsServerStores } from "../../apply/asStored.ts";
 import { formatInvalidObjectError } from "../../apply/refusals.ts";
 import { withoutNulls } from "../../clientside/jsonMerge.ts";
-import { type FieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
+import { type FieldPath, pathsOverlap } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
@@ -54,8 +54,7 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
     namesInvalidInLive.some((name) => getPathWithoutIndexes(invalidField).startsWith(name));
   // Fields of the wrong type were stripped from the object validated here, so do not report them as missing.
   const refusedPaths = predict(snapshot).verdict === "refused" ? listRefusedPaths(snapshot).map(widenMergeKeyToListItem) : [];
-  const isRefused = ({ path }: InvalidField): boolean =>
-    refusedPaths.some((refusedPath) => isAtOrBelow(refusedPath, path) || isAtOrBelow(path, refusedPath));
+  const isRefused = ({ path }: InvalidField): boolean => refusedPaths.some((refusedPath) => pathsOverlap(refusedPath, path));
   const firstInvalidByPath = new Map(invalidInManifest.toReversed().map((invalidField) => [printPath(invalidField.path), invalidField]));
   return invalidInManifest
     .filter(

@@ -16,7 +16,7 @@ import {
   keepsLiveValue,
   listSameFields,
   type OwnedField,
-  withoutManifestField,
+  withoutManifestFields,
 } from "../../../fixes/leaveField.ts";
 import { breaksObjectCreation } from "../../../fixes/simulate.ts";
 import { fitTextIntoTitle, maxTitleLength } from "../../../fixes/titles.ts";
@@ -103,7 +103,7 @@ interface RemovalPrediction {
 
 function predictRemoval(snapshot: Snapshot, field: OwnedField): RemovalPrediction {
   const { applier, object } = snapshot;
-  const withoutField = withoutManifestField(snapshot, field.path);
+  const withoutField = withoutManifestFields(snapshot, [field.path]);
   if (isRequiredField(object, field.path) || breaksObjectCreation(snapshot, withoutField))
     return { reasonToKeep: "the object cannot be created without it" };
   if (applier.decided && applier.with === "helm3") {

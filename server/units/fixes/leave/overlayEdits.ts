@@ -1,10 +1,11 @@
 /** Proposes edits that remove a field from a kustomization's output, or from a manifest that a deployer applies as it is written. */
 import path from "node:path";
+import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { listAt, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, removeValueFromYamlText, toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { parseYamlDocumentAt, setValueInYamlText } from "../../../../shared/manifest/setValue.ts";
 import { withoutFields } from "../../../../shared/ownership/predict.ts";
-import { createRemovalPatch, toJsonPointer, toPatchTarget } from "../../../deployers/fieldHandover.ts";
+import { createRemovalPatch, toPatchTarget } from "../../../deployers/fieldHandover.ts";
 import { findOverlayDocument, formatShortOverlayName, writeOverlayPatch } from "../overlayPatch.ts";
 import { type CandidateEdit, editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
 
