@@ -4,6 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { groupBy } from "../server/common/groupBy.ts";
 import { type SettingDefinition, settings } from "../shared/settings.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
@@ -44,10 +45,8 @@ function schemaOf(setting: SettingDefinition<unknown>): object {
 
 function page(): string {
   const intro = 'To change a setting, add it to `settings.json`, as in `"fieldOwnership.apply.manager": "team-cd"`.';
-  const sections = [...new Set(Object.values(settings).map(whoMaySet))].map((heading) => {
-    const items = named.filter(([, setting]) => whoMaySet(setting) === heading).map(formatItem);
-    return `## ${heading}\n\n${items.join("\n")}`;
-  });
+  const groups = groupBy(named, ([, setting]) => whoMaySet(setting));
+  const sections = [...groups].map(([heading, group]) => `## ${heading}\n\n${group.map(formatItem).join("\n")}`);
   return `# Settings\n\n${intro} Defaults are in bold. \`npm run generate\` writes this page.\n\n${sections.join("\n\n")}\n`;
 }
 
