@@ -5,7 +5,10 @@ import { beforeAll, expect, inject, test } from "vitest";
 import { parse } from "yaml";
 import { folderWith } from "../support/folder.ts";
 import { type MockGithub, startGithub } from "../support/github.ts";
+import { createObject, kustomization, printObjects } from "../support/linkedObjects.ts";
+import { startChartRepository } from "../support/remoteSources.ts";
 import { repositoryWith } from "../support/repository.ts";
+import { isShortRun } from "../support/shortRun.ts";
 import { findDocumentedBlock, getDocumentedRole } from "./documentedRole.ts";
 import { type ProgramResult, runProgram } from "./runProgram.ts";
 import { deployment } from "./scenarios/deployments.ts";
@@ -76,12 +79,13 @@ async function runWorkflow(
   github: MockGithub,
   inputOverrides: Variables = {},
   steps: readonly WorkflowStep[] = parse(findDocumentedBlock("PLAN_KUBECONFIG")),
+  { base = baseCommit, token = "workflow" } = {},
 ): Promise<ProgramResult & { readonly summary: string }> {
   const action = parse(readFileSync(path.join(checkout, "action.yml"), "utf8"));
   const runner = folderWith({ summary: "", output: "" });
   const context: Record<string, string> = {
-    "github.token": "workflow",
-    "github.event.pull_request.base.sha": baseCommit,
+    "github.token": token,
+    "github.event.pull_request.base.sha": base,
     "github.event.pull_request.number": "7",
     "secrets.PLAN_KUBECONFIG": planKubeconfig,
     "strategy.job-index": "0",
@@ -176,6 +180,44 @@ test("the workflow without credentials fails on data loss", async () => {
   const { code, summary } = await runWorkflow(await startGithub(), {}, steps);
   expect(summary).toMatch(/^### Apply will lose data.*\n\n> .*not with a cluster/);
   expect(code).toBe(1);
+});
+
+test.skipIf(isShortRun)("the workflow without credentials plans a fork's chart bump on its merge commit", async () => {
+  const [github, charts] = await Promise.all([startGithub(), startChartRepository()]);
+  for (const version of ["1.0.0", "1.1.0"])
+    charts.publish("cache", version, { "templates/a.yaml": object("ConfigMap", "cache", `data: {release: v${version}}\n`) });
+  const sourceRef = { kind: "HelmRepository", name: "charts" };
+  const filesAt = (version: string): Variables => ({
+    "clusters/prod/apps.yaml": kustomization("apps").replace("prune:", "decryption: {provider: sops}, $&"),
+    "apps/cache.yaml": printObjects(
+      createObject("source.toolkit.fluxcd.io/v1", "HelmRepository", "charts", { spec: { url: charts.url } }),
+      createObject("helm.toolkit.fluxcd.io/v2", "HelmRelease", "cache", {
+        spec: { interval: "1h", chart: { spec: { chart: "cache", version, sourceRef } } },
+      }),
+    ),
+    "apps/login.sops.yaml": printObjects(
+      createObject("v1", "Secret", "login", { data: { a: `ENC[AES256_GCM,data:${btoa(version)}]` }, sops: { version: "3.9.0" } }),
+    ),
+  });
+  const getHead = (): string => repository.git("rev-parse", "HEAD").trim();
+  commitOnBase(filesAt("1.0.0"));
+  const base = getHead();
+  // The target has since dropped a claim, which is no part of the pull request.
+  const [source = ""] = [filesAt("1.1.0"), changeOfAll].map((files) => {
+    repository.git("reset", "--quiet", "--hard", base);
+    for (const [name, text] of Object.entries(files)) repository.write(name, text);
+    repository.commit();
+    return getHead();
+  });
+  repository.git("checkout", "--quiet", "--detach");
+  repository.git("-c", "user.name=GitHub", "-c", "user.email=noreply@example.org", "merge", "--quiet", "--no-edit", source);
+  const { steps } = parse(findDocumentedBlock("on: pull_request")).jobs.plan;
+  const variables = { ...github.variables, GITHUB_SHA: getHead(), GITHUB_EVENT_NAME: "pull_request", GITHUB_EVENT_PATH: "" };
+  const { code, stdout, summary } = await runWorkflow({ ...github, variables }, {}, steps, { base, token: "fork" });
+  expect(summary).toMatch(
+    /^### Apply plan: 2 to update, 1 unchanged, 1 out of scope \(encrypted\)\n.*the target of this merge.*\+ {2}release: v1.1.0/s,
+  );
+  expect([code, github.comments, stdout]).toEqual([0, [], expect.stringContaining("::warning::The comment was not posted")]);
 });
 
 test("the GitLab job passes on the default branch, and its log says why a merge request fails", async () => {

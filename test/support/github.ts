@@ -14,7 +14,12 @@ export interface MockGithub {
   readonly variables: Readonly<Record<string, string>>;
 }
 
-const loginsByToken: Readonly<Record<string, string>> = { workflow: "github-actions[bot]", app: "planner[bot]", personal: "ann" };
+const loginsByToken: Readonly<Record<string, string>> = {
+  workflow: "github-actions[bot]",
+  app: "planner[bot]",
+  personal: "ann",
+  fork: "github-actions[bot]",
+};
 
 /** Each token is a key of `loginsByToken`. As on GitHub, a token that may write can edit anybody's comment. */
 export async function startGithub(): Promise<MockGithub> {
@@ -32,6 +37,7 @@ export async function startGithub(): Promise<MockGithub> {
       const [page, pageSize] = [Number(searchParams.get("page") ?? 1), Math.min(100, Number(searchParams.get("per_page") ?? 30))];
       return answer(200, comments.slice((page - 1) * pageSize, page * pageSize));
     }
+    if (request.headers.authorization === "Bearer fork") return answer(403);
     if (route === "POST /7/comments") return answer(201, { id: comments.push({ id: comments.length + 1, user: { login }, body }) });
     const comment = comments.find(({ id }) => route === `PATCH /comments/${id}`);
     return comment === undefined ? answer(404) : answer(200, Object.assign(comment, { body }));
