@@ -1,4 +1,5 @@
 /** The diffs of a pull request comment. A change that several objects share is shown once. */
+import { memoize } from "../../../shared/ownership/memoize.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import type { PlanAction } from "../../model/plan.ts";
 import { type DiffBlock, printBlocks } from "./diffBlocks.ts";
@@ -35,18 +36,24 @@ export function listImageItems(diffs: readonly ObjectDiff[]): readonly string[] 
 
 export function listChangeItems(diffs: readonly ObjectDiff[]): readonly string[] {
   const actions = [...labelsByAction.keys()];
+  const getRank = (change: SharedChange): number => (changesOnlyHashes(change) ? actions.length : actions.indexOf(change.diffs[0].action));
   // What is special to an object comes before what all share, such as a version label.
-  const changes = groupSharedChanges(diffs).toSorted(
-    (a, b) => actions.indexOf(a.diffs[0].action) - actions.indexOf(b.diffs[0].action) || a.diffs.length - b.diffs.length,
-  );
+  const changes = groupSharedChanges(diffs).toSorted((a, b) => getRank(a) - getRank(b) || a.diffs.length - b.diffs.length);
   let remainingOpenLines = maxOpenLines;
   return changes.map((change) => {
     const lines = change.blocks.length === 0 ? [change.diffs[0].text.trimEnd()] : printBlocks(change.blocks);
-    const isOpen = ["update", "replace"].includes(change.diffs[0].action) && lines.length <= remainingOpenLines;
+    const isOpen = getRank(change) <= actions.indexOf("update") && lines.length <= remainingOpenLines;
     if (isOpen) remainingOpenLines -= lines.length;
     return `${printChange(change, lines, isOpen)}\n`;
   });
 }
+
+/** Whether only the names of generated objects change, which follows from an edit that is shown elsewhere. */
+const changesOnlyHashes = memoize(({ blocks }: SharedChange): boolean => {
+  const texts = blocks.flatMap(({ lines }) => lines.map(({ text }) => text)).filter((text) => !text.startsWith(" "));
+  const printSide = (sign: string): string => texts.flatMap((text) => (text.startsWith(sign) ? text.slice(1, -10) : [])).join("\n");
+  return texts.length > 0 && texts.every((text) => /-[24-9bcdfghkmt]{10}$/.test(text)) && printSide("-") === printSide("+");
+});
 
 function groupSharedChanges(diffs: readonly ObjectDiff[]): readonly SharedChange[] {
   const occurrences = diffs.flatMap((diff, index) => diff.blocks.map((block) => ({ diff, index, block })));

@@ -2,6 +2,7 @@
 import path from "node:path";
 import { listScalars, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
+import { kustomizationNames } from "../../files/kustomization.ts";
 import type { PlanFinding } from "../../model/plan.ts";
 import type { Edit } from "./edits.ts";
 
@@ -34,6 +35,9 @@ export function weighForDeletion(edit: Edit, deletion: Deletion): number {
   if (isOwnDocument && dropsDocument(edit) && edit.range !== undefined) return 7 + getShare(getDocumentName(edit), object.name);
   if (origins.some((origin) => dropsPath(edit, origin, deletion.repositoryRoot))) return 6;
   if (edit.file === origins[0] && keys.length === 0 && (edit.document === undefined || isOwnDocument)) return 5;
+  // Flux finds an overlay by its folder, so deleting that edits no reference. The nearest overlay weighs most.
+  const isDeletedOverlay = dropsDocument(edit) && edit.range === undefined && kustomizationNames.includes(path.basename(edit.file));
+  if (isDeletedOverlay && origins.includes(path.dirname(edit.file))) return 4 + 1 / (1 + origins.indexOf(path.dirname(edit.file)));
   if (newObjects.some(({ name }) => renames(edit, object.name, name))) return 4;
   if (keys[1] === "generators" && before !== undefined) {
     const keptValues = listStrings(after);

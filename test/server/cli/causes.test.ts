@@ -127,6 +127,14 @@ test.each<[string, Change, readonly string[]]>([
   expect(await listBlamedLines(flux, change)).toEqual(lines);
 });
 
+test("a deleted overlay of a base that stays is named, beside other edits", async () => {
+  const { "prod/kustomization.yaml": _, ...tree } = flux;
+  const overlay = "prod/db/kustomization.yaml";
+  const change: Change = { [overlay]: null, "cluster/shop.yaml": ["1h", "2h"] };
+  const { stdout } = await checkAfter({ ...tree, [overlay]: "resources: [../../storage]\n" }, change, againstBase);
+  expect(stdout).toContain(`note: ${overlay} was deleted`);
+});
+
 test("an ApplicationSet's removed element", async () => {
   const set = `apiVersion: argoproj.io/v1alpha1
 kind: ApplicationSet

@@ -79,11 +79,14 @@ test("what breaks in several clusters is said once, above the diffs and in the h
 test("an edit of a generated text with a variable shows that edit", async () => {
   const { edit, review } = open("old-warnings-fill-comment", {
     "cluster/all.yaml": kustomization("all").replace("prune:", "postBuild: {substituteFrom: [{kind: Secret, name: settings}]}, $&"),
-    "all/kustomization.yaml": "namespace: shop\nconfigMapGenerator: [{name: web, files: [web.ini]}]\n",
+    "all/kustomization.yaml": "namespace: shop\nresources: [web.yaml]\nconfigMapGenerator: [{name: web, files: [web.ini]}]\n",
+    "all/web.yaml": printObjects(deployment(fromConfigMap("web"))),
     "all/web.ini": `host=\${host}\nlevel=info\n`,
   });
   edit("all/web.ini", "info", "debug");
-  const changedLines = (await review()).stdout.match(/^[+-] {2}.*/gm)?.map((line) => line.replace(/-\w{10}$/, ""));
+  const [edited = "", folded] = (await review()).stdout.split("<details><summary>Update: <code>Deployment");
+  expect(folded).toContain("configMapRef");
+  const changedLines = edited.match(/^[+-] {2}.*/gm)?.map((line) => line.replace(/-\w{10}$/, ""));
   expect(changedLines).toEqual(["-  name: web", "+  name: web", "-    level=info", "+    level=debug"]);
 });
 
