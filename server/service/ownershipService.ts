@@ -30,6 +30,7 @@ import { listEntryFiles, openUnitTree, type ServiceOptions } from "./openUnitTre
 import { createUnitPlacer, type PlanInCluster } from "./placeUnits.ts";
 import { planGeneratorDeletions } from "./planGenerators.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
+import { sharePodPolicyReads } from "./podPolicyReads.ts";
 import { createReferenceContext } from "./referenceContext.ts";
 import { selectReleasesUsingInputs } from "./selectConfigured.ts";
 import type { UnitSelection, Workspace } from "./selectUnits.ts";
@@ -62,7 +63,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   const loadSharedCluster =
     loadCluster &&
     (async (): Promise<Cluster> => {
-      clusterPromise ??= loadCluster();
+      clusterPromise ??= loadCluster().then(sharePodPolicyReads);
       return { ...(await clusterPromise), dispose: () => undefined };
     });
   const options = { ...serviceOptions, ...(loadSharedCluster && { cluster: loadSharedCluster }) };

@@ -1,9 +1,13 @@
+import { stringAt } from "../../shared/fieldpath/value.ts";
 import { findWorkloadWithNewPods } from "../../shared/ownership/admission/newPods.ts";
 import { isSimulated } from "../../shared/ownership/snapshot.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { findPodNamespace } from "../analysis/podPolicies.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { Cluster, ObjectList, ObjectReadResult } from "../cluster/ports.ts";
+import { getOrCompute } from "../common/maps.ts";
 import type { OpenFile } from "../documents/openFile.ts";
+import { resourcePolicyKinds } from "../live/resourcePolicies.ts";
 
 /** Reads the policies of the namespaces in which the file starts new pods. */
 export async function fetchPodPolicies(
@@ -35,4 +39,44 @@ export async function fetchPodPolicies(
       resourcePolicies.fetch(file.target, name, maxAgeMs),
     ]),
   ]);
+}
+
+/** Each refusal is an entry in the audit log, and the lists are optional. */
+const maxRefusals = 2;
+
+/**
+ * Lets the units of one run share these reads: each Namespace is read once, and from the second namespace on, one list of the whole cluster
+ * stands in for those of the others.
+ */
+export function sharePodPolicyReads(cluster: Cluster): Cluster {
+  const namespacesById = new Map<string, Promise<ObjectReadResult>>();
+  const listsByKindId = new Map<string, Map<string | undefined, Promise<ObjectList>>>();
+  const isRefused = (list: ObjectList): boolean => "problem" in list && list.isDenied === true;
+  return {
+    ...cluster,
+    async get(target, key, signal) {
+      if (key.kind !== "Namespace" || key.apiVersion !== "v1") return cluster.get(target, key, signal);
+      const id = JSON.stringify([target.kubeconfig, target.context, key.name]);
+      const earlier = await namespacesById.get(id);
+      if (earlier?.state === "live") return earlier;
+      const answer = cluster.get(target, key, signal);
+      namespacesById.set(id, answer);
+      return answer;
+    },
+    async listObjects(target, resource, namespace, signal) {
+      if (!resourcePolicyKinds.some((kind) => kind === resource.kind)) return cluster.listObjects(target, resource, namespace, signal);
+      const kindId = JSON.stringify([target.kubeconfig, target.context, resource.kind]);
+      const lists = getOrCompute(listsByKindId, kindId, () => new Map<string | undefined, Promise<ObjectList>>());
+      const listIn = (scope: string | undefined): Promise<ObjectList> =>
+        getOrCompute(lists, scope, async () => {
+          const refusals = (await Promise.all(lists.values())).filter(isRefused);
+          return refusals[maxRefusals - 1] ?? cluster.listObjects(target, { ...resource, ...(!scope && { isWhole: true }) }, scope, signal);
+        });
+      const own = lists.size === 0 || lists.has(namespace) ? await listIn(namespace) : undefined;
+      if (own !== undefined && ("objects" in own || isRefused(own))) return own;
+      const all = await listIn(undefined);
+      if ("problem" in all) return listIn(namespace);
+      return { objects: all.objects.filter((policy) => stringAt(policy, "metadata", "namespace") === namespace) };
+    },
+  };
 }

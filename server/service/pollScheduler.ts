@@ -127,7 +127,9 @@ export function createPollScheduler(options: PollSchedulerOptions): PollSchedule
 
   return {
     cancel,
-    scheduleLiveReads(file, ageMs) {
+    scheduleLiveReads(file, maxAgeMs) {
+      // However long a batch run takes, its answers do not expire.
+      const ageMs = options.isBatch && maxAgeMs > 0 ? Number.POSITIVE_INFINITY : maxAgeMs;
       const minAgeMs = Math.min(ageMs, scheduledReadsByFile.get(file)?.ageMs ?? ageMs);
       cancel(file);
       const delayMs = Math.max(0, file.editedAt + options.debounceMs - performance.now());

@@ -1,9 +1,12 @@
 /** How many requests the check of a 100-object chart sends, and how many of them are refused. TEST_CRD_COUNT sets the number of CRDs. */
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { deployment, printObjects } from "../support/linkedObjects.ts";
+import { isShortRun } from "../support/shortRun.ts";
 import { getDocumentedRole } from "./documentedRole.ts";
 import { type FaultProxy, startFaultProxy } from "./faultProxy.ts";
 import { createHelmProject } from "./helmProject.ts";
+import { runProgram } from "./runProgram.ts";
 import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
@@ -94,4 +97,45 @@ test.each([
   expect(requests.length, requests.map(({ path }) => path).join("\n")).toBeLessThanOrEqual(maxRequests);
   expect(refusedPaths.length, refusedPaths.join("\n")).toBeLessThanOrEqual(10);
   expect(requests.filter(({ method }) => method !== "GET")).toEqual([]);
+});
+
+const isForAdmission = (path: string): boolean => /(?:resourcequotas|limitranges)\?limit|namespaces\/[\w-]+$/.test(path);
+const cliPath = `${import.meta.dirname}/../../dist/cli.cjs`;
+
+test.skipIf(isShortRun).each(["--read-release", `${asRole} --released released.yaml`, asRole])(
+  "new pods cost three requests: %s",
+  async (flags) => {
+    const file = "chart/templates/Deployment.yaml";
+    project.write(file, readFileSync(`${project.root}/${file}`, "utf8").replace("image: a", "image: b"));
+    const start = proxy.requests.length;
+    await project.check(`--helm chart --release shop --kubeconfig kubeconfig ${flags}`);
+    const paths = proxy.requests.slice(start).map(({ path }) => path);
+    console.info(`New pods, ${flags}: ${paths.length} requests`);
+    expect(paths.filter(isForAdmission)).toHaveLength(3);
+  },
+);
+
+test.skipIf(isShortRun)("many units share their lists of policies", async () => {
+  const names = [0, 1, 2, 3, 4, 5].map((index) => `${namespace}-${index}`);
+  for (const name of names) {
+    await cluster.create({ apiVersion: "v1", kind: "Namespace", metadata: { name } });
+    for (const unit of ["a", "b"]) {
+      project.write(`units/${name}-${unit}/kustomization.yaml`, `namespace: ${name}\nnamePrefix: ${unit}\nresources: [web.yaml]\n`);
+      project.write(`units/${name}-${unit}/web.yaml`, printObjects(deployment()));
+    }
+  }
+  await cluster.create({
+    apiVersion: "v1",
+    kind: "ResourceQuota",
+    metadata: { name: "none", namespace: `${namespace}-5` },
+    spec: { hard: { pods: "0" } },
+  });
+  const start = proxy.requests.length;
+  const { stdout } = await runProgram(process.execPath, [cliPath, ..."check -R -f units --kubeconfig kubeconfig".split(" ")], {
+    folder: project.root,
+  });
+  const paths = proxy.requests.slice(start).map(({ path }) => path);
+  console.info(`12 units in 6 namespaces: ${paths.length} requests`);
+  expect(stdout).toMatch(/ResourceQuota none allows 0 pods.*12 to create; 2 warnings/s);
+  expect(paths.filter(isForAdmission)).toHaveLength(names.length + 4);
 });

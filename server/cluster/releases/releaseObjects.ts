@@ -29,9 +29,9 @@ interface HelmReleaseObject {
 type ReleaseObjectListing = readonly HelmReleaseObject[] | "denied" | "failed";
 
 /** Kinds whose objects are too numerous or too sensitive to list across all namespaces. */
-const perNamespaceKinds = new Set(["Secret", "Pod", "ReplicaSet", "ControllerRevision", "Endpoints", "EndpointSlice"]);
+const perNamespaceKinds = new Set(["Secret", "Pod", "ReplicaSet", "Endpoints", "EndpointSlice"]);
 /** Kinds that no Helm chart creates. */
-const skippedKinds = new Set(["Event", "Node", "CSINode", "VolumeAttachment", "IPAddress"]);
+const skippedKinds = new Set(["Event", "Node", "CSINode", "VolumeAttachment", "IPAddress", "ControllerRevision", "CSIStorageCapacity"]);
 /** The kinds that charts create most, all of which the built-in role `view` may list. */
 const commonKinds = [
   ...["Deployment", "Service", "ConfigMap", "ServiceAccount", "StatefulSet", "DaemonSet", "PersistentVolumeClaim", "Job", "CronJob"],
