@@ -40,10 +40,10 @@ export function createHelmSequence(steps: readonly SequenceStep[]): ApplySequenc
       // Helm deletes a hook before it runs it again, and a claim with its data.
       if (later.object.kind === "PersistentVolumeClaim") return `Run this hook in post-${operation}`;
       const weight = `${hookAnnotation}-weight: "${getWeight(step) - 1}"`;
-      if (getPhase(later) === getPhase(step)) return `Give it ${weight}`;
+      if (getPhase(later) === getPhase(step)) return `Give the ${later.object.kind} ${weight}`;
       // An object that turns into a hook leaves the release, and the upgrade deletes it.
       return isInstall
-        ? `Make it a hook with a lower weight (${hookAnnotation}: pre-install,pre-upgrade and ${weight})`
+        ? `Make the ${later.object.kind} a hook with a lower weight (${hookAnnotation}: pre-install,pre-upgrade and ${weight})`
         : "Add it in an earlier upgrade, or give this hook a copy that is a hook with a lower weight";
     },
     deletesFirst: () => false,
@@ -59,7 +59,7 @@ export function createArgoSequence(config: DeployerConfig, steps: readonly Seque
     findWait(step, later) {
       if (step.object.kind === "CronJob" || getWave(step).phase < 0 || compareWaves(getWave(later), getWave(step)) <= 0) return undefined;
       return getWave(later).phase === getWave(step).phase
-        ? `Give it argocd.argoproj.io/sync-wave: "${getWave(step).number - 1}"`
+        ? `Give the ${later.object.kind} argocd.argoproj.io/sync-wave: "${getWave(step).number - 1}"`
         : "Push it in an earlier commit, or run both in the Sync phase, with it in the earlier wave";
     },
     deletesFirst: (removal, step) => compareWaves(getWave(removal), getWave(step)) <= 0,

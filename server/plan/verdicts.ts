@@ -3,7 +3,7 @@
 import { formatCount, formatList } from "../../shared/ownership/words.ts";
 import type { ApplyExtent, Plan, PlannedObject } from "../model/plan.ts";
 import { isDeferred } from "./fate.ts";
-import { formatActionCounts, rankByUrgency, type Summary, summarize } from "./summary.ts";
+import { formatActionCounts, listFindings, rankByUrgency, type Summary, summarize } from "./summary.ts";
 
 /** States a summary in a few words, such as "2 apply conflicts", "1 to create, 1 not checked" or "no change". */
 export function describeSummary({ outcome, counts, extent }: Summary): string {
@@ -17,22 +17,27 @@ export function describeSummary({ outcome, counts, extent }: Summary): string {
 
 const labelByVerdict = {
   blocked: "Sync is blocked",
+  "may-block": "Sync may be blocked",
   "stays-out-of-sync": "Stays OutOfSync",
   "may-stay-out-of-sync": "May stay OutOfSync",
   syncs: "Syncs",
+  manual: "Needs a manual sync",
   "no-sync": "No sync starts",
 };
 
 /** Groups the names of the units that have a verdict by its label, the most urgent first. */
 export function groupUnitsByVerdict(plans: readonly Plan[]): readonly { readonly label: string; readonly names: readonly string[] }[] {
-  return Object.entries(labelByVerdict).flatMap(([verdict, label]) =>
-    [false, true].flatMap((isManual) => {
-      const names = plans
-        .filter(({ decision }) => decision?.verdict === verdict && (decision.isManual === true && verdict === "syncs") === isManual)
-        .map(describeUnit);
-      return names.length === 0 ? [] : { label: isManual ? "Needs a manual sync" : label, names };
-    }),
-  );
+  return Object.entries(labelByVerdict).flatMap(([verdict, label]) => {
+    const names = plans.filter((plan) => refineVerdict(plan) === verdict).map(describeUnit);
+    return names.length === 0 ? [] : { label, names };
+  });
+}
+
+/** "Syncs" would read as an all-clear beside a warning that the sync may fail. */
+function refineVerdict(plan: Plan): keyof typeof labelByVerdict | undefined {
+  if (plan.decision?.verdict !== "syncs") return plan.decision?.verdict;
+  if (listFindings([plan]).some(({ verdict, operation }) => verdict === "possiblyFails" && operation === "Sync")) return "may-block";
+  return plan.decision.isManual ? "manual" : "syncs";
 }
 
 /** One line for each verdict, such as "Sync is blocked: shop and billing". */

@@ -331,5 +331,7 @@ describe("with a cluster that lacks the target", () => {
   ])("%s of Argo CD", async (_, objects, expected) => {
     const { root } = folderWith({ ".git/HEAD": "", "cluster/app.yaml": application(), "app/all.yaml": printObjects(...objects) });
     expect(await check(root, "-f app", createFakeCluster().cluster)).toEqual(expected ? [expect.stringMatching(expected)] : []);
+    const { stdout } = await cli("check -f app", { cwd: root, client: createFakeCluster().cluster });
+    expect(stdout).toMatch(expected ? /^Sync (?:is|may be) blocked: app/m : /^Syncs: app/m);
   });
 });
