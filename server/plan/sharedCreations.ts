@@ -13,11 +13,13 @@ import { describeDoublyAppliedObject, sharedObject } from "../rules/deployment/s
 export function createDuplicateCreationCheck(getFileConfig: (file: string) => Pick<Snapshot, "levels" | "ignores">): (plan: Plan) => Plan {
   const creatorByObjectId = new Map<string, string>();
 
-  function checkObject(plannedObject: PlannedObject, unit: string): PlannedObject {
+  function checkObject(plannedObject: PlannedObject, unit: string, environment: string | undefined): PlannedObject {
     const { live, object, file, range } = plannedObject;
     if (live?.state !== "absent" || live.source.from !== "cluster") return plannedObject;
     const group = object.apiVersion.slice(0, object.apiVersion.indexOf("/") + 1);
-    const id = [live.source.context, live.source.namespace, group, object.kind, object.name].join("\n");
+    // The base of a change stands in for all clusters.
+    const cluster = live.source.isSimulated ? environment : live.source.context;
+    const id = [cluster, live.source.namespace, group, object.kind, object.name].join("\n");
     const creator = creatorByObjectId.get(id) ?? unit;
     creatorByObjectId.set(id, creator);
     // Units with the same name are variants for different clusters, so they do not collide.
@@ -33,7 +35,7 @@ export function createDuplicateCreationCheck(getFileConfig: (file: string) => Pi
     const { deployer, source } = plan.unit;
     const unit = deployer === undefined ? source.kind === "chart" && `release ${source.release.name}` : describeController(deployer);
     return unit && plan.objects.some(isLiveAndOwnedByUnit)
-      ? { ...plan, objects: plan.objects.map((object) => checkObject(object, unit)) }
+      ? { ...plan, objects: plan.objects.map((object) => checkObject(object, unit, plan.environment)) }
       : plan;
   };
 }

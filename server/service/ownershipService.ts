@@ -143,10 +143,10 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
       const locateCauses = createCauseLocator(planner, change);
       async function* finish(run: PredictedUnit): AsyncIterable<Plan> {
-        const plan = checkSharedCreations(toPlan(await locateCauses(run)));
+        const environment = nameEnvironment(run.unit);
+        const plan = checkSharedCreations({ ...toPlan(await locateCauses(run)), ...(environment && { environment }) });
         if (!isReported(plan.unit.id) || (onlyUnitId ?? plan.unit.id) !== plan.unit.id) return;
-        const environment = nameEnvironment(plan.unit);
-        const finished = { ...((await baseComparison?.completePlan(plan)) ?? plan), ...(environment && { environment }) };
+        const finished = (await baseComparison?.completePlan(plan)) ?? plan;
         yield hasOnlyEmptyInputs ? withEmptyInputGap(finished) : finished;
       }
       /** A unit that only gives context needs no details. The details that one unit is asked for are not worth keeping. */

@@ -110,6 +110,20 @@ test("a deletion by one of a template's edits names that template", async () => 
   expect(stdout).toMatch(/^chart.templates.all.yaml:1:1: warning: .*delete ConfigMap shop\/a/);
 });
 
+test.each([
+  ["prod", true],
+  ["staging", false],
+])("a new object is shared only within a cluster: %s", async (cluster, isShared) => {
+  const { write, review } = open("phantom-diff", {
+    "clusters/prod/a.yaml": kustomization("a"),
+    [`clusters/${cluster}/b.yaml`]: kustomization("b"),
+    "a/own.yaml": printObjects(configMap("a")),
+    "b/own.yaml": printObjects(configMap("b")),
+  });
+  for (const folder of ["a", "b"]) write(`${folder}/new.yaml`, printObjects(configMap("new")));
+  expect((await review()).stdout.includes("is also applied by")).toBe(isShared);
+});
+
 test("only the warnings that the base had are folded", async () => {
   const { edit, review } = open("old-warnings-fill-comment");
   edit("all/deployment.yaml", "1.0.0", "1.1.0");
