@@ -8,16 +8,17 @@ import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/
 import { getServerEnvironment, serverNodeFlags } from "../../shared/messages.ts";
 import { type ChangesTree, changesTreeRequest } from "../../shared/protocol/units.ts";
 import { startLspClient } from "../support/lspClient.ts";
-import { percentile, type Row } from "./figures.ts";
+import { percentile, type Row, readFlags } from "./figures.ts";
 import { type Bench, ratioRow } from "./plans.ts";
 
 const editCount = 100;
+/** How long the user reads a file before the first edit. */
+const readingMs = 5_000;
 const idleMs = 30_000;
 const ticksPerSecond = 100;
 
-/** `file` has an image tag that `tagPattern` precedes. The times include the pause after typing. */
-export async function changesRows({ root, env }: Bench, file: string, tagPattern: RegExp, checkMs: number): Promise<readonly Row[]> {
-  const bundle = path.join(import.meta.dirname, "../../dist/server.cjs");
+/** Starts a server, opens the file and waits for its verdict. `file` has an image tag that `tagPattern` precedes. */
+async function openEditor({ root, env }: Bench, bundle: string, file: string, tagPattern: RegExp) {
   const [uri, text] = [pathToFileURL(file).href, readFileSync(file, "utf8")];
   const startedAt = performance.now();
   const child = spawn(process.execPath, [...serverNodeFlags, bundle, "--stdio"], {
@@ -29,7 +30,54 @@ export async function changesRows({ root, env }: Bench, file: string, tagPattern
     connected: [],
     settings: { cluster: { connect: "auto" } },
   });
-  const readProcess = (name: string): string => readFileSync(`/proc/${child.pid}/${name}`, "utf8");
+  await client.open(uri, text);
+  const statuses = new Set<string>();
+  await client.until(
+    async () => client.statuses.get(uri)?.text ?? "",
+    (status) => /unchanged|no change/.test(status) || !statuses.add(status),
+  );
+  const firstVerdictMs = performance.now() - startedAt;
+  let editNumber = 0;
+  /** Changes the tag, and returns the time until `wait` has its answer. */
+  async function timeEdit(wait: () => Promise<unknown> = () => client.diagnostics(uri)): Promise<number> {
+    const start = performance.now();
+    await client.change(uri, text.replace(tagPattern, `$1v${editNumber++}-`));
+    await wait();
+    return performance.now() - start;
+  }
+  const wrongStatuses = [...statuses].filter((status) => !/^$|checking|reading/.test(status));
+  return { client, pid: child.pid, firstVerdictMs, wrongStatuses, timeEdit };
+}
+
+/** The medians within a word, and after pauses that are long enough for rendering and planning to start. */
+async function timeKeystrokes({ timeEdit }: Awaited<ReturnType<typeof openEditor>>): Promise<readonly [number, number]> {
+  const [inWord, afterPause] = [[] as number[], [] as number[]];
+  for (let key = 0; key < 400; key++) inWord.push(await timeEdit());
+  for (let key = 0; key < 40; key++) afterPause.push(await setTimeout(310 + 5 * key).then(() => timeEdit()));
+  return [percentile(inWord.slice(200), 0.5), percentile(afterPause, 0.5)];
+}
+
+async function keystrokeRows(open: (bundle: string) => ReturnType<typeof openEditor>, bundles: readonly string[]): Promise<readonly Row[]> {
+  const times: (readonly [number, number])[] = [];
+  for (const bundle of bundles) {
+    const editor = await open(bundle);
+    await setTimeout(readingMs);
+    times.push(await timeKeystrokes(editor));
+    await editor.client.stop();
+  }
+  return ["findings after a keystroke / with --baseline", "the same while the plan runs"].map((name, index) => {
+    const [ours = 0, baseline] = times.map((medians) => medians[index]);
+    return baseline === undefined ? { name, figures: { ours }, target: "", ok: undefined } : ratioRow(name, ours, baseline, 1);
+  });
+}
+
+/** The times of verdicts include the pause after typing. */
+export async function changesRows(bench: Bench, file: string, tagPattern: RegExp, checkMs: number): Promise<readonly Row[]> {
+  const open = (bundle: string) => openEditor(bench, path.resolve(bundle), file, tagPattern);
+  const bundle = path.join(import.meta.dirname, "../../dist/server.cjs");
+  const keystrokes = await keystrokeRows(open, [bundle, readFlags().baseline ?? []].flat());
+  const { client, pid, firstVerdictMs, wrongStatuses, timeEdit } = await open(bundle);
+  const readProcess = (name: string): string => readFileSync(`/proc/${pid}/${name}`, "utf8");
   const readMegabytes = (): number => Number(/VmRSS:\s*(\d+)/.exec(readProcess("status"))?.[1]) / 1000;
   const readTicks = (): number =>
     readProcess("stat")
@@ -37,57 +85,35 @@ export async function changesRows({ root, env }: Bench, file: string, tagPattern
       .slice(13, 17)
       .reduce((sum, field) => sum + Number(field), 0);
   const getVerdict = async (): Promise<string> =>
-    (await client.connection.sendRequest<ChangesTree>(changesTreeRequest, {})).nodes[0]?.label ?? "";
-  async function timeEdit(number: number): Promise<number> {
-    const start = performance.now();
-    await client.change(uri, text.replace(tagPattern, `$1v${number}-`));
-    await client.until(getVerdict, (verdict) => /\b1 to update/.test(verdict));
-    return performance.now() - start;
-  }
-  async function timeKeystroke(number: number): Promise<number> {
-    const start = performance.now();
-    await client.change(uri, text.replace(tagPattern, `$1k${number}-`));
-    await client.diagnostics(uri);
-    return performance.now() - start;
-  }
+    (await client.connection.sendRequest<ChangesTree>(changesTreeRequest.method, {})).nodes[0]?.label ?? "";
+  const timeVerdict = (): Promise<number> => timeEdit(() => client.until(getVerdict, (verdict) => /\b1 to update/.test(verdict)));
 
-  await client.open(uri, text);
-  await client.until(
-    async () => client.statuses.get(uri)?.text ?? "",
-    (status) => /unchanged|no change/.test(status),
-  );
-  const firstVerdictMs = performance.now() - startedAt;
-  const [firstEditMs, editTimes, memory] = [await timeEdit(0), [] as number[], [] as number[]];
+  await setTimeout(readingMs);
+  const [firstEditMs, editTimes, memory] = [await timeVerdict(), [] as number[], [] as number[]];
   for (let number = 1; number <= editCount; number++) {
-    editTimes.push(await timeEdit(number));
+    editTimes.push(await timeVerdict());
     memory.push(readMegabytes());
   }
-  const [quietKeys, busyKeys] = [[] as number[], [] as number[]];
-  for (let number = 0; number < 30; number++) {
-    await client.until(getVerdict, (verdict) => verdict !== "Checking…");
-    quietKeys.push(await timeKeystroke(2 * number));
-    // The plan starts 300 ms after a keystroke.
-    await setTimeout(330);
-    busyKeys.push(await timeKeystroke(2 * number + 1));
-  }
-  await client.until(getVerdict, (verdict) => verdict !== "Checking…");
   // V8 compacts its heap some seconds after work has ended.
   await setTimeout(idleMs);
   const ticksBefore = readTicks();
   await setTimeout(idleMs);
   const idlePercent = (100 * (readTicks() - ticksBefore)) / ticksPerSecond / (idleMs / 1000);
-  const hasChild = readdirSync(`/proc/${child.pid}/task`).some((task) => readProcess(`task/${task}/children`) !== "");
+  const hasChild = readdirSync(`/proc/${pid}/task`).some((task) => readProcess(`task/${task}/children`) !== "");
   await client.stop();
 
   const [earlyMegabytes, megabytes] = [Math.max(...memory.slice(25, 50)), Math.max(...memory.slice(75))];
-  const withoutTarget = (row: Row): Row => ({ ...row, target: "", ok: undefined });
   return [
     ratioRow("the editor's first verdict for an open file there / a whole check", firstVerdictMs, checkMs, 0.3),
-    withoutTarget(ratioRow("the verdict of the commit after the first edit / that check", firstEditMs, checkMs, 1)),
+    {
+      name: `other verdicts before it ${wrongStatuses.join("; ")}`,
+      figures: { ours: wrongStatuses.length },
+      target: "0",
+      ok: wrongStatuses.length === 0,
+    },
+    ratioRow("the verdict of the commit after the first edit / that check", firstEditMs, checkMs, 0.1),
     ratioRow("after a further edit, median / that check", percentile(editTimes, 0.5), checkMs, 0.1),
-    withoutTarget(
-      ratioRow("findings after a keystroke while that is planned / otherwise", percentile(busyKeys, 0.5), percentile(quietKeys, 0.5), 1),
-    ),
+    ...keystrokes,
     {
       name: `the server's memory after ${editCount} edits / after 50`,
       figures: { ours: megabytes, baseline: earlyMegabytes, ratio: megabytes / earlyMegabytes },

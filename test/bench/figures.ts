@@ -53,13 +53,15 @@ export function printTable(title: string, rows: readonly Row[]): void {
   console.log();
 }
 
-interface Flags extends Partial<Readonly<Record<"json" | "only" | "repository" | "path" | "charts", string>>> {
+interface Flags extends Partial<Readonly<Record<"json" | "only" | "repository" | "path" | "charts" | "baseline", string>>> {
   readonly large?: boolean;
 }
 
 export function readFlags(): Flags {
   const text = { type: "string" } as const;
-  return parseArgs({ options: { json: text, only: text, repository: text, path: text, charts: text, large: { type: "boolean" } } }).values;
+  return parseArgs({
+    options: { json: text, only: text, repository: text, path: text, charts: text, baseline: text, large: { type: "boolean" } },
+  }).values;
 }
 
 /** Writes the tables to the file named by `--json`, if any. */

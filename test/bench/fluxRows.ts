@@ -31,7 +31,10 @@ export async function fluxRows(bench: Bench, wanted: readonly string[]): Promise
   const rows: Row[] = [];
   const onEmptyCluster = wanted.includes("empty") ? await check("flux", /to create/) : undefined;
   if (onEmptyCluster)
-    rows.push(ratioRow("a Flux repository on an empty cluster / a loop of kubectl kustomize", onEmptyCluster.ms, baseline, 1.5));
+    rows.push(
+      ratioRow("a Flux repository on an empty cluster / a loop of kubectl kustomize", onEmptyCluster.ms, baseline, 1.5),
+      memoryRow(onEmptyCluster, 500),
+    );
   if (wanted.includes("large")) {
     for (const count of [100, 1000]) {
       generate(`flux${count}`, count);
@@ -44,16 +47,16 @@ export async function fluxRows(bench: Bench, wanted: readonly string[]): Promise
   if (!["deployed", "editor", "changed"].some((name) => wanted.includes(name))) return rows;
   const refusedCount = await deployRepository(server, path.join(root, "flux"), folder, env);
   if (refusedCount > 0) console.log(`The server refused ${refusedCount} objects of the repository.`);
-  if (wanted.includes("deployed")) {
-    const ours = await check("flux", /\b\d{3,} unchanged/);
-    rows.push(ratioRow("the repository deployed and untouched / that loop", ours.ms, baseline, 1), memoryRow(ours, 300));
-  }
+  const whole = await check("flux", /\b\d{3,} unchanged/);
+  if (wanted.includes("deployed"))
+    rows.push(ratioRow("the repository deployed and untouched / that loop", whole.ms, baseline, 1), memoryRow(whole, 300));
   const file = await findFileWithTag(bench, folder);
-  if (wanted.includes("editor")) rows.push(...(await changesRows(bench, file, tagPattern, (await check("flux", /\b\d{3,} unchanged/)).ms)));
+  if (wanted.includes("editor")) rows.push(...(await changesRows(bench, file, tagPattern, whole.ms)));
   if (wanted.includes("changed")) {
     writeFileSync(file, readFileSync(file, "utf8").replace(tagPattern, "$1v2-"));
     const ours = await check("flux", /\b1 to update/, "--changed-since", "HEAD");
     rows.push(ratioRow("one changed image tag there, with --changed-since / that loop", ours.ms, baseline, 0.4));
+    rows.push(ratioRow("the same / a whole check", ours.ms, whole.ms, 0.3));
   }
   return rows;
 }

@@ -3,7 +3,8 @@
  * group or one of its parts, such as `flux` or `flux/deployed`. The groups that need a cluster run if `npm run test:cluster` has built
  * kube-apiserver. Exits 1 if a target is missed.
  *
- * `--repository FOLDER [--path SUBFOLDER]` and `--charts FOLDER` replace the generated input of `flux` and `chart`.
+ * `--repository FOLDER [--path SUBFOLDER]` and `--charts FOLDER` replace the generated input of `flux` and `chart`. `--baseline FILE` is the
+ * `server.cjs` of an earlier commit, with which `flux/editor` compares keystrokes.
  */
 
 import { spawnSync } from "node:child_process";
