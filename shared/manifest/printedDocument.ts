@@ -17,12 +17,14 @@ export function readPrintedDocument(text: string, value: Value): ManifestDocumen
   const identity = readObjectIdentity(value);
   if (identity === undefined || text.length > maxDocumentLength || !isOrdinaryObject(value, identity)) return parseDocument(text);
   const range = { start: text.lastIndexOf("\n", text.length - 2) + 1, end: text.length - 1 };
-  let root: MapNode | undefined;
+  // The tree takes twenty times the memory of the text, and is rarely needed twice.
+  let lastRoot: WeakRef<MapNode> | undefined;
   const source = {
     text,
     printedRange: range,
     get root(): MapNode {
-      root ??= parseRoot(text, range.start);
+      const root = lastRoot?.deref() ?? parseRoot(text, range.start);
+      lastRoot = new WeakRef(root);
       return root;
     },
   };
