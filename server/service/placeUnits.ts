@@ -77,6 +77,8 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
       catalog.findUnitsUsing(file).every(({ id }) => id === unit.id);
     if (isRequested || inputs.some((input) => (input.isNamed || input.isInNamedFolder) && isOwnFile(getInputPath(input)))) return true;
     const { file } = unit.declaredAt;
+    // A piped helmfile has the user's edits embedded, and would lose against its own committed version on disk.
+    if (unit.declaration?.isManifest === false && !path.isAbsolute(file)) return true;
     // An object that several clusters' overlays build names none of their units.
     if (unit.declaration === undefined || catalog.findUnitsUsing(file).length > 1) return false;
     const declaringInput = listSelectionsOf(file)[0]?.inputs.find((input) => getInputPath(input) === file);
