@@ -4,7 +4,7 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { isList, isMap } from "../../shared/fieldpath/value.ts";
+import { hasChildren } from "../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../shared/manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../shared/manifest/setValue.ts";
 import { predictObjectAfterApply } from "../../shared/ownership/fields/droppedFields.ts";
@@ -53,8 +53,7 @@ export function listSameFields(snapshot: Snapshot, { path, managers }: OwnedFiel
 }
 
 function hasContent({ object, kind }: Snapshot, path: FieldPath): boolean {
-  const value = valueAtPath(object.value, path, kind.type);
-  return isList(value) ? value.length > 0 : isMap(value) && value.size > 0;
+  return hasChildren(valueAtPath(object.value, path, kind.type));
 }
 
 /** The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field. */

@@ -1,3 +1,4 @@
+import { compareValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../shared/manifest/keyPaths.ts";
@@ -7,7 +8,12 @@ import { findManualEdits } from "../../shared/ownership/fields/manualEdits.ts";
 import { withoutFields } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findAncestorGroup } from "../../shared/ownership/text/groupByAncestor.ts";
-import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../shared/ownership/text/kubectlCommands.ts";
+import {
+  composePatchCommand,
+  createMergeKeyTests,
+  createPatchOperation,
+  toKubectlObjectTarget,
+} from "../../shared/ownership/text/kubectlCommands.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import type { FindingToFix, Fix } from "./fix.ts";
 import { replaceLiveObject } from "./simulate.ts";
@@ -51,52 +57,18 @@ function listFieldsApplyCannotRemove({ snapshot, code, path }: FindingToFix): re
  * unchanged. Secret values are never included; for a Secret it tests that the whole object is unchanged.
  */
 function buildRemovalPatch({ object, kind }: Snapshot, live: LiveObject, paths: readonly FieldPath[]): readonly Value[] | undefined {
-  const liveFields = paths.map((path) => locateLiveField(live.object, path, kind.type));
-  if (liveFields.length === 0 || !liveFields.every((liveField) => liveField !== undefined)) return undefined;
+  const keyPaths = paths.map((path) => toKeyPath(live.object, path, kind.type));
+  if (keyPaths.length === 0 || !keyPaths.every((keys) => keys !== undefined)) return undefined;
   const resourceVersion = stringAt(live.object, "metadata", "resourceVersion");
   if (resourceVersion === undefined) return undefined;
   const testOperations =
     object.kind === "Secret"
       ? [createPatchOperation("test", ["metadata", "resourceVersion"], resourceVersion)]
-      : liveFields.flatMap(({ listItemTestOps: keyTests, pointerSegments, value }) => [
-          ...keyTests,
-          createPatchOperation("test", pointerSegments, value),
+      : keyPaths.flatMap((keys, index) => [
+          ...createMergeKeyTests(live.object, paths[index]?.slice(0, -1) ?? [], keys),
+          createPatchOperation("test", keys, valueAtKeyPath(live.object, keys)),
         ]);
   // Remove list items back to front, so that the remaining indexes stay valid.
-  const removeOperations = [...liveFields]
-    .sort((a, b) => comparePointerSegments(b.pointerSegments, a.pointerSegments))
-    .map(({ pointerSegments }) => createPatchOperation("remove", pointerSegments));
+  const removeOperations = keyPaths.toSorted((a, b) => compareValues(b, a)).map((keys) => createPatchOperation("remove", keys));
   return [...testOperations, ...removeOperations];
-}
-
-/** A field in the live object, with its JSON pointer steps for a JSON patch. */
-interface JsonPatchTarget {
-  readonly pointerSegments: readonly (string | number)[];
-  readonly value: Value;
-  /** JSON patch tests that verify the identity of each list item on the path. */
-  readonly listItemTestOps: readonly Value[];
-}
-
-function locateLiveField(root: Value, path: FieldPath, type: Snapshot["kind"]["type"]): JsonPatchTarget | undefined {
-  const keys = toKeyPath(root, path, type);
-  const value = keys && valueAtKeyPath(root, keys);
-  if (keys === undefined || value === undefined) return undefined;
-  const listItemTestOps = path.slice(0, -1).flatMap((element, depth) =>
-    (element.kind === "key" ? element.keys : []).flatMap(({ name }) => {
-      const mergeKeyPath = [...keys.slice(0, depth + 1), name];
-      const mergeKey = valueAtKeyPath(root, mergeKeyPath);
-      return mergeKey === undefined ? [] : [createPatchOperation("test", mergeKeyPath, mergeKey)];
-    }),
-  );
-  return { pointerSegments: keys, value, listItemTestOps };
-}
-
-/** Orders JSON pointer paths, comparing list indexes numerically. */
-function comparePointerSegments(a: JsonPatchTarget["pointerSegments"], b: JsonPatchTarget["pointerSegments"]): number {
-  for (let index = 0; index < Math.min(a.length, b.length); index++) {
-    const [left, right] = [a[index], b[index]];
-    if (typeof left === "number" && typeof right === "number" && left !== right) return left - right;
-    if (left !== right) return String(left) < String(right) ? -1 : 1;
-  }
-  return a.length - b.length;
 }

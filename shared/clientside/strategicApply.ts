@@ -163,8 +163,7 @@ function mergeOrderedList(
   let mergeResult = { merged: currentItems, live: currentItems };
   if (patch !== undefined && current === undefined)
     mergeResult = { merged: requireList(walk, stripDirectives(changes, false) ?? []), live: currentItems };
-  else if (patch !== undefined && strategy === "merge")
-    mergeResult = mergeList(walk, currentItems, changes, getListItemType(walk, field), mergeKey);
+  else if (patch !== undefined && strategy === "merge") mergeResult = mergeList(walk, currentItems, changes, field);
   else if (patch !== undefined) mergeResult = { merged: changes, live: currentItems };
   else if (current === undefined) return undefined;
   // Without a merge key, Go's strategicpatch uses each item as a map key, so it must be hashable.
@@ -282,9 +281,7 @@ function mergeField(
   if (isMap(currentValue) && isMap(patch)) {
     if (strategy !== "replace") mergedValue = mergeMap(walk, currentValue, patch, field.type);
   } else if (isList(currentValue) && isList(patch) && (strategy === "merge" || isDeletionList)) {
-    mergedValue = isDeletionList
-      ? applyDeletionList(walk, currentValue, patch, getListItemType(walk, field), field.patch?.mergeKey ?? "")
-      : mergeList(walk, currentValue, patch, getListItemType(walk, field), field.patch?.mergeKey ?? "").merged;
+    mergedValue = isDeletionList ? applyDeletionList(walk, currentValue, patch, field) : mergeList(walk, currentValue, patch, field).merged;
   }
   walk.steps.pop();
   return mergedValue;
@@ -309,11 +306,10 @@ function stripDirectives(value: Value, dropNulls: boolean): Value | undefined {
   return strippedMap ?? value;
 }
 
-function applyDeletionList(walk: MergeTraversal, list: ValueList, itemsToDelete: ValueList, type: TypeRef, mergeKey: string): ValueList {
+function applyDeletionList(walk: MergeTraversal, list: ValueList, itemsToDelete: ValueList, field: StructField): ValueList {
   if (list.length === 0 && itemsToDelete.length === 0) return list;
   // Go merges maps in a deletion list instead of deleting them.
-  if (requireUniformItemType(walk, list, itemsToDelete) === goMapTypeName)
-    return mergeList(walk, list, itemsToDelete, type, mergeKey).merged;
+  if (requireUniformItemType(walk, list, itemsToDelete) === goMapTypeName) return mergeList(walk, list, itemsToDelete, field).merged;
   const deletionSet = new Set(itemsToDelete);
   return list.filter((item) => !deletionSet.has(item));
 }
@@ -324,12 +320,12 @@ interface MergedList {
   readonly live: ValueList;
 }
 
-function mergeList(walk: MergeTraversal, currentItems: ValueList, patch: ValueList, type: TypeRef, mergeKey: string): MergedList {
+function mergeList(walk: MergeTraversal, currentItems: ValueList, patch: ValueList, field: StructField): MergedList {
   if (currentItems.length === 0 && patch.length === 0) return { merged: currentItems, live: currentItems };
-  const identity: ListItemIdentity = { itemsAreMaps: requireUniformItemType(walk, currentItems, patch) === goMapTypeName, mergeKey };
-  if (!identity.itemsAreMaps) return mergeScalarLists(walk, currentItems, patch, identity);
-  if (mergeKey === "") failPatch(walk, "cannot merge lists without merge key for struct");
-  return mergeKeyedItems(walk, currentItems, patch as readonly ValueMap[], type, identity);
+  const mergeKey = field.patch?.mergeKey ?? "";
+  const itemsAreMaps = requireUniformItemType(walk, currentItems, patch) === goMapTypeName;
+  if (!itemsAreMaps) return mergeScalarLists(walk, currentItems, patch, { itemsAreMaps, mergeKey });
+  return mergeKeyedItems(walk, currentItems, patch as readonly ValueMap[], field);
 }
 
 function mergeScalarLists(walk: MergeTraversal, currentItems: ValueList, patch: ValueList, identity: ListItemIdentity): MergedList {
@@ -344,14 +340,9 @@ function mergeScalarLists(walk: MergeTraversal, currentItems: ValueList, patch: 
 /** The capacities of a Go slice that grows by single appends. */
 const goSliceCapacities: readonly number[] = [1, 2, 4, 8, 16, 32, 71, 143, 303, 591, 1023];
 
-function mergeKeyedItems(
-  walk: MergeTraversal,
-  currentItems: ValueList,
-  patch: readonly ValueMap[],
-  type: TypeRef,
-  identity: ListItemIdentity,
-): MergedList {
-  const { mergeKey } = identity;
+function mergeKeyedItems(walk: MergeTraversal, currentItems: ValueList, patch: readonly ValueMap[], field: StructField): MergedList {
+  const mergeKey = field.patch?.mergeKey || failPatch(walk, "cannot merge lists without merge key for struct");
+  const identity = { itemsAreMaps: true, mergeKey };
   const { deletedKeys, replacesList, changes } = splitChangesFromDirectives(walk, patch, mergeKey);
   const { rest, vacated } =
     deletedKeys.length === 0 ? { rest: [...currentItems], vacated: [] } : deleteItemsByKey(walk, currentItems, deletedKeys, mergeKey);
@@ -372,7 +363,7 @@ function mergeKeyedItems(
       continue;
     }
     walk.steps.push({ name: mergeKey, value: key });
-    rest[index] = mergeMap(walk, rest[index] as ValueMap, item, type);
+    rest[index] = mergeMap(walk, rest[index] as ValueMap, item, getListItemType(walk, field));
     walk.steps.pop();
   }
   const live = [...rest, ...vacated.slice(rest.length - keptCount)].slice(0, currentItems.length);

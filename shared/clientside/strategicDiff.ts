@@ -42,21 +42,9 @@ export interface ThreeWayDiffInputs {
 /** Creates a three-way strategic merge patch. */
 export function createStrategicPatch({ original, modified, current }: ThreeWayDiffInputs, { schema, type }: SchemaType): PatchResult {
   return catchPatchFailure(() => {
-    const createWalk = (options: DiffOptions): DiffTraversal => ({ schema, steps: [], ...options });
-    const changes = diffMaps(
-      createWalk({ includeChanges: true, includeDeletions: false, includeListOrder: true }),
-      current,
-      modified,
-      type,
-      false,
-    );
-    const deletions = diffMaps(
-      createWalk({ includeChanges: false, includeDeletions: true, includeListOrder: true }),
-      original,
-      modified,
-      type,
-      false,
-    );
+    const walk = { schema, steps: [], includeListOrder: true };
+    const changes = diffMaps({ ...walk, includeChanges: true, includeDeletions: false }, current, modified, type, false);
+    const deletions = diffMaps({ ...walk, includeChanges: false, includeDeletions: true }, original, modified, type, false);
     return mergePatches({ schema, steps: [] }, deletions, changes, type);
   });
 }
@@ -100,14 +88,7 @@ function addRetainKeysDirective(patch: Map<string, Value>, oldMap: ValueMap, new
   if (retainedKeys.length > 0 && (patch.size > 0 || removesField)) patch.set(retainKeysDirectiveKey, retainedKeys.sort(compareUtf8Strings));
 }
 
-function diffField(
-  walk: DiffTraversal,
-  oldValue: ValueMap | ValueList,
-  newValue: ValueMap | ValueList,
-  key: string,
-  patch: Map<string, Value>,
-  type: TypeRef,
-): void {
+function diffField(walk: DiffTraversal, oldValue: Value, newValue: Value, key: string, patch: Map<string, Value>, type: TypeRef): void {
   const field = findDeclaredField(walk, type, key);
   if (field === undefined) {
     if (!equalValues(oldValue, newValue)) failOnUndeclaredField(walk, type, key);
@@ -121,41 +102,23 @@ function diffField(
     }
     const changes = diffMaps(walk, oldValue, newValue, field.type, retainKeys);
     if (changes.size > 0) patch.set(key, changes);
-  } else if (isList(oldValue) && isList(newValue) && strategy === "merge")
-    diffMergedList(walk, oldValue, newValue, key, patch, field, retainKeys);
-  else if (walk.includeChanges && !equalValues(oldValue, newValue)) patch.set(key, newValue);
+  } else if (isList(oldValue) && isList(newValue) && strategy === "merge") {
+    const { changes, deletedScalars, elementOrder } = diffMergedList(walk, oldValue, newValue, field);
+    if (changes.length > 0) patch.set(key, changes);
+    if (deletedScalars.length > 0) patch.set(`${deleteDirectivePrefix}/${key}`, deletedScalars);
+    if (elementOrder.length > 0) patch.set(`${orderDirectivePrefix}/${key}`, elementOrder);
+  } else if (walk.includeChanges && !equalValues(oldValue, newValue)) patch.set(key, newValue);
 }
 
-/** Adds the diff of a merged list to the patch: changes, scalars to delete, and item order. */
-function diffMergedList(
-  walk: DiffTraversal,
-  oldItems: ValueList,
-  newItems: ValueList,
-  key: string,
-  patch: Map<string, Value>,
-  field: StructField,
-  retainKeys: boolean,
-): void {
-  if (oldItems.length === 0) {
-    if (newItems.length > 0 && walk.includeChanges) patch.set(key, newItems);
-    return;
-  }
-  const mergeKey = field.patch?.mergeKey ?? "";
-  const itemsAreMaps = requireUniformItemType(walk, oldItems, newItems) === goMapTypeName;
-  const { changes, deletedScalars, elementOrder } = itemsAreMaps
-    ? diffKeyedItems(
-        walk,
-        oldItems as readonly ValueMap[],
-        newItems as readonly ValueMap[],
-        mergeKey,
-        getListItemType(walk, field),
-        retainKeys,
-      )
+/** The diff of a merged list: changes, scalars to delete, and item order. */
+function diffMergedList(walk: DiffTraversal, oldItems: ValueList, newItems: ValueList, field: StructField): ListChanges {
+  if (oldItems.length === 0) return { changes: walk.includeChanges ? newItems : [], deletedScalars: [], elementOrder: [] };
+  return requireUniformItemType(walk, oldItems, newItems) === goMapTypeName
+    ? diffKeyedItems(walk, oldItems as MapList, newItems as MapList, field)
     : diffScalarLists(walk, oldItems, newItems);
-  if (changes.length > 0) patch.set(key, changes);
-  if (deletedScalars.length > 0) patch.set(`${deleteDirectivePrefix}/${key}`, deletedScalars);
-  if (elementOrder.length > 0) patch.set(`${orderDirectivePrefix}/${key}`, elementOrder);
 }
+
+type MapList = readonly ValueMap[];
 
 interface ListChanges {
   readonly changes: ValueList;
@@ -184,14 +147,9 @@ function diffScalarLists(walk: DiffTraversal, oldItems: ValueList, newItems: Val
   };
 }
 
-function diffKeyedItems(
-  walk: DiffTraversal,
-  oldItems: readonly ValueMap[],
-  newItems: readonly ValueMap[],
-  mergeKey: string,
-  type: TypeRef,
-  retainKeys: boolean,
-): ListChanges {
+function diffKeyedItems(walk: DiffTraversal, oldItems: MapList, newItems: MapList, field: StructField): ListChanges {
+  const [mergeKey, type] = [field.patch?.mergeKey ?? "", getListItemType(walk, field)];
+  const { retainKeys } = getPatchStrategy(walk, field.patch);
   const printKey = (item: ValueMap): string => formatAsGoValue(requireMergeKey(walk, item, mergeKey));
   const changedItems: Value[] = [];
   const deleteDirectives: Value[] = [];

@@ -79,6 +79,11 @@ export function isCollection(value: Value | undefined): value is ValueMap | Valu
   return isMap(value) || isList(value);
 }
 
+/** Whether the value is a list or map that is not empty. */
+export function hasChildren(value: Value | undefined): boolean {
+  return isCollection(value) && isTruthy(value);
+}
+
 /** Whether a Go template takes the value for true. */
 export function isTruthy(value: Value | undefined): boolean {
   return isMap(value) ? value.size > 0 : isList(value) ? value.length > 0 : Boolean(value);

@@ -8,7 +8,7 @@ import { equalValues } from "../fieldpath/compare.ts";
 import { field, type PathElement } from "../fieldpath/pathElement.ts";
 import type { FieldSet } from "../fieldpath/set.ts";
 import { FieldSetBuilder } from "../fieldpath/setBuilder.ts";
-import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
+import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { findValueTypeForKey, resolveTypeRef, type ScalarListOrMapType, selectTypeMatchingValue } from "../schema/resolve.ts";
 import { groupItemsByPathElement } from "./listItem.ts";
@@ -30,161 +30,108 @@ interface CompareContext {
 /** Compares two values that fit `type`. */
 export function compare(lhs: Value, rhs: Value, rootType: SchemaType): Comparison {
   const { schema, type } = rootType;
-  const rootDifferences = new FieldDifferencesBuilder();
   const isValid = !mayHoldUnmergeableList(rootType) || !(holdsUnmergeableList(lhs, rootType) || holdsUnmergeableList(rhs, rootType));
   const context: CompareContext = { schema, isValid };
-  compareContent(lhs, rhs, type, context, undefined, new FieldDifferencesBuilder(), rootDifferences);
-  return {
-    removed: rootDifferences.removed.build(),
-    modified: rootDifferences.modified.build(),
-    added: rootDifferences.added.build(),
-    isValid: context.isValid,
-  };
+  const { removed, modified, added } = new CompareWalker(context).compareContent(undefined, lhs, rhs, type);
+  return { removed: removed.build(), modified: modified.build(), added: added.build(), isValid: context.isValid };
 }
 
-/** The differences at and below one node. */
-class FieldDifferencesBuilder {
+/** Collects the differences below one node. */
+class CompareWalker {
   readonly removed = new FieldSetBuilder();
   readonly modified = new FieldSetBuilder();
   readonly added = new FieldSetBuilder();
+  readonly #context: CompareContext;
 
-  attachChild(element: PathElement, childDifferences: FieldDifferencesBuilder): void {
-    this.removed.addChild(element, childDifferences.removed.build());
-    this.modified.addChild(element, childDifferences.modified.build());
-    this.added.addChild(element, childDifferences.added.build());
+  constructor(context: CompareContext) {
+    this.#context = context;
+  }
+
+  /**
+   * Records how the child at `element` itself differs, and returns the differences below it. If a value changes between scalar, list and
+   * map, it is compared in both shapes.
+   */
+  compareContent(element: PathElement | undefined, lhs: OptionalValue, rhs: OptionalValue, ref: TypeRef): CompareWalker {
+    const below = new CompareWalker(this.#context);
+    const atom = resolveTypeRef(this.#context.schema, ref);
+    if (lhs === rhs || atom === undefined) return below;
+    const leftShape = selectTypeMatchingValue(atom, lhs);
+    const rightShape = selectTypeMatchingValue(atom, rhs);
+    if (lhs !== undefined && rhs !== undefined && leftShape?.kind !== rightShape?.kind)
+      this.#recordDifference(element, lhs, rhs, leftShape === undefined || below.#compareAs(leftShape, lhs, rhs));
+    const shape = rhs === undefined ? leftShape : rightShape;
+    if (shape !== undefined) this.#recordDifference(element, lhs, rhs, below.#compareAs(shape, lhs, rhs));
+    return below;
+  }
+
+  #compareChild(element: PathElement, lhs: OptionalValue, rhs: OptionalValue, ref: TypeRef): void {
+    if (lhs === rhs) return;
+    const below = this.compareContent(element, lhs, rhs, ref);
+    this.removed.addChild(element, below.removed.build());
+    this.modified.addChild(element, below.modified.build());
+    this.added.addChild(element, below.added.build());
+  }
+
+  #recordDifference(element: PathElement | undefined, lhs: OptionalValue, rhs: OptionalValue, isLeaf: boolean): void {
+    if (element === undefined) return;
+    if (lhs === undefined) this.added.addMember(element);
+    else if (rhs === undefined) this.removed.addMember(element);
+    else if (isLeaf && !equalValues(lhs, rhs)) this.modified.addMember(element);
+  }
+
+  /** Compares content in one shape. Returns true if the value is a leaf. */
+  #compareAs(shape: ScalarListOrMapType, lhs: OptionalValue, rhs: OptionalValue): boolean {
+    if (shape.kind === "map") {
+      const left = isMap(lhs) ? lhs : emptyMap;
+      const right = isMap(rhs) ? rhs : emptyMap;
+      if (shape.map.relationship === "atomic" || (left.size === 0 && right.size === 0)) return true;
+      this.#compareMaps(left, right, shape.map);
+    } else if (shape.kind === "list") {
+      const left = isList(lhs) ? lhs : emptyList;
+      const right = isList(rhs) ? rhs : emptyList;
+      if (shape.list.relationship === "atomic" || (left.length === 0 && right.length === 0)) return true;
+      this.#compareLists(left, right, shape.list);
+    }
+    return shape.kind === "scalar";
+  }
+
+  #compareMaps(left: ValueMap, right: ValueMap, map: MapType): void {
+    for (const [key, value] of left) {
+      const rightValue = right.get(key);
+      if (value !== rightValue) this.#compareChild(field(key), value, rightValue, findValueTypeForKey(map, key) ?? {});
+    }
+    for (const [key, value] of right)
+      if (!left.has(key)) this.#compareChild(field(key), undefined, value, findValueTypeForKey(map, key) ?? {});
+  }
+
+  #compareLists(left: ValueList, right: ValueList, list: ListType): void {
+    const onInvalid = (): void => {
+      this.#context.isValid = false;
+    };
+    const leftItems = groupItemsByPathElement(left, list, this.#context.schema, onInvalid);
+    const rightItems = groupItemsByPathElement(right, list, this.#context.schema, onInvalid);
+    for (const [id, { element, items }] of leftItems) this.#compareItems(element, items, rightItems.get(id)?.items ?? emptyList, list);
+    for (const [id, { element, items }] of rightItems) if (!leftItems.has(id)) this.#compareItems(element, emptyList, items, list);
+  }
+
+  /**
+   * Compares the items that have the same key in both lists. Duplicates are compared as a group; if only one side has duplicates, the other
+   * side's single item counts as removed or added.
+   */
+  #compareItems(element: PathElement, left: ValueList, right: ValueList, list: ListType): void {
+    if (left.length > 1 && right.length > 1) {
+      if (!equalValues(left, right)) this.modified.addMember(element);
+      return;
+    }
+    if (left.length > 1) this.removed.addMember(element);
+    if (right.length > 1) this.added.addMember(element);
+    const leftItem = left.length > 1 ? undefined : left[0];
+    const rightItem = right.length > 1 ? undefined : right[0];
+    this.#compareChild(element, leftItem, rightItem, list.element);
   }
 }
 
 type OptionalValue = Value | undefined;
 
-/** Compares a container's child at `element`, and records the result in `parentDifferences`. */
-function compareChild(
-  element: PathElement,
-  lhs: OptionalValue,
-  rhs: OptionalValue,
-  ref: TypeRef,
-  context: CompareContext,
-  parentDifferences: FieldDifferencesBuilder,
-): void {
-  if (lhs === rhs) return;
-  const childDifferences = new FieldDifferencesBuilder();
-  compareContent(lhs, rhs, ref, context, element, parentDifferences, childDifferences);
-  parentDifferences.attachChild(element, childDifferences);
-}
-
-/** If a value changes between scalar, list and map, it is compared in both shapes. */
-function compareContent(
-  lhs: OptionalValue,
-  rhs: OptionalValue,
-  ref: TypeRef,
-  context: CompareContext,
-  element: PathElement | undefined,
-  parentDifferences: FieldDifferencesBuilder,
-  childDifferences: FieldDifferencesBuilder,
-): void {
-  const atom = resolveTypeRef(context.schema, ref);
-  if (lhs === rhs || atom === undefined) return;
-  const leftShape = selectTypeMatchingValue(atom, lhs);
-  const rightShape = selectTypeMatchingValue(atom, rhs);
-  if (lhs !== undefined && rhs !== undefined && leftShape?.kind !== rightShape?.kind) {
-    const isLeaf = leftShape === undefined || compareAsMapListOrScalar(leftShape, lhs, rhs, context, childDifferences);
-    if (isLeaf) recordLeafDifference(element, lhs, rhs, parentDifferences);
-  }
-  const shape = rhs === undefined ? leftShape : rightShape;
-  if (shape === undefined) return;
-  if (compareAsMapListOrScalar(shape, lhs, rhs, context, childDifferences)) recordLeafDifference(element, lhs, rhs, parentDifferences);
-  else if (element !== undefined) {
-    if (lhs === undefined) parentDifferences.added.addMember(element);
-    if (rhs === undefined) parentDifferences.removed.addMember(element);
-  }
-}
-
-function recordLeafDifference(
-  element: PathElement | undefined,
-  lhs: OptionalValue,
-  rhs: OptionalValue,
-  differences: FieldDifferencesBuilder,
-): void {
-  if (element === undefined) return;
-  if (lhs === undefined) differences.added.addMember(element);
-  else if (rhs === undefined) differences.removed.addMember(element);
-  else if (!equalValues(lhs, rhs)) differences.modified.addMember(element);
-}
-
-/** Compares content in one shape. Returns true if the value is a leaf. */
-function compareAsMapListOrScalar(
-  shape: ScalarListOrMapType,
-  lhs: OptionalValue,
-  rhs: OptionalValue,
-  context: CompareContext,
-  differences: FieldDifferencesBuilder,
-): boolean {
-  if (shape.kind === "map") {
-    const left = lhs instanceof Map ? (lhs as ValueMap) : emptyMap;
-    const right = rhs instanceof Map ? (rhs as ValueMap) : emptyMap;
-    if (shape.map.relationship === "atomic" || (left.size === 0 && right.size === 0)) return true;
-    compareMaps(left, right, shape.map, context, differences);
-    return false;
-  }
-  if (shape.kind === "list") {
-    const left = Array.isArray(lhs) ? (lhs as ValueList) : emptyList;
-    const right = Array.isArray(rhs) ? (rhs as ValueList) : emptyList;
-    if (shape.list.relationship === "atomic" || (left.length === 0 && right.length === 0)) return true;
-    compareLists(left, right, shape.list, context, differences);
-    return false;
-  }
-  return true;
-}
-
 const emptyMap: ValueMap = new Map();
 const emptyList: ValueList = [];
-
-function compareMaps(left: ValueMap, right: ValueMap, map: MapType, context: CompareContext, differences: FieldDifferencesBuilder): void {
-  for (const [key, value] of left) {
-    const rightValue = right.get(key);
-    if (value !== rightValue) compareChild(field(key), value, rightValue, findValueTypeForKey(map, key) ?? {}, context, differences);
-  }
-  for (const [key, value] of right)
-    if (!left.has(key)) compareChild(field(key), undefined, value, findValueTypeForKey(map, key) ?? {}, context, differences);
-}
-
-function compareLists(
-  left: ValueList,
-  right: ValueList,
-  list: ListType,
-  context: CompareContext,
-  differences: FieldDifferencesBuilder,
-): void {
-  const onInvalid = (): void => {
-    context.isValid = false;
-  };
-  const leftItems = groupItemsByPathElement(left, list, context.schema, onInvalid);
-  const rightItems = groupItemsByPathElement(right, list, context.schema, onInvalid);
-  for (const [id, { element, items }] of leftItems)
-    compareItemsWithSameKey(element, items, rightItems.get(id)?.items ?? emptyList, list, context, differences);
-  for (const [id, { element, items }] of rightItems)
-    if (!leftItems.has(id)) compareItemsWithSameKey(element, emptyList, items, list, context, differences);
-}
-
-/**
- * Compares the items that have the same key in both lists. Duplicates are compared as a group; if only one side has duplicates, the other
- * side's single item counts as removed or added.
- */
-function compareItemsWithSameKey(
-  element: PathElement,
-  left: ValueList,
-  right: ValueList,
-  list: ListType,
-  context: CompareContext,
-  differences: FieldDifferencesBuilder,
-): void {
-  if (left.length > 1 && right.length > 1) {
-    if (!equalValues(left, right)) differences.modified.addMember(element);
-    return;
-  }
-  if (left.length > 1) differences.removed.addMember(element);
-  if (right.length > 1) differences.added.addMember(element);
-  const leftItem = left.length > 1 ? undefined : left[0];
-  const rightItem = right.length > 1 ? undefined : right[0];
-  compareChild(element, leftItem, rightItem, list.element, context, differences);
-}

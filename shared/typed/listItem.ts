@@ -21,23 +21,21 @@ export interface UnidentifiableListItem {
   readonly problem: string;
 }
 
+type ItemIdentity = ListItemPathElement | UnidentifiableListItem;
+
 /** Computes the path element of an item of an associative list, or the reason why it has none. */
-export function listItemToPathElement(item: Value, list: ListType, schema: Schema): ListItemPathElement | UnidentifiableListItem {
+export function listItemToPathElement(item: Value, list: ListType, schema: Schema): ItemIdentity {
   if (list.relationship !== "associative") return { problem: "invalid indexing of non-associative list" };
   return list.keys.length > 0 ? computeKeyedItemElement(item, list, schema) : computeSetItemElement(item);
 }
 
 /** Whether `listItemToPathElement` returned a problem instead of a path element. */
-export function isUnidentifiableItem(result: ListItemPathElement | UnidentifiableListItem): result is UnidentifiableListItem {
+export function isUnidentifiableItem(result: ItemIdentity): result is UnidentifiableListItem {
   return "problem" in result;
 }
 
 /** The result of `listItemToPathElement` for each item. Cached per list, because every pass of an apply needs the elements. */
-export function identifyListItems(
-  items: ValueList,
-  list: ListType,
-  schema: Schema,
-): readonly (ListItemPathElement | UnidentifiableListItem)[] {
+export function identifyListItems(items: ValueList, list: ListType, schema: Schema): readonly ItemIdentity[] {
   const cachedEntry = itemElementsCache.get(items);
   if (cachedEntry?.list === list && cachedEntry.schema === schema) return cachedEntry.elements;
   const elements = items.map((item) => listItemToPathElement(item, list, schema));
@@ -48,7 +46,7 @@ export function identifyListItems(
 interface CachedItemPathElements {
   readonly list: ListType;
   readonly schema: Schema;
-  readonly elements: readonly (ListItemPathElement | UnidentifiableListItem)[];
+  readonly elements: readonly ItemIdentity[];
 }
 const itemElementsCache = new WeakMap<ValueList, CachedItemPathElements>();
 
@@ -99,7 +97,7 @@ export function listItemPathElements(items: ValueList, type: SchemaType | undefi
 
 const pathElementsCache = new WeakMap<ValueList, { readonly list: ListType | undefined; readonly elements: readonly PathElement[] }>();
 
-function computeKeyedItemElement(item: Value, list: ListType, schema: Schema): ListItemPathElement | UnidentifiableListItem {
+function computeKeyedItemElement(item: Value, list: ListType, schema: Schema): ItemIdentity {
   if (item === null) return { problem: "associative list with keys may not have a null element" };
   if (!(item instanceof Map)) return { problem: "associative list with keys may not have non-map elements" };
   const keys: MergeKeyField[] = [];
@@ -120,7 +118,7 @@ function findMergeKeyDefault(name: string, list: ListType, schema: Schema): Valu
   return resolveTypeRef(schema, list.element)?.map?.fields.get(name)?.default ?? undefined;
 }
 
-function computeSetItemElement(item: Value): ListItemPathElement | UnidentifiableListItem {
+function computeSetItemElement(item: Value): ItemIdentity {
   if (item === null) return { problem: "associative list without keys has an element that's an explicit null" };
   if (item instanceof Map) return { problem: "associative list without keys has an element that's a map type" };
   if (Array.isArray(item)) return { problem: "not supported: associative list with lists as elements" };

@@ -28,34 +28,28 @@ export interface ValidationError extends ValidationProblem {
  * that has no path element.
  */
 export function validate(value: Value, type: SchemaType, { allowDuplicates }: ValidateOptions): readonly ValidationProblem[] {
-  const problems: ValidationProblem[] = [];
-  const report = ({ path, message }: ValidationError): void => void problems.push({ path, message });
-  new ValidatingWalker(type.schema, allowDuplicates, false, report).validateValue(value, type.type, []);
-  return problems;
+  const walker = new ValidatingWalker(type.schema, allowDuplicates, false);
+  walker.validateValue(value, type.type, []);
+  return walker.errors.map(({ path, message }) => ({ path, message }));
 }
 
 /** All schema violations of an applied value, including those after the one at which the server stops. */
 export function listValidationErrors(value: Value, type: SchemaType): readonly ValidationError[] {
-  const errors: ValidationError[] = [];
-  new ValidatingWalker(type.schema, false, true, (validationError) => void errors.push(validationError)).validateValue(
-    value,
-    type.type,
-    [],
-  );
-  return errors;
+  const walker = new ValidatingWalker(type.schema, false, true);
+  walker.validateValue(value, type.type, []);
+  return walker.errors;
 }
 
 class ValidatingWalker {
   readonly #schema: Schema;
   readonly #allowDuplicates: boolean;
   readonly #continuesAfterError: boolean;
-  readonly #report: (validationError: ValidationError) => void;
+  readonly errors: ValidationError[] = [];
 
-  constructor(schema: Schema, allowDuplicates: boolean, continuesAfterError: boolean, report: (validationError: ValidationError) => void) {
+  constructor(schema: Schema, allowDuplicates: boolean, continuesAfterError: boolean) {
     this.#schema = schema;
     this.#allowDuplicates = allowDuplicates;
     this.#continuesAfterError = continuesAfterError;
-    this.#report = report;
   }
 
   validateValue(value: Value, ref: TypeRef, path: FieldPath): void {
@@ -104,7 +98,7 @@ class ValidatingWalker {
       const elementResult = elements[index];
       if (elementResult !== undefined) {
         if (isUnidentifiableItem(elementResult)) {
-          this.#report({
+          this.errors.push({
             kind: "noElement",
             path,
             message: `element ${index}: ${elementResult.problem}`,
@@ -117,7 +111,7 @@ class ValidatingWalker {
         const earlierDuplicateCount = countsByItemId.get(elementResult.id) ?? 0;
         if (earlierDuplicateCount > 0 && !this.#allowDuplicates) {
           const message = `duplicate entries for key ${printPathElement(element)}`;
-          this.#report({ kind: "duplicate", path, message, item: { element, earlierDuplicateCount } });
+          this.errors.push({ kind: "duplicate", path, message, item: { element, earlierDuplicateCount } });
         }
         countsByItemId.set(elementResult.id, earlierDuplicateCount + 1);
       }
@@ -126,7 +120,7 @@ class ValidatingWalker {
   }
 
   #reportError(kind: ValidationError["kind"], path: FieldPath, message: string): void {
-    this.#report({ kind, path, message });
+    this.errors.push({ kind, path, message });
   }
 }
 

@@ -8,7 +8,7 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow, union } from "../../../shared/fieldpath/set.ts";
-import { isList, isMap, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
+import { hasChildren, isMap, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { findServerSetFields } from "../../../shared/ownership/fields/exportLeftovers.ts";
 import { findKnownManager, mayApplyManifests, writesWholeObjects } from "../../../shared/ownership/managers.ts";
 import { describeMergeStrategy, isEntryOfApplier, readLastAppliedObject } from "../../../shared/ownership/owners.ts";
@@ -118,8 +118,7 @@ export function isAtomic({ value, type }: TypedNode): boolean {
 }
 
 function isLeaf(node: TypedNode): boolean {
-  const { value } = node;
-  return (isMap(value) ? value.size : isList(value) ? value.length : 0) === 0 || isAtomic(node);
+  return !hasChildren(node.value) || isAtomic(node);
 }
 
 /**

@@ -8,14 +8,14 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
-import { valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
+import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { findDroppedFields, type RemovedField } from "../../../shared/ownership/fields/droppedFields.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { readLastAppliedObject } from "../../../shared/ownership/owners.ts";
 import { listOverwrittenFields, withoutFields } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { createPatchOperation } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { createMergeKeyTests, createPatchOperation } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { lastAppliedPinsResourceVersion } from "../../../shared/ownership/validation/stateRefusals.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { areAllAutomaticWriters, isManualEdit } from "../ownership/applyConflict.ts";
@@ -90,15 +90,8 @@ function buildPatchArguments(snapshot: Snapshot, fieldPaths: readonly FieldPath[
   if (paths.length === 0 || keyPaths.some(({ length }) => length === 0)) return undefined;
   if (keyPaths.flat().every((key) => typeof key === "string"))
     return ["--type=merge", "-p", printJson(keyPaths.reduce<Value>((patch, keys) => withValueAtKeyPath(patch, keys, null), new Map()))];
-  // A JSON patch addresses a list item by its index, so it first tests that the item is still there.
   const operations = keyPaths.flatMap((keys, index) => {
-    const tests = (paths[index] ?? []).flatMap((element, depth) =>
-      (element.kind === "key" ? element.keys : []).flatMap(({ name }) => {
-        const mergeKeyPath = [...keys.slice(0, depth + 1), name];
-        const value = valueAtKeyPath(lastApplied, mergeKeyPath);
-        return value === undefined ? [] : [createPatchOperation("test", mergeKeyPath, value)];
-      }),
-    );
+    const tests = createMergeKeyTests(lastApplied, paths[index] ?? [], keys);
     // Removing a key fails if an earlier run has removed it.
     const addition = typeof keys.at(-1) === "string" ? [createPatchOperation("add", keys, "")] : [];
     return [...tests, ...addition, createPatchOperation("remove", keys)];

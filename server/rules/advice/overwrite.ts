@@ -1,4 +1,4 @@
-import { isList, isMap } from "../../../shared/fieldpath/value.ts";
+import { hasChildren } from "../../../shared/fieldpath/value.ts";
 import { keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
 import { type Advice, adviseFieldRemoval } from "../../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../../shared/ownership/managers.ts";
@@ -43,8 +43,7 @@ function adviseLeavingToController(snapshot: Snapshot, conflict: FieldConflict):
   const { path, managers, sent } = conflict;
   const outcomeClause = ` to leave it to ${formatOwnerNames(snapshot, managers)}`;
   // A non-empty list or map must stay in the file, or a new cluster would lack its items.
-  const hasContent = isList(sent) ? sent.length > 0 : isMap(sent) && sent.size > 0;
-  const isRemovable = !hasContent && !isRequiredField(object, path);
+  const isRemovable = !hasChildren(sent) && !isRequiredField(object, path);
   if (isRemovable && keepsLiveValueIfOmitted(snapshot, conflict)) return adviseFieldRemoval(outcomeClause);
   const ignoreFieldAdvice = adviseOnIgnoreRule(snapshot, path);
   if (ignoreFieldAdvice !== undefined) return { advice: ignoreFieldAdvice };

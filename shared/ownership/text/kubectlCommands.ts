@@ -7,8 +7,9 @@
 import { kubectlManager } from "../../apply/lastApplied.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import { toJsonPointer } from "../../fieldpath/jsonPointer.ts";
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../fieldpath/value.ts";
-import type { KeyPath } from "../../manifest/setValue.ts";
+import { type KeyPath, valueAtKeyPath } from "../../manifest/setValue.ts";
 import type { LiveObject, LiveSource, Snapshot } from "../snapshot.ts";
 
 /** The cluster and namespace that a command targets. */
@@ -102,3 +103,14 @@ function quoteShellWord(word: string): string {
 
 /** Control characters that could end a paste early, formatting characters that disguise a line, and quotes that fish reads as escaped. */
 const unsafeCharacterPattern = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|\\'/u;
+
+/** A JSON patch addresses a list item by its index, so these operations test the merge keys of the items on `path`, whose key path is `keys`. */
+export function createMergeKeyTests(root: Value, path: FieldPath, keys: KeyPath): readonly Value[] {
+  return path.flatMap((element, depth) =>
+    (element.kind === "key" ? element.keys : []).flatMap(({ name }) => {
+      const mergeKeyPath = [...keys.slice(0, depth + 1), name];
+      const value = valueAtKeyPath(root, mergeKeyPath);
+      return value === undefined ? [] : [createPatchOperation("test", mergeKeyPath, value)];
+    }),
+  );
+}

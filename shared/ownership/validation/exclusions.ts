@@ -2,7 +2,7 @@
 
 import { field } from "../../fieldpath/pathElement.ts";
 import type { ValueMap } from "../../fieldpath/value.ts";
-import { createMissingFieldError, type FieldUnderValidation, getUnversionedGoStructName, type InvalidField, isUnset } from "./model.ts";
+import { createFieldError, type FieldUnderValidation, getUnversionedGoStructName, type InvalidField, isUnset } from "./model.ts";
 
 /** The alternative fields of union structs, by unversioned type name. */
 export const unionFieldsByStruct: Readonly<Record<string, readonly string[]>> = {
@@ -54,5 +54,5 @@ export function* validateMutuallyExclusiveFields(node: FieldUnderValidation, val
     by: [...node.path, field(excludingField)],
     label: "is" in rule ? `${excludingField}: ${rule.is}` : excludingField,
   } as const;
-  yield { ...createMissingFieldError(node, excludedField, ""), problem };
+  yield createFieldError(node, excludedField, "", problem);
 }

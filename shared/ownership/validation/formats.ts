@@ -6,13 +6,7 @@ import { fieldPath } from "../../fieldpath/pathElement.ts";
 import { type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import type { ManifestObject } from "../../manifest/model.ts";
 import { findBundledKind } from "../../schema/bundled.ts";
-import {
-  createMissingFieldError,
-  type FieldProblem,
-  type FieldUnderValidation,
-  getUnversionedGoStructName,
-  type InvalidField,
-} from "./model.ts";
+import { createFieldError, type FieldProblem, type FieldUnderValidation, getUnversionedGoStructName, type InvalidField } from "./model.ts";
 
 /** Checks the format of a value. Returns undefined if the value is valid, unset, or of a type that the schema rejects anyway. */
 type FormatCheck = (value: Value) => FieldProblem | undefined;
@@ -120,7 +114,7 @@ export function* validateFieldFormats(node: FieldUnderValidation, struct: ValueM
   for (const [key, checkFormat] of Object.entries(formatChecksByStruct.get(getUnversionedGoStructName(node.type)) ?? {})) {
     const value = struct.get(key);
     const problem = value === undefined || value === valueAt(node.live, key) ? undefined : checkFormat(value);
-    if (problem !== undefined) yield { ...createMissingFieldError(node, key, ""), problem };
+    if (problem !== undefined) yield createFieldError(node, key, "", problem);
   }
 }
 

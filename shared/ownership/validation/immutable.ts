@@ -44,10 +44,7 @@ export const findImmutableFieldChanges: (snapshot: Snapshot) => readonly Immutab
     live: snapshot.live.live.object,
   };
   const immutableRemovals = findDroppedFields(snapshot).removed.flatMap(({ path, live, becomes }) => {
-    const constraint =
-      becomes === "unknown" || survivesRemoval(snapshot, path, live)
-        ? undefined
-        : (findBuiltInImmutability(comparison, path) ?? findCrdImmutability(comparison, path));
+    const constraint = becomes === "unknown" || survivesRemoval(snapshot, path, live) ? undefined : findImmutability(comparison, path);
     return constraint === undefined ? [] : [{ ...constraint, path, live, sent: undefined }];
   });
   const effectiveChanges = keepChangesServerStores(comparison, [
@@ -78,7 +75,7 @@ function findClearedImmutableFields(snapshot: Snapshot, comparison: WrittenAndLi
   if (objectAfter === undefined || !mayChangeImmutableFields(comparison, objectAfter)) return [];
   const erasedValues = findErasedLiveValues(snapshot, convertMaskedStringData(objectAfter), comparison.live);
   return [...findErasedJobSelector(comparison, objectAfter), ...erasedValues].flatMap((lostValue) => {
-    const constraint = findBuiltInImmutability(comparison, lostValue.path) ?? findCrdImmutability(comparison, lostValue.path);
+    const constraint = findImmutability(comparison, lostValue.path);
     if (constraint === undefined || hasPlaceholderAtOrBelow(object, lostValue.path.slice(0, -1), kind.type)) return [];
     // If the manifest is partial, another part of it may send the omitted value, so only fields that it does send count.
     const isSent = valueAtPath(object.value, findAtomicAncestor(kind.type, lostValue.path) ?? lostValue.path, kind.type) !== undefined;
@@ -157,7 +154,7 @@ export function findImmutableChangeInUpdate(comparison: WrittenAndLiveObject): I
   const [firstViolation] = [...findBuiltInImmutableChanges(comparison), ...findCrdImmutableChanges(comparison)];
   if (firstViolation !== undefined) return firstViolation;
   for (const path of iteratePaths(compare(comparison.live, comparison.object.value, comparison.kind.type).removed)) {
-    const constraint = findBuiltInImmutability(comparison, path) ?? findCrdImmutability(comparison, path);
+    const constraint = findImmutability(comparison, path);
     if (constraint !== undefined)
       return { ...constraint, path, live: valueAtPath(comparison.live, path, comparison.kind.type) ?? null, sent: undefined };
   }
@@ -179,15 +176,16 @@ function findBuiltInImmutableChanges({ object, live, kind }: WrittenAndLiveObjec
   );
 }
 
-/** The table entry that forbids removing a field: for the field itself, an ancestor, or a list whose items cannot be removed. */
-function findBuiltInImmutability({ object, live }: WrittenAndLiveObject, path: FieldPath): ImmutabilityConstraint | undefined {
-  return listBuiltInImmutableFields(object, live).find(({ steps }) => {
+/** What forbids removing a field: a CRD's rule, or the table's entry for it, for an ancestor, or for a list that must keep its items. */
+function findImmutability(comparison: WrittenAndLiveObject, path: FieldPath): ImmutabilityConstraint | undefined {
+  const entry = listBuiltInImmutableFields(comparison.object, comparison.live).find(({ steps }) => {
     if (steps.at(-1) === "[]" && steps.length !== path.length) return false;
     return steps.every((step, i) => {
       const element = path[i];
       return element !== undefined && (element.kind === "field" ? step === `.${element.name}` : step === "[]");
     });
   });
+  return entry ?? findCrdImmutability(comparison, path);
 }
 
 interface BuiltInImmutableField extends ImmutabilityConstraint {
@@ -265,14 +263,8 @@ function findAddedListItems(listPath: FieldPath, sentList: Value, liveList: Valu
   if (listType.relationship !== "associative")
     return sentList.length === liveList.length ? [] : [{ path: listPath, sent: sentList, live: liveList }];
   const liveItems = groupItemsByPathElement(liveList, listType, type.schema);
-  return [...groupItemsByPathElement(sentList, listType, type.schema)].flatMap(
-    ([
-      itemKey,
-      {
-        element,
-        items: [item],
-      },
-    ]) => (liveItems.has(itemKey) || item === undefined ? [] : [{ path: [...listPath, element], sent: item, live: null }]),
+  return [...groupItemsByPathElement(sentList, listType, type.schema)].flatMap(([itemKey, { element, items }]) =>
+    liveItems.has(itemKey) ? [] : [{ path: [...listPath, element], sent: items[0] ?? null, live: null }],
   );
 }
 
@@ -287,7 +279,10 @@ function findCrdImmutableChanges({ object, kind, live }: WrittenAndLiveObject): 
     if (sentValue === undefined || sentValue === null || liveValue === undefined || type === undefined || has(kind.resetFields, path))
       return;
     for (const rule of type.type.frozen ?? []) {
-      const difference = findDifferenceAtCrdRuleField(path, rule.at, sentValue, liveValue, type);
+      const rulePath = fieldPath(...rule.at);
+      const [sent, old, ruleType] = [valueAt(sentValue, ...rule.at), valueAt(liveValue, ...rule.at), typeAtPath(type, rulePath)];
+      if (sent === undefined || sent === null || old === undefined || ruleType === undefined) continue;
+      const difference = findFirstDifference([...path, ...rulePath], sent, old, ruleType);
       if (difference !== undefined) violations.push({ ...difference, ...toImmutabilityConstraint(path, rule) });
     }
     if (isMap(sentValue) && isMap(liveValue))
@@ -309,19 +304,6 @@ function findCrdImmutability({ kind }: WrittenAndLiveObject, path: FieldPath): I
     type = getChildType(type, path[length] as FieldPath[number]);
   }
   return undefined;
-}
-
-function findDifferenceAtCrdRuleField(
-  path: FieldPath,
-  ruleFieldNames: readonly string[],
-  sentParent: Value,
-  liveParent: Value,
-  type: SchemaType,
-) {
-  const [sentValue, liveValue] = [valueAt(sentParent, ...ruleFieldNames), valueAt(liveParent, ...ruleFieldNames)];
-  const valueType = ruleFieldNames.reduce<SchemaType | undefined>((parentType, name) => parentType && getFieldType(parentType, name), type);
-  if (sentValue === undefined || sentValue === null || liveValue === undefined || valueType === undefined) return undefined;
-  return findFirstDifference([...path, ...fieldPath(...ruleFieldNames)], sentValue, liveValue, valueType);
 }
 
 function toImmutabilityConstraint(path: FieldPath, { at, message }: CelImmutabilityRule): ImmutabilityConstraint {

@@ -2,7 +2,7 @@
 
 import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../../fieldpath/printPath.ts";
-import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
+import { isList, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import type { ConstraintViolation } from "../../schema/bounds.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType } from "../../schema/resolve.ts";
@@ -44,23 +44,25 @@ export interface FieldUnderValidation {
   readonly live: Value | undefined;
 }
 
-export function createChildField(
-  { path, name, live }: FieldUnderValidation,
-  key: string,
-  value: Value,
-  type: SchemaType,
-): FieldUnderValidation {
-  return {
-    path: [...path, field(key)],
-    name: name === "" ? key : `${name}.${key}`,
-    type,
-    value,
-    live: isMap(live) ? live.get(key) : undefined,
-  };
+function locateChild({ path, name }: FieldUnderValidation, key: string): Pick<InvalidField, "path" | "name"> {
+  return { path: [...path, field(key)], name: name === "" ? key : `${name}.${key}` };
 }
 
-export function createMissingFieldError({ path, name }: FieldUnderValidation, key: string, serverError: string): InvalidField {
-  return { path: [...path, field(key)], name: name === "" ? key : `${name}.${key}`, problem: { kind: "missing" }, serverError };
+export function createChildField(parent: FieldUnderValidation, key: string, value: Value, type: SchemaType): FieldUnderValidation {
+  const { path, name } = locateChild(parent, key);
+  return { path, name, type, value, live: valueAt(parent.live, key) };
+}
+
+export function createFieldError(parent: FieldUnderValidation, key: string, serverError: string, problem: FieldProblem): InvalidField {
+  return { ...locateChild(parent, key), problem, serverError };
+}
+
+export function createMissingFieldError(parent: FieldUnderValidation, key: string, serverError: string): InvalidField {
+  return createFieldError(parent, key, serverError, { kind: "missing" });
+}
+
+export function createNotAllowedError(parent: FieldUnderValidation, key: string, violation: ConstraintViolation): InvalidField {
+  return createFieldError(parent, key, violation.serverError, { kind: "notAllowed", ...violation });
 }
 
 /** The nodes of a list's items, each paired with its live item. */
@@ -98,7 +100,7 @@ export function requireUniqueNames(key: string): StructValidator {
       const earlierItem = itemsByName.get(name);
       const problem = { kind: "sameName", value: name, other: [...(earlierItem?.path ?? []), field("name")] } as const;
       if (earlierItem === undefined) itemsByName.set(name, item);
-      else yield { ...createMissingFieldError(item, "name", `Duplicate value: ${quoteAsGo(String(name))}`), problem };
+      else yield createFieldError(item, "name", `Duplicate value: ${quoteAsGo(String(name))}`, problem);
     }
   };
 }

@@ -6,7 +6,9 @@ import { quoteAsGo } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import {
   createChildField,
+  createFieldError,
   createMissingFieldError,
+  createNotAllowedError,
   type FieldUnderValidation,
   type InvalidField,
   isUnset,
@@ -22,10 +24,7 @@ export function* validateServicePorts(node: FieldUnderValidation, value: ValueMa
   for (const port of ports) {
     const otherPort = ports.find((candidate) => candidate !== port);
     if (otherPort === undefined || !isUnset(valueAt(port.value, "name"))) continue;
-    yield {
-      ...createMissingFieldError(port, "name", "Required value"),
-      problem: { kind: "unnamedPort", other: [...otherPort.path, field("name")] },
-    };
+    yield createFieldError(port, "name", "Required value", { kind: "unnamedPort", other: [...otherPort.path, field("name")] });
   }
   yield* requireUniqueNames("ports")(node, value);
 }
@@ -33,10 +32,8 @@ export function* validateServicePorts(node: FieldUnderValidation, value: ValueMa
 /** Only NodePort and LoadBalancer Services have node ports, and neither can be headless. */
 export function* validateServiceType(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type");
-  const createServiceTypeError = (parentNode: FieldUnderValidation, key: string, rejectedValue: Value): InvalidField => ({
-    ...createMissingFieldError(parentNode, key, ""),
-    problem: { kind: "notAllowed", value: rejectedValue, keyword: "serviceType", bound: type ?? null, serverError: "" },
-  });
+  const createServiceTypeError = (parentNode: FieldUnderValidation, key: string, rejectedValue: Value): InvalidField =>
+    createNotAllowedError(parentNode, key, { value: rejectedValue, keyword: "serviceType", bound: type ?? null, serverError: "" });
   if ((type === "NodePort" || type === "LoadBalancer") && value.get("clusterIP") === "None")
     yield createServiceTypeError(node, "clusterIP", "None");
   for (const port of type === "ClusterIP" ? listItemsOfListField(node, value, "ports") : []) {
@@ -64,34 +61,14 @@ export function createSelectorValuesValidator(extraOperators: readonly string[])
   return function* (node, value) {
     const [operator, values] = [value.get("operator"), value.get("values") ?? []];
     if (typeof operator !== "string" || operator === "" || !isList(values)) return;
-    const createNotAllowedError = (
-      key: string,
-      rejectedValue: Value,
-      keyword: string,
-      bound: Value,
-      serverError: string,
-    ): InvalidField => ({
-      ...createMissingFieldError(node, key, serverError),
-      problem: { kind: "notAllowed", value: rejectedValue, keyword, bound, serverError },
-    });
     if (!operators.includes(operator)) {
-      yield createNotAllowedError(
-        "operator",
-        operator,
-        "enum",
-        operators,
-        `Invalid value: ${quoteAsGo(operator)}: not a valid selector operator`,
-      );
+      const serverError = `Invalid value: ${quoteAsGo(operator)}: not a valid selector operator`;
+      yield createNotAllowedError(node, "operator", { value: operator, keyword: "enum", bound: operators, serverError });
     } else if (["In", "NotIn"].includes(operator) && values.length === 0) {
       yield createMissingFieldError(node, "values", "Required value: must be specified when `operator` is 'In' or 'NotIn'");
     } else if (["Exists", "DoesNotExist"].includes(operator) && values.length > 0) {
-      yield createNotAllowedError(
-        "values",
-        values,
-        "operator",
-        operator,
-        "Forbidden: may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
-      );
+      const serverError = "Forbidden: may not be specified when `operator` is 'Exists' or 'DoesNotExist'";
+      yield createNotAllowedError(node, "values", { value: values, keyword: "operator", bound: operator, serverError });
     }
   };
 }
@@ -153,10 +130,7 @@ export function* requireUniqueLimitRangeTypes(node: FieldUnderValidation, value:
     const type = valueAt(limit.value, "type");
     if (typeof type === "string" && seenTypes.has(type)) {
       const serverError = `Duplicate value: ${quoteAsGo(type)}`;
-      yield {
-        ...createMissingFieldError(limit, "type", serverError),
-        problem: { kind: "notAllowed", value: type, keyword: "once", bound: type, serverError },
-      };
+      yield createNotAllowedError(limit, "type", { value: type, keyword: "once", bound: type, serverError });
     }
     seenTypes.add(type);
   }
@@ -177,10 +151,7 @@ export function* validateCrdSchemaType(node: FieldUnderValidation, value: ValueM
   const [parentElement] = node.path.slice(-2);
   const isPropertySchema = parentElement?.kind === "field" && parentElement.name === "properties";
   if (typeof type === "string" && type !== "" && !openApiTypeNames.includes(type))
-    yield {
-      ...createMissingFieldError(node, "type", ""),
-      problem: { kind: "notAllowed", value: type, keyword: "enum", bound: openApiTypeNames, serverError: "" },
-    };
+    yield createNotAllowedError(node, "type", { value: type, keyword: "enum", bound: openApiTypeNames, serverError: "" });
   else if (type === "" && isPropertySchema && !mayCrdSchemaOmitType(node, value)) yield createMissingFieldError(node, "type", "");
   // The schema of the CRD kind does not declare these children as schemas, so descend explicitly.
   for (const key of ["items", "additionalProperties"]) yield* validateNestedSchemas(node, key, value.get(key));
@@ -218,10 +189,7 @@ export function createApiServicePriorityValidator(key: string, max: number): Str
     const serverError = `Invalid value: ${priority}: must be positive and less than ${max}`;
     if (priority === 0) yield createMissingFieldError(node, key, serverError);
     else if (typeof priority === "number" && priority > max) {
-      yield {
-        ...createMissingFieldError(node, key, serverError),
-        problem: { kind: "notAllowed", value: priority, keyword: "maximum", bound: max, serverError },
-      };
+      yield createNotAllowedError(node, key, { value: priority, keyword: "maximum", bound: max, serverError });
     }
   };
 }

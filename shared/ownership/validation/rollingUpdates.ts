@@ -2,7 +2,7 @@
 
 import { printJson } from "../../fieldpath/json.ts";
 import { type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
-import { createMissingFieldError, type FieldUnderValidation, findChildField, type InvalidField } from "./model.ts";
+import { createNotAllowedError, type FieldUnderValidation, findChildField, type InvalidField } from "./model.ts";
 
 /** A Deployment needs at least one of the two to be above zero. */
 export function* validateDeploymentStrategy(node: FieldUnderValidation, strategy: ValueMap): Iterable<InvalidField> {
@@ -48,8 +48,7 @@ function createRollingUpdateError(
   serverError: string,
 ): InvalidField {
   const bound = key === "maxSurge" ? update.maxUnavailable : update.maxSurge;
-  const problem = { kind: "notAllowed", value: update[key], keyword, bound, serverError } as const;
-  return { ...createMissingFieldError(update.node, key, serverError), problem };
+  return createNotAllowedError(update.node, key, { value: update[key], keyword, bound, serverError });
 }
 
 function isZero(amount: Value): boolean {

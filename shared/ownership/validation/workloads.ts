@@ -5,11 +5,13 @@ import { compareUtf8Strings } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import { field } from "../../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../../fieldpath/printPath.ts";
-import { isList, isMap, type ValueMap, valueAt } from "../../fieldpath/value.ts";
+import { isCollection, isList, isMap, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import { getFieldType } from "../../schema/resolve.ts";
 import {
   createChildField,
+  createFieldError,
   createMissingFieldError,
+  createNotAllowedError,
   type FieldUnderValidation,
   findChildField,
   type InvalidField,
@@ -36,10 +38,7 @@ function* validatePodMounts(podSpec: FieldUnderValidation | undefined, workload:
       for (const mount of listItemsOfListField(container, container.value, "volumeMounts")) {
         const name = valueAt(mount.value, "name");
         if (name === undefined || volumeNames.has(name)) continue;
-        yield {
-          ...createMissingFieldError(mount, "name", `Not found: ${quoteAsGo(String(name))}`),
-          problem: { kind: "noSuchVolume", value: name },
-        };
+        yield createFieldError(mount, "name", `Not found: ${quoteAsGo(String(name))}`, { kind: "noSuchVolume", value: name });
       }
     }
   }
@@ -84,7 +83,7 @@ export function* validateContainerNames(node: FieldUnderValidation, value: Value
     const sameNamedContainer = containers.find((container) => valueAt(container.value, "name") === name);
     if (name === undefined || sameNamedContainer === undefined) continue;
     const problem = { kind: "sameName", value: name, other: [...sameNamedContainer.path, field("name")] } as const;
-    yield { ...createMissingFieldError(initContainer, "name", `Duplicate value: ${quoteAsGo(String(name))}`), problem };
+    yield createFieldError(initContainer, "name", `Duplicate value: ${quoteAsGo(String(name))}`, problem);
   }
 }
 
@@ -97,8 +96,8 @@ export function* validateHostPorts(node: FieldUnderValidation, value: ValueMap):
       if (hostPort === undefined || isUnset(hostPort) || hostPort === 0) continue;
       const portKey = [valueAt(port.value, "protocol") ?? "TCP", valueAt(port.value, "hostIP") ?? "", hostPort].join("/");
       const serverError = `Duplicate value: ${quoteAsGo(portKey)}`;
-      const problem = { kind: "notAllowed", value: hostPort, keyword: "once", bound: hostPort, serverError } as const;
-      if (seenPortKeys.has(portKey)) yield { ...createMissingFieldError(port, "hostPort", serverError), problem };
+      const violation = { value: hostPort, keyword: "once", bound: hostPort, serverError };
+      if (seenPortKeys.has(portKey)) yield createNotAllowedError(port, "hostPort", violation);
       seenPortKeys.add(portKey);
     }
   }
@@ -125,20 +124,14 @@ export function* validateHpaReplicaRange(node: FieldUnderValidation, value: Valu
   const [min, max] = [value.get("minReplicas"), value.get("maxReplicas")];
   if (typeof min !== "number" || typeof max !== "number" || max === 0 || min <= max) return;
   const serverError = `Invalid value: ${max}: must be greater than or equal to \`minReplicas\``;
-  yield {
-    ...createMissingFieldError(node, "maxReplicas", serverError),
-    problem: { kind: "notAllowed", value: max, keyword: "minimum", bound: min, serverError },
-  };
+  yield createNotAllowedError(node, "maxReplicas", { value: max, keyword: "minimum", bound: min, serverError });
 }
 
 export function* validateMetricTargetType(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type");
   if (typeof type !== "string" || type === "" || metricTargetTypes.includes(type)) return;
   const serverError = `Invalid value: ${quoteAsGo(type)}: must be either Utilization, Value, or AverageValue`;
-  yield {
-    ...createMissingFieldError(node, "type", serverError),
-    problem: { kind: "notAllowed", value: type, keyword: "enum", bound: metricTargetTypes, serverError },
-  };
+  yield createNotAllowedError(node, "type", { value: type, keyword: "enum", bound: metricTargetTypes, serverError });
 }
 
 const metricTargetTypes = ["Utilization", "Value", "AverageValue"];
@@ -155,18 +148,14 @@ export function* validateJobCompletions(node: FieldUnderValidation, value: Value
   const [newCompletions = null, liveCompletions] = [value.get("completions"), valueAt(node.live ?? null, "completions")];
   if (
     node.name !== "spec" ||
-    isMap(newCompletions) ||
-    isList(newCompletions) ||
+    isCollection(newCompletions) ||
     typeof liveCompletions !== "number" ||
     newCompletions === liveCompletions ||
     value.get("completionMode") === "Indexed"
   )
     return;
   const serverError = `Invalid value: ${newCompletions}: field is immutable`;
-  yield {
-    ...createMissingFieldError(node, "completions", serverError),
-    problem: { kind: "notAllowed", value: newCompletions, keyword: "immutable", bound: liveCompletions, serverError },
-  };
+  yield createNotAllowedError(node, "completions", { value: newCompletions, keyword: "immutable", bound: liveCompletions, serverError });
 }
 
 /** Validates a cron schedule, with less detail than the server's error. Counterpart in Go: robfig/cron's ParseStandard. */
@@ -181,10 +170,7 @@ export function* validateCronSchedule(node: FieldUnderValidation, value: ValueMa
     )
   )
     return;
-  yield {
-    ...createMissingFieldError(node, "schedule", ""),
-    problem: { kind: "notAllowed", value: schedule, keyword: "schedule", bound: null, serverError: "" },
-  };
+  yield createNotAllowedError(node, "schedule", { value: schedule, keyword: "schedule", bound: null, serverError: "" });
 }
 
 /** The valid numeric ranges of a cron schedule's minute, hour, day, month and weekday. Month and weekday names are not checked. */
