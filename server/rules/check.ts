@@ -197,6 +197,10 @@ function selectKeyRange(text: string, { key, value }: FieldLocation): Range {
 /** Whether the user ignores this rule here: in `.field-ownership.yaml`, or by a comment at the end of the line or above it. */
 function isFindingSuppressed({ text, ignores }: RuleConfig, code: string, pathText: string, range: Range): boolean {
   if (ignores.some((ignore) => ignore.code === code && (ignore.field === undefined || ignore.field === pathText))) return true;
+  return hasIgnoreComment(text, code, range);
+}
+
+export function hasIgnoreComment(text: string, code: string, range: Range): boolean {
   return text.includes("field-ownership-ignore:") && readIgnoreComments(text, range.start).includes(code);
 }
 

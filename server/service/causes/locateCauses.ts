@@ -7,7 +7,8 @@ import { readRegularFile } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import type { PlanFinding, PlannedObject, PredictedUnit } from "../../model/plan.ts";
 import { addSourceTexts } from "../../plan/sourceTexts.ts";
-import { listFindings } from "../../plan/summary.ts";
+import { isUnitFailure, listFindings } from "../../plan/summary.ts";
+import { hasIgnoreComment } from "../../rules/check.ts";
 import { predecessorCollision } from "../../rules/deployment/references.ts";
 import { removesObject } from "../../rules/removals/removesObject.ts";
 import type { UnitTree } from "../unitTree.ts";
@@ -48,9 +49,16 @@ export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | und
     const edits = await (change ? getEditsSinceBase(change) : listEditsSinceSync(run));
     if (run.unit.declaration !== undefined) await readText(run.unit.declaredAt.file);
     const findCause = await createCauseFinder(run, { change, edits, texts, causesByDeletedObject });
+    for (const { file } of listFindings([run]).filter(hasCause)) await readText(file);
     const causeFiles = new Set<string>();
-    function locate<F extends PlanFinding>(finding: F, planned?: PlannedObject): F {
+    /** Undefined if a comment at the blamed line ignores the finding. */
+    function locate<F extends PlanFinding>(finding: F, planned?: PlannedObject): F | undefined {
       const cause = hasCause(finding) || (planned?.removal && finding.severity === "warning") ? findCause(finding, planned) : undefined;
+      const blamed = cause ?? finding;
+      if (hasIgnoreComment(texts.get(blamed.file) ?? "", finding.code, blamed.range)) {
+        causeFiles.add(blamed.file);
+        return undefined;
+      }
       if (cause === undefined || (cause.file === finding.file && cause.range.start === finding.range.start && !cause.note)) return finding;
       const { file, range, note, mayBeSecret } = cause;
       causeFiles.add(file);
@@ -64,18 +72,25 @@ export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | und
       return { ...finding, file, range, related, causeValue: mayBeSecret ? "set" : undefined };
     }
 
-    const findings = run.findings.map((finding) => locate(finding));
+    const gaps = [...run.gaps];
+    const findings = run.findings.flatMap((finding) => {
+      const [located, { detail, file, range }] = [locate(finding), finding];
+      // A unit whose failure is ignored must not pass for checked.
+      if (located === undefined && isUnitFailure(finding)) gaps.push({ cause: "invalid-input", reason: detail, file, range });
+      return located ?? [];
+    });
     const objects = run.objects.map((planned) => {
-      const located = planned.findings.map((finding) => locate(finding, planned));
+      const located = planned.findings.flatMap((finding) => locate(finding, planned) ?? []);
+      const isWaived = planned.action === "fail" && planned.findings.some(isError) && !located.some(isError);
       const { file, range } = (planned.removal && located[0]) ?? planned;
-      return { ...planned, file, range, findings: located };
+      return { ...planned, file, range, findings: located, ...(isWaived && { isFailureWaived: true as const }) };
     });
     if (causeFiles.size === 0) return run;
     const newTexts = new Map<string, string>();
     for (const file of causeFiles) newTexts.set(file, (await readText(file)) ?? "");
     // A file that was saved meanwhile has other offsets than the plan.
     if ([...newTexts].some(([file, text]) => run.texts.files.includes(file) && !run.texts.isCurrent(file, text))) return run;
-    return { ...run, findings, objects, texts: addSourceTexts(run.texts, newTexts, objects) };
+    return { ...run, findings, objects, gaps, texts: addSourceTexts(run.texts, newTexts, objects) };
   };
 }
 
@@ -83,4 +98,8 @@ export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | und
 function hasCause({ code, severity, dataLoss, verdict, managers }: PlanFinding): boolean {
   const isHarm = severity === "error" || dataLoss === true || code === removesObject.code || /fail/i.test(verdict);
   return isHarm && managers.length === 0 && code !== predecessorCollision.code && (severity === "error" || severity === "warning");
+}
+
+function isError({ severity }: PlanFinding): boolean {
+  return severity === "error";
 }

@@ -40,6 +40,34 @@ const newNamespace: Change = { "apps/wiki.yaml": ["namespace: wiki", "namespace:
 const newName: Change = { "apps/wiki.yaml": ["name: wiki", "name: handbook"] };
 const newImage: Change = { "wiki/deployment.yaml": ["wiki:5", "wiki:6"] };
 
+describe("an ignore comment at the blamed line", () => {
+  const ignore = (code: string): string => `# field-ownership-ignore: ${code} it is meant`;
+
+  test.each([
+    ["removes-object", []],
+    ["apply-conflict", ["apps/wiki.yaml:16"]],
+  ])("for %s leaves %j of a deletion", async (code, lines) => {
+    const change: Change = { "apps/wiki.yaml": ["namespace: wiki", `namespace: docs ${ignore(code)}`] };
+    for (const flags of [againstBase, againstLive]) expect(await listBlamedLines(argo, change, flags), flags).toEqual(lines);
+  });
+
+  test("waives the failure of an object", async () => {
+    const addLabel = (comment: string): Change => ({
+      "wiki/kustomization.yaml": ["claim.yaml\n", `claim.yaml\ncommonLabels: {team: docs} ${comment}\n`],
+    });
+    expect(await checkAfter(argo, addLabel(""), againstBase)).toMatchObject({ code: 1 });
+    const { code, stdout } = await checkAfter(argo, addLabel(ignore("immutable-field")), againstBase);
+    expect(stdout).not.toContain("[immutable-field]");
+    expect(code).toBe(0);
+  });
+
+  test("gives no all-clear for a unit that does not build", async () => {
+    const { stdout } = await checkAfter(argo, { "apps/files.yaml": ["path: files", `path: file ${ignore("build-fails")}`] }, againstBase);
+    expect(stdout).not.toContain("[build-fails]");
+    expect(stdout).toContain("not checked");
+  });
+});
+
 describe("an Application", () => {
   test.each<[string, Change, string]>([
     ["another namespace", { ...newNamespace, ...newImage }, "apps/wiki.yaml:16"],
