@@ -85,7 +85,7 @@ export async function changesRows(bench: Bench, file: string, tagPattern: RegExp
       .slice(13, 17)
       .reduce((sum, field) => sum + Number(field), 0);
   const getVerdict = async (): Promise<string> =>
-    (await client.connection.sendRequest<ChangesTree>(changesTreeRequest.method, {})).nodes[0]?.label ?? "";
+    (await client.connection.sendRequest<ChangesTree>(changesTreeRequest, {})).nodes[0]?.label ?? "";
   const timeVerdict = (): Promise<number> => timeEdit(() => client.until(getVerdict, (verdict) => /\b1 to update/.test(verdict)));
 
   await setTimeout(readingMs);
