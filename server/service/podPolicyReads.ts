@@ -56,7 +56,8 @@ export function sharePodPolicyReads(cluster: Cluster): Cluster {
     ...cluster,
     async get(target, key, signal) {
       if (key.kind !== "Namespace" || key.apiVersion !== "v1") return cluster.get(target, key, signal);
-      const id = JSON.stringify([target.kubeconfig, target.context, key.name]);
+      // `save` files each answer under the namespace of its request, even for a cluster-wide object.
+      const id = JSON.stringify([target.kubeconfig, target.context, key.namespace ?? target.namespace, key.name]);
       const earlier = await namespacesById.get(id);
       if (earlier?.state === "live") return earlier;
       const answer = cluster.get(target, key, signal);
