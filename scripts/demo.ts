@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { diff, stripVTControlCharacters, styleText } from "node:util";
+import { defaultCheckOptions } from "../server/cli/arguments.ts";
 import { runCommandLine } from "../server/cli/run.ts";
 import { toWorkspaceOptions } from "../server/cli/workspaceOptions.ts";
 import type { LocatedFix, Session } from "../server/model/session.ts";
@@ -66,15 +67,13 @@ function open(contents: ReadonlyMap<string, string>): Session {
   const opened = openSession(
     toWorkspaceOptions(
       {
+        ...defaultCheckOptions,
         live: "examples/live",
-        recursive: false,
+        crds: [],
         context: undefined,
         allowsProjectConfigContext: false,
         namespace: undefined,
         kubeconfig: undefined,
-        fieldManager: undefined,
-        applyWith: undefined,
-        forceConflicts: false,
       },
       { roots: [root], liveGlobs: ["examples/live/*.yaml"] },
       { variables: {}, now: Date.now, cluster: () => Promise.reject(new Error("the demo asks no cluster")) },

@@ -64,6 +64,12 @@ export interface CheckOptions extends ClusterOptions {
   readonly color: "auto" | "always" | "never";
 }
 
+/** The options for which a command has no flags. The field manager and apply method are detected. */
+export const defaultCheckOptions: Omit<CheckOptions, keyof ClusterOptions | "inputs"> = {
+  ...{ recursive: false, kustomize: undefined, chart: undefined, fieldManager: undefined, applyWith: undefined, released: undefined },
+  ...{ readRelease: false, forceConflicts: false, verify: false, strict: false, output: "text", color: "never" },
+};
+
 /** The flags that describe a Helm release. */
 export interface ChartFlags {
   /** The chart: a folder, a `.tgz`, `REPO/NAME` or a URL. */

@@ -2,7 +2,14 @@
 import type { LiveStatus, Plan, PlanFinding } from "../model/plan.ts";
 import { countActions, listFindings, listSentObjects } from "../plan/summary.ts";
 import type { CheckOptions } from "./arguments.ts";
-import { exitCodes, type PlanRun } from "./model.ts";
+import { type CliEnvironment, exitCodes, type PlanRun } from "./model.ts";
+import { printLine } from "./printable.ts";
+
+/** Prints the problem as an error, and returns the exit code. */
+export function failWith({ stderr }: CliEnvironment, problem: string, exitCode: number = exitCodes.usage): number {
+  printLine(stderr, `error: ${problem}`);
+  return exitCode;
+}
 
 /**
  * Chooses the exit code for a run. `willFail` says whether the predicted operation fails; by default, whether an apply fails or a finding

@@ -8,6 +8,7 @@ import { Socket } from "node:net";
 import path from "node:path";
 import type { Readable } from "node:stream";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
+import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { type CrdWithFile, parseCrds } from "../files/customKinds.ts";
 import { isInputName, manifestExtensions } from "../files/inputNames.ts";
 import {
@@ -70,16 +71,10 @@ export async function readInputs(pathArguments: readonly string[], readOptions: 
 
   const inputs: InputFile[] = [];
   const problems: string[] = [];
-  for (let batchStart = 0; batchStart < listedFiles.length; batchStart += maxConcurrentReads) {
-    const batchResults = await Promise.all(
-      listedFiles
-        .slice(batchStart, batchStart + maxConcurrentReads)
-        .map((listedFile) => ("problem" in listedFile ? listedFile : readInput(listedFile, readOptions))),
-    );
-    for (const readResult of batchResults) {
-      if ("problem" in readResult) problems.push(readResult.problem);
-      else inputs.push(readResult);
-    }
+  const read = async (listed: (typeof listedFiles)[number]) => ("problem" in listed ? listed : readInput(listed, readOptions));
+  for await (const result of mapConcurrently(listedFiles, maxConcurrentReads, read)) {
+    if ("problem" in result) problems.push(result.problem);
+    else inputs.push(result);
   }
   return { inputs, problems };
 }

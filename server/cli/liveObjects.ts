@@ -13,7 +13,8 @@ import { hashWithProcessKey } from "../files/processDigest.ts";
 import { toSavedAnswer } from "../live/liveAnswers.ts";
 import type { Plan } from "../model/plan.ts";
 import { explainNoLiveObject } from "../queries/liveDocuments.ts";
-import type { CheckOptions, ClusterOptions } from "./arguments.ts";
+import { type ClusterOptions, defaultCheckOptions } from "./arguments.ts";
+import { failWith } from "./exitCode.ts";
 import { clusterFlags } from "./flagGroups.ts";
 import { type FlagGroup, UsageError } from "./flags.ts";
 import { readInputs } from "./inputs.ts";
@@ -39,12 +40,6 @@ export const liveObjectFlags: FlagGroup<LiveObjectOptions> = {
   },
 };
 
-/** Default check options for commands that plan their inputs but have no apply flags. The field manager and apply method are detected. */
-export const defaultCheckOptions: Omit<CheckOptions, keyof ClusterOptions | "inputs"> = {
-  ...{ recursive: false, kustomize: undefined, chart: undefined, fieldManager: undefined, applyWith: undefined, released: undefined },
-  ...{ readRelease: false, forceConflicts: false, verify: false, strict: false, output: "text", color: "never" },
-};
-
 interface LiveObjectsResult {
   readonly objects: readonly LiveObjectWithSchema[];
   readonly exitCode: number;
@@ -54,10 +49,7 @@ interface LiveObjectsResult {
 export async function readLiveObjects(options: LiveObjectOptions, baseEnvironment: CliEnvironment): Promise<LiveObjectsResult> {
   let cachedStdin: Promise<Uint8Array> | undefined;
   const environment = { ...baseEnvironment, stdin: () => (cachedStdin ??= baseEnvironment.stdin()) };
-  const fail = (problem: string): LiveObjectsResult => {
-    printLine(environment.stderr, `error: ${problem}`);
-    return { objects: [], exitCode: exitCodes.usage };
-  };
+  const fail = (problem: string): LiveObjectsResult => ({ objects: [], exitCode: failWith(environment, problem) });
   const { inputs, problems } = await readInputs(options.inputs, { ...environment, recursive: false });
   if (problems[0] !== undefined) return fail(problems[0]);
   const documents = inputs.flatMap(({ name, text }) => splitDocuments(text).map((document) => ({ name, ...parseDocument(document.text) })));

@@ -6,7 +6,7 @@ import { findBundledKindByName, isNameOfKind, type NamedKind } from "../../share
 import type { ApiVersionKind } from "../cluster/ports.ts";
 import type { Session } from "../model/session.ts";
 import { openSession } from "../service/factory.ts";
-import type { ClusterOptions } from "./arguments.ts";
+import { type ClusterOptions, defaultCheckOptions } from "./arguments.ts";
 import { readCrdFiles, readInputs } from "./inputs.ts";
 import type { CliEnvironment } from "./model.ts";
 import { toSavedLiveFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
@@ -30,12 +30,9 @@ export async function openSessionForNamedObjects(
     ...definitions.flatMap(({ crd }) => readCrdKinds(crd)),
     ...savedLiveFiles.inputs.flatMap((input) => readDocumentsAsKubectl(input.text).documents.map(readKindName)),
   ];
-  const sessionFlags = { ...options, recursive: false, fieldManager: undefined, applyWith: undefined, forceConflicts: false };
-  const workspaceOptions = toWorkspaceOptions(
-    sessionFlags,
-    { ...(await toSavedLiveFilesOptions(sessionFlags, environment.cwd)), definitions },
-    environment,
-  );
+  const sessionFlags = { ...options, ...defaultCheckOptions };
+  const filesOptions = { ...(await toSavedLiveFilesOptions(sessionFlags, environment.cwd)), definitions };
+  const workspaceOptions = toWorkspaceOptions(sessionFlags, filesOptions, environment);
   const session = openSession(
     options.isOffline ? { ...workspaceOptions, settings: { ...workspaceOptions.settings, "cluster.connect": "off" } } : workspaceOptions,
   );

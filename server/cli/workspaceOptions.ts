@@ -19,11 +19,7 @@ import type { CliEnvironment } from "./model.ts";
  * saved live objects.
  */
 export function toWorkspaceOptions(
-  options: Omit<
-    CheckOptions,
-    "inputs" | "kustomize" | "chart" | "output" | "color" | "crds" | "verify" | "strict" | "released" | "readRelease"
-  > &
-    Partial<Pick<CheckOptions, "chart">>,
+  options: Omit<CheckOptions, "inputs">,
   filesOptions: WorkspaceFilesOptions,
   environment: Pick<CliEnvironment, "cluster" | "now" | "variables">,
 ): WorkspaceOptions {

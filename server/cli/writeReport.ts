@@ -13,12 +13,7 @@ type PredictedWrite = Exclude<ExplainedWrite, { readonly problem: string }>;
 
 /** The JSON output of `explain-write`. */
 export interface JsonWriteReport {
-  readonly object: {
-    readonly apiVersion: string;
-    readonly kind: string;
-    readonly namespace: string | undefined;
-    readonly name: string | undefined;
-  };
+  readonly object: Pick<PredictedWrite["snapshot"]["object"], "apiVersion" | "kind" | "namespace" | "name">;
   readonly verdict: WriteExplanation["verdict"];
   /** The HTTP status and the message of a refusal. */
   readonly code?: number;
@@ -44,12 +39,8 @@ export function formatWriteReport(predictedWrite: PredictedWrite, { output }: Pi
 function formatWriteLines({ snapshot, explanation }: PredictedWrite): readonly string[] {
   const { summary, refusal, fields, next } = explanation;
   const refusalLines = refusal === undefined ? [] : refusal.message.split("\n");
-  return [
-    summary,
-    ...refusalLines.map((line) => `  ${line}`),
-    ...describeChangedFields(snapshot, fields).map((line) => `  ${line}`),
-    ...next,
-  ];
+  const details = [...refusalLines, ...describeChangedFields(snapshot, fields)];
+  return [summary, ...details.map((line) => `  ${line}`), ...next];
 }
 
 function toJsonWriteReport({ snapshot, explanation }: PredictedWrite): JsonWriteReport {

@@ -6,7 +6,7 @@ import { writeAtomically } from "../../files/writeAtomically.ts";
 import type { CheckOptions } from "../arguments.ts";
 import { planFlags } from "../ciFlags.ts";
 import type { CliCommand } from "../command.ts";
-import { chooseExitCode } from "../exitCode.ts";
+import { chooseExitCode, failWith } from "../exitCode.ts";
 import { UsageError } from "../flags.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
@@ -69,8 +69,7 @@ async function runCheck(options: CheckCommandOptions, environment: CliEnvironmen
   try {
     if (markdownFile !== undefined) writeAtomically(path.resolve(environment.cwd, markdownFile), printMarkdown(planRun, diffs, options));
   } catch (error) {
-    printLine(environment.stderr, `error: cannot write ${markdownFile} (${getErrorCode(error)})`);
-    return exitCodes.unwritten;
+    return failWith(environment, `cannot write ${markdownFile} (${getErrorCode(error)})`, exitCodes.unwritten);
   }
   return chooseExitCode(planRun, options);
 }

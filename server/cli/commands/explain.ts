@@ -2,11 +2,10 @@
 import { fileURLToPath } from "node:url";
 import { createErrorExplainer, noErrorRecognizedMessage } from "../../explain/explainErrors.ts";
 import { decodeText } from "../../files/textEncoding.ts";
-import type { CheckOptions } from "../arguments.ts";
+import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
 import type { CliCommand } from "../command.ts";
 import { clusterFlags, inputFlags } from "../flagGroups.ts";
 import { combineFlags, UsageError } from "../flags.ts";
-import { defaultCheckOptions } from "../liveObjects.ts";
 import { exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printLine } from "../printable.ts";

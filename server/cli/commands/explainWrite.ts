@@ -4,12 +4,12 @@ import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/o
 import { parseRequestBody } from "../../queries/writes.ts";
 import type { CheckOptions, ClusterOptions } from "../arguments.ts";
 import type { CliCommand } from "../command.ts";
+import { failWith } from "../exitCode.ts";
 import { clusterFlags, createOutputFlags, managerFlags } from "../flagGroups.ts";
 import { combineFlags, type ParsedFlags, UsageError } from "../flags.ts";
 import { readInputs } from "../inputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { openSessionForNamedObjects, stubManifestUri } from "../namedObjects.ts";
-import { printLine } from "../printable.ts";
 import { formatWriteReport } from "../writeReport.ts";
 
 /** The options of `explain-write`, which describe the request. */
@@ -69,26 +69,22 @@ function readExplainWriteOptions(parsedFlags: ParsedFlags): ExplainWriteOptions 
 
 /** Predicts the write, prints the report and returns the exit code. */
 async function runExplainWrite(options: ExplainWriteOptions, environment: CliEnvironment): Promise<number> {
-  const fail = (problem: string, exitCode: number): number => {
-    printLine(environment.stderr, `error: ${problem}`);
-    return exitCode;
-  };
   const inputOptions = { ...environment, recursive: false };
   const bodyInputs =
     "file" in options.body ? await readInputs([options.body.file], inputOptions) : { inputs: [options.body], problems: [] };
   const [problem] = bodyInputs.problems;
-  if (problem !== undefined) return fail(problem, exitCodes.usage);
+  if (problem !== undefined) return failWith(environment, problem);
   const [{ text } = { text: "" }, ...extraInputs] = bodyInputs.inputs;
-  if (extraInputs.length > 0) return fail("one write at a time: pass a file, not a folder", exitCodes.usage);
+  if (extraInputs.length > 0) return failWith(environment, "one write at a time: pass a file, not a folder");
   const parsedBody = parseRequestBody(text);
-  if ("problem" in parsedBody) return fail(`the request body can't be read: ${parsedBody.problem}`, exitCodes.usage);
+  if ("problem" in parsedBody) return failWith(environment, `the request body can't be read: ${parsedBody.problem}`);
 
   const session = await openSessionForNamedObjects(options.object ?? [parsedBody.body], options, environment);
-  if ("problem" in session) return fail(session.problem, exitCodes.usage);
+  if ("problem" in session) return failWith(environment, session.problem);
   try {
     const { how, subresource, force, manager = defaultManagerByWriteType[how] } = options;
     const explainedWrite = await session.explainWriteAt(stubManifestUri, 0, { how, subresource, force, manager, text });
-    if ("problem" in explainedWrite) return fail(explainedWrite.problem, exitCodes.unreachable);
+    if ("problem" in explainedWrite) return failWith(environment, explainedWrite.problem, exitCodes.unreachable);
     environment.stdout(formatWriteReport(explainedWrite, options));
     return explainedWrite.explanation.refusal === undefined ? exitCodes.clean : exitCodes.findings;
   } finally {

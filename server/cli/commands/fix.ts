@@ -6,7 +6,7 @@ import { formatCount } from "../../../shared/ownership/words.ts";
 import { describeWhatNewClusterLacks } from "../../fixes/unowned/unownedFields.ts";
 import type { FileRewrite } from "../../model/plan.ts";
 import { countActions, listFindings } from "../../plan/summary.ts";
-import type { CheckOptions } from "../arguments.ts";
+import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
 import { shouldUseColor } from "../color.ts";
 import type { CliCommand } from "../command.ts";
 import { chooseExitCode } from "../exitCode.ts";
@@ -42,14 +42,7 @@ export const fixCommand: CliCommand<FixOptions> = {
   read(parsedFlags) {
     const [options, writesFiles] = [sharedFlags.read(parsedFlags), parsedFlags.getBoolean("write")];
     if (writesFiles && options.inputs.includes("-")) throw new UsageError("--write cannot change stdin: save it to a file first");
-    return {
-      ...options,
-      writesFiles,
-      removesUnownedFields: parsedFlags.getBoolean("unowned"),
-      verify: false,
-      strict: false,
-      output: "text",
-    };
+    return { ...defaultCheckOptions, ...options, writesFiles, removesUnownedFields: parsedFlags.getBoolean("unowned") };
   },
   run: runFix,
 };

@@ -13,14 +13,14 @@ import {
 } from "../../migrate/plan.ts";
 import type { Plan } from "../../model/plan.ts";
 import { estimatedRemovalsNote } from "../../plan/planFile.ts";
-import type { MigrateOptions } from "../arguments.ts";
+import { defaultCheckOptions, type MigrateOptions } from "../arguments.ts";
 import type { CliCommand } from "../command.ts";
-import { chooseExitCode } from "../exitCode.ts";
+import { chooseExitCode, failWith } from "../exitCode.ts";
 import { clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "../flagGroups.ts";
 import { combineFlags } from "../flags.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
-import { printLine, printSafeJson, sanitizeLine } from "../printable.ts";
+import { printSafeJson, sanitizeLine } from "../printable.ts";
 
 const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, createOutputFlags("text", "json"), colorFlags, strictFlags);
 
@@ -35,14 +35,7 @@ export const migrateCommand: CliCommand<MigrateOptions> = {
     { name: "server-side", description: "accepted as in kubectl; the migration's apply is always server-side" },
     { name: "undo", value: "FILE", description: "where to write the undo script (default: undo-migration.sh)" },
   ],
-  read: (parsedFlags) => ({
-    ...sharedFlags.read(parsedFlags),
-    applyWith: undefined,
-    released: undefined,
-    readRelease: false,
-    verify: false,
-    undoScriptPath: parsedFlags.getString("undo"),
-  }),
+  read: (parsedFlags) => ({ ...defaultCheckOptions, ...sharedFlags.read(parsedFlags), undoScriptPath: parsedFlags.getString("undo") }),
   run: runMigrate,
 };
 
@@ -64,11 +57,8 @@ async function runMigrate(options: MigrateOptions, environment: CliEnvironment):
   const plan = mergeMigrationPlans(migrations);
   const { objects, commands } = plan;
   const undoResult = commands.length > 0 ? await writeUndoScript(plan, { cwd: environment.cwd, name: options.undoScriptPath }) : undefined;
-  if (undoResult !== undefined && "problem" in undoResult) {
-    // No commands are printed unless the undo file was written.
-    printLine(environment.stderr, `error: ${undoResult.problem}`);
-    return exitCodes.usage;
-  }
+  // No commands are printed unless the undo file was written.
+  if (undoResult !== undefined && "problem" in undoResult) return failWith(environment, undoResult.problem);
   const report: MigrationReport = { objects, undo: undoResult?.name ?? null, commands };
   environment.stdout(options.output === "json" ? `${printSafeJson(report)}\n` : printMigrationPlan(plan, undoResult?.name));
   return chooseExitCode(

@@ -6,9 +6,9 @@ import path from "node:path";
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { getErrorCode } from "../../files/regularFile.ts";
 import { writeAtomically } from "../../files/writeAtomically.ts";
-import type { CheckOptions } from "../arguments.ts";
+import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
 import type { CliCommand } from "../command.ts";
-import { chooseExitCode } from "../exitCode.ts";
+import { chooseExitCode, failWith } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flagGroups.ts";
 import { combineFlags, UsageError } from "../flags.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
@@ -37,24 +37,14 @@ export const saveCommand: CliCommand<SaveOptions> = {
   read(parsedFlags) {
     if (parsedFlags.getBoolean("read-release"))
       throw new UsageError("a release's manifest holds Secret values and is not saved: use --released FILE");
-    return {
-      ...sharedFlags.read(parsedFlags),
-      file: parsedFlags.getString("to"),
-      verify: false,
-      strict: false,
-      output: "text",
-      color: "never",
-    };
+    return { ...defaultCheckOptions, ...sharedFlags.read(parsedFlags), file: parsedFlags.getString("to") };
   },
   run: runSave,
 };
 
 async function runSave(options: SaveOptions, environment: CliEnvironment): Promise<number> {
   const { saved, contexts, wrap } = createClusterResponseRecorder(options.namespace);
-  const fail = (reason: string, exitCode: number): number => {
-    printLine(environment.stderr, `error: nothing was saved: ${reason}`);
-    return exitCode;
-  };
+  const fail = (reason: string, exitCode: number): number => failWith(environment, `nothing was saved: ${reason}`, exitCode);
   const planRun = await planInputs(options, { ...environment, cluster: (...args) => environment.cluster(...args).then(wrap) });
   const code = planRun === undefined ? exitCodes.usage : chooseExitCode(planRun, options, false);
   // A read-only role usually cannot read Secrets, so "denied" counts as an answer and is saved like any other.
