@@ -67,7 +67,8 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], option
     },
   ]);
   const hasActions = formatActionCounts({ ...countActions(run.plans), unchanged: 0, outOfScope: 0 }) !== "";
-  const isEmpty = run.isComplete && !hasActions && items.every(({ topic }) => topic === "notes");
+  const isAtRest = run.plans.every(({ decision }) => (decision?.verdict ?? "no-sync") === "no-sync");
+  const isEmpty = run.isComplete && !hasActions && isAtRest && items.every(({ topic }) => topic === "notes");
   const headline = printHeadline(run, countOf, options.changedSince !== undefined || run.preexisting !== undefined);
   const otherClusters = describeOtherClusters(run.plans);
   const caveat = [run.caveat, describeWrongCluster(run.plans), otherClusters && `Not checked: ${otherClusters}`].flatMap((text) =>

@@ -4,6 +4,7 @@ import { cpSync, readFileSync, rmSync, utimesSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
+import * as argo from "../../support/argoCommit.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
@@ -122,6 +123,17 @@ test.each([
   });
   for (const folder of ["a", "b"]) write(`${folder}/new.yaml`, printObjects(configMap("new")));
   expect((await review()).stdout.includes("is also applied by")).toBe(isShared);
+});
+
+test("a removal that only leaves its Application OutOfSync gets a comment", async () => {
+  const { root, write } = repositoryWith({
+    "argo/app.yaml": argo.print(argo.createApplication({ syncPolicy: { automated: {} } })),
+    "app/all.yaml": argo.print(argo.config("a"), argo.config("b")),
+  });
+  write("app/all.yaml", argo.print(argo.config("a")));
+  const { stdout } = await cli("check -R -f . --base HEAD -o markdown", { cwd: root });
+  expect(stdout).toContain("Stays OutOfSync");
+  expect(stdout).not.toContain("empty plan");
 });
 
 test("only the warnings that the base had are folded", async () => {
