@@ -3,6 +3,8 @@
  * The estimate chooses which requests are worth sending. It misses roles that are bound to groups, and other authorizers.
  */
 import { listAt, stringAt, stringsAt, type Value } from "../../shared/fieldpath/value.ts";
+import { getApiGroup } from "../../shared/schema/kindNames.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { isValidPathSegment } from "./apiPaths.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import { listObjects } from "./listObjects.ts";
@@ -52,9 +54,7 @@ export function createBoundRoleReader(connection: Pick<ApiServerConnection, "get
   }
 
   function getRules(namespace: string | undefined): Promise<readonly Value[] | undefined> {
-    const rules = rulesByNamespace.get(namespace) ?? readRules(namespace);
-    rulesByNamespace.set(namespace, rules);
-    return rules;
+    return getOrCompute(rulesByNamespace, namespace, () => readRules(namespace));
   }
 
   return {
@@ -77,10 +77,9 @@ function namesUser(subject: Value, user: string, bindingNamespace: string | unde
 
 function ruleAllowsList(rule: Value, { apiVersion, resource }: ListableKind): boolean {
   const includes = (field: string, value: string): boolean => stringsAt(rule, field).some((item) => item === "*" || item === value);
-  const group = apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/")));
   return (
     includes("verbs", "list") &&
-    includes("apiGroups", group) &&
+    includes("apiGroups", getApiGroup(apiVersion)) &&
     includes("resources", resource) &&
     listAt(rule, "resourceNames").length === 0
   );

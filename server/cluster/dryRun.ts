@@ -4,7 +4,7 @@
  * parameter would store the object.
  */
 import { printJson } from "../../shared/fieldpath/json.ts";
-import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { fromPlainJson, listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { DryRunOutcome } from "../../shared/ownership/snapshot.ts";
 import { toGroupVersionPath } from "./apiPaths.ts";
 import type { ApiServerConnection } from "./connection.ts";
@@ -97,8 +97,7 @@ function toDryRunAnswer(response: ApiAnswer): DryRunAnswer {
 function readObjectRejection({ state, status = 0, body }: RequestFailure): DryRunOutcome | undefined {
   const message = stringAt(body, "message");
   if (message === undefined || state === "signedOut" || status === 429 || status === 503) return undefined;
-  const causes = valueAt(body, "details", "causes");
-  return { kind: "refused", code: status, message, causes: isList(causes) ? causes.map(readCause) : [] };
+  return { kind: "refused", code: status, message, causes: listAt(body, "details", "causes").map(readCause) };
 }
 
 function readCause(cause: Value): { readonly message: string; readonly field: string } {
@@ -116,19 +115,8 @@ function describeUnsupportedDryRun({ resource }: RestLocation): string {
 
 function buildAccessReview({ key, resource, source }: RestLocation, verb: string): Value {
   const [version = "", group = ""] = key.apiVersion.split("/").reverse();
-  const resourceAttributes = new Map<string, Value>([
-    ["group", group],
-    ["name", verb === "create" ? "" : key.name],
-    ["namespace", source.namespace ?? ""],
-    ["resource", resource],
-    ["verb", verb],
-    ["version", version],
-  ]);
-  return new Map<string, Value>([
-    ["apiVersion", "authorization.k8s.io/v1"],
-    ["kind", "SelfSubjectAccessReview"],
-    ["spec", new Map([["resourceAttributes", resourceAttributes]])],
-  ]);
+  const resourceAttributes = { group, version, resource, namespace: source.namespace ?? "", name: verb === "create" ? "" : key.name, verb };
+  return fromPlainJson({ apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", spec: { resourceAttributes } });
 }
 
 function describeObject({ key, resource, source }: RestLocation): string {

@@ -3,6 +3,7 @@
  * user's roles allow. If the roles cannot be read, it tries until three lists were refused cluster-wide, and three in each namespace.
  */
 import { setMaxListeners } from "node:events";
+import { getOrCompute } from "../common/maps.ts";
 import { createSemaphore } from "../common/semaphore.ts";
 import { type BoundRoleReader, createBoundRoleReader } from "./boundRoles.ts";
 import type { ApiServerConnection } from "./connection.ts";
@@ -40,8 +41,7 @@ export function createListGate(connection: Pick<ApiServerConnection, "get">): Li
         areRolesComplete ??= explainsAllowedLists(roles);
         if (await areRolesComplete) return undefined;
       }
-      const limit = limitsByNamespace.get(namespace) ?? createRefusalLimit();
-      limitsByNamespace.set(namespace, limit);
+      const limit = getOrCompute(limitsByNamespace, namespace, createRefusalLimit);
       const answer = await limit(send);
       if (answer?.state === "denied") roles ??= createBoundRoleReader(connection, answer.message);
       if (answer?.state === "ok") allowedLists.push({ kind, namespace });

@@ -10,6 +10,7 @@ import { mkdir, readdir, rename, rm, stat, utimes, writeFile } from "node:fs/pro
 import path from "node:path";
 import { createSemaphore } from "../common/semaphore.ts";
 import { readRegularFile } from "../files/regularFile.ts";
+import { pathExists } from "../files/repository.ts";
 import { withTemporaryFolder } from "../files/temporaryFolder.ts";
 import type { SourceAddress } from "./address.ts";
 import { FetchError } from "./fetchError.ts";
@@ -50,7 +51,7 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
     if (entry === undefined) return undefined;
     await markEntryUsed(entry);
     const source = { path: path.join(entriesFolder, entry, name), resolved, fetchedAt: Number(fetchedAt) };
-    return (await exists(source.path)) ? source : undefined;
+    return (await pathExists(source.path)) ? source : undefined;
   }
 
   /** Evicts the least recently used entries by moving them into `trashFolder`. */
@@ -70,11 +71,11 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
 
   async function moveEntryIntoCache(stagingFolder: string, entryName: string, { name, bytes }: FetchResult): Promise<void> {
     const entryFolder = path.join(entriesFolder, entryName);
-    if (await exists(path.join(entryFolder, name))) return markEntryUsed(entryName);
+    if (await pathExists(path.join(entryFolder, name))) return markEntryUsed(entryName);
     await evictToFit(bytes, path.dirname(stagingFolder));
     await rename(stagingFolder, entryFolder).catch(async (error: unknown) => {
       // Another process may have published the same entry first. That is harmless, since the content is identical.
-      if (!(await exists(path.join(entryFolder, name)))) throw error;
+      if (!(await pathExists(path.join(entryFolder, name)))) throw error;
     });
   }
 
@@ -105,13 +106,6 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
       }, tmpFolder);
     },
   };
-}
-
-function exists(file: string): Promise<boolean> {
-  return stat(file).then(
-    () => true,
-    () => false,
-  );
 }
 
 async function listEntriesOldestFirst(folder: string): Promise<readonly { readonly name: string; readonly ageMs: number }[]> {

@@ -5,7 +5,7 @@
  * Counterpart in Go: managedfields `ExtractInto`, with what the generated helpers add.
  */
 import { leaves } from "../fieldpath/set.ts";
-import { isMap, type Value, valueAt } from "../fieldpath/value.ts";
+import { asMap, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { ValidationProblem } from "../typed/problem.ts";
 import { extractItems } from "../typed/remove.ts";
@@ -34,18 +34,12 @@ export function extractAppliedConfiguration(
 }
 
 function addIdentityFields(extractedFields: Value, object: Value): Value {
-  const result = new Map<string, Value>();
-  for (const key of ["apiVersion", "kind"]) copyMapEntry(object, key, result);
-  const metadata = new Map<string, Value>();
-  for (const key of ["name", "namespace"]) copyMapEntry(valueAt(object, "metadata"), key, metadata);
-  const fields = isMap(extractedFields) ? extractedFields : new Map<string, Value>();
-  const extractedMetadata = fields.get("metadata");
-  result.set("metadata", new Map([...metadata, ...(isMap(extractedMetadata) ? extractedMetadata : [])]));
-  for (const [key, value] of fields) if (key !== "metadata") result.set(key, value);
-  return result;
+  const metadata = pickEntries(valueAt(object, "metadata"), ["name", "namespace"]);
+  const fields = asMap(extractedFields);
+  const mergedMetadata = new Map([...metadata, ...asMap(fields.get("metadata") ?? null)]);
+  return new Map([...pickEntries(object, ["apiVersion", "kind", "metadata"]), ...fields]).set("metadata", mergedMetadata);
 }
 
-function copyMapEntry(from: Value | undefined, key: string, to: Map<string, Value>): void {
-  const value = valueAt(from, key);
-  if (value !== undefined) to.set(key, value);
+function pickEntries(map: Value | undefined, keys: readonly string[]): readonly (readonly [string, Value])[] {
+  return keys.flatMap((key) => (isMap(map) && map.has(key) ? [[key, map.get(key) ?? null] as const] : []));
 }

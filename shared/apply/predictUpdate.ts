@@ -13,9 +13,10 @@ import { serializeManagerIdentity } from "./identity.ts";
 import { validateLiveObject, withoutManagedFields } from "./liveObject.ts";
 import { decodeManagedFields, sortManagedFieldsEntries } from "./managedFields.ts";
 import type { ManagedFieldsEntry, ManagerIdentity, ObjectWithManagedFields } from "./model.ts";
+import { toOwnedSets } from "./prepareApply.ts";
 import { createWritableFieldFilter } from "./resetFields.ts";
 import { stripMeta } from "./stripMeta.ts";
-import { update, type VersionedSet } from "./updater.ts";
+import { update } from "./updater.ts";
 
 export interface UpdateRequest {
   /** The object in the cluster, or undefined if the write creates it. */
@@ -41,10 +42,7 @@ export function predictUpdate(request: UpdateRequest): readonly ManagedFieldsEnt
   const apiVersion = stringAt(object, "apiVersion") ?? "";
   const kind = stringAt(object, "kind") ?? "";
   const entries = new Map(initialEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
-  const owners = new Map<string, VersionedSet>();
-  for (const [key, entry] of entries) {
-    owners.set(key, { set: entry.fields, apiVersion: entry.apiVersion, isApplied: entry.operation === "Apply" });
-  }
+  const owners = toOwnedSets(entries);
   const oldObject = live === undefined ? getGoZeroValue(type) : withoutManagedFields(live.object);
   const filter = createWritableFieldFilter(kind, subresource, request.resetFields);
   // Treat the writer's existing entry as a separate manager until the end, so that only actual changes update its timestamp.

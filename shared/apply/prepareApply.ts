@@ -12,7 +12,7 @@ import { withoutManagedFields } from "./liveObject.ts";
 import type { ApplyRequest, ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
 import { createWritableFieldFilter } from "./resetFields.ts";
 import { stripMeta } from "./stripMeta.ts";
-import { type FieldSetFilter, update, type VersionedSet, type WriteRequest } from "./updater.ts";
+import { type FieldSetFilter, type OwnedSetsByManager, update, type VersionedSet, type WriteRequest } from "./updater.ts";
 
 export interface PreparedApply {
   readonly writeRequest: WriteRequest;
@@ -34,20 +34,8 @@ export function prepareApply(request: ApplyRequest): PreparedApply {
   const filter = createWritableFieldFilter(kind, subresource, request.resetFields);
   const knownEntries = listEntriesAtKnownVersions(request, live, { apiVersion, isBuiltIn, filter });
   const entries = new Map(knownEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
-  const owners = new Map<string, VersionedSet>();
-  for (const [key, { fields, apiVersion: version, operation }] of entries) {
-    owners.set(key, { set: fields, apiVersion: version, isApplied: operation === "Apply" });
-  }
-  const write = {
-    live,
-    object: withoutManagedFields(config),
-    type,
-    apiVersion,
-    typeAt,
-    owners,
-    self: serializeManagerIdentity(applierIdentity),
-    filter,
-  };
+  const [object, self] = [withoutManagedFields(config), serializeManagerIdentity(applierIdentity)];
+  const write = { live, object, type, apiVersion, typeAt, owners: toOwnedSets(entries), self, filter };
   return { writeRequest: write, applierIdentity, entries, isBuiltIn };
 }
 
@@ -86,4 +74,11 @@ function createBeforeFirstApplyEntry(
   const ownedFields = outcome.kind === "written" ? outcome.owners.get(manager)?.set : undefined;
   const fields = stripMeta(ownedFields ?? emptySet);
   return isEmpty(fields) ? [] : [{ manager, operation: "Update", apiVersion, subresource, time, fields }];
+}
+
+export function toOwnedSets(entriesByIdentity: ReadonlyMap<string, ManagedFieldsEntry>): OwnedSetsByManager {
+  const owners = new Map<string, VersionedSet>();
+  for (const [key, { fields, apiVersion, operation }] of entriesByIdentity)
+    owners.set(key, { set: fields, apiVersion, isApplied: operation === "Apply" });
+  return owners;
 }

@@ -43,9 +43,8 @@ export function findRefusalBeforeMerge(request: ApplyRequest): ApplyRefusal | un
 export function refuseUnparsableValue(request: ApplyRequest, needsConversion: boolean): ApplyRefusal | undefined {
   const [unreadableValue] = findUnparsableValues(request.config, request.type);
   if (unreadableValue === undefined) return undefined;
-  const { groupVersion, kind } = formatGroupVersionKind(request.config);
   const conversionDetail = needsConversion ? "" : ` (${formatObjectIdentity(request)}) to proper version`;
-  const message = `failed to convert new object${conversionDetail}: unable to convert unstructured object to ${groupVersion}, Kind=${kind}: ${unreadableValue.reason}`;
+  const message = `failed to convert new object${conversionDetail}: unable to convert unstructured object to ${formatGroupVersionKind(request.config)}: ${unreadableValue.reason}`;
   return { ...createRefusal(500, message), path: unreadableValue.path };
 }
 
@@ -116,19 +115,18 @@ function refuseFailedVersionConversion({ live, config, type, versions }: ApplyRe
   return problems.length === 0 ? undefined : createRefusal(500, `failed to convert the live object: ${printValidationProblems(problems)}`);
 }
 
-/** The group, version and kind as Go prints them: "/v1" for the core group. */
-function formatGroupVersionKind(config: Value): { readonly groupVersion: string; readonly kind: string } {
-  const apiVersion = stringAt(config, "apiVersion") ?? "";
-  return { groupVersion: apiVersion.includes("/") ? apiVersion : `/${apiVersion}`, kind: stringAt(config, "kind") ?? "" };
-}
-
 function formatObjectIdentity({ config }: ApplyRequest): string {
-  const { groupVersion, kind } = formatGroupVersionKind(config);
   const namespace = stringAt(config, "metadata", "namespace") ?? "";
   const name = stringAt(config, "metadata", "name") ?? "";
-  return `${namespace}/${name}; ${groupVersion}, Kind=${kind}`;
+  return `${namespace}/${name}; ${formatGroupVersionKind(config)}`;
 }
 
 function createRefusal(code: number, message: string): ApplyRefusal {
   return { verdict: "refused", code, message };
+}
+
+/** The group, version and kind as Go prints them: "/v1" for the core group. */
+function formatGroupVersionKind(config: Value): string {
+  const apiVersion = stringAt(config, "apiVersion") ?? "";
+  return `${apiVersion.includes("/") ? "" : "/"}${apiVersion}, Kind=${stringAt(config, "kind") ?? ""}`;
 }

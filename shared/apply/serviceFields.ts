@@ -4,7 +4,7 @@
  * Counterpart in Go: registry core/service, `patchAllocatedValues` and `dropTypeDependentFields`.
  */
 import { equalValues } from "../fieldpath/compare.ts";
-import { isList, isMap, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
 
 /** Returns the Service as the API server would store it when `object` replaces `live`. */
 export function withServerSetServiceFields(object: ValueMap, live: ValueMap): ValueMap {
@@ -93,13 +93,11 @@ function needsHealthCheckNodePort(spec: ValueMap): boolean {
 }
 
 function isExternallyAccessible(spec: ValueMap): boolean {
-  const externalIps = spec.get("externalIPs");
-  return supportsNodePorts(spec) || (needsClusterIp(spec) && isList(externalIps) && externalIps.length > 0);
+  return supportsNodePorts(spec) || (needsClusterIp(spec) && listAt(spec, "externalIPs").length > 0);
 }
 
 function listPorts(spec: ValueMap): readonly ValueMap[] {
-  const ports = spec.get("ports");
-  return isList(ports) ? ports.filter(isMap) : [];
+  return listAt(spec, "ports").filter(isMap);
 }
 
 function getNodePort(port: ValueMap): Value | undefined {

@@ -51,7 +51,7 @@ export function stringsAt(value: Value | undefined, ...keys: readonly string[]):
  */
 export const maxNestingDepth = 256;
 
-/** Converts plain JSON data to a Value. Only for bundled tables, whose keys and numbers are known to be safe. */
+/** Converts plain JSON data to a Value. Only for literals and bundled tables, whose keys and numbers are known to be safe. */
 export function fromPlainJson(plainJson: unknown): Value {
   if (Array.isArray(plainJson)) return plainJson.map(fromPlainJson);
   if (typeof plainJson !== "object" || plainJson === null) return plainJson as Value;

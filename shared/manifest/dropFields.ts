@@ -8,7 +8,7 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { CollectionEntry, CollectionNode, YamlNode } from "../yaml/node.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
-import { type FieldOccurrence, findFieldOccurrences, findKeyEntries } from "./locate.ts";
+import { type FieldOccurrence, findFieldOccurrences, findKeyEntries, getEntryRange } from "./locate.ts";
 import type { ManifestObject, Range, TextEdit } from "./model.ts";
 
 export interface FieldRemovalResult {
@@ -211,7 +211,7 @@ function listFlowStyleDeletionRanges(text: string, { entries }: CollectionNode, 
   const lastKeptIndex = entries.findLastIndex((entry) => !removedEntries.has(entry));
   for (const [index, entry] of entries.entries()) {
     if (!removedEntries.has(entry)) continue;
-    const end = entry.commaOffset === undefined ? getEntryEnd(entry) : entry.commaOffset + 1;
+    const end = entry.commaOffset === undefined ? getEntryRange(entry).end : entry.commaOffset + 1;
     const lineStart = startOfLine(text, entry.start);
     const nextEntry = entries[index + 1];
     if (isBlankText(text.slice(lineStart, entry.start)) && /^[ \t]*(?:#.*)?$/.test(text.slice(end, endOfLine(text, end)))) {
@@ -251,13 +251,9 @@ function preserveMissingFinalNewline(text: string, { start, end }: Range): Range
   return removesLastLine ? { start: start - getLineBreakLengthBefore(text, start), end } : { start, end };
 }
 
-function getEntryEnd({ key, value }: CollectionEntry): number {
-  return Math.max(value.end, key?.end ?? 0);
-}
-
 /** The start of the line after the entry and the comments that are indented deeper than it. */
 export function findEndAfterComments(text: string, entry: CollectionEntry, column: number): number {
-  let end = findNextLineStart(text, getEntryEnd(entry));
+  let end = findNextLineStart(text, getEntryRange(entry).end);
   for (let lineStart = end; lineStart < text.length; lineStart = findNextLineStart(text, lineStart)) {
     const content = text.slice(lineStart, endOfLine(text, lineStart));
     if (isBlankText(content)) continue;

@@ -230,37 +230,26 @@ const listItemIndexCache: WeakMap<readonly PathElement[], ReadonlyMap<string, re
 const noItems: ValueList = [];
 
 function toLocation(path: FieldPath, { entry, indirection, effective }: FieldOccurrence): FieldLocation {
-  const entryRange = getEntryRange(entry);
-  if (indirection !== undefined) {
-    const referenceRange = indirection.kind === "alias" ? getRange(indirection.referenceNode) : getEntryRange(indirection.referenceNode);
-    return {
-      path,
-      ordinal: 0,
-      key: undefined,
-      value: referenceRange,
-      entry: referenceRange,
-      indirection: indirection.kind,
-      anchor: entryRange,
-      effective,
-    };
-  }
-  return {
+  const location: FieldLocation = {
     path,
     ordinal: 0,
     key: entry.key && getRange(entry.key),
     value: getRange(entry.value),
-    entry: entryRange,
-    indirection: undefined,
+    entry: getEntryRange(entry),
+    indirection: indirection?.kind,
     anchor: entry.value.kind === "alias" ? getRange(entry.value.target) : undefined,
     effective,
   };
+  if (indirection === undefined) return location;
+  const referenceRange = indirection.kind === "alias" ? getRange(indirection.referenceNode) : getEntryRange(indirection.referenceNode);
+  return { ...location, key: undefined, value: referenceRange, entry: referenceRange, anchor: location.entry };
 }
 
 function getRange({ start, end }: YamlNode): Range {
   return { start, end };
 }
 
-function getEntryRange({ start, key, value }: CollectionEntry): Range {
+export function getEntryRange({ start, key, value }: CollectionEntry): Range {
   return { start, end: Math.max(value.end, key?.end ?? 0) };
 }
 

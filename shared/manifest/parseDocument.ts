@@ -25,12 +25,7 @@ export function parseDocument(text: string): ManifestDocument {
   if (isLockedByGitCrypt(text)) return createObjectlessDocument(text, "encrypted");
   if (text.length > maxDocumentLength) {
     const message = "documents over 3 MiB are not checked";
-    return {
-      text,
-      kind: "tooLarge",
-      problems: [createProblem("too-large", message, getTrimmedLineRange(text, 0), "warning")],
-      objects: [],
-    };
+    return createObjectlessDocument(text, "tooLarge", [createProblem("too-large", message, getTrimmedLineRange(text, 0), "warning")]);
   }
   const parseResult = parseDocumentTrees(text);
   const errorLineStart = parseResult.error === undefined ? text.length : startOfLine(text, parseResult.error.start);

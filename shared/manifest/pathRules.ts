@@ -176,7 +176,8 @@ function buildEditsToUpdateLastRule(
   return edits.length === entries.length ? edits.sort((a, b) => a.range.start - b.range.start) : undefined;
 }
 
-const stringValuedRuleKeys = ["path", "context", "namespace", "manager", "applyWith", "overlay", "release", "chart", "version"];
+const plainStringKeys = ["context", "namespace", "manager", "overlay", "release"] as const;
+const stringValuedRuleKeys = ["path", "applyWith", "chart", "version", ...plainStringKeys];
 const knownRuleKeys: ReadonlySet<string> = new Set([
   ...stringValuedRuleKeys,
   "values",
@@ -220,38 +221,22 @@ class PathRulesReader {
     if (applyWith !== undefined && method === undefined)
       this.reportError([...rulePath, ...fieldPath("applyWith")], `applyWith is ${applyMethods.join(", ")}`);
     const [force, partial] = ["force", "partial"].map((key) => this.readBoolean(rulePath, item, key));
-    const severities = item.has("severities")
-      ? this.readSeverities([...rulePath, ...fieldPath("severities")], item.get("severities") ?? null)
-      : undefined;
-    const ignores = item.has("ignores") ? this.readIgnores([...rulePath, ...fieldPath("ignores")], item.get("ignores") ?? null) : undefined;
-    const aliases = item.has("aliases") ? this.readAliases([...rulePath, ...fieldPath("aliases")], item.get("aliases") ?? null) : undefined;
-    const us = item.has("us") ? this.readUserManagerNames([...rulePath, ...fieldPath("us")], item.get("us") ?? null) : undefined;
-    const [context, namespace, manager, overlay, release] = ["context", "namespace", "manager", "overlay", "release"].map((key) =>
-      this.readString(rulePath, item, key),
-    );
-    const values = item.has("values") ? this.readValuesFiles([...rulePath, ...fieldPath("values")], item.get("values") ?? null) : undefined;
-    const outOfScope = item.has("outOfScope")
-      ? this.readScopeNames([...rulePath, ...fieldPath("outOfScope")], item.get("outOfScope") ?? null)
-      : undefined;
-    const chart = this.readChart(rulePath, item);
-    return {
-      path,
-      ...(chart !== undefined && { chart }),
-      ...(context !== undefined && { context }),
-      ...(namespace !== undefined && { namespace }),
-      ...(manager !== undefined && { manager }),
-      ...(method !== undefined && { applyWith: method }),
-      ...(force !== undefined && { force }),
-      ...(partial !== undefined && { partial }),
-      ...(overlay !== undefined && { overlay }),
-      ...(release !== undefined && { release }),
-      ...(values !== undefined && { values }),
-      ...(severities !== undefined && { severities }),
-      ...(ignores !== undefined && { ignores }),
-      ...(aliases !== undefined && { aliases }),
-      ...(us !== undefined && { us }),
-      ...(outOfScope !== undefined && { outOfScope }),
+    const readIfSet = <T>(key: string, read: (settingPath: FieldPath, value: Value) => T): T | undefined =>
+      item.has(key) ? read.call(this, [...rulePath, ...fieldPath(key)], item.get(key) ?? null) : undefined;
+    const settings: { [Key in keyof PathRule]?: PathRule[Key] | undefined } = {
+      applyWith: method,
+      force,
+      partial,
+      severities: readIfSet("severities", this.readSeverities),
+      ignores: readIfSet("ignores", this.readIgnores),
+      aliases: readIfSet("aliases", this.readAliases),
+      us: readIfSet("us", this.readUserManagerNames),
+      ...Object.fromEntries(plainStringKeys.map((key) => [key, this.readString(rulePath, item, key)])),
+      values: readIfSet("values", this.readValuesFiles),
+      outOfScope: readIfSet("outOfScope", this.readScopeNames),
+      chart: this.readChart(rulePath, item),
     };
+    return { path, ...Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) };
   }
 
   /** Reads a rule's `chart` and `version`. Invalid values are only warnings, like unknown keys, so they do not disable the file. */

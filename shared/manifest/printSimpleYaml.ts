@@ -1,5 +1,5 @@
 /** A fast path of `printYaml` for objects whose scalars each fit on one line. Invariant: it prints the same text as the general path. */
-import { isList, isMap, type Value } from "../fieldpath/value.ts";
+import { hasChildren, isList, isMap, type Value } from "../fieldpath/value.ts";
 
 export interface ScalarPrinter {
   /** Both methods return undefined if the scalar cannot be printed on one line. */
@@ -22,7 +22,7 @@ export function printYamlFastPath(root: Value, indentSeq: boolean, scalarPrinter
       if (key === undefined) return false;
       const entryHead = typeof name === "string" ? `${entryPrefix}${key}:` : `${entryPrefix}-`;
       entryPrefix = indent;
-      if (!hasEntries(value)) {
+      if (!hasChildren(value)) {
         const scalar = isMap(value) ? "{}" : isList(value) ? "[]" : scalarPrinter.printValue(value);
         if (scalar === undefined) return false;
         text += `${entryHead} ${scalar}\n`;
@@ -35,9 +35,5 @@ export function printYamlFastPath(root: Value, indentSeq: boolean, scalarPrinter
     return true;
   }
 
-  return isMap(root) && hasEntries(root) && writeEntries(root, "", "") ? text : undefined;
-}
-
-function hasEntries(value: Value): boolean {
-  return isMap(value) ? value.size > 0 : isList(value) && value.length > 0;
+  return isMap(root) && hasChildren(root) && writeEntries(root, "", "") ? text : undefined;
 }

@@ -3,7 +3,7 @@
  * Invariant: runs in time linear in the CRD's size, and skips the contents of atomic lists and maps, where strategies have no effect.
  */
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
-import { isList, isMap, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, listAt, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { formatList } from "./words.ts";
 
 /** One version of a CRD. */
@@ -45,8 +45,7 @@ export function isCrd({ apiVersion, kind }: { readonly apiVersion: string; reado
 
 /** The versions that a CRD lists. */
 export function listCrdVersions(crd: Value): readonly CrdVersion[] {
-  const versions = valueAt(crd, "spec", "versions");
-  return (isList(versions) ? versions : []).flatMap((version, index) => {
+  return listAt(crd, "spec", "versions").flatMap((version, index) => {
     const name = stringAt(version, "name");
     const path: FieldPath = [...fieldPath("spec", "versions"), { kind: "index", index }];
     const schema = valueAt(version, "schema", "openAPIV3Schema");
@@ -140,12 +139,8 @@ function describeMergeStrategy(schema: Value | undefined): string | undefined {
   if (type === "object") return stringAt(schema, mapTypeKeyword) ?? "granular";
   if (type !== "array") return undefined;
   const listStrategy = stringAt(schema, listTypeKeyword) ?? "atomic";
-  const keys = valueAt(schema, listMapKeysKeyword);
-  return listStrategy === "map"
-    ? `merged by ${formatList((isList(keys) ? keys : []).map(String))}`
-    : listStrategy === "set"
-      ? "a set"
-      : listStrategy;
+  if (listStrategy === "map") return `merged by ${formatList(listAt(schema, listMapKeysKeyword).map(String))}`;
+  return listStrategy === "set" ? "a set" : listStrategy;
 }
 
 /** Finds a required string field (`name`, `key` or `id`) that could serve as a list's merge key. */

@@ -1,12 +1,12 @@
 /** What deployers add to the objects that they apply, and the managedFields entries that they adopt first. */
 
-import { lastAppliedAnnotation, lastAppliedPath, withoutLastApplied } from "../apply/lastApplied.ts";
+import { lastAppliedAnnotation, withoutLastApplied } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { equalPaths, type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
-import { has, union } from "../fieldpath/set.ts";
+import { emptySet, union } from "../fieldpath/set.ts";
 import { stringAt, type Value } from "../fieldpath/value.ts";
 import type { ApplyPolicy } from "./applyPolicy.ts";
-import { isApplyEntryOf } from "./owners.ts";
+import { isApplyEntryOf, ownsLastAppliedAnnotation } from "./owners.ts";
 import type { DecidedApplier, LiveObject, Snapshot } from "./snapshot.ts";
 
 /**
@@ -25,7 +25,7 @@ export function isEntryAdoptedByApplier({ applier, policy }: Pick<Snapshot, "app
   const adoption = policy?.managerAdoption;
   if (!applier.decided || adoption === undefined || entry.subresource !== "") return false;
   if (applier.force !== true && !adoption.adoptsWithoutForce) return false;
-  if (adoption.includesLastAppliedOwners && entry.operation === "Update" && has(entry.fields, lastAppliedPath)) return true;
+  if (adoption.includesLastAppliedOwners && ownsLastAppliedAnnotation(entry)) return true;
   return adoption.entries.some(
     ({ manager, isPrefix, operation = entry.operation }) =>
       operation === entry.operation && (isPrefix ? entry.manager.startsWith(manager) : entry.manager === manager),
@@ -40,10 +40,7 @@ export function getLiveWithAdoptedEntries(snapshot: Snapshot, live: LiveObject):
   if (!applier.decided || firstAdopted === undefined) return live;
   const remainingEntries = live.managedFields.filter((entry) => !adoptedEntries.includes(entry));
   const applierEntry = remainingEntries.find((entry) => isApplyEntryOf(applier.manager, entry));
-  const fields = adoptedEntries.reduce(
-    (unitedFields, entry) => union(unitedFields, entry.fields),
-    applierEntry?.fields ?? { members: [], children: [] },
-  );
+  const fields = adoptedEntries.map((entry) => entry.fields).reduce(union, applierEntry?.fields ?? emptySet);
   const mergedEntry = {
     ...(applierEntry ?? { ...firstAdopted, apiVersion: object.apiVersion, manager: applier.manager, operation: "Apply" as const }),
     fields,

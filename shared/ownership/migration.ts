@@ -26,7 +26,7 @@ import { findDroppedFields, type RemovedField } from "./fields/droppedFields.ts"
 import { argoManager, fluxManager, forcesConflicts, getForceConflictsOption, kubectlClientSideManager } from "./managers.ts";
 import { memoize } from "./memoize.ts";
 import { getFinalApplyOutcome, listRefusedFields } from "./outcome.ts";
-import { computeAppliedLeafFields, readLastAppliedObject } from "./owners.ts";
+import { computeAppliedLeafFields, ownsLastAppliedAnnotation, readLastAppliedObject } from "./owners.ts";
 import { type FieldConflict, predict } from "./predict.ts";
 import { mergeStringDataIntoData } from "./secrets.ts";
 import type { DecidedApplier, LiveLookupResult, LiveObject, Snapshot } from "./snapshot.ts";
@@ -198,10 +198,6 @@ function mergeUpdateEntries(live: LiveObject, clientSideManagers: readonly strin
 /** The managers whose Update entries own the last-applied annotation. */
 function listLastAppliedOwners({ managedFields }: LiveObject): readonly string[] {
   return [...new Set(managedFields.filter(ownsLastAppliedAnnotation).map(({ manager }) => manager))].sort(compareUtf8Strings);
-}
-
-function ownsLastAppliedAnnotation({ operation, fields }: ManagedFieldsEntry): boolean {
-  return operation === "Update" && has(fields, lastAppliedPath);
 }
 
 /** With its default manager name, kubectl preserves the last-applied annotation through a separate managedFields entry. */

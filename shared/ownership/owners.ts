@@ -3,7 +3,7 @@
  * Invariant: only managedFields count. A value in no entry, such as a default, is unowned even inside an owned item or map. A write to a
  * subresource counts as a different manager, whatever its name: `kubectl scale` is a manual edit.
  */
-import { kubectlManager } from "../apply/lastApplied.ts";
+import { kubectlManager, lastAppliedPath } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry, ManagerIdentity } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
 import { parseLastApplied } from "../clientside/lastApplied.ts";
@@ -143,3 +143,12 @@ export function computeAppliedLeafFields(objects: readonly Value[], kind: Pick<K
  * Memoized.
  */
 export const readLastAppliedObject: (live: LiveObject) => ValueMap | undefined = memoize(({ object }) => parseLastApplied(object).value);
+
+export function ownsLastAppliedAnnotation({ operation, fields }: ManagedFieldsEntry): boolean {
+  return operation === "Update" && has(fields, lastAppliedPath);
+}
+
+export function listOwnersAtOrBelow(live: LiveObject, path: FieldPath, type: SchemaType): readonly ManagedFieldsEntry[] {
+  const { owners, descendantOwners } = findFieldOwners(live, path, type);
+  return [...new Set([...owners, ...descendantOwners.map(({ owner }) => owner)].map(({ entry }) => entry))];
+}

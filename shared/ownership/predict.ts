@@ -4,15 +4,17 @@
  * into "undecided", never the reverse.
  */
 
+import { serializeManagerIdentity } from "../apply/identity.ts";
 import { withoutLastApplied } from "../apply/lastApplied.ts";
 import { withoutManagedFields } from "../apply/liveObject.ts";
-import type { ApplyOutcome, Conflict, ManagedFieldsEntry, ManagerIdentity, PredictionCertainty } from "../apply/model.ts";
+import type { ApplyOutcome, Conflict, ManagedFieldsEntry, PredictionCertainty } from "../apply/model.ts";
 import { predictApply } from "../apply/predictApply.ts";
 import { isListMergedByPatch } from "../clientside/mergesInPatch.ts";
+import { groupByKey } from "../fieldpath/collections.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { fieldSetFromPaths, has, iteratePaths, leaves } from "../fieldpath/set.ts";
+import { emptySet, fieldSetFromPaths, has, iteratePaths, leaves } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../manifest/placeholders.ts";
 import { findBundledKind } from "../schema/bundled.ts";
@@ -198,15 +200,18 @@ function isUnchangedAfterDefaulting(snapshot: Snapshot, { object }: NonNullable<
 
 /** Whether every change is at a placeholder that is substituted later. */
 function differsOnlyInPlaceholders(snapshot: Snapshot, { object }: NonNullable<Prediction["result"]>): boolean {
-  const { live, kind, object: manifest } = snapshot;
-  if (live.state !== "live" || !containsPlaceholder(manifest)) return false;
-  const liveObject = withoutManagedFields(live.live.object);
-  const { added, modified, removed } = compare(liveObject, withDefaults(snapshot, [], object, liveObject).value, kind.type);
-  return [added, modified, removed].every((set) =>
-    [...iteratePaths(leaves(set))].every((path) =>
-      mayResolveToLiveValue(manifest, path, kind.type, valueAtPath(liveObject, path, kind.type)),
-    ),
-  );
+  const { live, object: manifest } = snapshot;
+  return live.state === "live" && containsPlaceholder(manifest) && listCertainChanges(snapshot, live.live, object).length === 0;
+}
+
+/** The fields in which an applied object differs from the live one, except placeholders that may resolve to the live value. */
+export function listCertainChanges(snapshot: Snapshot, live: LiveObject, appliedObject: Value): readonly FieldPath[] {
+  const { kind, object } = snapshot;
+  const liveObject = withoutManagedFields(live.object);
+  const { added, modified, removed } = compare(liveObject, withDefaults(snapshot, [], appliedObject, liveObject).value, kind.type);
+  return [added, modified, removed]
+    .flatMap((set) => [...iteratePaths(leaves(set))])
+    .filter((path) => !mayResolveToLiveValue(object, path, kind.type, valueAtPath(liveObject, path, kind.type)));
 }
 
 /**
@@ -274,20 +279,14 @@ function predictConflict(
 ): Prediction {
   const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
   // If entries have the same identity, use the first.
-  const entriesById = new Map(entries.toReversed().map((entry) => [getEntryId(entry), entry]));
-  const conflictsByPath = new Map<string, { path: FieldPath; managers: ManagedFieldsEntry[] }>();
-  for (const { path, manager } of serverConflicts) {
-    const pathConflict = conflictsByPath.get(printPath(path)) ?? { path, managers: [] };
-    pathConflict.managers.push(
-      entriesById.get(getEntryId(manager)) ?? { ...manager, time: undefined, fields: { members: [], children: [] } },
-    );
-    conflictsByPath.set(printPath(path), pathConflict);
-  }
+  const entriesById = new Map(entries.toReversed().map((entry) => [serializeManagerIdentity(entry), entry]));
+  const toEntry = ({ manager }: Conflict): ManagedFieldsEntry =>
+    entriesById.get(serializeManagerIdentity(manager)) ?? { ...manager, time: undefined, fields: emptySet };
   const conflicts: FieldConflict[] = [];
   const caveats = [...reasons, ...listSchemaCaveats(snapshot)];
   let hasUncertainConflict = false;
-  for (const { path, managers } of conflictsByPath.values()) {
-    const conflict = buildConflict(snapshot, path, managers);
+  for (const group of groupByKey(serverConflicts, ({ path }) => printPath(path)).values()) {
+    const conflict = buildConflict(snapshot, group[0].path, group.map(toEntry));
     if (conflict === undefined) hasUncertainConflict = true;
     else conflicts.push(conflict);
   }
@@ -307,22 +306,12 @@ function buildConflict(snapshot: Snapshot, path: FieldPath, managers: readonly M
   const sentValue = valueAtPath(getNormalizedSentObject(snapshot), path, kind.type);
   const liveValue = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;
   if (mayResolveToLiveValue(object, path, kind.type, liveValue)) return undefined;
-  if (kind.schemaSource !== "deduced") return { path, managers, live: liveValue, sent: sentValue, certainty: { kind: "certain" } };
+  const conflict = { path, managers, live: liveValue, sent: sentValue };
+  if (kind.schemaSource !== "deduced") return { ...conflict, certainty: { kind: "certain" } };
   // Without a schema, list merging and status resets are unknown. Only ownership of a scalar in plain maps is reliable.
   const dependsOnSchema = path.some((element) => element.kind !== "field") || isAtOrBelow(path, fieldPath("status"));
   if (dependsOnSchema || [sentValue, liveValue].some((value) => isList(value) || isMap(value))) return undefined;
-  return {
-    path,
-    managers,
-    live: liveValue,
-    sent: sentValue,
-    certainty: { kind: "serverDecides", reason: describeMissingSchema(snapshot) },
-  };
-}
-
-/** The identity of a managedFields entry. A manager's applies share one entry across API versions. */
-function getEntryId({ manager, operation, subresource, apiVersion }: ManagerIdentity): string {
-  return JSON.stringify([manager, operation, subresource, operation === "Apply" ? "" : apiVersion]);
+  return { ...conflict, certainty: { kind: "serverDecides", reason: describeMissingSchema(snapshot) } };
 }
 
 function listSchemaCaveats(snapshot: Snapshot): readonly string[] {

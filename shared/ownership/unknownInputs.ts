@@ -3,23 +3,19 @@
  * time.
  */
 import { lastAppliedPath } from "../apply/lastApplied.ts";
-import { withoutManagedFields } from "../apply/liveObject.ts";
 import { comparePathElements, equalPaths, type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
-import { iteratePaths, leaves } from "../fieldpath/set.ts";
+import { iteratePaths } from "../fieldpath/set.ts";
 import { valueAt } from "../fieldpath/value.ts";
-import { mayResolveToLiveValue } from "../manifest/placeholders.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { listValueChildren, valueAtPath } from "../typed/atPath.ts";
-import { compare } from "../typed/compare.ts";
 import { findIgnoredField } from "./fields/ignoredFields.ts";
 import type { Finding, FindingVerdict } from "./finding.ts";
 import { computeAppliedLeafFields } from "./owners.ts";
-import { type Prediction, placeholderOnlyCaveat, predict } from "./predict.ts";
+import { listCertainChanges, type Prediction, placeholderOnlyCaveat, predict } from "./predict.ts";
 import { chartDigestInputName, kubePatchInputName, randomInputName } from "./renderFacts.ts";
 import { getUpToDateLiveObject, isSimulated, type SeverityOrOff, type Snapshot } from "./snapshot.ts";
 import { findValidationErrors, getValidationErrorPath } from "./validation/schemaProblems.ts";
 import { formatShortFieldPath } from "./words.ts";
-import { withDefaults } from "./writes/defaults.ts";
 
 type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
 
@@ -176,15 +172,10 @@ export function softenOutcomeForUnknownInputs(snapshot: Snapshot, outcome: Outco
 
 /** Lists the fields that the apply changes, except placeholders that may resolve to the live value, and kubectl's copy of the manifest. */
 function listChangedPaths(snapshot: Snapshot): readonly FieldPath[] {
-  const { live, kind, object } = snapshot;
+  const { live } = snapshot;
   const { result } = predict(snapshot);
   if (live.state !== "live" || result === undefined) return [];
-  const liveObject = withoutManagedFields(live.live.object);
-  const { added, modified, removed } = compare(liveObject, withDefaults(snapshot, [], result.object, liveObject).value, kind.type);
-  return [added, modified, removed]
-    .flatMap((set) => [...iteratePaths(leaves(set))])
-    .filter((path) => !equalPaths(path, lastAppliedPath))
-    .filter((path) => !mayResolveToLiveValue(object, path, kind.type, valueAtPath(liveObject, path, kind.type)));
+  return listCertainChanges(snapshot, live.live, result.object).filter((path) => !equalPaths(path, lastAppliedPath));
 }
 
 /** Whether the live value has the cluster's version without its patch number, and so shows what the deployer passes to Helm. */

@@ -43,21 +43,14 @@ function checkConstraint(value: Value, keyword: string, bound: Value, bounds: Va
       if (!isList(bound) || bound.some((allowedValue) => equalValues(allowedValue, value))) return undefined;
       return `Unsupported value: ${printJson(value)}: supported values: ${bound.map((allowedValue) => printJson(allowedValue)).join(", ")}`;
     }
-    case "minimum": {
-      if (!isNumber(value) || !isNumber(bound)) return undefined;
-      const isExclusive = bounds.get("exclusiveMinimum") === true;
-      const order = compareValues(value, bound);
-      return order > 0 || (order === 0 && !isExclusive)
-        ? undefined
-        : formatInvalidValue(value, `be greater than ${isExclusive ? "" : "or equal to "}${printJson(bound)}`);
-    }
+    case "minimum":
     case "maximum": {
       if (!isNumber(value) || !isNumber(bound)) return undefined;
-      const isExclusive = bounds.get("exclusiveMaximum") === true;
-      const order = compareValues(value, bound);
-      return order < 0 || (order === 0 && !isExclusive)
-        ? undefined
-        : formatInvalidValue(value, `be less than ${isExclusive ? "" : "or equal to "}${printJson(bound)}`);
+      const isMinimum = keyword === "minimum";
+      const isExclusive = bounds.get(isMinimum ? "exclusiveMinimum" : "exclusiveMaximum") === true;
+      const order = isMinimum ? compareValues(value, bound) : compareValues(bound, value);
+      if (order > 0 || (order === 0 && !isExclusive)) return undefined;
+      return formatInvalidValue(value, `be ${isMinimum ? "greater" : "less"} than ${isExclusive ? "" : "or equal to "}${printJson(bound)}`);
     }
     case "minLength":
       return typeof value === "string" && size < sizeLimit ? formatInvalidValue(value, `be at least ${sizeLimit} chars long`) : undefined;

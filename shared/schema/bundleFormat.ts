@@ -4,7 +4,7 @@
  * No counterpart in Go: a format of our own.
  */
 import { parseJson } from "../fieldpath/json.ts";
-import type { Value, ValueMap } from "../fieldpath/value.ts";
+import type { ValueMap } from "../fieldpath/value.ts";
 import { deducedTypeRef, untypedAtomicTypeRef } from "./deduced.ts";
 import type { Atom, MapType, PatchMeta, StructField, TypeRef } from "./model.ts";
 
@@ -84,7 +84,7 @@ function decodeMap(
     fields.set(name, {
       name,
       type,
-      ...(defaultJson !== "" && { default: parseDefaultValue(defaultJson) }),
+      ...(defaultJson !== "" && { default: parseJson(defaultJson).value }),
       ...(required === 1 && { required: true }),
       ...(patch !== undefined && { patch }),
     });
@@ -116,8 +116,4 @@ export function getImpliedPatchMeta({ inlined }: TypeRef): PatchMeta | undefined
 function decodePatchMeta(text: string): PatchMeta | undefined {
   const [strategy = "", mergeKey = ""] = text.split(" ");
   return text === "" ? undefined : { strategy, mergeKey };
-}
-
-function parseDefaultValue(text: string): Value {
-  return parseJson(text).value;
 }

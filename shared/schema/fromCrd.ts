@@ -4,7 +4,7 @@
  * keywords that CRDs do not support are dropped, as on the server.
  * Counterpart in Go: apiextensions-apiserver's OpenAPI builder and custom resource handler.
  */
-import { isList, isMap, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, listAt, mapChildren, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { constraintKeywords } from "./bounds.ts";
 import { findBundledType } from "./bundled.ts";
 import { deducedType } from "./deduced.ts";
@@ -95,13 +95,11 @@ function toSchemaAsServerPublishes(schema: Value, depth: number): Value {
   for (const [key, value] of schema) {
     if (supportedKeywords.has(key)) servedSchema.set(key, value);
     else if (key === "items" || key === "additionalProperties") servedSchema.set(key, convertChild(value));
-    else if (key === "properties" && isMap(value))
-      servedSchema.set(key, new Map([...value].map(([name, property]) => [name, convertChild(property)])));
+    else if (key === "properties" && isMap(value)) servedSchema.set(key, mapChildren(value, convertChild));
   }
   if (depth > 0 && schema.get("x-kubernetes-embedded-resource") !== true) return servedSchema;
   // Unlike the root, an embedded resource requires apiVersion and kind.
-  const required = servedSchema.get("required");
-  if (depth > 0) servedSchema.set("required", [...(isList(required) ? required : []), "apiVersion", "kind"]);
+  if (depth > 0) servedSchema.set("required", [...listAt(schema, "required"), "apiVersion", "kind"]);
   const declaredProperties = servedSchema.get("properties");
   return servedSchema.set("properties", new Map([...(isMap(declaredProperties) ? declaredProperties : []), ...standardObjectProperties]));
 }

@@ -4,7 +4,7 @@
  * definition and path, and replaced by the closest harmless type.
  * Counterpart in Go: kube-openapi schemaconv `ToSchemaFromOpenAPI`.
  */
-import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { constraintKeywords } from "./bounds.ts";
 import { deducedTypeRef, schemalessTypesByName, untypedAtomicTypeRef } from "./deduced.ts";
 import { detectCelRules, readImmutabilityRules } from "./immutableRules.ts";
@@ -128,8 +128,7 @@ class OpenApiDefinitionConverter {
   #convertMapType(definition: Value, preservesUnknownFields: boolean): MapType {
     const fields = new Map<string, StructField>();
     const properties = valueAt(definition, "properties") ?? null;
-    const requiredList = valueAt(definition, "required");
-    const requiredNames: ReadonlySet<Value> = new Set(isList(requiredList) ? requiredList : []);
+    const requiredNames = new Set(listAt(definition, "required"));
     for (const [name, property] of isMap(properties) ? properties : []) {
       const defaultValue = valueAt(property, "default");
       const hasDefault = defaultValue !== undefined && defaultValue !== null;
@@ -207,8 +206,7 @@ function isPlainStringFormat(format: string | undefined): boolean {
 }
 
 function* listKindKeys(definition: Value): Generator<string, void, undefined> {
-  const kinds = valueAt(definition, "x-kubernetes-group-version-kind");
-  for (const entry of isList(kinds) ? kinds : []) {
+  for (const entry of listAt(definition, "x-kubernetes-group-version-kind")) {
     const group = stringAt(entry, "group") ?? "";
     const version = stringAt(entry, "version") ?? "";
     yield toKindKey(group === "" ? version : `${group}/${version}`, stringAt(entry, "kind") ?? "");

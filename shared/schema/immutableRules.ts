@@ -3,13 +3,12 @@
  * oldSelf.a`). Comparisons may be joined with `&&`, and may apply only once the field is set (`!has(oldSelf.a) || self.a == oldSelf.a`).
  * Invariant: all other rules, and rules with `optionalOldSelf`, are ignored.
  */
-import { isList, isMap, maxNestingDepth, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, listAt, maxNestingDepth, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import type { CelImmutabilityRule, TypeRef } from "./model.ts";
 
 /** A schema's immutability rules as TypeRef properties; empty if it has none. */
 export function readImmutabilityRules(definition: Value): Pick<TypeRef, "frozen"> {
-  const rules = valueAt(definition, "x-kubernetes-validations");
-  const immutableRules = (isList(rules) ? rules : []).flatMap(readImmutabilityRule);
+  const immutableRules = listAt(definition, "x-kubernetes-validations").flatMap(readImmutabilityRule);
   return immutableRules.length === 0 ? {} : { frozen: immutableRules };
 }
 

@@ -4,6 +4,7 @@
  * Counterpart in Go: Helm's storage/driver.
  */
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "../../files/releaseSecret.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import { describeSecretFailure, type SizeLimit, type UnsuccessfulAnswer } from "../model.ts";
@@ -30,12 +31,10 @@ export async function listHelmReleases(
   const workloads = await Promise.all(["deployments", "statefulsets", "daemonsets"].map(listWorkloads));
   const releasesByKey = new Map<string, DiscoveredRelease>();
   for (const workload of workloads.flat()) {
-    const [name, releaseNamespace] = ["name", "namespace"].map((suffix) =>
-      stringAt(workload, "metadata", "annotations", `meta.helm.sh/release-${suffix}`),
-    );
-    if (name === undefined || releaseNamespace === undefined) continue;
+    const release = readReleaseAnnotations(workload);
+    if (release === undefined) continue;
     const chartLabel = stringAt(workload, "metadata", "labels", "helm.sh/chart");
-    releasesByKey.set(`${releaseNamespace}/${name} ${chartLabel}`, { name, namespace: releaseNamespace, chart: chartLabel });
+    releasesByKey.set(`${release.namespace}/${release.name} ${chartLabel}`, { ...release, chart: chartLabel });
   }
   return [...releasesByKey].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, release]) => release);
 }

@@ -3,6 +3,7 @@
 import path from "node:path";
 import { formatList } from "../../../shared/ownership/words.ts";
 import type { LruCache } from "../../common/lruCache.ts";
+import { getOrCompute } from "../../common/maps.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import { isVersionInRange, isVersionRange } from "../../sources/versionRanges.ts";
 import { RenderError, type RenderProblem } from "../model.ts";
@@ -76,8 +77,7 @@ export async function loadChart(
     if (resolvedSource.note !== undefined) notes.push(resolvedSource.note);
     const location = path.join(resolvedSource.path, folder);
     const key = `${location}\n${resolvedSource.fetchedAt}`;
-    const filesPromise = fetchedChartCache.get(key) ?? createChartReader().readChart(location, resolvedSource.path);
-    fetchedChartCache.set(key, filesPromise);
+    const filesPromise = getOrCompute(fetchedChartCache, key, () => createChartReader().readChart(location, resolvedSource.path));
     filesPromise.catch(() => fetchedChartCache.delete(key));
     return {
       files: await relocateReadError(declaration, filesPromise),

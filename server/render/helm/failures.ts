@@ -21,11 +21,7 @@ export function toHelmRenderError({ stderr, notRunReason }: HelmFailure, inputs:
   return new RenderError("failed", message, file, range, nextStep, shortMessage);
 }
 
-export function describeHelmFailure(stderr: string, inputs: HelmInputs): string {
-  return explainHelmFailure(stderr, inputs).message;
-}
-
-function explainHelmFailure(stderr: string, inputs: HelmInputs): Pick<RenderProblem, "message" | "shortMessage"> {
+export function explainHelmFailure(stderr: string, inputs: HelmInputs): Pick<RenderProblem, "message" | "shortMessage"> {
   const { layers } = inputs;
   const [, missingSubcharts] = /missing in charts\/ directory: (.*)/.exec(stderr) ?? [];
   if (missingSubcharts !== undefined)

@@ -3,6 +3,7 @@ import path from "node:path";
 import type { UnknownTemplateInput } from "../../../shared/ownership/renderFacts.ts";
 import type { DeployersHelm } from "../../cluster/ports.ts";
 import { createLruCache } from "../../common/lruCache.ts";
+import { getOrCompute } from "../../common/maps.ts";
 import { findProgramOutsideRoots } from "../../files/findProgram.ts";
 import { findTool, type Tool, toolPathEnvVariables } from "../../files/findTool.ts";
 import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
@@ -37,9 +38,7 @@ export function withHelmProgram(options: IsolationOptions, program: string | und
 export async function findHelmMajor(options: IsolationOptions): Promise<number | undefined> {
   const tool = await findTool("helm", options);
   if ("problem" in tool) return undefined;
-  const major = majorByPath.get(tool.path) ?? readMajor(tool);
-  majorByPath.set(tool.path, major);
-  return major;
+  return getOrCompute(majorByPath, tool.path, () => readMajor(tool));
 }
 
 async function readMajor(tool: Tool): Promise<number | undefined> {

@@ -2,13 +2,13 @@
 
 import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { RenderError, type Rendering, type RenderProblem } from "../model.ts";
+import type { Rendering, RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
 import { type Chart, type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplate, listChartFilesInFolder } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import { throwIfDuplicateKey } from "./duplicateKeys.ts";
-import { describeHelmFailure, toHelmRenderError } from "./failures.ts";
+import { explainHelmFailure, toHelmRenderError } from "./failures.ts";
 import { selectHooks } from "./hooks.ts";
 import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
@@ -144,16 +144,11 @@ async function renderOutput(inputs: HelmInputs, taintedInputs: readonly UnknownC
     if (errors.length === 0) notes.push("values.schema.json was not checked: Helm cannot use it offline");
     const unvalidatedResult = await run({ edits });
     const [firstError] = errors;
-    if ("stderr" in unvalidatedResult && firstError !== undefined)
-      throw new RenderError(
-        "failed",
-        firstError.message,
-        firstError.file,
-        firstError.range,
-        "Correct or remove the value",
-        undefined,
-        hasUnresolvedValues(inputs) ? undefined : {},
-      );
+    if ("stderr" in unvalidatedResult && firstError !== undefined) {
+      const { message, file, range } = firstError;
+      const problem = { code: "failed", message, file, range, nextStep: "Correct or remove the value" } as const;
+      throwRenderError(hasUnresolvedValues(inputs) ? problem : { ...problem, failure: {} });
+    }
     result = unvalidatedResult;
   }
   if ("output" in result) return { ...result, edits, errors, notes, leftOut: [] };
@@ -180,7 +175,7 @@ async function renderOutput(inputs: HelmInputs, taintedInputs: readonly UnknownC
     }
     const reason =
       attemptEdits === installLikeEdits ? "the upgrade may fail" : "the chart demands something that is only known at apply time";
-    const gap = createRenderGap(chart.declaredAt, `${reason}; ${describeHelmFailure(result.stderr, inputs)}`);
+    const gap = createRenderGap(chart.declaredAt, `${reason}; ${explainHelmFailure(result.stderr, inputs).message}`);
     return {
       ...retryResult,
       edits: attemptEdits,

@@ -1,14 +1,13 @@
 /** Builds the command that merges the applier's former managedFields entries into its current one. It changes no value. */
-import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
 import { encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
-import { has, union } from "../../../shared/fieldpath/set.ts";
+import { union } from "../../../shared/fieldpath/set.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findDroppedExceptRekeyed } from "../../../shared/ownership/fields/droppedFields.ts";
 import type { Advice, AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { isAppliersSecondaryEntry, isApplyEntryOf } from "../../../shared/ownership/owners.ts";
+import { isAppliersSecondaryEntry, isApplyEntryOf, ownsLastAppliedAnnotation } from "../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
@@ -23,12 +22,7 @@ export interface EntryMerge {
 
 /** Selects the owners that are the applier's own past: its other names and operations, client-side applies, and orphaned entries. */
 export function listFormerEntries(snapshot: Snapshot, owners: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
-  return owners.filter(
-    (entry) =>
-      isOrphanedEntry(entry) ||
-      isAppliersSecondaryEntry(snapshot, entry) ||
-      (entry.operation === "Update" && has(entry.fields, lastAppliedPath)),
-  );
+  return owners.filter((entry) => isOrphanedEntry(entry) || isAppliersSecondaryEntry(snapshot, entry) || ownsLastAppliedAnnotation(entry));
 }
 
 /** The advice for a conflict whose owners are all former entries. */

@@ -1,7 +1,7 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { leaves, size } from "../../../shared/fieldpath/set.ts";
-import { isList, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { isPlatformManager, isUsersOwnManager } from "../../../shared/ownership/managers.ts";
 import { findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners.ts";
 import { type FieldConflict, listOverwrittenFields, predict } from "../../../shared/ownership/predict.ts";
@@ -84,6 +84,5 @@ function listEditedPlatformFields(snapshot: Snapshot): readonly FieldConflict[] 
 }
 
 function findControllerRef(object: Value | undefined): Value | undefined {
-  const references = valueAt(object, "metadata", "ownerReferences");
-  return isList(references) ? references.find((reference) => valueAt(reference, "controller") === true) : undefined;
+  return listAt(object, "metadata", "ownerReferences").find((reference) => valueAt(reference, "controller") === true);
 }

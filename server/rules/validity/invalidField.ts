@@ -1,7 +1,7 @@
 import { type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { isList } from "../../../shared/fieldpath/value.ts";
 import { findRekeyedItems } from "../../../shared/ownership/fields/droppedFields.ts";
-import { findFieldOwners, isApplyEntryOf, isEntryOfApplier } from "../../../shared/ownership/owners.ts";
+import { isApplyEntryOf, isEntryOfApplier, listOwnersAtOrBelow } from "../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { findInvalidFields } from "../../../shared/ownership/validation/invalidFields.ts";
 import type { InvalidField } from "../../../shared/ownership/validation/model.ts";
@@ -180,8 +180,7 @@ function describeClashWithLiveItem(snapshot: Snapshot, path: FieldPath, name: st
   const { live, kind, applier } = snapshot;
   if (isItemInManifest(snapshot, path) || live.state !== "live") return undefined;
   const itemPath = path.slice(0, -1);
-  const { owners, descendantOwners } = findFieldOwners(live.live, itemPath, kind.type);
-  const ownerEntries = [...owners, ...descendantOwners.map(({ owner }) => owner)].map(({ entry }) => entry);
+  const ownerEntries = listOwnersAtOrBelow(live.live, itemPath, kind.type);
   const otherEntries = ownerEntries.filter((entry) => !applier.decided || !isApplyEntryOf(applier.manager, entry));
   const ownerNames = otherEntries.every((entry) => isEntryOfApplier(snapshot, entry))
     ? "an older apply"

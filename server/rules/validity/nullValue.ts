@@ -2,7 +2,7 @@ import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
-import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { hasChildren, isCollection, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
 import type { FindingVerdict } from "../../../shared/ownership/finding.ts";
 import { findAppliersManagedFieldsEntry, findFieldOwners, isApplyEntryOf } from "../../../shared/ownership/owners.ts";
@@ -57,12 +57,11 @@ export const nullValue: Rule = {
       }
       const otherOwners = listOtherOwnersOfSubfields(snapshot, path);
       const predictedValue = valueAtPath(predictedObject, path, kind.type);
-      const hasContent = isMap(predictedValue) ? predictedValue.size > 0 : isList(predictedValue) && predictedValue.length > 0;
       if (otherOwners.length > 0 && written === null && predictedValue === undefined) {
         const detail = `delete ${fieldName}, including fields owned by ${formatOwnerNames(snapshot, otherOwners)}: in a patch, null deletes the whole field`;
         report({ path, verdict: "changes", detail, advice: "Leave the key out where it has no value", managers: otherOwners });
       }
-      if (otherOwners.length === 0 || !hasContent) continue;
+      if (otherOwners.length === 0 || !hasChildren(predictedValue)) continue;
       reportField("keeps", `empty ${fieldName}: what ${formatOwnerNames(snapshot, otherOwners)} set in it stays`, otherOwners);
     }
   },
@@ -115,8 +114,7 @@ function listOtherOwnersOfSubfields({ live, applier, kind, object }: Snapshot, p
 function findEmptyFields(value: Value, type: SchemaType | undefined, path: FieldPath): { path: FieldPath; written: Value }[] {
   if (type === undefined || pathsExemptFromNullCheck.some((skippedPath) => isAtOrBelow(path, skippedPath))) return [];
   if (value === null) return path.at(-1)?.kind === "field" ? [{ path, written: null }] : [];
-  if ((isMap(value) && value.size === 0) || (isList(value) && value.length === 0))
-    return path.length === 0 ? [] : [{ path, written: value }];
+  if (isCollection(value) && !hasChildren(value)) return path.length === 0 ? [] : [{ path, written: value }];
   return listValueChildren(value, type).flatMap(({ element, value: child, type: childType }) =>
     element.kind === "index" ? [] : findEmptyFields(child, childType, [...path, element]),
   );

@@ -5,13 +5,12 @@
  * for a partial manifest, a duplicate object or a deduced schema, nor for what a deployer adds by itself.
  */
 
-import { lastAppliedPath } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { groupByKey } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
-import { has, hasAtOrBelow } from "../../fieldpath/set.ts";
+import { hasAtOrBelow } from "../../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { hasSecretValues } from "../../manifest/writtenText.ts";
@@ -21,7 +20,7 @@ import { findPreviouslySentFields, getManifestCompleteness, listOwnedPathsNotInM
 import { isEntryAdoptedByApplier } from "../deployers.ts";
 import { isManualClient, writesWholeObjects } from "../managers.ts";
 import { memoize } from "../memoize.ts";
-import { findAppliersManagedFieldsEntry, isAppliersSecondaryEntry } from "../owners.ts";
+import { findAppliersManagedFieldsEntry, isAppliersSecondaryEntry, ownsLastAppliedAnnotation } from "../owners.ts";
 import { dropRefusedFields, type FieldConflict, listOverwrittenFields, predict, withoutFields } from "../predict.ts";
 import { isSameData } from "../sameData.ts";
 import { mergeStringDataIntoData } from "../secrets.ts";
@@ -148,7 +147,7 @@ function findAdoptedPathsNotInManifest(snapshot: Snapshot): readonly FieldPath[]
   const { live, object } = snapshot;
   const isReportedByOtherRule = (entry: ManagedFieldsEntry): boolean =>
     (isManualClient(entry.manager) && !writesWholeObjects(entry.manager)) ||
-    (entry.operation === "Update" && has(entry.fields, lastAppliedPath)) ||
+    ownsLastAppliedAnnotation(entry) ||
     isAppliersSecondaryEntry(snapshot, entry);
   return (live.state === "live" ? live.live.managedFields : [])
     .filter((entry) => entry.apiVersion === object.apiVersion && isEntryAdoptedByApplier(snapshot, entry) && !isReportedByOtherRule(entry))
@@ -284,12 +283,10 @@ export function describeRemovals(snapshot: Snapshot, fields: readonly RemovedFie
   ];
 }
 
-/** A list item whose merge key the manifest changes, with its path and value before and after. */
+/** A list item whose merge key the manifest changes, with its path before and after. */
 interface RekeyedListItem {
   readonly from: FieldPath;
   readonly to: FieldPath;
-  readonly old: Value;
-  readonly now: Value;
   /** Other managers that keep the old item. If there are none, it is removed. */
   readonly keepers: readonly ManagedFieldsEntry[];
   /** Other managers whose fields are removed with the old item. */
@@ -321,7 +318,7 @@ function computeRekeyedItems(snapshot: Snapshot): readonly RekeyedListItem[] {
     if (firstItem === undefined) return [];
     return listItemsOnlyInManifest(snapshot, firstItem.from.slice(0, -1)).flatMap(({ path, value, keys }) => {
       const similarItems = items.filter(({ old: candidate }) => sharesNonKeyField(candidate, value, keys));
-      return similarItems.length === 1 ? similarItems.map((item) => ({ ...item, to: path, now: value })) : [];
+      return similarItems.length === 1 ? similarItems.map((item) => ({ ...item, to: path })) : [];
     });
   });
 }

@@ -8,11 +8,10 @@
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { isMap, type ValueMap } from "../../fieldpath/value.ts";
-import type { SchemaType } from "../../schema/model.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { memoize } from "../memoize.ts";
-import { findFieldOwners } from "../owners.ts";
-import type { LiveObject, Snapshot } from "../snapshot.ts";
+import { listOwnersAtOrBelow } from "../owners.ts";
+import type { Snapshot } from "../snapshot.ts";
 import { exclusionRulesByStruct, type MutualExclusionRule } from "../validation/exclusions.ts";
 import { getUnversionedGoStructName, isUnset } from "../validation/model.ts";
 import { listChangedFields } from "./changedFields.ts";
@@ -42,15 +41,10 @@ function computeExclusiveFieldPairs(snapshot: Snapshot): readonly ExclusiveField
     const sentValue = rule === undefined ? undefined : valueAtPath(object.value, path, kind.type);
     if (rule === undefined || !isMap(sentValue) || !isMap(after)) return [];
     return findPairsViolatingExclusion(path, sentValue, after, rule).map((pair) => {
-      const keepers = listRemainingOwners(liveObject, pair.stays, kind.type);
+      const keepers = listOwnersAtOrBelow(liveObject, pair.stays, kind.type);
       return { ...pair, keepers, mayBeRemoved: isLastReleaseUnknown && keepers.some(({ manager }) => manager !== applier.manager) };
     });
   });
-}
-
-function listRemainingOwners(live: LiveObject, path: FieldPath, type: SchemaType): readonly ManagedFieldsEntry[] {
-  const { owners, descendantOwners } = findFieldOwners(live, path, type);
-  return [...new Set([...owners, ...descendantOwners.map(({ owner }) => owner)].map(({ entry }) => entry))];
 }
 
 function findPairsViolatingExclusion(

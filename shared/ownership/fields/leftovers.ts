@@ -5,7 +5,6 @@
  * Invariant: ownership comes only from managedFields, and server defaults do not count. A client-side entry includes defaults, so only the
  * fields in its last-applied annotation count.
  */
-import { lastAppliedPath } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -21,6 +20,7 @@ import {
   findAppliersManagedFieldsEntry,
   isAppliersSecondaryEntry,
   isApplyEntryOf,
+  ownsLastAppliedAnnotation,
   readLastAppliedObject,
 } from "../owners.ts";
 import { mergeStringDataIntoData } from "../secrets.ts";
@@ -50,8 +50,7 @@ function computeFieldsLeftByEarlierApplies(snapshot: Snapshot): readonly FieldLe
   if (!applier.decided || applier.with === "replace" || live.state !== "live" || live.stale !== undefined) return [];
   if (kind.schemaSource === "deduced" || snapshot.duplicates !== undefined) return [];
   const entries = live.live.managedFields;
-  const isClientSideEntry = (entry: ManagedFieldsEntry): boolean =>
-    entry.operation === "Update" && entry.subresource === "" && has(entry.fields, lastAppliedPath);
+  const isClientSideEntry = (entry: ManagedFieldsEntry): boolean => entry.subresource === "" && ownsLastAppliedAnnotation(entry);
   // Manual edits that the deployer adopts are excluded here, because they are reported as manual edits.
   const isMigrated = (entry: ManagedFieldsEntry): boolean =>
     isEntryAdoptedByApplier(snapshot, entry) && (!isManualClient(entry.manager) || writesWholeObjects(entry.manager));
