@@ -2,8 +2,8 @@
  * Applies a text edit to the last rendering, to give immediate results until the next render finishes.
  * Invariant: nothing is guessed. An edit outside rendered values only shifts the source ranges after it.
  */
-import { appendToPointer } from "../../shared/fieldpath/jsonPointer.ts";
-import { isCollection, isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
+import { splitJsonPointer } from "../../shared/fieldpath/jsonPointer.ts";
+import { isCollection, isList, isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { computeSpanningEdit } from "../../shared/manifest/applyEdits.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { parseDocumentsIfValid } from "./locatedValues.ts";
@@ -42,7 +42,7 @@ function diffTexts(oldText: string, newText: string): TextChange {
 
 function applyEditToObject(object: RenderedObject, file: string, text: string, change: TextChange): RenderedObject {
   const newSourcesByPointer = new Map<string, FieldSource>();
-  const newValuesByPointer = new Map<string, Value>();
+  let { value } = object;
   for (const [pointer, source] of object.sources) {
     const { writtenBy, ...sourceWithoutWriter } = source;
     if (writtenBy?.file === file && writtenBy.value.end >= change.start)
@@ -60,11 +60,9 @@ function applyEditToObject(object: RenderedObject, file: string, text: string, c
     const shiftedSource = { ...(newSourcesByPointer.get(pointer) ?? source), ...locateAfterEdit(source, change) };
     newSourcesByPointer.set(pointer, shiftedSource);
     if (source.value.start > change.start || change.end > source.value.end) continue;
-    const editedValue = computeEditedValue(text, shiftedSource);
-    if (editedValue !== undefined) newValuesByPointer.set(pointer, editedValue);
+    value = replaceScalar(value, splitJsonPointer(pointer), () => computeEditedValue(text, shiftedSource));
   }
   if (newSourcesByPointer.size === 0) return object;
-  const value = newValuesByPointer.size === 0 ? object.value : replaceAtPointers(object.value, "", newValuesByPointer);
   return { ...object, value, sources: new Map([...object.sources, ...newSourcesByPointer]) };
 }
 
@@ -99,12 +97,12 @@ function parseScalar(yamlText: string): Value | undefined {
   return isCollection(document?.value) ? undefined : document?.value;
 }
 
-/** Replaces the values at the given JSON pointers and shares the unchanged subtrees. */
-function replaceAtPointers(value: Value, pointer: string, valuesByPointer: ReadonlyMap<string, Value>): Value {
-  const replacement = valuesByPointer.get(pointer);
-  if (replacement !== undefined && !isMap(value) && !isList(value)) return replacement;
-  if (isList(value)) return value.map((item, index) => replaceAtPointers(item, `${pointer}/${index}`, valuesByPointer));
-  if (isMap(value))
-    return new Map([...value].map(([name, child]) => [name, replaceAtPointers(child, appendToPointer(pointer, name), valuesByPointer)]));
-  return value;
+/** Replaces the scalar at a JSON pointer's segments. The maps around an edit contain it too, and are not worth parsing. */
+function replaceScalar(value: Value, [key, ...rest]: readonly string[], compute: () => Value | undefined): Value {
+  if (key === undefined) return isCollection(value) ? value : (compute() ?? value);
+  const child = isList(value) ? value[Number(key)] : valueAt(value, key);
+  const newChild = child === undefined ? child : replaceScalar(child, rest, compute);
+  if (newChild === undefined || newChild === child) return value;
+  if (isList(value)) return value.with(Number(key), newChild);
+  return isMap(value) ? new Map(value).set(key, newChild) : value;
 }

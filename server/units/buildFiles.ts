@@ -48,10 +48,8 @@ export function createBuildFiles(graph: IncrementalGraph, openFiles: OpenFiles, 
       rendered: renderMode,
     });
     const file = existingFile ?? openFiles.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applyContextByUri.get(uri));
-    if (file.text !== text) file.updateText(text, file.version + 1);
-    else if (existingFile !== undefined) return file;
-    if (file.parts.length === rendering.objects.length)
-      for (const [index, yamlDocument] of file.parts.entries()) yamlDocument.printedValue = rendering.objects[index]?.value;
+    if (existingFile?.text === text) return file;
+    showRendering(file, rendering, text);
     onBuildUpdated(file);
     return file;
   }
@@ -63,6 +61,13 @@ export function createBuildFiles(graph: IncrementalGraph, openFiles: OpenFiles, 
       applyContextByUri.delete(uri);
     },
   };
+}
+
+/** Gives a build's file the text of a rendering, and the values that it was printed from, which spares parsing it. */
+export function showRendering(file: OpenFile, rendering: Rendering, text: string = serializeRendering(rendering)): void {
+  if (file.text !== text) file.updateText(text, file.version + 1);
+  if (file.parts.length === rendering.objects.length)
+    for (const [index, yamlDocument] of file.parts.entries()) yamlDocument.printedValue = rendering.objects[index]?.value;
 }
 
 function isSameDeployer(before: DeployerObject | undefined, after: DeployerObject | undefined): boolean {

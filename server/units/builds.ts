@@ -14,7 +14,7 @@ import type { DeployerObject } from "../files/gitOps.ts";
 import type { SessionOptions } from "../model/session.ts";
 import { hasFieldSetInFile, type RenderedObject, type Rendering } from "../render/model.ts";
 import { applyEditToRendering } from "../render/typing.ts";
-import { buildUriPrefix, createBuildFiles, isBuildFile, partialBuildUriPrefix, serializeRendering } from "./buildFiles.ts";
+import { buildUriPrefix, createBuildFiles, isBuildFile, partialBuildUriPrefix, showRendering } from "./buildFiles.ts";
 import { chooseOverlayByCluster } from "./clusterEvidence.ts";
 import { areSameUnits, createSingleFileUnit, type FileUnit, isOwnUnit, listBuilds, type UnitBuild } from "./fileUnits.ts";
 
@@ -229,8 +229,7 @@ export function createBuilds(
       openTextsByPath = undefined;
       for (const { rendering: oldRendering, file: buildFile } of listAllBuilds(file)) {
         const rendering = applyEditToRendering(oldRendering, file.path ?? "", file.text);
-        const text = serializeRendering(rendering);
-        if (buildFile.text !== text) buildFile.updateText(text, buildFile.version + 1);
+        showRendering(buildFile, rendering);
         const withRendering = (unit: FileUnit): FileUnit =>
           unit.build?.file === buildFile ? { ...unit, build: { ...unit.build, rendering } } : unit;
         for (const sourceFile of listSourceFiles(buildFile))

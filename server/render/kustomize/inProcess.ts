@@ -4,7 +4,7 @@
  * Models a subset of kustomize's namespace, label and image filters.
  */
 import path from "node:path";
-import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
+import { appendToPointer, splitJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { groupBy } from "../../common/groupBy.ts";
@@ -167,8 +167,7 @@ function toTransformedObject(document: LocatedValue, tracesSchemas: boolean): Tr
 
 function locatePointer(document: LocatedValue, pointer: string): FieldSource | undefined {
   let field: LocatedValue | undefined = document;
-  for (const segment of pointer.split("/").slice(1))
-    field = field && (getFields(field).get(segment.replaceAll("~1", "/").replaceAll("~0", "~")) ?? listItems(field)[Number(segment)]);
+  for (const segment of splitJsonPointer(pointer)) field = field && (getFields(field).get(segment) ?? listItems(field)[Number(segment)]);
   return field && toValueSource(field, field.value);
 }
 

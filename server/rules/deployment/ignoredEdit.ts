@@ -33,8 +33,10 @@ export const ignoredEdit: Rule = {
 
 /** The ignored fields that the file changes, if the deployer sees no other difference in the object. */
 export function listIgnoredEdits(snapshot: Snapshot): readonly FieldPath[] {
-  if (predict(snapshot).verdict !== "changes" || compareAsDeployer(snapshot)?.state !== "same") return [];
-  return listIgnoredPaths(snapshot).filter((path) => isEdited(snapshot, path));
+  if (predict(snapshot).verdict !== "changes") return [];
+  const ignoredPaths = listIgnoredPaths(snapshot);
+  if (ignoredPaths.length === 0 || compareAsDeployer(snapshot)?.state !== "same") return [];
+  return ignoredPaths.filter((path) => isEdited(snapshot, path));
 }
 
 /** Tells an edit of the file from a change in the cluster: by the last-applied annotation, or else by who owns the field. */
