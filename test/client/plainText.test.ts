@@ -5,6 +5,7 @@ import { registerCommands } from "../../client/commands.ts";
 import { createLiveObjectViewer } from "../../client/liveObjects.ts";
 import { createRedactedTraceChannel } from "../../client/plainText.ts";
 import { registerStatusBarItem } from "../../client/statusBar.ts";
+import { applyFixRequest, dryRunPlanRequest, dryRunRequest } from "../../shared/messages.ts";
 
 const { shown, commands } = vi.hoisted(() => ({ shown: [] as unknown[], commands: new Map<string, (params: object) => Promise<void>>() }));
 
@@ -55,12 +56,12 @@ test("names are shown as plain text in the status, prompts, pick lists and notif
     { ...connection, connected: false, question: name, detail: name },
   ];
   const plans = [{ problem: name }, { plan: "p", question: name, detail: name }];
-  const server = {
-    getTarget: async () => answers.shift(),
-    planDryRun: async () => plans.shift(),
-    sendDryRun: async () => ({ summary: name, details: [name], severity: "warning" }),
-    applyFix: async () => name,
-  } as never;
+  const responses = new Map<string, () => unknown>([
+    [dryRunPlanRequest, () => plans.shift()],
+    [dryRunRequest, () => ({ summary: name, details: [name], severity: "warning" })],
+    [applyFixRequest, () => name],
+  ]);
+  const server = { getTarget: async () => answers.shift(), request: async (method: string) => responses.get(method)?.() } as never;
   const log = { info: () => undefined, show: () => undefined } as never;
   const liveObjects = createLiveObjectViewer(async () => ({ problem: name }));
   registerCommands({ log, connections, fetchConsent: {} as never, liveObjects, diffView: {} as never, getServer: () => server });

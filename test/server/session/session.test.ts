@@ -31,7 +31,7 @@ function fakeCluster() {
 /** Waits until the cluster has received this many requests. */
 const counted = (asked: readonly unknown[], count: number): Promise<void> => eventually(() => expect(asked).toHaveLength(count));
 
-test("getObjects gives each object's live source and verdict", async () => {
+test("each object has its live source and verdict", async () => {
   const { session, open } = startSession({ "live/web.json": JSON.stringify(liveObject()) });
   open("web.yaml", `${manifest}---\n${named("api")}`);
   expect(await listObjectReports(session, "web.yaml")).toMatchObject([
