@@ -5,6 +5,7 @@
 
 import path from "node:path";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
+import { printJson } from "../../shared/fieldpath/json.ts";
 import { isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { groupBy } from "../common/groupBy.ts";
@@ -18,10 +19,12 @@ import { findDeployer, unitDiscoveries } from "../deployers/registry.ts";
 import type { ApplyDeclaration } from "../files/declarations.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
+import type { CommitView } from "../files/gitOps.ts";
+import { formatKindAndName } from "../files/indexedFile.ts";
 import { findConfinedRoot, type GitSource } from "../files/readPolicy.ts";
 import { createChartRenderer } from "../render/helm/renderer.ts";
 import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";
-import { attachTemplateLocations, type LocatedValue } from "../render/locatedValues.ts";
+import { attachTemplateLocations, type LocatedValue, locateGeneratedText, parseLocatedDocuments } from "../render/locatedValues.ts";
 import { RenderError, type RenderProblem } from "../render/model.ts";
 import { addRenderOmissions, describeUnexpectedError, throwRenderError, withoutCertainty } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
@@ -205,7 +208,7 @@ export function createUnitRenderer(
       const { rendering, ...deployedResult } = await discovery.render(
         declaration,
         object,
-        recordLookups(createWorkspace(builtUnit), record),
+        recordLookups(withFormerInputs(createWorkspace(builtUnit), object, commit), record),
       );
       const requiredObjects = listRequiredObjects(builtUnit, object, rendering, { ancestors, index: files.index, finder });
       return {
@@ -366,6 +369,18 @@ function recordLookups(workspace: UnitWorkspace, { referencedObjects }: RenderRe
       const object = await workspace.findObject(kind, name, namespace);
       referencedObjects.set(`${kind} ${name}`, object?.value);
       return object;
+    },
+  };
+}
+
+function withFormerInputs(workspace: UnitWorkspace, anchor: LocatedValue, { sourceCommit, liveInputs }: CommitView = {}): UnitWorkspace {
+  return {
+    ...workspace,
+    sourceCommit,
+    async findObject(kind, name, namespace) {
+      const live = liveInputs?.find((input) => formatKindAndName(input) === `${kind} ${name}`);
+      if (live === undefined) return workspace.findObject(kind, name, namespace);
+      return parseLocatedDocuments(printJson(live), locateGeneratedText(anchor))[0];
     },
   };
 }

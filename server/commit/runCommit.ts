@@ -8,9 +8,9 @@ import { runUnit } from "../plan/runUnit.ts";
 import { findBlockedUnits, findMissingDependencies } from "./blockedUnits.ts";
 import { reportDeletedPrerequisites } from "./deletedPrerequisites.ts";
 import { withoutAnsweredGaps } from "./generatorGaps.ts";
-import type { CommitContext, CommitUnit, PredictWithLiveSpec } from "./model.ts";
+import { addLossesOfMixedStates } from "./mixedStates.ts";
+import type { CommitContext, CommitUnit, PredictAgain, PredictWithLiveSpec } from "./model.ts";
 import { listAdoptedObjects, resolveMovedObjects } from "./movedObjects.ts";
-import { addLossesOfOldSpec } from "./oldSpecs.ts";
 import { markUnpackagedEdits } from "./packagedCharts.ts";
 import { collectEarlierResults, isPointedAtOtherFolder, listNeeds, reportLatePrerequisites } from "./prerequisites.ts";
 import { markRenamedUnits } from "./renamedUnits.ts";
@@ -33,9 +33,10 @@ export async function runCommit(
     return results;
   }
   const unitsById = new Map(units.map((unit) => [unit.prediction.unit.id, unit]));
+  const predictAgain: PredictAgain = async (unit, view) => unitsById.get(unit.unit.id)?.predictAgain(view) ?? unit;
   const predictWithLiveSpec: PredictWithLiveSpec = async (unit, options) => {
     const spec = await context.fetchLiveSpec(unit);
-    return spec === undefined ? undefined : unitsById.get(unit.unit.id)?.predictAgain({ ...options, spec });
+    return spec === undefined ? undefined : predictAgain(unit, { ...options, spec });
   };
 
   // Each unit sees the CRDs, Namespaces and specs that the others leave.
@@ -69,9 +70,9 @@ export async function runCommit(
   const softened = markTransientFailures(effective, runs);
   if (softened !== undefined) runs = runInOrder(softened);
 
-  // A controller may see the new files before its new spec.
+  // A controller may see the new files before its new spec, or after it.
   order = createUnitOrder(runs);
-  runs = await mapUnits(runs, (run) => addLossesOfOldSpec(run, { runs, order, predictWithLiveSpec, getSettings: context.getSettings }));
+  runs = await mapUnits(runs, (run) => addLossesOfMixedStates(run, { ...context, runs, order, predictAgain }));
 
   runs = reportDeletedPrerequisites(runs, createUnitOrder(runs), context.getSettings);
   for (const relate of [withoutAnsweredGaps, addUninstalledObjects, markRenamedUnits, settleParentsOfRestingUnits]) runs = relate(runs);

@@ -37,6 +37,11 @@ export function getUnitOrdering({ deployer: controller }: ApplyUnit): UnitOrderi
   return controller && findDeployer({ controller })?.getOrdering?.(controller);
 }
 
+/** Whether the unit is a HelmRelease. An Application only renders its chart. */
+export function isRelease({ unit }: Plan): boolean {
+  return unit.source.kind === "chart" && !getUnitOrdering(unit)?.isIndependent;
+}
+
 /** Names a plan's unit, such as "Kustomization apps". */
 export function describeUnit({ unit }: Plan): string {
   return describeController(unit.deployer);
@@ -85,8 +90,7 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     const { parent, object } = findDeclaration(plan) ?? {};
     if (parent === undefined || object === undefined) return undefined;
     // A Kustomization or Application that exists follows its source by itself. A release changes only with its own object.
-    const isRelease = plan.unit.source.kind === "chart" && !getUnitOrdering(plan.unit)?.isIndependent;
-    const isChanged = object.live?.state === "absent" || (isRelease && ["update", "fail"].includes(object.action));
+    const isChanged = object.live?.state === "absent" || (isRelease(plan) && ["update", "fail"].includes(object.action));
     return isChanged ? { parent, object } : undefined;
   });
   const listPredecessors = (plan: Plan): readonly Plan[] => [...listDependencies(plan), ...[findTrigger(plan)?.parent ?? []].flat()];

@@ -60,6 +60,8 @@ export interface RenderingWithRelease {
 /** What a deployer may read and run for one unit. Every file that is read becomes an input of the unit. The methods throw `RenderError`. */
 export interface UnitWorkspace {
   readonly repository: Repository;
+  /** See `CommitView`. */
+  readonly sourceCommit?: string | undefined;
   /** Unsaved texts by absolute path. */
   readonly unsavedTexts: ReadonlyMap<string, string>;
   /** Whether a `${…}` left in the declaring object is a variable with an unknown value, rather than literal text. */

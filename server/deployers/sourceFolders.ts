@@ -48,10 +48,14 @@ export async function openGitFolder(
   errorLocation: LocatedValue,
   workspace: UnitWorkspace,
 ): Promise<SourceFolder> {
-  const { repository, unsavedTexts } = workspace;
+  const { repository, unsavedTexts, sourceCommit } = workspace;
   const { url, ref, rangeOf } = gitFolder;
   const isOwn = mayBeThisRepository(url, remotes);
   const isPinned = isOwn && url !== undefined && (await isPinnedRef(gitFolder, workspace));
+  if (isOwn && !isPinned && sourceCommit !== undefined) {
+    const former = { ...gitFolder, url: url ?? remotes[0] ?? "", ref: sourceCommit, rangeOf: undefined, isPinned: true };
+    return openGitFolder(former, remotes, errorLocation, { ...workspace, sourceCommit: undefined });
+  }
   const folder = isOwn && !isPinned ? await repository.resolvePath(gitFolder.path) : undefined;
   // A pipeline may commit what it generates to another branch.
   workspace.markGitSource(gitFolder.readBy, isPinned || !isOwn || isDefaultBranch(ref));

@@ -26,6 +26,10 @@ export interface DeployerObject {
 export interface CommitView {
   /** The `spec` that the cluster holds for the unit's object, if that is not the written one. */
   readonly spec?: Value | undefined;
+  /** The commit that the unit's source still has, in place of the working tree. */
+  readonly sourceCommit?: string | undefined;
+  /** The sources and ConfigMaps that the unit reads as the cluster has them, in place of the written ones. */
+  readonly liveInputs?: readonly Value[];
   /** The `spec` of its project. */
   readonly projectSpec?: Value | undefined;
   /** Set if the commit points the live object at this folder, so that another path there does not mean another cluster. */

@@ -232,6 +232,8 @@ export interface UnitPlanner {
   /** Opens a rendered unit, or replaces its earlier rendering, and returns its URI. Only the wanted objects are analyzed. */
   openRenderedUnit(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): string;
   readonly listLiveObjects: ListLiveObjects;
+  /** Reads one object from the cluster of a file. */
+  fetchLiveObject(file: string, key: ObjectKey): Promise<LiveLookupResult>;
   /** Holds back the search of all kinds for a release's objects, until the returned function is called. `readRelease` makes it needless. */
   pauseReleaseSearches(): () => void;
   /** Predicts a unit that consists of these open files and renderings. */

@@ -1,20 +1,35 @@
 /** Answers what running a commit asks of the cluster and the repository. */
 import { valueAt } from "../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import type { CommitContext } from "../commit/model.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import type { PlanningSession } from "../model/session.ts";
 import { findLiveController } from "./liveController.ts";
 import type { Planner } from "./planSelection.ts";
+import type { UnitSelection } from "./selectUnits.ts";
 import { createUnitHistories } from "./unitHistories.ts";
 
-/** `getSession` returns a session that all units share, so that each kind is listed only once. */
+/** `getSession` returns a session that all units share, so that each kind is listed only once. `getPlanner` has the cluster as one unit sees it. */
 export function createCommitContext(
   { files, getRuleConfig }: Planner,
   getSession: () => PlanningSession,
+  getPlanner: (selection: UnitSelection) => Planner,
+  baseCommit: string | undefined,
 ): Omit<CommitContext, "findStoredSpecs"> {
+  const getHistory = createUnitHistories(files, getSession);
   return {
     getSettings: getRuleConfig,
-    getHistory: createUnitHistories(files, getSession),
+    getHistory,
+    async findFormerCommit(plan, deployed) {
+      const { listChangedFiles } = await getHistory(plan);
+      return deployed !== undefined && (await listChangedFiles(deployed)) !== undefined ? deployed : baseCommit;
+    },
+    async fetchLiveObjects(unit, keys) {
+      if (keys.length === 0) return [];
+      const session = getPlanner({ unit, inputs: [], isWhole: true }).openSession(undefined);
+      const answers = await Promise.all(keys.map((key) => session.fetchLiveObject(unit.declaredAt.file, key))).finally(session.dispose);
+      return answers.map(getUpToDateLiveObject).filter((object) => object !== undefined);
+    },
     // A unit that does not render has had no session to read its object.
     fetchLiveSpec: async ({ deployment, unit: { deployer, declaredAt } }) =>
       deployment?.liveSpec ?? valueAt(deployer && (await findLiveController(getSession(), deployer, declaredAt.file)), "spec"),

@@ -217,7 +217,8 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         }
         currentLevel = nextLevel;
       }
-      const runs = await runCommit(commitUnits, { ...createCommitContext(planner, getSession), findStoredSpecs }, maxUnitsAtOnce);
+      const commitContext = createCommitContext(planner, getSession, getPlanner, change?.revision.commit);
+      const runs = await runCommit(commitUnits, { ...commitContext, findStoredSpecs }, maxUnitsAtOnce);
       const referenceContext = createReferenceContext(planner, completeIds, async (selection) => {
         return (await predict(selection.unit, otherUnitView, (options) => planWithGenerators(selection, options))).plan;
       });

@@ -15,6 +15,7 @@ import type { OpenFile } from "../documents/openFile.ts";
 import type { SessionConfig } from "../documents/targets.ts";
 import { createLiveObjectListCache } from "../live/objectLists.ts";
 import type { Session, SessionOptions, UnitPlanner } from "../model/session.ts";
+import { fetchOnce } from "../plan/unitLinks.ts";
 import { createQueries } from "../queries/queries.ts";
 import { createDryRuns } from "../queries/verifications.ts";
 import { createBuilds, extendAnalysisWithBuilds } from "../units/builds.ts";
@@ -348,6 +349,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
       return uri;
     },
     listLiveObjects: (file, resource) => objectLists.listAccessibleObjects(targets.resolve(file, disk.getRules(file)), resource),
+    fetchLiveObject: (file, key) => fetchOnce(liveStore, targets.resolve(file, disk.getRules(file)), key),
     createService() {
       if (options.openService === undefined) throw new Error("Only a session from openSession can create a service");
       return options.openService(session.getServiceOptions());

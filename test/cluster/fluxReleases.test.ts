@@ -2,7 +2,9 @@
 import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, inject, test } from "vitest";
+import { claim, config, print } from "../support/argoCommit.ts";
 import { checkFleet, type Edits } from "../support/fleet.ts";
+import { checkChange, createFluxFiles, createSource } from "../support/fluxChange.ts";
 import { folderWith } from "../support/folder.ts";
 
 const tools = folderWith().root;
@@ -143,6 +145,12 @@ describe("a release's own commit", () => {
     ]);
   });
 
+  test("says so if the old chart is not at hand", async () => {
+    const { run } = await checkCase("chart-before-values", { "charts/shop/values.yaml": ["enabled: false", "enabled: true"] });
+    const { stdout, stderr } = await run("check");
+    expect(stdout + stderr).toContain("can get its new spec before its new chart");
+  });
+
   test("keeps a value that somebody set in the cluster", async () => {
     const { stdout } = await (await checkCase("live-values-ignored")).run("diff");
     expect(stdout.match(/^[-+] .*/gm)?.map((line) => line.replace(/ +/, ""))).toEqual([
@@ -156,5 +164,45 @@ describe("a release's own commit", () => {
     expect(findings.filter((finding) => finding.includes("deferred-apply"))).toEqual([
       expect.stringMatching(/^warning deferred-apply: Deployment .*scaler is missing in the cluster.*Set driftDetection.mode: enabled/),
     ]);
+  });
+});
+
+describe("a commit that changes a chart and the value that switches its claim on", () => {
+  type Layout = "inline" | "a ConfigMap" | "a renamed ConfigMap" | "a tagged source" | "a new HelmChart";
+  type State = readonly [condition: string, values: object];
+
+  function createFiles(layout: Layout, major: number, [condition, values]: State) {
+    const metadata = { name: layout === "a renamed ConfigMap" ? `values-${major}` : "values", namespace: "shop" };
+    const sourceRef = { kind: "GitRepository", name: layout === "a tagged source" ? "charts" : "flux-system", namespace: "flux-system" };
+    const spec = {
+      chart: { spec: { chart: "./chart", sourceRef, ...(layout === "a new HelmChart" && { interval: `${major}h` }) } },
+      ...(layout.endsWith("ConfigMap") ? { valuesFrom: [{ kind: "ConfigMap", name: metadata.name }] } : { values }),
+    };
+    return {
+      ...createFluxFiles(
+        { apiVersion: "helm.toolkit.fluxcd.io/v2", kind: "HelmRelease", metadata: { ...metadata, name: "shop" }, spec },
+        { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "values.yaml": JSON.stringify(values) } },
+        createSource("charts", { tag: `v${major}.0.0` }),
+      ),
+      "chart/Chart.yaml": `apiVersion: v2\nname: shop\nversion: ${major}.0.0\n`,
+      "chart/templates/settings.yaml": print(config("settings")),
+      "chart/templates/claim.yaml": `{{- if ${condition} }}\n${print(claim())}\n{{- end }}\n`,
+    };
+  }
+  const always: State = ["true", { level: "info" }];
+  const switched: State = [".Values.persistent", { persistent: true }];
+  const renamed: State = [".Values.durable", { durable: true }];
+
+  test.each<[Layout, string | undefined, State, State]>([
+    ["inline", "first change the chart, then the values", switched, always],
+    ["a ConfigMap", "Use three commits", switched, renamed],
+    ["a renamed ConfigMap", "first add the new values beside the old ones", always, switched],
+    ["a tagged source", "Use three commits", switched, renamed],
+    ["a tagged source", undefined, always, switched],
+    ["a new HelmChart", undefined, switched, always],
+  ])("with %s advises: %s", async (layout, advice, before, after) => {
+    const variables = { PATH: `${tools}${path.delimiter}${process.env.PATH}` };
+    const losses = await checkChange(createFiles(layout, 1, before), createFiles(layout, 2, after), variables);
+    expect(losses).toEqual(advice === undefined ? [] : [expect.stringContaining(advice)]);
   });
 });

@@ -1,7 +1,8 @@
-/** A controller may deploy a commit's files before its parent has given it the commit's spec. */
+/** A controller may deploy a commit's files with its old spec, or the commit's spec with its old files. */
 import { describe, expect, test } from "vitest";
 import { check, claim, config, createApplication, type Manifest, print } from "../../support/argoCommit.ts";
 import { checkFleet, type Edits } from "../../support/fleet.ts";
+import { checkChange, createFluxFiles, createSource } from "../../support/fluxChange.ts";
 
 describe("a claim that moves into a component which the same commit adds to the Kustomization", () => {
   const run = (edits: Edits = {}) => checkFleet("old-spec-prunes-claim", edits, { isFleet: false });
@@ -58,5 +59,44 @@ describe("an Application that gets another folder", () => {
     ["it is synced by hand", [claim()], { syncPolicy: {} }],
   ])("gets no warning if %s", async (_, objects, spec) => {
     expect((await move(objects, spec)).join("\n")).not.toMatch(/maybe|warning removes-object/);
+  });
+});
+
+describe("a Kustomization that drops a component, whose claim moves into its folder", () => {
+  const createFiles = (source: string, hasComponent: boolean, ref: object = { branch: "main" }) => ({
+    ...createFluxFiles(
+      {
+        apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+        kind: "Kustomization",
+        metadata: { name: "apps", namespace: "flux-system" },
+        spec: {
+          sourceRef: { kind: "GitRepository", name: source },
+          path: "./apps",
+          prune: true,
+          components: hasComponent ? ["../volume"] : [],
+        },
+      },
+      createSource("workloads", ref),
+    ),
+    "apps/kustomization.yaml": "namespace: shop\nresources: [all.yaml]\n",
+    "apps/all.yaml": print(config("settings"), ...(hasComponent ? [] : [claim()])),
+    "volume/kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nresources: [all.yaml]\n",
+    "volume/all.yaml": print(hasComponent ? claim() : config("volume")),
+  });
+  const warning = expect.stringMatching(
+    /may delete PersistentVolumeClaim shop\/data: .*new spec before the new files.*first change the files/,
+  );
+
+  test("may prune it if its source is not that of its parent", async () => {
+    expect(await checkChange(createFiles("workloads", true), createFiles("workloads", false))).toEqual([warning]);
+  });
+
+  test("may prune it if the same commit gives its source a new tag", async () => {
+    const [before, after] = [createFiles("workloads", true, { tag: "v1.0.0" }), createFiles("workloads", false, { tag: "v2.0.0" })];
+    expect(await checkChange(before, after)).toEqual([warning]);
+  });
+
+  test("keeps it if both read one source", async () => {
+    expect(await checkChange(createFiles("flux-system", true), createFiles("flux-system", false))).toEqual([]);
   });
 });

@@ -1,0 +1,36 @@
+/** The objects that a Kustomization or HelmRelease reads besides its own. Each of them gets a commit at its own time. */
+import { isSatisfiedByLive } from "../../../shared/fieldpath/subset.ts";
+import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { ObjectKey } from "../../cluster/ports.ts";
+import type { ControllerObject } from "../deployer.ts";
+import { resolveReference } from "./controller.ts";
+
+/** The source whose artifact holds the unit's files. Undefined for a chart of a HelmRepository, whose version is part of the spec. */
+export function findArtifactSource(controller: ControllerObject): ObjectKey | undefined {
+  const spec = valueAt(controller.value, "spec");
+  const reference = valueAt(spec, "sourceRef") ?? valueAt(spec, "chartRef") ?? valueAt(spec, "chart", "spec", "sourceRef");
+  if (reference === undefined || stringAt(reference, "kind") === "HelmRepository") return undefined;
+  return { ...resolveReference(reference, controller), apiVersion: "source.toolkit.fluxcd.io/v1" };
+}
+
+/** The commit from which a live source has made its artifact. */
+export function readArtifactCommit(liveSource: Value | undefined): string | undefined {
+  const status = valueAt(liveSource, "status");
+  const revision = stringAt(status, "observedSourceArtifactRevision") ?? stringAt(status, "artifact", "revision");
+  return revision?.split("sha1:")[1];
+}
+
+/**
+ * Whether a release can be upgraded with its last chart although its source has the commit. helm-controller waits for the HelmChart only
+ * if that object has changed. Counterpart in Go: `isSourceReady`.
+ */
+export function mayKeepPackagedChart({ value }: ControllerObject, liveSpec: Value): boolean {
+  const template = valueAt(value, "spec", "chart", "spec");
+  return template !== undefined && isSatisfiedByLive(template, valueAt(liveSpec, "chart", "spec"));
+}
+
+export function listValuesConfigMaps(spec: Value, namespace: string | undefined): readonly ObjectKey[] {
+  return listAt(spec, "valuesFrom")
+    .filter((reference) => stringAt(reference, "kind") === "ConfigMap")
+    .map((reference) => ({ apiVersion: "v1", kind: "ConfigMap", namespace, name: stringAt(reference, "name") ?? "" }));
+}
