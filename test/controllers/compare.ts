@@ -87,7 +87,7 @@ export function compareOutcome(outcome: Outcome, prediction: Prediction): Compar
     if (isLost && listContainers(old, before).some((container) => entries.get(container)?.some(announcesLoss))) continue;
     if (own.length === 0 && !isLost && real !== undefined && isImplied(real, effect)) continue;
     // A hook that is deleted when it has succeeded leaves no trace.
-    if (old === undefined && real === undefined && outcome.commit.repository && own.some(({ planned }) => planned.hook)) continue;
+    if (old === undefined && real === undefined && outcome.commit.repository?.url && own.some(({ planned }) => planned.hook)) continue;
     // An object with generateName has no name in the plan.
     if (name.endsWith("/") || (old === undefined && real?.metadata.generateName !== undefined)) continue;
     const expected = listExpectedEffects(own, old !== undefined);
@@ -131,7 +131,7 @@ function indexEntries(plans: readonly Plan[], { namespace: defaultNamespace, rep
     const fails = willUnitFail(plan) || objects.some(({ action }) => action === "fail");
     for (const planned of objects) {
       // Files that no Application deploys are planned as kubectl would apply them, which nobody does.
-      if (repository && plan.unit.tool !== "argo" && !planned.file.includes(`/${bootstrapFolder}/`)) continue;
+      if (repository?.url && plan.unit.tool !== "argo" && !planned.file.includes(`/${bootstrapFolder}/`)) continue;
       const { kind, namespace = clusterWideKinds.has(kind) ? undefined : defaultNamespace } = planned.object;
       const name = identify(kind, { ...planned.object, namespace });
       // Of a failing sync, the plan says which objects are applied all the same.

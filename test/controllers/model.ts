@@ -31,9 +31,9 @@ export interface Commit {
   readonly checkArguments: readonly string[];
   /** The command that deploys the commit, unless a controller does. */
   readonly command?: readonly string[];
-  /** The unit that acts on the commit last, which decides a race. */
-  readonly heldUnit?: string;
-  /** Set if the tool reads the commit from Git. */
+  /** What reaches the application's controller first, if the commit changes both its spec and its files. */
+  readonly first?: Draft["first"];
+  /** Set if the tool reads the commit from Git, or the plan needs its parent. */
   readonly repository?: GitRepository;
   /** The files of the other repositories that the tool can reach, by URL. */
   readonly otherRepositories?: Readonly<Record<string, Files>>;

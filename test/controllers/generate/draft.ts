@@ -22,8 +22,10 @@ export interface Draft {
   home: keyof Draft["units"];
   /** The HelmRelease that deploys the application as a chart. */
   release?: Manifest | undefined;
-  /** Further texts of a Flux repository, and the Kustomization that is kept from acting on the commit until the others have. */
-  readonly flux: { readonly files: Record<string, string>; heldUnit?: string };
+  /** Further texts of a Flux repository, and whether its units have another GitRepository than their parent. */
+  readonly flux: { readonly files: Record<string, string>; hasSecondSource?: true };
+  /** Decides the race between the application's spec and its files. */
+  first?: "files" | "spec";
   readonly argo: ArgoLayout;
   readonly disturbances: ((cluster: ClusterClient) => Promise<void>)[];
   /** The disturbances that their author repeats after each deployment. */

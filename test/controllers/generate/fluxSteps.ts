@@ -112,12 +112,12 @@ export const kustomizationSteps: readonly Step[] = [
     Object.assign(draft.flux.files, { "volume/kustomization.yaml": printYaml(component), "volume/claim.yaml": claim });
     merge(draft.units.apps.spec, { components: ["../volume"] });
   }),
-  // Either decides the race between a Kustomization and the parent that updates its spec.
-  defineChange("files-before-spec", { weight: 0 }, ({ flux }) => {
-    flux.heldUnit = "flux-system";
+  defineChange("move-claim-from-component", { weight: 0, needs: ["done:move-claim-to-component"] }, ({ objects, units }) => {
+    objects.push(createClaim());
+    merge(units.apps.spec, { components: null });
   }),
-  defineChange("spec-before-files", { weight: 0 }, ({ flux, units }) => {
-    flux.heldUnit = units.apps.name;
+  defineChange("second-source", { weight: 0 }, ({ flux }) => {
+    flux.hasSecondSource = true;
   }),
   changeApps("misspell-path", { path: "./aps" }),
   moveObject("move-claim", "PersistentVolumeClaim", "claim"),

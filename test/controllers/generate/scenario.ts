@@ -25,24 +25,29 @@ function drawStep(steps: readonly Step[], phase: Step["phase"], random: Random):
   return random.pick(steps.filter((step) => step.phase === phase).flatMap((step) => Array<Step>(step.weight ?? 1).fill(step)));
 }
 
+/** Marks a change that is part of the first commit, as when a scenario is the second of two advised commits. */
+const done = "done:";
+
 /** Adds the steps that these need and the setups that every scenario has, and puts all into the tool's order. */
 export function completeSteps(tool: Tool, names: readonly string[]): readonly string[] {
   const wanted = new Set([...names, ...tool.steps.filter(({ weight }) => weight === 100).map(({ name }) => name)]);
   for (const name of wanted) {
-    const step = tool.steps.find((candidate) => candidate.name === name);
+    const step = tool.steps.find((candidate) => candidate.name === name.replace(done, ""));
     if (step === undefined) throw new Error(`${tool.name} has no step "${name}"`);
     for (const needed of step.needs ?? []) wanted.add(needed);
   }
-  return tool.steps.map(({ name }) => name).filter((name) => wanted.has(name));
+  return tool.steps.flatMap(({ name }) => [done + name, name]).filter((name) => wanted.has(name));
 }
 
 export function buildScenario(tool: Tool, recipe: Recipe, id: string): Scenario {
   const draft = createDraft(id);
-  const applyPhase = (phase: Step["phase"]): void => {
+  const applyPhase = (phase: Step["phase"], prefix = ""): void => {
     for (const step of tool.steps)
-      if (step.phase === phase && recipe.steps.includes(step.name)) step.apply(draft, randomFrom(crc32(`${step.name} ${recipe.seed}`)));
+      if (step.phase === phase && recipe.steps.includes(prefix + step.name))
+        step.apply(draft, randomFrom(crc32(`${step.name} ${recipe.seed}`)));
   };
   applyPhase("setup");
+  applyPhase("change", done);
   const before = tool.print(draft);
   applyPhase("disturbance");
   const printChartContent = (): string => JSON.stringify([draft.objects, draft.definitions, draft.defaults, draft.chart.templates]);

@@ -98,7 +98,8 @@ async function deploy(batch: Batch, scenarios: readonly Scenario[], commit: "bef
   for (const scenario of scenarios) push(batch, scenario[commit]);
   const input = scenarios.map((scenario) => printFolder(scenario[commit], bootstrapFolder)).join("");
   const { stderr } = await batch.cluster.kubectl(["apply", "-f", "-"], input);
-  // An Application that sees the commit before its parent has updated it would sync with its old spec, so parents go first.
+  // An Application that sees the commit before its parent has updated it would sync with its old spec, so parents go first,
+  // unless the scenario asks for just that.
   const existing = commit === "before" ? [] : await listArgoObjects(batch);
   const staged = scenarios.filter(
     ({ id, before, after }) =>
@@ -106,10 +107,12 @@ async function deploy(batch: Batch, scenarios: readonly Scenario[], commit: "bef
       existing.some((object) => object.metadata.name === `${id}-root` && isOutOfSync(object)),
   );
   await mapConcurrently(existing, (object) => endSelfHealBackoff(batch, object));
-  const findStage = (object: Manifest): number =>
-    object.metadata.name.endsWith("-root")
-      ? 0
-      : Number(staged.some(({ id }) => id === findScenarioId(object))) + Number(object.metadata.ownerReferences !== undefined);
+  function findStage(object: Manifest): number {
+    const scenario = staged.find(({ id }) => id === findScenarioId(object));
+    const isRoot = object.metadata.name.endsWith("-root");
+    if (scenario?.after.first === "files") return Number(isRoot);
+    return isRoot ? 0 : Number(scenario !== undefined) + Number(object.metadata.ownerReferences !== undefined);
+  }
   const manualSyncs = new Set<unknown>();
   let objects: readonly Manifest[] = [];
   for (const stage of [0, 1, 2]) {

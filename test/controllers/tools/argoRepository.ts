@@ -54,6 +54,7 @@ export function printArgoRepository(draft: Draft, previous?: Commit): Commit {
     checkArguments: ["-R", "-f", ".", "--out-of-scope", "other-target"],
     repository: { url: toRepositoryUrl(id), tags, submodules, ...(previous && { parent: previous.files }) },
     otherRepositories,
+    first: draft.first,
   };
 }
 

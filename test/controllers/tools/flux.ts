@@ -1,5 +1,3 @@
-/** Flux's kustomize-controller, alone or with helm-controller. */
-import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ClusterClient } from "../../cluster/connect.ts";
@@ -7,10 +5,12 @@ import { findScenarioId, installDefinitions, listObjects } from "../clusterState
 import { applicationSteps } from "../generate/applicationSteps.ts";
 import { chartSteps } from "../generate/chartSteps.ts";
 import { kustomizationSteps, releaseSteps, unitSteps } from "../generate/fluxSteps.ts";
-import { identify, type Manifest, parseManifests } from "../manifest.ts";
-import type { Files, Programs, RunningTool, Tool } from "../model.ts";
+import { claimSwitchSteps, orderSteps } from "../generate/raceSteps.ts";
+import { hashCommit } from "../gitRepository.ts";
+import { getAt, identify, type Manifest, parseManifests } from "../manifest.ts";
+import type { Files, Programs, RunningTool, Scenario, Tool } from "../model.ts";
 import { buildProgram, type Controller, mapConcurrently, pollWhilePending, startController } from "../processes.ts";
-import { bootstrapFile, printFluxRepository } from "./fluxRepository.ts";
+import { bootstrapFile, printFluxRepository, secondSource } from "./fluxRepository.ts";
 import { type Sources, sourceDefinitions, startSources } from "./fluxSources.ts";
 import { findCondition, isDue, type Progress, readKustomizationProgress, readReleaseProgress, requestAnnotation } from "./fluxStatus.ts";
 import { findHelmPrograms } from "./helm.ts";
@@ -23,7 +23,7 @@ function findKustomizeController(): Programs {
 
 export const kustomizeController: Tool = {
   name: "kustomize-controller",
-  steps: [...applicationSteps, ...unitSteps, ...kustomizationSteps],
+  steps: [...applicationSteps, ...unitSteps, ...kustomizationSteps, ...orderSteps],
   print: printFluxRepository,
   findPrograms: findKustomizeController,
   start: (cluster, programs) => startFlux(cluster, programs["kustomize-controller"] ?? ""),
@@ -32,7 +32,7 @@ export const kustomizeController: Tool = {
 export const helmController: Tool = {
   name: "helm-controller",
   renderer: "helm4",
-  steps: [...applicationSteps, ...chartSteps, ...unitSteps, ...releaseSteps],
+  steps: [...applicationSteps, ...chartSteps, ...unitSteps, ...releaseSteps, ...claimSwitchSteps, ...orderSteps],
   print: printFluxRepository,
   findPrograms() {
     const program = process.env.TEST_HELM_CONTROLLER;
@@ -74,17 +74,11 @@ async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmP
   };
   return {
     async deploy(scenarios, commit) {
-      const toRevision = (id: string): string => `main@sha1:${createHash("sha1").update(`${id} ${commit}`).digest("hex")}`;
-      const heads: Heads = new Map(scenarios.map(({ id, [commit]: { files } }) => [id, { revision: toRevision(id), files }]));
+      const heads = toHeads(scenarios, commit);
       if (commit === "before") await mapConcurrently(scenarios, ({ before }) => bootstrap(cluster, before.files));
-      // A commit may change a chart and its HelmRelease. Paused, helm-controller sees both at once, not in either order.
+      // A commit may change a chart and its HelmRelease. Paused, helm-controller sees both at once, unless a scenario sets the order.
       flux.helm?.signal("SIGSTOP");
-      const held = scenarios.flatMap(({ id, [commit]: { heldUnit } }) => (heldUnit === undefined ? [] : { id, heldUnit }));
-      if (held.length > 0) {
-        await mapConcurrently(held, ({ id, heldUnit }) => setSuspended(cluster, id, heldUnit, true));
-        await reconcileKustomizations(flux, new Map([...heads].filter(([id]) => held.some((one) => one.id === id))));
-        await mapConcurrently(held, ({ id, heldUnit }) => setSuspended(cluster, id, heldUnit, null));
-      }
+      if (commit === "after") await deliverFirstParts(flux, scenarios);
       const unready = await reconcileKustomizations(flux, heads);
       if (flux.helm !== undefined) unready.push(...(await reconcileReleases(flux, flux.helm, heads, commit)));
       return new Map(
@@ -102,6 +96,33 @@ async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmP
       flux.sources.stop();
     },
   };
+}
+
+function toHeads(scenarios: readonly Scenario[], commit: "before" | "after"): Heads {
+  // The plan looks only the first commit up. The second needs another hash even if it changes nothing.
+  const toHash = (id: string, files: Files): string => hashCommit(commit === "before" ? files : { id });
+  return new Map(scenarios.map(({ id, [commit]: { files } }) => [id, { revision: `main@sha1:${toHash(id, files)}`, files }]));
+}
+
+/** Lets the controller of the application act on the part of each commit that comes first. */
+async function deliverFirstParts(flux: Flux, scenarios: readonly Scenario[]): Promise<void> {
+  const [filesFirst = [], specFirst = []] = ["files", "spec"].map((part) => scenarios.filter(({ after }) => after.first === part));
+  if (filesFirst.length + specFirst.length === 0) return;
+  const { cluster, helm } = flux;
+  const [oldHeads, newHeads] = [toHeads(specFirst, "before"), toHeads(filesFirst, "after")];
+  if (helm !== undefined) {
+    await reconcileKustomizations(flux, toHeads(specFirst, "after"));
+    await reconcileReleases(flux, helm, new Map([...oldHeads, ...newHeads]), "first");
+    return helm.signal("SIGSTOP");
+  }
+  const hold = (suspend: true | null): Promise<unknown> =>
+    mapConcurrently([...filesFirst, ...specFirst], ({ id }) =>
+      setSuspended(cluster, id, newHeads.has(id) ? "flux-system" : "apps", suspend),
+    );
+  await hold(true);
+  await reconcileKustomizations(flux, toHeads([...filesFirst, ...specFirst], "after"), oldHeads);
+  await hold(null);
+  await reconcileKustomizations(flux, toHeads(specFirst, "after"), oldHeads);
 }
 
 function setSuspended(cluster: ClusterClient, id: string, name: string, suspend: true | null): Promise<unknown> {
@@ -125,9 +146,12 @@ async function listWithHeads(
   { cluster }: Flux,
   heads: Heads,
   path: string,
+  laggingHeads?: Heads,
 ): Promise<{ object: Manifest; revision: string; files: Files }[]> {
   return (await listObjects(cluster, path)).flatMap((object) => {
-    const head = heads.get(findScenarioId(object) ?? "");
+    const id = findScenarioId(object) ?? "";
+    const mayLag = (getAt(object, "spec.sourceRef.name") ?? object.metadata.name) === secondSource;
+    const head = (mayLag && laggingHeads?.get(id)) || heads.get(id);
     return head === undefined ? [] : { object, ...head };
   });
 }
@@ -167,11 +191,17 @@ async function requestReconciliation({ cluster }: Flux, object: Manifest, reques
   if (status !== 200 && status !== 404) throw new Error(text);
 }
 
-async function reconcileKustomizations(flux: Flux, heads: Heads): Promise<Observation[]> {
-  for (const { object, revision, files } of await listWithHeads(flux, heads, "/apis/source.toolkit.fluxcd.io/v1/gitrepositories"))
+/** `laggingHeads` are the commits at which second sources stay. */
+async function reconcileKustomizations(flux: Flux, heads: Heads, laggingHeads?: Heads): Promise<Observation[]> {
+  for (const { object, revision, files } of await listWithHeads(
+    flux,
+    heads,
+    "/apis/source.toolkit.fluxcd.io/v1/gitrepositories",
+    laggingHeads,
+  ))
     await flux.sources.publishCommit(object, revision, files);
   return waitForProgress(flux.kustomize, async () => {
-    const units = await listWithHeads(flux, heads, "/apis/kustomize.toolkit.fluxcd.io/v1/kustomizations");
+    const units = await listWithHeads(flux, heads, "/apis/kustomize.toolkit.fluxcd.io/v1/kustomizations", laggingHeads);
     return mapConcurrently(units, async ({ object, revision }) => {
       const siblings = units.filter((unit) => unit.revision === revision).map((unit) => unit.object);
       // A short interval for retries would keep the server busy with units that are still waiting, so each is woken when it is its turn.

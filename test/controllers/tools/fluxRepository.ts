@@ -8,16 +8,20 @@ import type { Commit, Files } from "../model.ts";
 
 /** The file whose objects `flux bootstrap` applies. */
 export const bootstrapFile = "clusters/prod/flux-system/gotk-sync.yaml";
+/** The name of a second GitRepository for the same branch. */
+export const secondSource = "workloads";
 
-export function printFluxRepository(draft: Draft): Commit {
+export function printFluxRepository(draft: Draft, previous?: Commit): Commit {
   const { id, units, release } = draft;
   const createNamespace = (name: string): Manifest => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } });
   const metadata = { name: "flux-system", namespace: `${id}-flux` };
   const spec = { interval: "10h", url: `https://git.example.test/acme/${id}.git`, ref: { branch: "main" } };
+  const source = { apiVersion: "source.toolkit.fluxcd.io/v1", kind: "GitRepository", metadata, spec };
   const files = {
     [bootstrapFile]: printYaml(
       createNamespace(metadata.namespace),
-      { apiVersion: "source.toolkit.fluxcd.io/v1", kind: "GitRepository", metadata, spec },
+      source,
+      ...(draft.flux.hasSecondSource ? [{ ...source, metadata: { ...metadata, name: secondSource } }] : []),
       createKustomization(id, "flux-system", { path: "./clusters/prod" }),
     ),
     ...(release && !units[draft.home].isAbsent && printChart("charts/shop", draft)),
@@ -32,12 +36,12 @@ export function printFluxRepository(draft: Draft): Commit {
     const objects = [...standing[role], ...units[role].objects, ...(role === draft.home ? application : [])];
     if (!units[role].isAbsent) Object.assign(files, printUnit(draft, units[role], objects));
   }
-  const { heldUnit } = draft.flux;
   return {
     files: { ...files, ...draft.flux.files },
     namespace: draft.namespace,
     checkArguments: ["-R", "-f", "."],
-    ...(heldUnit && { heldUnit }),
+    first: draft.first,
+    ...(previous && { repository: { parent: previous.files } }),
   };
 }
 
@@ -58,6 +62,7 @@ function printUnit(draft: Draft, unit: Unit, objects: readonly Manifest[]): File
     path: `./${unit.path}`,
     ...(dependsOn.length > 0 && { dependsOn }),
     ...(unit.namespaceFrom === "spec" && { targetNamespace: namespace }),
+    ...(draft.flux.hasSecondSource && { sourceRef: { kind: "GitRepository", name: secondSource } }),
     ...unit.spec,
   };
   const placed = objects.map((object) => (unit.namespaceFrom === "objects" ? addNamespace(object, namespace) : object));

@@ -3,6 +3,7 @@
 import { applicationSteps } from "../applicationSteps.ts";
 import { chartSteps } from "../chartSteps.ts";
 import type { Step } from "../draft.ts";
+import { claimSwitchSteps, orderSteps } from "../raceSteps.ts";
 import { adviceChanges, adviceSetups } from "./adviceSteps.ts";
 import { holdChanges, holdSetups } from "./holdSteps.ts";
 import { layoutChanges, layoutSetups } from "./layoutSteps.ts";
@@ -46,4 +47,6 @@ export const argoSteps: readonly Step[] = [
   ...optionChanges,
   ...sourceChanges,
   ...layoutChanges,
+  ...claimSwitchSteps,
+  ...orderSteps,
 ];

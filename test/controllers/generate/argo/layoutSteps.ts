@@ -126,6 +126,9 @@ export const layoutChanges: readonly Step[] = [
   defineChange("edit-readme", { weight: 14, isAlone: true }, ({ argo }) => {
     argo.files["README.md"] = "# Shop\n";
   }),
+  defineChange("values-in-child", { weight: 0, needs: ["chart", "app-of-apps"] }, ({ argo }) => {
+    argo.valuesIn = "valuesObject";
+  }),
   defineChange("move-folder", { weight: 2, isAlone: true }, moveFolder),
   defineChange("move-folder-without-claim", { weight: 3, needs: ["claim"], isAlone: true }, (draft) => {
     moveFolder(draft);
