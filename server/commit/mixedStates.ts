@@ -135,7 +135,7 @@ function describeRace(run: Plan, safeFirst: "files" | "spec" | "neither"): Recor
       advice: {
         files: "Use two commits: first change the chart, then the values",
         spec: "Use two commits: first add the new values beside the old ones, then change the chart",
-        neither: "Use three commits: first add the new values, then change the chart, then remove the old values",
+        neither: "Use two commits: first add the new values beside the old ones, then change the chart. Remove old values only after that",
       }[safeFirst],
     };
   return {

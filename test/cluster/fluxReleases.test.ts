@@ -195,9 +195,9 @@ describe("a commit that changes a chart and the value that switches its claim on
 
   test.each<[Layout, string | undefined, State, State]>([
     ["inline", "first change the chart, then the values", switched, always],
-    ["a ConfigMap", "Use three commits", switched, renamed],
+    ["a ConfigMap", "Remove old values only after", switched, renamed],
     ["a renamed ConfigMap", "first add the new values beside the old ones", always, switched],
-    ["a tagged source", "Use three commits", switched, renamed],
+    ["a tagged source", "Remove old values only after", switched, renamed],
     ["a tagged source", undefined, always, switched],
     ["a new HelmChart", undefined, switched, always],
   ])("with %s advises: %s", async (layout, advice, before, after) => {
