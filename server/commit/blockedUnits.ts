@@ -7,7 +7,7 @@ import type { Plan } from "../model/plan.ts";
 import { isCertainFailure, isDeferred } from "../plan/fate.ts";
 import { willUnitFail } from "../plan/summary.ts";
 import type { CommitContext } from "./model.ts";
-import { createUnitOrder, describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
+import { createUnitOrder, describeUnit, getRevisionSource, type UnitOrder } from "./unitOrder.ts";
 
 /**
  * `missingDependencies` holds a dependency that is neither in the commit nor in the cluster, for each unit that has one. The units of
@@ -25,7 +25,7 @@ export function findBlockedUnits(
 
   function describeUnreadiness(dependency: Plan, dependent: Plan): string | undefined {
     if (dependency.decision?.cause === "suspended") {
-      const [source, dependentSource] = [dependency, dependent].map(({ unit }) => getUnitOrdering(unit)?.revisionSource);
+      const [source, dependentSource] = [dependency, dependent].map(getRevisionSource);
       return source !== undefined && source === dependentSource ? "is suspended" : undefined;
     }
     if (unreadyPlans.has(dependency) || dependency.decision?.action === "blocked") return "is blocked";

@@ -1,12 +1,12 @@
 /** A Namespace or CRD takes its objects along. A unit that still has them cannot create them again, in this run or in its next one. */
-import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import { getGroupKind } from "../deployers/inventory.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { isDeferred, isUncertain } from "../plan/fate.ts";
+import { createObjectFinding, withFinding } from "../plan/linkedObjects.ts";
+import { getStoredKey } from "../plan/summary.ts";
 import { namespaceMissing } from "../rules/validity/namespaces.ts";
 import { unknownKind } from "../rules/validity/unknownKind.ts";
-import { createUnitFinding } from "../units/unitFindings.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 /** Adds an error to the first object of each unit that needs such a Namespace or CRD. */
@@ -30,22 +30,15 @@ export function reportDeletedPrerequisites(
       const index = objects.findIndex((object) => object.action !== "fail" && object.hook === undefined && needs(object, deleted));
       const user = objects[index];
       if (user === undefined) continue;
-      const { object, file, range } = user;
-      const finding = createUnitFinding(
-        {
-          rule: isNamespace ? namespaceMissing : unknownKind,
-          file,
-          range: { start: range.start, end: range.start },
-          severity: "error",
-          unitName: run.unit.name,
-          verdict: "failsIf",
-          detail: `once ${describeUnit(origin)} has deleted ${formatObjectKey(deleted.object)}, which ${formatObjectKey(object)} needs`,
-          advice: `Keep the ${isNamespace ? "Namespace" : "CRD"}, or remove its objects too`,
-        },
-        getSettings(file),
-      );
-      if (finding !== undefined)
-        objects[index] = { ...user, findings: [...user.findings, { ...finding, object, path: fieldPath("kind") }] };
+      const statement = {
+        severity: "error",
+        unitName: run.unit.name,
+        verdict: "failsIf",
+        detail: `once ${describeUnit(origin)} has deleted ${formatObjectKey(deleted.object)}, which ${formatObjectKey(user.object)} needs`,
+        advice: `Keep the ${isNamespace ? "Namespace" : "CRD"}, or remove its objects too`,
+      } as const;
+      const rule = isNamespace ? namespaceMissing : unknownKind;
+      objects[index] = withFinding(user, createObjectFinding(user, rule, statement, getSettings(user.file)));
     }
     return { ...run, objects };
   });
@@ -57,8 +50,7 @@ function isGoneForGood(planned: PlannedObject): boolean {
   return isCertain && (object.kind === "Namespace" || object.kind === "CustomResourceDefinition");
 }
 
-function needs({ object, live }: PlannedObject, { object: deleted, removal }: PlannedObject): boolean {
-  if (live === undefined || !("source" in live)) return false;
-  if (deleted.kind === "Namespace") return (live.source.from === "cluster" ? live.source.namespace : object.namespace) === deleted.name;
-  return removal?.definedKind === getGroupKind(object);
+function needs(user: PlannedObject, { object: deleted, removal }: PlannedObject): boolean {
+  if (user.live === undefined || !("source" in user.live)) return false;
+  return deleted.kind === "Namespace" ? getStoredKey(user).namespace === deleted.name : removal?.definedKind === getGroupKind(user.object);
 }

@@ -6,10 +6,8 @@
  */
 
 import { type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { groupBy } from "../common/groupBy.ts";
 import { type ControllerObject, startsNothing } from "../deployers/deployer.ts";
 import { getObjectId, type ObjectId } from "../deployers/objectId.ts";
 import { findArtifactSource, listValuesConfigMaps, mayKeepPackagedChart, readArtifactCommit } from "../deployers/registry.ts";
@@ -20,9 +18,8 @@ import { runUnit } from "../plan/runUnit.ts";
 import { removesObject } from "../rules/removals/removesObject.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import type { CommitContext, PredictAgain } from "./model.ts";
-import { getObjectIdInPlan } from "./movedObjects.ts";
 import { isSameSpec } from "./storedControllers.ts";
-import { createUnitOrder, describeUnit, getUnitOrdering, isRelease, type UnitOrder } from "./unitOrder.ts";
+import { createUnitOrder, describeUnit, getObjectIdInPlan, getRevisionSource, isRelease, type UnitOrder } from "./unitOrder.ts";
 
 interface CommitRuns extends CommitContext {
   readonly runs: readonly PredictedUnit[];
@@ -64,22 +61,13 @@ export async function addLossesOfMixedStates(run: PredictedUnit, commit: CommitR
   return specFirst === undefined ? noteUnknownFiles(run) : addLosses(run, specFirstLosses, oldFiles, advice, commit);
 }
 
-const indexUpdates = memoize((runs: readonly Plan[]) =>
-  groupBy(
-    runs.flatMap((run) => run.objects.flatMap((planned) => (planned.action === "update" && !isDeferred(planned) ? { run, planned } : []))),
-    ({ run, planned }) => getObjectIdInPlan(run, planned),
-  ),
-);
-
 /** Undefined also if the unit's files cannot change apart from its spec. */
-function findChangedUnit(run: PredictedUnit, { runs, order }: CommitRuns): ChangedUnit | undefined {
+function findChangedUnit(run: PredictedUnit, { order }: CommitRuns): ChangedUnit | undefined {
   const { deployer: controller, source: files } = run.unit;
   const [spec, liveSpec] = [valueAt(controller?.value, "spec"), run.deployment?.liveSpec];
   if (controller === undefined || spec === undefined || liveSpec === undefined || run.decision?.cause === "waiting") return undefined;
   const findUpdater = (key: ObjectKey): Plan | undefined =>
-    indexUpdates(runs)
-      .get(getObjectId(key))
-      ?.find((update) => order.sharesCluster(update.run, run))?.run;
+    order.listEntries(getObjectId(key), run).find(({ planned }) => planned.action === "update" && !isDeferred(planned))?.unit;
   const { parent, object } = order.findDeclaration(run) ?? {};
   const values = listValuesConfigMaps(liveSpec, controller.namespace);
   if ((object?.action === "unchanged" || isSameSpec(spec, liveSpec)) && !values.some(findUpdater)) return undefined;
@@ -114,13 +102,16 @@ async function runWithOldFiles({ run, source, sourceUpdater }: ChangedUnit, comm
 }
 
 /** The data that a mix loses, and that the unit's own run keeps. */
-function listFurtherLosses(mix: Plan | undefined, run: Plan, { runs }: CommitRuns): Losses {
+function listFurtherLosses(mix: Plan | undefined, run: Plan, { order }: CommitRuns): Losses {
   // A manual sync is started by a person, who sees the new spec.
   if (mix === undefined || mix === run || mix.decision?.isManual) return new Map();
   const objectsById = new Map(run.objects.map((object) => [getObjectIdInPlan(run, object), object]));
+  // The order of the two units has decided on such an object.
+  const isHandedOver = ({ object }: PlannedObject): boolean =>
+    order.listEntries(getObjectId(object), run).some(({ planned }) => planned.handover?.role === "arrives");
   const losses = listLosses(mix).filter((loss) => {
     const planned = objectsById.get(getObjectIdInPlan(mix, loss));
-    return planned === undefined ? loss.removal?.owner !== undefined || !isHandedOver(loss, runs) : !isDestroyedNow(planned);
+    return planned === undefined ? loss.removal?.owner !== undefined || !isHandedOver(loss) : !isDestroyedNow(planned);
   });
   return new Map(losses.map((loss) => [getObjectIdInPlan(mix, loss), loss]));
 }
@@ -192,19 +183,11 @@ function listLosses({ objects }: Plan): readonly PlannedObject[] {
   return objects.filter((object) => isDestroyedNow(object) && (losesData(object) || losesData(findSuccessor(object))));
 }
 
-/** The order of the two units has decided on such an object. */
-function isHandedOver({ object }: PlannedObject, runs: readonly Plan[]): boolean {
-  const id = getObjectId(object);
-  return runs.some((run) => run.objects.some((other) => other.handover?.role === "arrives" && getObjectIdInPlan(run, other) === id));
-}
-
 /** Whether the old spec depends on the parent, which must then have applied the same revision first. */
 function waitsForParent(oldRun: Plan, run: Plan, { runs, order }: CommitRuns): boolean {
   const parent = order.findDeclaration(run)?.parent;
   if (parent === undefined) return false;
   const oldOrder = createUnitOrder(runs.map((other) => (other === run ? oldRun : other)));
-  const getSource = ({ unit }: Plan): string | undefined => getUnitOrdering(unit)?.revisionSource;
-  return oldOrder
-    .listDependencies(oldRun)
-    .some((other) => getSource(other) === getSource(oldRun) && (other === parent || oldOrder.isCertainlyAfter(other, parent)));
+  const binding = oldOrder.listDependencies(oldRun).filter((other) => getRevisionSource(other) === getRevisionSource(oldRun));
+  return binding.some((other) => other === parent || oldOrder.isCertainlyAfter(other, parent));
 }

@@ -1,14 +1,12 @@
 /** Decides what happens to an object that one unit no longer has and another now applies. The order of the two decides. */
 
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { groupBy } from "../common/groupBy.ts";
 import { startsNothing } from "../deployers/deployer.ts";
 import { getObjectId, type ObjectId } from "../deployers/objectId.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { Gap, Plan, PlannedObject, PredictedUnit } from "../model/plan.ts";
-import { isCertainFailure, isDeferred, isUncertain, markUncertain } from "../plan/fate.ts";
+import { isCertainFailure, isDeferred, markUncertain } from "../plan/fate.ts";
 import { willUnitFail } from "../plan/summary.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
@@ -18,25 +16,20 @@ interface Move {
   readonly destination: Plan;
 }
 
-const indexArrivals = memoize((plans: readonly Plan[]) =>
-  groupBy(
-    plans.flatMap((plan) => plan.objects.flatMap((object) => (object.live?.state === "live" ? { plan, object } : []))),
-    ({ plan, object }) => getObjectIdInPlan(plan, object),
-  ),
-);
+/** The entries of the other units that apply a live object which `origin` no longer has. */
+function listArrivals(key: ObjectKey, origin: Plan, order: UnitOrder): ReturnType<UnitOrder["listEntries"]> {
+  return order.listEntries(getObjectId(key), origin).filter(({ unit, planned }) => unit !== origin && planned.live?.state === "live");
+}
 
 /** The objects that a unit with a verdict leaves behind, and that stop counting against it once another unit has synced them. */
-export function listAdoptedObjects(origin: Plan, plans: readonly Plan[], order: UnitOrder): readonly ObjectKey[] {
+export function listAdoptedObjects(origin: Plan, order: UnitOrder): readonly ObjectKey[] {
   if (origin.decision?.verdict === undefined) return [];
-  const isAdopter = ({ plan, object }: { readonly plan: Plan; readonly object: PlannedObject }): boolean =>
-    plan !== origin && order.sharesCluster(plan, origin) && object.fate?.cause === "sync" && object.action !== "fail";
-  return origin.objects.flatMap(({ object, removal, action }) =>
-    removal !== undefined && action !== "delete" && indexArrivals(plans).get(getObjectId(object))?.some(isAdopter) ? object : [],
-  );
+  const isAdopted = (key: ObjectKey): boolean =>
+    listArrivals(key, origin, order).some(({ planned }) => planned.fate?.cause === "sync" && planned.action !== "fail");
+  return origin.objects.flatMap(({ object, removal, action }) => (removal && action !== "delete" && isAdopted(object) ? object : []));
 }
 
 export function resolveMovedObjects(plans: readonly PredictedUnit[], order: UnitOrder): readonly PredictedUnit[] {
-  const arrivalsById = indexArrivals(plans);
   /** The new entry of each changed object; undefined if it leaves its plan. */
   const replacements = new Map<PlannedObject, PlannedObject | undefined>();
 
@@ -50,10 +43,10 @@ export function resolveMovedObjects(plans: readonly PredictedUnit[], order: Unit
       const ownerMove = owner && findMove(owner);
       if (ownerMove?.outcome === "kept" || ownerMove?.outcome === "raced") return ownerMove;
       const id = getObjectId(removed.object);
-      const arrival = arrivalsById.get(id)?.find(({ plan }) => plan !== origin && order.sharesCluster(plan, origin));
+      const [arrival] = listArrivals(removed.object, origin, order);
       if (movesById.has(id) || arrival === undefined) return movesById.get(id);
-      const move = { outcome: decideOutcome(order, origin, removed, arrival.plan, arrival.object), destination: arrival.plan };
-      replacements.set(arrival.object, planArrival(arrival.object, move));
+      const move = { outcome: decideOutcome(order, origin, removed, arrival.unit, arrival.planned), destination: arrival.unit };
+      replacements.set(arrival.planned, planArrival(arrival.planned, move));
       movesById.set(id, move);
       return move;
     };
@@ -62,12 +55,9 @@ export function resolveMovedObjects(plans: readonly PredictedUnit[], order: Unit
       if (move !== undefined) replacements.set(removed, planDeparture(removed, move));
     }
   }
+  const isRacedArrival = (object: PlannedObject): boolean => !object.removal && replacements.get(object)?.fate?.when === "maybe";
   return plans.map((plan) => ({
-    ...(plan.objects.some(
-      (object) => object.removal === undefined && isUncertain(replacements.get(object) ?? object) && replacements.has(object),
-    )
-      ? doubtSettling(plan)
-      : plan),
+    ...(plan.objects.some(isRacedArrival) ? doubtSettling(plan) : plan),
     objects: plan.objects.flatMap((object) => (replacements.has(object) ? (replacements.get(object) ?? []) : object)),
     gaps: [...plan.gaps, ...plan.objects.flatMap((object) => findTerminationGap(plan, replacements.get(object)) ?? [])],
   }));
@@ -123,12 +113,4 @@ function planArrival(object: PlannedObject, { outcome }: Move): PlannedObject {
   const isRaced = outcome === "raced" && !isDeferred(object);
   // Even an object that is kept changes, since its tracking labels do.
   return { ...arrival, action: outcome === "kept" ? "update" : "replace", ...(isRaced && { fate: { when: "maybe", cause: "race" } }) };
-}
-
-/** A chart's object may lack the namespace that an inventory names. */
-export function getObjectIdInPlan({ unit: { source } }: Plan, { object, live }: PlannedObject): ObjectId {
-  const readNamespace =
-    live !== undefined && "source" in live && live.source.from === "cluster" ? { namespace: live.source.namespace } : undefined;
-  const releaseNamespace = source.kind === "chart" ? source.release.namespace : undefined;
-  return getObjectId({ ...object, ...(readNamespace ?? { namespace: object.namespace ?? releaseNamespace }) });
 }

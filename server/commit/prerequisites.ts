@@ -1,6 +1,5 @@
 /** The CRDs and Namespaces that one unit of a commit creates or changes, and that the objects of another need. */
 
-import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { findTemplateKeys, isPodPolicy, type PodPolicyChange, toPodPolicyChange } from "../../shared/ownership/admission/model.ts";
 import { enforceLabel } from "../../shared/ownership/admission/podSecurity.ts";
@@ -9,8 +8,9 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { CommitView } from "../files/gitOps.ts";
 import { formatKindAndName } from "../files/indexedFile.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
+import { createObjectFinding, markRefused, withFinding } from "../plan/linkedObjects.ts";
 import { runUnit } from "../plan/runUnit.ts";
-import { createFindingUnlessSuppressed } from "../rules/check.ts";
+import { getStoredKey } from "../plan/summary.ts";
 import { namespaceMissing } from "../rules/validity/namespaces.ts";
 import { unknownKind } from "../rules/validity/unknownKind.ts";
 import { parseChartCrds } from "../units/chartCrds.ts";
@@ -42,8 +42,7 @@ export function listPrerequisites(plan: PredictedUnit, { rendering, release }: R
     const [isNew, isChanged] = [action === "create", action === "update" || action === "replace"];
     if (kind === "Namespace" && isNew) return { crd: undefined, name, isNew, isDeferred, servesOwnUnit: true };
     if (kind !== "CustomResourceDefinition" || !(isNew || isChanged)) return [];
-    const isCrd = ({ value }: { readonly value: Value }): boolean =>
-      stringAt(value, "kind") === kind && stringAt(value, "metadata", "name") === name;
+    const isCrd = ({ value }: { readonly value: Value }): boolean => formatKindAndName(value) === `${kind} ${name}`;
     const template = rendering.objects.find(isCrd);
     const crd = (template ?? (rendering.crds && parseChartCrds(rendering.crds).find(isCrd)))?.value;
     return crd === undefined
@@ -61,15 +60,11 @@ function listPodPolicies({ objects }: PredictedUnit, rendering: RenderedUnit["re
     if (!isPodPolicy(object) || !["create", "update", "delete"].includes(action)) return [];
     const isSame = ({ value }: { readonly value: Value }): boolean =>
       formatKindAndName(value) === `${object.kind} ${object.name}` && stringAt(value, "metadata", "namespace") === object.namespace;
-    const podPolicy = toPodPolicyChange(object, findNamespace(planned), rendering.objects.find(isSame)?.value);
+    const podPolicy = toPodPolicyChange(object, getStoredKey(planned).namespace, rendering.objects.find(isSame)?.value);
     if (object.kind === "Namespace" && action === "create" && !stringAt(podPolicy.value, "metadata", "labels", enforceLabel)) return [];
     const name = `${object.kind} ${podPolicy.namespace}/${object.name}`;
     return { crd: undefined, name, podPolicy, isNew: false, isDeferred: false, servesOwnUnit: true };
   });
-}
-
-function findNamespace({ object, live }: PlannedObject): string | undefined {
-  return live !== undefined && "source" in live && live.source.from === "cluster" ? live.source.namespace : object.namespace;
 }
 
 type Timing = "before" | "racing" | "after";
@@ -99,7 +94,7 @@ export function listNeeds(plan: Plan, prerequisites: readonly ProvidedPrerequisi
 function createNeedTest({ crd, name, podPolicy }: Prerequisite): Need["isNeededBy"] {
   if (podPolicy !== undefined)
     return (planned) =>
-      planned.action !== "unchanged" && !!findTemplateKeys(planned.object) && findNamespace(planned) === podPolicy.namespace;
+      planned.action !== "unchanged" && !!findTemplateKeys(planned.object) && getStoredKey(planned).namespace === podPolicy.namespace;
   if (crd === undefined) return ({ live }) => live?.state === "absent" && live.source.from === "cluster" && live.source.namespace === name;
   const kinds = readCrdKindNames(crd);
   return ({ object, live }) =>
@@ -135,28 +130,11 @@ export function reportLatePrerequisites(
     const ownNeeds = plannedObject.action === "fail" ? [] : lateNeeds.filter(({ isNeededBy }) => isNeededBy(plannedObject));
     const need = ownNeeds.find(({ timing }) => timing === "after") ?? ownNeeds[0];
     if (need === undefined) return plannedObject;
-    const { object, file, range } = plannedObject;
-    const finding = createFindingUnlessSuppressed(
-      { ...getSettings(file), text: "" },
-      need.crd === undefined ? namespaceMissing : unknownKind,
-      {
-        ...describeLateNeed(plan, need),
-        path: fieldPath("kind"),
-        range: { start: range.start, end: range.start },
-        unitName: plan.unit.name,
-      },
-    );
-    const findings = [...plannedObject.findings, ...(finding === undefined ? [] : [{ ...finding, object, file, related: [] }])];
-    if (need.timing === "racing") return { ...plannedObject, findings };
-    const { notChecked: _, ...outcome } = plannedObject;
-    return {
-      ...outcome,
-      findings,
-      action: "fail",
-      verdict: "refused",
-      notJudged: [],
-      ...(finding?.severity !== "error" && { isFailureWaived: true }),
-    };
+    const rule = need.crd === undefined ? namespaceMissing : unknownKind;
+    const statement = { ...describeLateNeed(plan, need), unitName: plan.unit.name };
+    const finding = createObjectFinding(plannedObject, rule, statement, getSettings(plannedObject.file));
+    // The object fails even if the user has switched the rule off.
+    return finding === undefined && need.timing === "after" ? markRefused(plannedObject) : withFinding(plannedObject, finding);
   });
   return { ...plan, objects };
 }

@@ -1,6 +1,6 @@
 /** Runs the units of one commit together, for deployers whose controllers apply them in a known order. */
 
-import { mapConcurrently } from "../common/mapConcurrently.ts";
+import { createSemaphore } from "../common/semaphore.ts";
 import { compareWithLastSync, isApplication } from "../deployers/registry.ts";
 import type { CommitView } from "../files/gitOps.ts";
 import type { Plan, PredictedUnit } from "../model/plan.ts";
@@ -26,12 +26,9 @@ export async function runCommit(
   context: CommitContext,
   concurrency: number,
 ): Promise<readonly PredictedUnit[]> {
-  async function mapUnits<T, Result>(items: readonly T[], map: (item: T, index: number) => Promise<Result>): Promise<readonly Result[]> {
-    const results: Result[] = [];
-    for await (const result of mapConcurrently([...items.entries()], concurrency, ([index, item]) => map(item, index)))
-      results.push(result);
-    return results;
-  }
+  const slots = createSemaphore(concurrency);
+  const mapUnits = <T>(items: readonly T[], map: (item: T, index: number) => Promise<PredictedUnit>): Promise<PredictedUnit[]> =>
+    Promise.all(items.map((item, index) => slots.run(() => map(item, index))));
   const unitsById = new Map(units.map((unit) => [unit.prediction.unit.id, unit]));
   const predictAgain: PredictAgain = async (unit, view) => unitsById.get(unit.unit.id)?.predictAgain(view) ?? unit;
   const predictWithLiveSpec: PredictWithLiveSpec = async (unit, options) => {
@@ -93,7 +90,7 @@ function createCommitPredictor(
     const needs = listNeeds(run, provided, order);
     const { gap, ...lastSync } =
       controller && isApplication(controller.value) ? await compareWithLastSync(controller, await getHistory(run)) : {};
-    const adoptedObjects = listAdoptedObjects(run, ownRuns, order);
+    const adoptedObjects = listAdoptedObjects(run, order);
     const view: CommitView = {
       ...collectEarlierResults(run, needs),
       ...(isPointedAtOtherFolder(run, order) && { changesFolder: true }),

@@ -1,35 +1,26 @@
 /** A failure that only the live object causes does not happen if another unit of the commit deletes that object first. */
 
-import { groupBy } from "../common/groupBy.ts";
 import { startsNothing } from "../deployers/deployer.ts";
-import { getObjectId } from "../deployers/objectId.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../model/plan.ts";
 import { isCertainFailure, isDeferred, markUnknown } from "../plan/fate.ts";
 import { deferredApply } from "../rules/deployment/deferredApply.ts";
-import { getObjectIdInPlan } from "./movedObjects.ts";
-import { createUnitOrder, describeUnit } from "./unitOrder.ts";
+import { createUnitOrder, describeUnit, getObjectIdInPlan } from "./unitOrder.ts";
 
 /** Withdraws the predictions of such failures. `runs` hold the deletions that really happen. Undefined if there is no such failure. */
 export function markTransientFailures(predictions: readonly PredictedUnit[], runs: readonly Plan[]): readonly PredictedUnit[] | undefined {
   const isCandidate = (object: PlannedObject): boolean => isCertainFailure(object) && object.failsOnlyWhileLive === true;
   if (!runs.some(({ objects }) => objects.some(isCandidate))) return undefined;
   const order = createUnitOrder(runs);
-  const deletionsById = groupBy(
-    runs.flatMap((run) => run.objects.flatMap((planned) => (planned.action === "delete" && !isDeferred(planned) ? { run, planned } : []))),
-    ({ planned }) => getObjectId(planned.object),
-  );
   const marked = predictions.map((prediction, index) => {
     const run = runs[index];
     if (run === undefined || startsNothing(run.decision)) return prediction;
     const objects = prediction.objects.map((object) => {
-      const deletions = isCandidate(object) ? deletionsById.get(getObjectIdInPlan(run, object)) : undefined;
-      const origin = deletions?.find(({ run: other }) => other !== run && order.sharesCluster(other, run))?.run;
+      const entries = isCandidate(object) ? order.listEntries(getObjectIdInPlan(run, object), run) : [];
+      const origin = entries.find(({ unit, planned }) => unit !== run && planned.action === "delete" && !isDeferred(planned))?.unit;
       if (origin === undefined) return object;
       const by = describeUnit(origin);
-      const [reason, nextStep] = [
-        `it fails unless ${by} has deleted the old object by then`,
-        "Move it and correct the failure in separate commits",
-      ];
+      const reason = `it fails unless ${by} has deleted the old object by then`;
+      const nextStep = "Move it and correct the failure in separate commits";
       return markUnknown(object, { when: "unknown", cause: "fails-while-live", by }, reason, nextStep);
     });
     if (objects.every((object, position) => object === prediction.objects[position])) return prediction;

@@ -8,9 +8,11 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import { groupBy } from "../common/groupBy.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { describeController, type UnitOrdering } from "../deployers/deployer.ts";
+import { getObjectId, type ObjectId } from "../deployers/objectId.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import { isWithin } from "../files/findFiles.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
+import { getStoredKey } from "../plan/summary.ts";
 
 /** Units are passed as the plans from which the order was created. */
 export interface UnitOrder {
@@ -29,6 +31,8 @@ export interface UnitOrder {
   /** Like `isAfter`, but only by dependencies that are already in force, on units that read the same source. */
   isCertainlyAfter(plan: Plan, other: Plan): boolean;
   countPredecessors(plan: Plan): number;
+  /** The plan entries of an object, in all units that share the cluster of `plan`. */
+  listEntries(id: ObjectId, plan: Plan): readonly { readonly unit: Plan; readonly planned: PlannedObject }[];
   /** Whether both deploy to one cluster. A repository may hold the units of several. */
   sharesCluster(plan: Plan, other: Plan): boolean;
 }
@@ -36,6 +40,8 @@ export interface UnitOrder {
 export function getUnitOrdering({ deployer: controller }: ApplyUnit): UnitOrdering | undefined {
   return controller && findDeployer({ controller })?.getOrdering?.(controller);
 }
+
+export const getRevisionSource = ({ unit }: Plan): string | undefined => getUnitOrdering(unit)?.revisionSource;
 
 /** Whether the unit is a HelmRelease. An Application only renders its chart. */
 export function isRelease({ unit }: Plan): boolean {
@@ -96,6 +102,7 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
   const listPredecessors = (plan: Plan): readonly Plan[] => [...listDependencies(plan), ...[findTrigger(plan)?.parent ?? []].flat()];
   const getAllPredecessors = memoize((plan: Plan) => collectReachable(listPredecessors(plan), listPredecessors));
   const isAfter = (plan: Plan, other: Plan): boolean => getAllPredecessors(plan).has(other);
+  const sharesCluster = (a: Plan, b: Plan): boolean => haveSameRoot(a, b) || isAfter(a, b) || isAfter(b, a);
 
   return {
     listDependencies,
@@ -104,18 +111,34 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     findTrigger,
     isAfter,
     isCertainlyAfter(plan, other) {
-      const getSource = ({ unit }: Plan): string | undefined => getUnitOrdering(unit)?.revisionSource;
       // A unit may act on the commit before its parent has updated its spec.
       const listBinding = (step: Plan): readonly Plan[] =>
         findDeclaration(step)?.object.action === "update"
           ? []
-          : listDependencies(step).filter((next) => getSource(next) === getSource(step));
+          : listDependencies(step).filter((next) => getRevisionSource(next) === getRevisionSource(step));
       return collectReachable(listBinding(plan), listBinding).has(other);
     },
     countPredecessors: (plan) => getAllPredecessors(plan).size,
     isAfterPruning: (plan, other) => [plan, ...getAllPredecessors(plan)].some((step) => listDependencies(step).includes(other)),
-    sharesCluster: (plan, other) => haveSameRoot(plan, other) || isAfter(plan, other) || isAfter(other, plan),
+    sharesCluster,
+    listEntries: (id, plan) =>
+      indexEntries(plans)
+        .get(id)
+        ?.filter(({ unit }) => sharesCluster(unit, plan)) ?? [],
   };
+}
+
+const indexEntries = memoize((plans: readonly Plan[]) =>
+  groupBy(
+    plans.flatMap((unit) => unit.objects.map((planned) => ({ unit, planned }))),
+    ({ unit, planned }) => (planned.removal ? getObjectId(planned.object) : getObjectIdInPlan(unit, planned)),
+  ),
+);
+
+/** A chart's object may lack the namespace that an inventory names. */
+export function getObjectIdInPlan({ unit: { source } }: Plan, planned: PlannedObject): ObjectId {
+  const namespace = planned.object.namespace ?? (source.kind === "chart" ? source.release.namespace : undefined);
+  return getObjectId(getStoredKey({ ...planned, object: { ...planned.object, namespace } }));
 }
 
 function collectReachable(starts: readonly Plan[], listNext: (plan: Plan) => readonly Plan[]): ReadonlySet<Plan> {

@@ -1,4 +1,6 @@
 /** Pairs the planned objects of a file with their manifests and live objects, for the checks that relate one object to another. */
+
+import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import { shiftRange } from "../../shared/manifest/ranges.ts";
@@ -8,7 +10,7 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import type { SequenceStep } from "../deployers/applySequence.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { FieldSite } from "../model/links.ts";
-import type { PlannedFinding, PlannedObject } from "../model/plan.ts";
+import type { PlannedFinding, PlannedObject, RuleSettings } from "../model/plan.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
 import type { UnitRule } from "../rules/rule.ts";
 import type { UnitBuild } from "../units/builds.ts";
@@ -113,20 +115,31 @@ export function createFindingAt(
   return finding && { ...finding, file, object, related: [] };
 }
 
+/** Creates a finding at the start of an object, for a check that does not have its text. */
+export function createObjectFinding(
+  { object, file, range: { start } }: PlannedObject,
+  rule: UnitRule,
+  statement: FindingStatement & { readonly severity?: Severity },
+  settings: RuleSettings,
+): PlannedFinding | undefined {
+  const site = { ...settings, file, range: { start, end: start }, path: fieldPath("kind"), text: "", value: undefined };
+  return createFindingAt(site, rule, object, statement);
+}
+
 /** Adds a finding. One that predicts a failure makes the object fail, even if the user has downgraded it. */
 export function withFinding(object: PlannedObject, finding: PlannedFinding | undefined): PlannedObject {
   if (finding === undefined) return object;
-  const findings = [...object.findings, finding];
-  if (finding.verdict !== "fails") return { ...object, findings };
-  const { notChecked: _, ...outcome } = object;
-  const isWaived = findings.every(({ severity }) => severity !== "error");
+  const reported = { ...object, findings: [...object.findings, finding] };
+  return finding.verdict === "fails" ? markRefused(reported) : reported;
+}
+
+export function markRefused({ notChecked: _, ...object }: PlannedObject): PlannedObject {
   return {
-    ...outcome,
-    findings,
+    ...object,
     action: "fail",
     verdict: "refused",
     notJudged: [],
     ...(object.hook && { hook: { isCounted: true } }),
-    ...(isWaived && { isFailureWaived: true }),
+    ...(object.findings.every(({ severity }) => severity !== "error") && { isFailureWaived: true }),
   };
 }

@@ -1,9 +1,8 @@
 /** Divides what is missing from a rendering into failures, which are certain, and gaps, which are not. */
 
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
-import type { Plan } from "../model/plan.ts";
+import type { Plan, RuleSettings } from "../model/plan.ts";
 import { listBuildFailures } from "../units/buildFailures.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import { listRenderGaps } from "./planBuild.ts";
@@ -11,7 +10,7 @@ import { listRenderGaps } from "./planBuild.ts";
 /** Plans a unit that has no build. `isNamed` and `decision` are as for `listBuildFailures`. */
 export function planRenderProblems(
   renderedUnit: RenderedUnit,
-  config: Pick<Snapshot, "levels" | "ignores">,
+  config: RuleSettings,
   isNamed = true,
   decision?: UnitDecision,
 ): Pick<Plan, "findings" | "gaps"> {

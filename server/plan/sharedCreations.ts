@@ -2,33 +2,30 @@
  * Finds new objects that two units of one run would both create. Sharing of existing objects is detected from their tracking labels
  * instead.
  */
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { describeController } from "../deployers/deployer.ts";
-import type { Plan, PlannedObject } from "../model/plan.ts";
-import { createFindingUnlessSuppressed } from "../rules/check.ts";
+import { getObjectId } from "../deployers/objectId.ts";
+import type { Plan, PlannedObject, RuleSettings } from "../model/plan.ts";
 import { releaseOwnership } from "../rules/deployment/releaseOwnership.ts";
 import { describeDoublyAppliedObject, sharedObject } from "../rules/deployment/sharedObject.ts";
+import { createObjectFinding, withFinding } from "./linkedObjects.ts";
+import { getStoredKey } from "./summary.ts";
 
 /** Returns a function to call with each plan in turn. It adds a finding to any object that an earlier plan also creates. */
-export function createDuplicateCreationCheck(getFileConfig: (file: string) => Pick<Snapshot, "levels" | "ignores">): (plan: Plan) => Plan {
+export function createDuplicateCreationCheck(getFileConfig: (file: string) => RuleSettings): (plan: Plan) => Plan {
   const creatorByObjectId = new Map<string, string>();
 
   function checkObject(plannedObject: PlannedObject, unit: string, environment: string | undefined): PlannedObject {
-    const { live, object, file, range } = plannedObject;
+    const { live, object, file } = plannedObject;
     if (live?.state !== "absent" || live.source.from !== "cluster") return plannedObject;
-    const group = object.apiVersion.slice(0, object.apiVersion.indexOf("/") + 1);
     // The base of a change stands in for all clusters.
     const cluster = live.source.isSimulated ? environment : live.source.context;
-    const id = [cluster, live.source.namespace, group, object.kind, object.name].join("\n");
+    const id = `${cluster}\n${getObjectId(getStoredKey(plannedObject))}`;
     const creator = creatorByObjectId.get(id) ?? unit;
     creatorByObjectId.set(id, creator);
     // Units with the same name are variants for different clusters, so they do not collide.
     if (creator === unit) return plannedObject;
-    const findingDraft = { ...describeDoublyAppliedObject(object.kind, creator), range: { start: range.start, end: range.start } };
-    const finding = createFindingUnlessSuppressed({ ...getFileConfig(file), text: "" }, sharedObject, findingDraft);
-    return finding === undefined
-      ? plannedObject
-      : { ...plannedObject, findings: [...plannedObject.findings, { ...finding, object, file, related: [] }] };
+    const statement = describeDoublyAppliedObject(object.kind, creator);
+    return withFinding(plannedObject, createObjectFinding(plannedObject, sharedObject, statement, getFileConfig(file)));
   }
 
   return (plan) => {

@@ -32,28 +32,37 @@ export function listSkippedDocuments(
   problem: string | undefined,
 ): readonly SkippedDocument[] {
   const { kind, objects, objectRanges, lacks, hasNestedList } = documentCache.summary(yamlDocument);
-  const documentRange: Range = { start: yamlDocument.start, end: yamlDocument.start + yamlDocument.text.length };
+  const range: Range = { start: yamlDocument.start, end: yamlDocument.start + yamlDocument.text.length };
   if (file.role.kind === "rules") return listRulesFileErrors(file);
   if (kind === "empty") return [];
   const isMisconfigured = file.role.kind === "misconfigured";
   const fileReason = problem ?? explainSkippedFileRole(file.role);
   if (fileReason !== undefined && (kind === "objects" || (kind !== "broken" && !isMisconfigured))) {
     const cause = problem === undefined ? gapCauseByFileRole[file.role.kind] : "render-failed";
-    return [{ range: documentRange, reason: fileReason, broken: isMisconfigured, cause }];
+    return [{ range, reason: fileReason, broken: isMisconfigured, cause }];
   }
+  const refuse = (reason: string, nextStep: string): SkippedDocument => ({
+    range,
+    reason,
+    nextStep,
+    broken: false,
+    cause: "invalid-input",
+  });
   const isManifest = file.role.kind === "manifest";
-  if (isManifest && isLfsPointer(yamlDocument.text)) return [describeLfsPointer(documentRange)];
-  const refusedDocuments = [
-    ...(isManifest && lacks !== undefined ? [describeIncompleteObject(lacks, documentRange)] : []),
-    ...(isManifest && hasNestedList && !isBuiltByKustomize(file) ? [describeNestedList(documentRange)] : []),
-  ];
+  if (isManifest && isLfsPointer(yamlDocument.text)) return [refuse("a Git LFS pointer stands in for the file", fetchLfsAdvice)];
+  const refusedDocuments: SkippedDocument[] = [];
+  if (isManifest && lacks !== undefined)
+    refusedDocuments.push(refuse(`an object has no ${lacks}, so it cannot be applied`, `Set ${lacks}`));
+  if (isManifest && hasNestedList && !isBuiltByKustomize(file))
+    refusedDocuments.push(refuse("a List contains another List, which kubectl refuses", "Move its items to the outer List"));
   if (kind === "other" && refusedDocuments.length > 0) return refusedDocuments;
-  if (kind === "other" && isManifest && isStrayDocument(documentCache, file, yamlDocument)) return [describeStray(documentRange)];
+  if (kind === "other" && isManifest && isStrayDocument(documentCache, file, yamlDocument))
+    return [refuse("a document lacks apiVersion or kind, so it cannot be applied", "Set both, or remove the --- before it")];
   if (kind !== "objects") {
     const isBroken = kind === "broken";
     return [
       {
-        range: documentRange,
+        range,
         reason: describeSkippedDocument(documentCache, file, yamlDocument),
         broken: isBroken,
         cause: gapCauseByDocumentKind[kind],
@@ -70,16 +79,9 @@ export function listSkippedDocuments(
       !isLiveObjectView &&
       Object.values(object.key).some((name = "") => nameContainsPlaceholder(name)) &&
       !isHook({ live, documentCache }, file, object);
-    return reason === undefined
-      ? []
-      : [
-          {
-            range: shiftRange(objectRanges[item] ?? documentRange, yamlDocument.start),
-            reason,
-            broken: false,
-            cause: isApplied ? ("unknown-input" as const) : undefined,
-          },
-        ];
+    if (reason === undefined) return [];
+    const cause = isApplied ? ("unknown-input" as const) : undefined;
+    return { range: shiftRange(objectRanges[item] ?? range, yamlDocument.start), reason, broken: false, cause };
   });
   return [...skippedObjects, ...refusedDocuments];
 }
@@ -97,34 +99,10 @@ const gapCauseByDocumentKind: Readonly<Partial<Record<ManifestDocument["kind"], 
   tooLarge: "too-large",
 };
 
-function describeIncompleteObject(field: string, range: Range): SkippedDocument {
-  return {
-    range,
-    reason: `an object has no ${field}, so it cannot be applied`,
-    nextStep: `Set ${field}`,
-    broken: false,
-    cause: "invalid-input",
-  };
-}
-
-function describeLfsPointer(range: Range): SkippedDocument {
-  return { range, reason: "a Git LFS pointer stands in for the file", nextStep: fetchLfsAdvice, broken: false, cause: "invalid-input" };
-}
-
-function describeNestedList(range: Range): SkippedDocument {
-  const reason = "a List contains another List, which kubectl refuses";
-  return { range, reason, nextStep: "Move its items to the outer List", broken: false, cause: "invalid-input" };
-}
-
 function isBuiltByKustomize({ role, deployers }: OpenFile): boolean {
   return (
     (role.kind === "manifest" && role.listedBy !== undefined) || (deployers.length > 0 && deployers.every(({ tool }) => tool === "flux"))
   );
-}
-
-function describeStray(range: Range): SkippedDocument {
-  const reason = "a document lacks apiVersion or kind, so it cannot be applied";
-  return { range, reason, nextStep: "Set both, or remove the --- before it", broken: false, cause: "invalid-input" };
 }
 
 /**

@@ -36,11 +36,8 @@ const cachedComparisonNote = "Argo CD may sync despite the error, since server-s
 function findFailingObject(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
   const step = steps.find(({ role, facts }) => role === "member" && facts?.state === "fails");
   if (step === undefined) return undefined;
-  const reason = `Argo CD cannot compare ${formatObjectKey(step.object)}`;
   const error = step.action === "fail" ? undefined : step.facts?.error;
-  const finding = { rule: applyFails, severity: "error", verdict: "fails", step } as const;
-  const findings = error === undefined ? [] : [{ ...finding, detail: `${reason}: ${error.reason}`, advice: error.advice }];
-  return { ...block("comparison-error", reason), findings, race: usesServerSideDiff(config) ? cachedComparisonNote : undefined };
+  return { ...blockAtObject(step, error), race: usesServerSideDiff(config) ? cachedComparisonNote : undefined };
 }
 
 /** An existing object moves to a version that its CRD gains in the same sync. Only the three-way comparison needs no schema for it. */
@@ -52,15 +49,13 @@ function findUnservedVersion(config: DeployerConfig, steps: readonly ApplyStep[]
   const changedKinds = new Set(steps.map(({ action, facts }) => action === "update" && facts?.definedKind));
   const step = candidates.find(({ object }) => syncedKeys.has(object) && changedKinds.has(getGroupKind(object)));
   if (step === undefined) return undefined;
+  const reason = `the cluster does not serve ${step.object.apiVersion} yet`;
+  return blockAtObject(step, { reason, advice: "Push the change of the CRD first" });
+}
+
+function blockAtObject(step: ApplyStep, error: { readonly reason: string; readonly advice?: string | undefined } | undefined): SyncOutcome {
   const reason = `Argo CD cannot compare ${formatObjectKey(step.object)}`;
-  const detail = `${reason}: the cluster does not serve ${step.object.apiVersion} yet`;
-  const finding = {
-    rule: applyFails,
-    severity: "error",
-    verdict: "fails",
-    step,
-    detail,
-    advice: "Push the change of the CRD first",
-  } as const;
-  return { ...block("comparison-error", reason), findings: [finding] };
+  const finding = { rule: applyFails, severity: "error", verdict: "fails", step } as const;
+  const findings = error === undefined ? [] : [{ ...finding, detail: `${reason}: ${error.reason}`, advice: error.advice }];
+  return { ...block("comparison-error", reason), findings };
 }

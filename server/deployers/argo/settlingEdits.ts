@@ -1,13 +1,12 @@
 /** The edits of an Application that end a lasting difference without touching the manifest. */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import { fromPlainJson, stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import { removeSelectedFields } from "../../../shared/ownership/comparison/normalize.ts";
-import { type SettlingEdits, toPatchTarget } from "../fieldHandover.ts";
+import type { SettlingEdits } from "../fieldHandover.ts";
 import { compareOptionsKey, readCompareOptions } from "./comparison.ts";
-import { respectOption, toJqPath } from "./fieldHandover.ts";
+import { createIgnoreRule, respectOption } from "./fieldHandover.ts";
 
 export function listApplicationSettlingEdits(application: Value, object: Value, fields: readonly KeyPath[]): SettlingEdits {
   const otherOptions = readCompareOptions(application).filter((option) => !option.startsWith("ServerSideDiff="));
@@ -16,22 +15,8 @@ export function listApplicationSettlingEdits(application: Value, object: Value, 
   const freezesList =
     stringsAt(application, "spec", "syncPolicy", "syncOptions").includes(respectOption) &&
     fields.flat().some((key) => typeof key === "number");
-  return { dryRun, ...(!freezesList && { hide: [{ keys: ["spec", "ignoreDifferences"], item: createIgnoreRule(object, fields) }] }) };
-}
-
-function createIgnoreRule(object: Value, fields: readonly KeyPath[]): Value {
-  const apiVersion = stringAt(object, "apiVersion") ?? "";
-  const jqPaths = fields.map((keys) =>
-    keys.some((key) => typeof key === "number") ? (toEveryItemPath(object, keys) ?? toJqPath({ object, keys })) : undefined,
-  );
-  const jqPathExpressions = [...new Set(jqPaths.filter((jqPath) => jqPath !== undefined))];
-  const jsonPointers = fields.filter((_, index) => jqPaths[index] === undefined).map(toJsonPointer);
-  return fromPlainJson({
-    ...(apiVersion.includes("/") && { group: apiVersion.split("/")[0] }),
-    ...toPatchTarget(object),
-    ...(jsonPointers.length > 0 && { jsonPointers }),
-    ...(jqPathExpressions.length > 0 && { jqPathExpressions }),
-  });
+  const item = createIgnoreRule(object, fields, toEveryItemPath);
+  return { dryRun, ...(!freezesList && { hide: [{ keys: ["spec", "ignoreDifferences"], item }] }) };
 }
 
 /** Selects a default in every item, which also covers items that are added later. Undefined if that would hide a value that is written. */

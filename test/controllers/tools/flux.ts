@@ -1,3 +1,4 @@
+/** Flux's kustomize-controller, alone or with helm-controller. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ClusterClient } from "../../cluster/connect.ts";
