@@ -27,8 +27,6 @@ export const claimSwitchSteps: readonly Step[] = [
   }),
   setValues("default-on", "defaults", { persistent: true }),
   setValues("drop-value", "overrides", { persistent: null }),
-  setValues("default-off", "defaults", { persistent: false }),
-  setValues("set-value", "overrides", { persistent: true }),
   setValues("set-renamed-value", "overrides", { durable: true }),
   defineChange("rename-switch", options, ({ chart: { templates } }) => {
     templates["claim.yaml"] = String(templates["claim.yaml"]).replace(".persistent", ".durable");

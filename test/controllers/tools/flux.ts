@@ -78,7 +78,8 @@ async function startFlux(cluster: ClusterClient, kustomizeProgram: string, helmP
       const heads = toHeads(scenarios, commit);
       if (commit === "before") await mapConcurrently(scenarios, ({ before }) => bootstrap(cluster, before.files));
       // A commit may change a chart and its HelmRelease. Paused, helm-controller sees both at once, unless a scenario sets the order.
-      flux.helm?.signal("SIGSTOP");
+      // It is not paused for the first commit, since it exits if its start takes two minutes.
+      if (commit === "after") flux.helm?.signal("SIGSTOP");
       if (commit === "after") await deliverFirstParts(flux, scenarios);
       const unready = await reconcileKustomizations(flux, heads);
       if (flux.helm !== undefined) unready.push(...(await reconcileReleases(flux, flux.helm, heads, commit)));
