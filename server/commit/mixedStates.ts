@@ -8,6 +8,7 @@
 import { type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
+import { joinSourcePaths } from "../deployers/deployedBy.ts";
 import { type ControllerObject, startsNothing } from "../deployers/deployer.ts";
 import { getObjectId, type ObjectId } from "../deployers/objectId.ts";
 import { findArtifactSource, listValuesConfigMaps, mayKeepPackagedChart, readArtifactCommit } from "../deployers/registry.ts";
@@ -53,7 +54,7 @@ export async function addLossesOfMixedStates(run: PredictedUnit, commit: CommitR
   const filesFirstLosses = listFurtherLosses(filesFirst, run, commit);
 
   const isSpecFirstSafe = specFirst !== undefined && specFirstLosses.size === 0;
-  const { advice, oldSpec, oldFiles } = describeRace(run, filesFirstLosses.size === 0 ? "files" : isSpecFirstSafe ? "spec" : "neither");
+  const { advice, oldSpec, oldFiles } = describeRace(unit, filesFirstLosses.size === 0 ? "files" : isSpecFirstSafe ? "spec" : "neither");
   if (filesFirstLosses.size > 0 && mayGetFilesFirst && !waitsForParent(filesFirst, run, commit)) {
     const otherLosses = new Map([...specFirstLosses].filter(([id]) => !filesFirstLosses.has(id)));
     return addLosses(addLosses(run, filesFirstLosses, oldSpec, advice, commit), otherLosses, oldFiles, advice, commit);
@@ -117,9 +118,13 @@ function listFurtherLosses(mix: Plan | undefined, run: Plan, { order }: CommitRu
 }
 
 /** Says how each mix comes about, and how to split the commit. `safeFirst` is the part that can be pushed before the other. */
-function describeRace(run: Plan, safeFirst: "files" | "spec" | "neither"): Record<"oldSpec" | "oldFiles" | "advice", string> {
+function describeRace(
+  { run, controller, liveSpec }: ChangedUnit,
+  safeFirst: "files" | "spec" | "neither",
+): Record<"oldSpec" | "oldFiles" | "advice", string> {
   const name = describeUnit(run);
-  if (isRelease(run))
+  const keepsFolder = joinSourcePaths(controller.value) === joinSourcePaths(new Map([["spec", liveSpec]]));
+  if (run.unit.source.kind === "chart" && keepsFolder)
     return {
       oldSpec: `${name} can get the new chart before its new values, and the old values then leave it out`,
       oldFiles: `${name} can get its new values before the new chart, and the old chart then leaves it out`,
@@ -161,7 +166,13 @@ function addLosses(run: PredictedUnit, losses: Losses, reason: string, advice: s
     return loss === undefined ? planned : markLost(planned, loss);
   });
   for (const loss of unplanned.values()) objects.push(markLost({ ...loss, ...declaredAt, findings: [] }, loss));
-  return { ...run, objects };
+  if (run.decision?.verdict !== "no-sync") return { ...run, objects };
+  // Like the objects' actions, the verdict is that of the worse order.
+  return {
+    ...run,
+    objects,
+    decision: { action: "sync", verdict: "syncs", cause: "changed", reason: "it may sync with its old spec first" },
+  };
 }
 
 function noteUnknownFiles(run: PredictedUnit): PredictedUnit {

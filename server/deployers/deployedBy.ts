@@ -139,7 +139,7 @@ export function belongsToOtherCluster({ value, sameName }: DeployerObject, answe
   );
 }
 
-function joinSourcePaths(object: Value): string {
+export function joinSourcePaths(object: Value): string {
   const spec = valueAt(object, "spec") ?? null;
   const sources = [spec, valueAt(spec, "source") ?? null, ...listAt(spec, "sources")];
   return sources

@@ -6,6 +6,7 @@ import { claim, config, print } from "../support/argoCommit.ts";
 import { checkFleet, type Edits } from "../support/fleet.ts";
 import { checkChange, createFluxFiles, createSource } from "../support/fluxChange.ts";
 import { folderWith } from "../support/folder.ts";
+import { sampleInShortRun } from "../support/shortRun.ts";
 
 const tools = folderWith().root;
 symlinkSync(path.join(inject("deployers"), "helm4"), path.join(tools, "helm"));
@@ -193,14 +194,16 @@ describe("a commit that changes a chart and the value that switches its claim on
   const switched: State = [".Values.persistent", { persistent: true }];
   const renamed: State = [".Values.durable", { durable: true }];
 
-  test.each<[Layout, string | undefined, State, State]>([
+  const cases: [Layout, string | undefined, State, State][] = [
     ["inline", "first change the chart, then the values", switched, always],
     ["a ConfigMap", "Remove old values only after", switched, renamed],
     ["a renamed ConfigMap", "first add the new values beside the old ones", always, switched],
     ["a tagged source", "Remove old values only after", switched, renamed],
     ["a tagged source", undefined, always, switched],
     ["a new HelmChart", undefined, switched, always],
-  ])("with %s advises: %s", async (layout, advice, before, after) => {
+  ];
+
+  test.each(sampleInShortRun("layouts of a release", cases, 6))("with %s advises: %s", async (layout, advice, before, after) => {
     const variables = { PATH: `${tools}${path.delimiter}${process.env.PATH}` };
     const losses = await checkChange(createFiles(layout, 1, before), createFiles(layout, 2, after), variables);
     expect(losses).toEqual(advice === undefined ? [] : [expect.stringContaining(advice)]);

@@ -50,7 +50,7 @@ describe("an Application that gets another folder", () => {
     });
 
   test("may prune a claim that its old folder no longer has", async () => {
-    expect(await move([claim()])).toEqual(["no-sync unchanged", "maybe replace data", "warning removes-object"]);
+    expect(await move([claim()])).toEqual(["syncs changed", "maybe replace data", "warning removes-object"]);
   });
 
   test.each([
