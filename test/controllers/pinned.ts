@@ -82,3 +82,24 @@ export const pinnedSteps: Readonly<Record<string, readonly string[]>> = {
     "object-becomes-hook",
   ],
 };
+
+const renamesSwitch = "rename-switch,set-renamed-value,drop-value";
+
+/** Commits that change a spec and its files, in both orders, and the commits that we advise instead. They follow the random ones, by seed. */
+export const pinnedRaces: Readonly<Record<string, Readonly<Record<number, string>>>> = {
+  "kustomize-controller": {
+    70000: "done:second-source,move-claim-from-component,spec-before-files",
+  },
+  "helm-controller": {
+    70000: "default-on,drop-value,spec-before-files",
+    70001: "default-on,drop-value,files-before-spec",
+    70002: `${renamesSwitch},files-before-spec`,
+    70003: `${renamesSwitch},spec-before-files`,
+    70004: "default-on",
+    70005: "done:default-on,drop-value",
+  },
+  "argo-cd": {
+    70000: `done:values-in-child,${renamesSwitch},files-before-spec`,
+    70001: `done:values-in-child,${renamesSwitch},spec-before-files`,
+  },
+};

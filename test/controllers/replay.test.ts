@@ -4,6 +4,8 @@
  */
 
 import { describe, expect, test } from "vitest";
+import { sampleInShortRun } from "../support/shortRun.ts";
+import { pinnedRaces } from "./pinned.ts";
 import { frontEnds } from "./replay/parity.ts";
 import { readKnownDifferences, readRecordings, toRecordingFile } from "./replay/recordings.ts";
 import { replayWithRenderings } from "./replay/replay.ts";
@@ -12,9 +14,14 @@ import { tools } from "./tools/index.ts";
 
 const known = readKnownDifferences();
 const recordings = tools.flatMap(({ name }) => readRecordings(toRecordingFile(name)));
+const races = recordings.filter(({ tool, recipe }) => pinnedRaces[tool]?.[recipe.seed] !== undefined);
+const replayed = [
+  ...recordings.filter((recording) => !races.includes(recording)),
+  ...sampleInShortRun("recorded races", races, races.length),
+];
 
 describe.concurrent("recorded commits", () => {
-  for (const recording of recordings) {
+  for (const recording of replayed) {
     test(`${nameCase(recording)}: ${recording.recipe.steps.join(", ")}`, async ({ expect }) => {
       const { comparison, answers, answersByFrontEnd } = await replayWithRenderings(recording, recording.renderings ?? {});
       expect(listDeviations(comparison)).toEqual(known[nameCase(recording)] ?? []);

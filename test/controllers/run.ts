@@ -9,7 +9,7 @@ import type { ClusterClient } from "../cluster/connect.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
 import { completeSteps, drawRecipe } from "./generate/scenario.ts";
 import type { Outcome, Programs, Recipe, RunningTool, Tool } from "./model.ts";
-import { pinnedSteps } from "./pinned.ts";
+import { pinnedRaces, pinnedSteps } from "./pinned.ts";
 import { type Played, withCluster } from "./play.ts";
 import { withCheckout } from "./predict.ts";
 import { mapConcurrently, runInstallScript } from "./processes.ts";
@@ -88,13 +88,16 @@ function runInNetworkNamespace(): number {
 function listRecipes(tool: Tool): readonly Recipe[] {
   const seed = readCount("seed");
   const written = options.steps ?? (options.seed === undefined ? pinnedSteps[tool.name] : undefined) ?? [];
-  // Recordings from seed 1000 are replayed by `npm test`, and played live only to record them again.
-  const recordsAgain = options.record && options.seed === undefined && options.steps === undefined;
+  const isPinnedRun = options.seed === undefined && options.steps === undefined;
+  const races = (isPinnedRun && pinnedRaces[tool.name]) || {};
+  // Other recordings from seed 1000 are replayed by `npm test`, and played live only to record them again.
+  const recordsAgain = options.record && isPinnedRun;
   const recorded = recordsAgain && existsSync(toRecordingFile(tool.name)) ? readRecordings(toRecordingFile(tool.name)) : [];
   const recipes = [
-    ...recorded.map(({ recipe }) => recipe).filter((recipe) => recipe.seed >= 1000),
+    ...recorded.map(({ recipe }) => recipe).filter((recipe) => recipe.seed >= 1000 && !(recipe.seed in races)),
     ...written.map((names, index) => ({ seed: seed + index, steps: completeSteps(tool, names.split(",")) })),
     ...Array.from({ length: options.steps ? 0 : readCount("commits") }, (_, index) => drawRecipe(tool, seed + written.length + index)),
+    ...Object.entries(races).map(([own, names]) => ({ seed: Number(own), steps: completeSteps(tool, names.split(",")) })),
   ];
   return options.record ? recipes : sampleInShortRun(`commits of ${tool.name}`, recipes, 5);
 }
