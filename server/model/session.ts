@@ -16,7 +16,7 @@ import type {
 } from "../../shared/messages.ts";
 import type { PodPolicyChange } from "../../shared/ownership/admission/model.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
+import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { WriteRequest } from "../../shared/ownership/writes/predictWrite.ts";
 import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
