@@ -67,7 +67,7 @@ beforeAll(async () => {
   await project.helm("install shop chart --create-namespace --disable-openapi-validation");
   project.write("released.yaml", await project.helm("get manifest shop"));
   for (const kind of droppedKinds) project.write(`chart/templates/${kind}.yaml`, "");
-  const role = getDocumentedRole(namespace).replace("      - apps\n", `      - apps\n      - ${deployedGroup}\n`);
+  const role = getDocumentedRole(namespace).replace("[apps, ", `[apps, ${deployedGroup}, `);
   expect(await cluster.kubectl(["apply", "-f", "-"], role)).toMatchObject({ code: 0 });
   const kubeconfig = JSON.parse(readFileSync(cluster.kubeconfig, "utf8"));
   project.write("kubeconfig", JSON.stringify({ ...kubeconfig, clusters: [{ name: "test", cluster: proxy.cluster }] }));
