@@ -4,7 +4,6 @@ import path from "node:path";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { UndeployedFile } from "../../shared/manifest/undeployedFile.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../common/graph.ts";
 import { getOrCompute } from "../common/maps.ts";
@@ -165,12 +164,13 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   };
   const getRules = (file: string): ResolvedProjectConfig | undefined => projectConfigs.getRules(path.resolve(file), getRepositoryRoots());
   /** A component may serve hundreds of units, and each of them asks about its files. */
-  const getCaches = memoize((_revision: object) => ({
-    appliedFolders: new Map<string, readonly AppliedFolder[]>(),
-    roles: new Map<string, FileRole>(),
-  }));
+  let caches = { revision, appliedFolders: new Map<string, readonly AppliedFolder[]>(), roles: new Map<string, FileRole>() };
+  function getCaches(): typeof caches {
+    if (caches.revision !== revision) caches = { revision, appliedFolders: new Map(), roles: new Map() };
+    return caches;
+  }
   const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] =>
-    getOrCompute(getCaches(revision).appliedFolders, file, () => findAppliedFolders(file, kustomizations, index));
+    getOrCompute(getCaches().appliedFolders, file, () => findAppliedFolders(file, kustomizations, index));
   const listDeclarations = (file: string): readonly ApplyDeclaration[] =>
     findAppliedFoldersOf(file).flatMap(({ declaration }) => declaration ?? []);
   const listNewNamespaceNames = (file: string): readonly string[] => [
@@ -296,7 +296,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     findFirstUnindexedPath: () => indexGaps.findFirst() ?? kustomizationGaps.findFirst(),
     getWorkspaceScope: () => ({ repositoryRoots: getRepositoryRoots(), trusted: options.trusted !== false }),
     listAppliedFolders: (file) => findAppliedFoldersOf(path.resolve(file)),
-    getRole: (file) => getOrCompute(getCaches(revision).roles, file, () => findRole(file)),
+    getRole: (file) => getOrCompute(getCaches().roles, file, () => findRole(file)),
     async isSaved(file, text) {
       const content = readRegularFile(path.resolve(file), 4 * text.length + 3).then(decodeText);
       const timeout = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), options.isSavedTimeoutMs ?? 250));

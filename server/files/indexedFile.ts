@@ -4,9 +4,11 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import type { Range } from "../../shared/manifest/model.ts";
+import { createWeightedLruCache } from "../common/lruCache.ts";
 import { createNameDeduplicator } from "../common/maps.ts";
 import type { ApplyDeclarationReader, DeployerSetting } from "./declarations.ts";
 import { kustomizationNames } from "./kustomization.ts";
+import { findWorkingTree } from "./mounts.ts";
 import { findProvidedNames } from "./providedNames.ts";
 
 export interface IndexedFile {
@@ -63,7 +65,24 @@ function sumDeployerDocumentLengths(text: string, file: string, readers: readonl
     .reduce((length, document) => length + document.text.length, 0);
 }
 
+interface Parse {
+  readonly text: string;
+  readonly readers: readonly ApplyDeclarationReader[];
+  readonly objects: readonly IndexedObject[];
+}
+
+/** The last parse of each file. The working tree and its base have mostly the same texts, and each has an index. */
+const parsesByFile = createWeightedLruCache<string, Parse>(maxParsedLength, (_, { text }) => text.length);
+
 export function findIndexedObjects(text: string, file: string, readers: readonly ApplyDeclarationReader[]): readonly IndexedObject[] {
+  const last = parsesByFile.get(findWorkingTree(file));
+  if (last?.text === text && last.readers === readers) return last.objects;
+  const objects = parseIndexedObjects(text, file, readers);
+  if (objects.length > 0) parsesByFile.set(findWorkingTree(file), { text, readers, objects });
+  return objects;
+}
+
+function parseIndexedObjects(text: string, file: string, readers: readonly ApplyDeclarationReader[]): readonly IndexedObject[] {
   const matchingReaders = readers.filter((reader) => reader.mayDeclareApplies(text, file));
   if (matchingReaders.length === 0) return [];
   const makeUnique = createNameDeduplicator();

@@ -3,6 +3,7 @@
  * `regularFile.ts` look here first, so the index and the renderers read such a folder like any other, and none of it is written to disk.
  */
 import path from "node:path";
+import { getOrCompute } from "../common/maps.ts";
 
 /** What a mount has at a path, in place of what the working tree has. */
 export type MountEntry =
@@ -35,6 +36,8 @@ export interface MountedPath {
 
 interface IndexedMount extends Mount {
   readonly childrenByFolder: ReadonlyMap<string, ReadonlyMap<string, MountEntry>>;
+  /** Reading one file resolves its path about ten times. */
+  readonly resolvedPaths: Map<string, MountedPath | string>;
 }
 
 const maxLinkHops = 40;
@@ -48,7 +51,7 @@ export function addMount(mount: Mount): () => void {
     const folder = name.slice(0, Math.max(0, name.lastIndexOf("/")));
     childrenByFolder.set(folder, (childrenByFolder.get(folder) ?? new Map()).set(path.posix.basename(name), entry));
   }
-  const indexedMount = { ...mount, childrenByFolder };
+  const indexedMount = { ...mount, childrenByFolder, resolvedPaths: new Map() };
   mounts = [indexedMount, ...mounts];
   return () => {
     mounts = mounts.filter((other) => other !== indexedMount);
@@ -58,7 +61,10 @@ export function addMount(mount: Mount): () => void {
 /** Resolves a path inside a mount. Returns an error code if it does not exist there, and undefined for a path outside all mounts. */
 export function findMountedPath(file: string): MountedPath | string | undefined {
   const mount = mounts.find(({ folder }) => startsWithFolder(file, folder));
-  if (mount === undefined) return undefined;
+  return mount && getOrCompute(mount.resolvedPaths, file, () => resolveMountedPath(mount, file));
+}
+
+function resolveMountedPath(mount: IndexedMount, file: string): MountedPath | string {
   const pendingNames = file.slice(mount.folder.length).split(path.sep).reverse();
   let names: string[] = [];
   let linkHops = 0;
