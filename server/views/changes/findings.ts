@@ -11,6 +11,7 @@ import type { ShownFinding } from "../../model/session.ts";
 import { foldProblems } from "../../plan/foldProblems.ts";
 import { isForOtherCluster } from "../../plan/otherCluster.ts";
 import { listFindings } from "../../plan/summary.ts";
+import { hasIgnoreComment } from "../../rules/check.ts";
 import { removesObject } from "../../rules/removals/removesObject.ts";
 import { serverWarning } from "../../rules/validity/serverWarning.ts";
 import { listFindingsForEditor } from "../findings.ts";
@@ -51,6 +52,7 @@ export function reviseFindings(ownFindings: readonly ShownFinding[], plans: read
     readingPlans.flatMap((plan) => listFindings([plan]).map((finding) => ({ plan, finding }))),
     ({ finding }) => identifyInUnit(finding),
   );
+  const isIgnoredAtCause = ({ code, range }: ShownFinding): boolean => readingPlans.length > 0 && hasIgnoreComment(text, code, range);
   const shown = new Set<PlanFinding>();
   const overruled = new Set<string>();
   for (const own of ownFindings) {
@@ -58,7 +60,7 @@ export function reviseFindings(ownFindings: readonly ShownFinding[], plans: read
     const isNote = own.severity === "information" || own.severity === "hint";
     const same = twins.find(({ finding }) => (isNote || listed.has(finding)) && isSameFinding(own, finding, file));
     if (same !== undefined) shown.add(same.finding);
-    else if (twins.length > 0 || isDecidedByCommit(own, readingPlans)) overruled.add(identifyFinding(own));
+    else if (twins.length > 0 || isDecidedByCommit(own, readingPlans) || isIgnoredAtCause(own)) overruled.add(identifyFinding(own));
   }
   const keptFindings = ownFindings.filter((own) => !overruled.has(identifyFinding(own)));
   const isSaid = (finding: PlanFinding): boolean =>

@@ -46,6 +46,16 @@ describe.each([
     expect((await getTree())?.harmCount).toBeGreaterThan(0);
   });
 
+  test.each([
+    ["apps/wiki.yaml", "namespace: wiki", "namespace: docs"],
+    ["wiki/claim.yaml", "wiki-data", "pages"],
+  ])("an ignore comment at the blamed line of %s takes its squiggle away", async (file, from, to) => {
+    const { type, viewWith, getSquiggles } = await start(options);
+    await type(file, from, `${to} # field-ownership-ignore: removes-object it is meant`);
+    await viewWith("to delete");
+    expect((await getSquiggles(file)).join()).not.toContain("Data loss");
+  });
+
   test("a wrong path fails at its line, and undoing it leaves no change", async () => {
     const { type, viewWith, getSquiggles } = await start(options);
     await type("apps/files.yaml", "path: files", "path: file");
