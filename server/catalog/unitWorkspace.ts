@@ -115,6 +115,7 @@ export function createUnitWorkspace(inputs: UnitWorkspaceInputs): UnitWorkspace 
     repository,
     unsavedTexts: open,
     hasUnknownVariables,
+    parentObject: ancestorUnits[0]?.deployer?.value,
     markSourceUncertain: inputs.markSourceUncertain,
     markPinned: inputs.markPinned,
     reportOmission: inputs.reportOmission,

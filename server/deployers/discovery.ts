@@ -66,6 +66,8 @@ export interface UnitWorkspace {
   readonly unsavedTexts: ReadonlyMap<string, string>;
   /** Whether a `${…}` left in the declaring object is a variable with an unknown value, rather than literal text. */
   readonly hasUnknownVariables: boolean;
+  /** The deployer object that builds this unit's own from the working tree, if there is one. */
+  readonly parentObject: Value | undefined;
   /**
    * Reads a file; undefined if it does not exist. `repositoryRoot` is the repository or checkout that must contain it. `requiredBy` is the
    * field that cannot do without the file. If there is none, a file that the deployer does not get from Git counts as missing.

@@ -16,6 +16,8 @@ import { createRenderProblemAt, throwFailureAt, throwRenderError, throwRenderErr
 import type { SourceFolder, UnitWorkspace } from "./discovery.ts";
 
 export interface GitFolder {
+  /** Set if the deployer object itself comes from this source, which is therefore this repository even without a known URL. */
+  readonly isParentsSource?: boolean;
   readonly readBy: Omit<GitSource, "isIgnored">;
   readonly url: string | undefined;
   readonly ref: string | undefined;
@@ -68,7 +70,7 @@ export async function openGitFolder(
   // A branch must not be fetched, since that would hide a deleted folder.
   if (url === undefined || (folder !== undefined && remotes.length > 0)) {
     const alternativeAdvice = isDefaultBranch(ref) ? "check the repository that holds it" : `run the check on the branch ${ref}`;
-    if (!isDefaultBranch(ref) || url === undefined || url.includes("${")) workspace.markSourceUncertain();
+    if (!isDefaultBranch(ref) || (url === undefined && !gitFolder.isParentsSource) || url?.includes("${")) workspace.markSourceUncertain();
     throwFailureAt(errorLocation, `${gitFolder.path} is not in this repository`, `Correct the path, or ${alternativeAdvice}`, {
       missingPath: folder ?? gitFolder.path,
     });

@@ -100,6 +100,7 @@ export async function openSourceFolder(
   return openGitFolder(
     {
       ...{ url, ref, path: sourcePath },
+      isParentsSource: isSourceOf(workspace.parentObject, reference),
       readBy: { tool: "Flux", form: "archive" },
       rangeOf: refKey === "semver" ? "flux" : undefined,
       isPinned: refKey === "name" ? ref?.startsWith("refs/tags/") : refKey !== undefined && refKey !== "branch",
@@ -114,4 +115,12 @@ export async function openSourceFolder(
 /** Lists this repository's URLs: its Git remotes, and the URL that `flux bootstrap` writes into the GitRepository flux-system. */
 function listOwnRepositoryUrls({ remoteUrls, findObjects }: Repository): readonly string[] {
   return [...remoteUrls, ...findObjects("GitRepository", "flux-system").flatMap((source) => stringAt(source, "spec", "url") ?? [])];
+}
+
+/** A reference without a namespace may mean a namesake beside its own object, and so proves nothing. */
+function isSourceOf(parent: Value | undefined, reference: Value | undefined): boolean {
+  const own = valueAt(parent, "spec", "sourceRef");
+  const namespace = stringAt(own, "namespace") ?? stringAt(parent, "metadata", "namespace");
+  const hasSameName = ["kind", "name"].every((key) => stringAt(own, key) === stringAt(reference, key));
+  return hasSameName && namespace !== undefined && stringAt(reference, "namespace") === namespace;
 }
