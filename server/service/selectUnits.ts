@@ -50,7 +50,7 @@ export async function selectUnits(
     if (listedUnitsPerInput[index]?.length !== 0 || isJsonnetOfOtherUnit(workspace, input, inputPaths)) continue;
     const unrenderedUnit = findUnrenderedSource(workspace, input, inputPaths);
     if (unrenderedUnit !== undefined) unrenderedUnits.push(unrenderedUnit);
-    else (isUnusedInput(workspace, input) ? unusedInputs : appliedInputs).push(input);
+    else (isUnusedInput(workspace, input, inputPaths) ? unusedInputs : appliedInputs).push(input);
   }
   const selections = [
     ...selectUnitsForInputFiles(workspace, appliedInputs, isSingleApply),

@@ -14,12 +14,16 @@ interface Workspace {
 }
 
 /** Whether a file that the user did not name is left out by the kustomizations around it. */
-export function isUnusedInput({ files, catalog }: Workspace, { path: file, text, isNamed, isInNamedFolder }: InputFileText): boolean {
+export function isUnusedInput(
+  { files, catalog }: Workspace,
+  { path: file, text, isNamed, isInNamedFolder }: InputFileText,
+  inputPaths: ReadonlySet<string | undefined>,
+): boolean {
   if (file === undefined || isNamed) return false;
   const units = catalog.findUnitsUsing(file);
   const isDisabled = (unit: ApplyUnit): boolean =>
     listUnitAndAncestors(unit).some(({ declaredAt }) => files.index.findDisablingKustomization(declaredAt.file) !== undefined);
-  if (units.length > 0) return !isInNamedFolder && units.every(isDisabled);
+  if (units.length > 0) return !isInNamedFolder && units.every((unit) => isDisabled(unit) || isUnusedBase(catalog, unit, inputPaths));
   if (files.index.findDisablingKustomization(file) !== undefined) return true;
   // A deployer object beside the kustomization that it deploys is usually applied by hand.
   return (
@@ -28,6 +32,14 @@ export function isUnusedInput({ files, catalog }: Workspace, { path: file, text,
     files.index.findDeclaredIn(file).length === 0 &&
     couldBeManifest(text)
   );
+}
+
+/** A kustomization in `base/` that no overlay includes is not one for kubectl, if Flux or Argo CD deploys those beside it. */
+function isUnusedBase(catalog: UnitCatalog, { tool, source }: ApplyUnit, inputPaths: ReadonlySet<string | undefined>): boolean {
+  const parent = tool === "kubectl" && source.kind === "kustomization" ? path.dirname(source.folder) : "";
+  if (!/^bases?$/.test(path.basename(parent)) || catalog.listDeployedUnits().length === 0) return false;
+  const isDeployed = (file: string): boolean => catalog.findUnitsUsing(file).some(({ deployer }) => deployer !== undefined);
+  return [...inputPaths].some((file) => file?.startsWith(parent + path.sep) && isDeployed(file));
 }
 
 /** Returns the unit that stands for a source of Tanka, Jsonnet, cdk8s or an unknown chart; undefined for any other file. */
