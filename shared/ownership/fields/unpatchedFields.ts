@@ -18,6 +18,7 @@ export const unknownLastReleaseCaveat = "Helm 3 patches a custom resource only w
 interface FieldHelm3LeavesDrifted {
   readonly path: FieldPath;
   readonly live: Value | undefined;
+  readonly sent: Value;
 }
 
 /** The fields that still differ from the manifest after the upgrade. */
@@ -36,6 +37,6 @@ export const findFieldsHelm3LeavesDrifted: (snapshot: Snapshot) => readonly Fiel
   return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].flatMap((path) => {
     const [sentValue = null, live] = [object.value, objectAfter].map((value) => valueAtPath(value, path, kind.type));
     if (isSatisfiedByLive(sentValue, live) || hasPlaceholderAtOrBelow(object, path, kind.type)) return [];
-    return invalidPaths.some((invalidPath) => pathsOverlap(path, invalidPath)) ? [] : { path, live };
+    return invalidPaths.some((invalidPath) => pathsOverlap(path, invalidPath)) ? [] : { path, live, sent: sentValue };
   });
 });
