@@ -15,7 +15,6 @@ const editCount = 100;
 /** How long the user reads a file before the first edit. */
 const readingMs = 5_000;
 const idleMs = 30_000;
-const ticksPerSecond = 100;
 
 /** Starts a server, opens the file and waits for its verdict. `file` has an image tag that `tagPattern` precedes. */
 async function openEditor({ root, env }: Bench, bundle: string, file: string, tagPattern: RegExp) {
@@ -79,11 +78,8 @@ export async function changesRows(bench: Bench, file: string, tagPattern: RegExp
   const { client, pid, firstVerdictMs, wrongStatuses, timeEdit } = await open(bundle);
   const readProcess = (name: string): string => readFileSync(`/proc/${pid}/${name}`, "utf8");
   const readMegabytes = (): number => Number(/VmRSS:\s*(\d+)/.exec(readProcess("status"))?.[1]) / 1000;
-  const readTicks = (): number =>
-    readProcess("stat")
-      .split(" ")
-      .slice(13, 17)
-      .reduce((sum, field) => sum + Number(field), 0);
+  const readThreads = (name: string): string[] => readdirSync(`/proc/${pid}/task`).map((task) => readProcess(`task/${task}/${name}`));
+  const readCpuMs = (): number => readThreads("schedstat").reduce((sum, text) => sum + Number.parseInt(text, 10), 0) / 1e6;
   const getVerdict = async (): Promise<string> =>
     (await client.connection.sendRequest<ChangesTree>(changesTreeRequest, {})).nodes[0]?.label ?? "";
   const timeVerdict = (): Promise<number> => timeEdit(() => client.until(getVerdict, (verdict) => /\b1 to update/.test(verdict)));
@@ -96,10 +92,10 @@ export async function changesRows(bench: Bench, file: string, tagPattern: RegExp
   }
   // V8 compacts its heap some seconds after work has ended.
   await setTimeout(idleMs);
-  const ticksBefore = readTicks();
+  const cpuMsBefore = readCpuMs();
   await setTimeout(idleMs);
-  const idlePercent = (100 * (readTicks() - ticksBefore)) / ticksPerSecond / (idleMs / 1000);
-  const hasChild = readdirSync(`/proc/${pid}/task`).some((task) => readProcess(`task/${task}/children`) !== "");
+  const idlePercent = (100 * (readCpuMs() - cpuMsBefore)) / idleMs;
+  const hasChild = readThreads("children").join("") !== "";
   await client.stop();
 
   const [earlyMegabytes, megabytes] = [Math.max(...memory.slice(25, 50)), Math.max(...memory.slice(75))];

@@ -26,6 +26,7 @@ import {
   UnreadableInputError,
 } from "./changedTexts.ts";
 import { type KeptWorkspace, keepWorkspace } from "./keptWorkspace.ts";
+import { classifyInSlices, yieldToTyping } from "./yielding.ts";
 
 export interface ComparisonRequest {
   readonly options: WorkspaceOptions;
@@ -145,16 +146,17 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       settings: { ...options.settings, "cluster.connect": "auto" },
       cluster: async () => createUnknownCluster(ref),
     };
-    const service = createOwnershipService(head, {
+    const service = createOwnershipService(yieldToTyping(head, signal), {
       ...options,
       ...(isSimulated && simulation),
-      openRevisionWorkspace: () => base,
+      openRevisionWorkspace: () => yieldToTyping(base, signal),
     });
     try {
       signal.throwIfAborted();
       const changed = new Set(changedFiles);
       const inputs = toInputs([...[...texts].filter(([file]) => !changed.has(file)), ...changedTexts]);
       const baseInputs = toInputs([...texts].map(([file, text]) => [toMountPath(opened, file), text]));
+      await classifyInSlices(head, inputs, signal);
       const units = await service.findUnits(inputs, {
         whole: true,
         base: { revision: opened, inputs: baseInputs, only: undefined, isSimulated, keepsUnaffected: false },
