@@ -5,7 +5,7 @@ import { createRemovalFinding } from "../analysis/removalFindings.ts";
 import type { NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { PlannedObject, PlanOptions } from "../model/plan.ts";
-import { compareByDataLoss } from "../rules/removals/removesObject.ts";
+import { compareByDataLoss, deletionLosesData } from "../rules/removals/removesObject.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
 
 /**
@@ -43,14 +43,15 @@ export function planRemovedObjects(
   options: PlanOptions,
 ): readonly PlannedObject[] {
   const expectedRemovals = new Set(removals.expected);
-  const hasFindings = options.objectFindings !== false;
+  // The status names lost data, so an outline needs those findings too.
+  const reported = new Set(removals.objects.filter((removal) => options.objectFindings !== false || deletionLosesData(removal)));
   const filesByPath = new Map(
-    [...new Set(hasFindings ? removals.objects.map(({ file }) => file) : [])].map((file) => [file, fileAt(file, texts.get(file) ?? "")]),
+    [...new Set([...reported].map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]),
   );
   return [...removals.objects.toSorted(compareByDataLoss), ...removals.expected].map((removal): PlannedObject => {
     const { key, live, notPrunedReason, file, successor, causeValue } = removal;
     const finding =
-      hasFindings && successor === undefined && !expectedRemovals.has(removal)
+      reported.has(removal) && successor === undefined && !expectedRemovals.has(removal)
         ? createRemovalFinding(filesByPath.get(file) ?? appliedFile, removal)
         : undefined;
     const findings = finding === undefined ? [] : [{ ...finding, file, related: [], causeValue }];

@@ -53,7 +53,7 @@ test("while a file of the unit that gives the claim up is open", async () => {
   const uri = await open("apps/settings.yaml");
   await editor.until(
     async () => editor.statuses.get(uri)?.text ?? "",
-    (text) => !text.includes("not checked") && /delete|change/.test(text),
+    (text) => !text.includes("not checked") && /data loss|change/.test(text),
   );
   const units = await request(applyUnitTreeRequest, { tabs: [uri], previewed: [] });
   expect(units.find(({ label }) => label === "apps")?.description).toBe("1 unchanged");
