@@ -29,11 +29,7 @@ export function createCatalog(files: WorkspaceFiles, options: CatalogOptions = {
   const unitFinder = createUnitFinder(files, options);
   let chartTargets: ChartClusterLookup | undefined;
   const render = createUnitRenderer(files, unitFinder, options, () => chartTargets);
-  const { discover, findChildUnits, expandGeneratorUnits, withUnfetchedSourceReason } = createIndirectUnitDiscovery(
-    files,
-    unitFinder,
-    render,
-  );
+  const { expandGeneratorUnits, withUnfetchedSourceReason, ...discovery } = createIndirectUnitDiscovery(files, unitFinder, render);
   const listDeployedUnits = memoize((_revision: object): readonly ApplyUnit[] =>
     files.index
       .listUnrenderedDeclarations()
@@ -43,8 +39,7 @@ export function createCatalog(files: WorkspaceFiles, options: CatalogOptions = {
   );
   const groupByName = memoize((units: readonly ApplyUnit[]) => groupBy(units, ({ name }) => name));
   const catalog: UnitCatalog = {
-    discover,
-    findChildUnits,
+    ...discovery,
     render,
     setChartClusterLookup(targets) {
       chartTargets = targets;

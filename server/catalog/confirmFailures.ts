@@ -10,7 +10,7 @@ interface FailureContext {
   readonly root: string;
   readonly open: ReadonlyMap<string, string> | undefined;
   /** Set if the deployer may get other files than those that were rendered. */
-  readonly isSourceUncertain: boolean;
+  readonly isSourceUncertain?: true;
 }
 
 /** Also adds the text of the file at which a certain failure is reported, since a refused rendering may have none. */

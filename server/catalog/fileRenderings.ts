@@ -17,7 +17,7 @@ import { createKeptParents } from "./keptParents.ts";
 import type { UnitCatalog } from "./model.ts";
 import type { OpenFileUnitQueries, RenderedInnerUnit, RenderedUnit, UnitLookup } from "./renderings.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
-import { createKustomizationUnit } from "./units.ts";
+import { createKustomizationUnit, uniqueById } from "./units.ts";
 
 type TextsByPath = ReadonlyMap<string, string>;
 
@@ -182,10 +182,6 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
 
 function describeExclusion(units: readonly RenderedUnit[]): string {
   return units.every(({ isPinned }) => isPinned) ? "applies a pinned revision, not this file" : "does not apply this file";
-}
-
-function uniqueById(units: readonly ApplyUnit[]): readonly ApplyUnit[] {
-  return [...new Map(units.map((unit) => [unit.id, unit])).values()];
 }
 
 /**

@@ -20,17 +20,13 @@ import type { RenderProblem } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { listRenderedDeployerObjects } from "./builtObjects.ts";
 import { fillTemplate, isInstanceOf, isTemplate } from "./liveInstances.ts";
-import type { DiscoveryContext, ListLiveObjects } from "./model.ts";
+import type { ListLiveObjects, UnitCatalog } from "./model.ts";
 import type { RenderedUnit } from "./renderings.ts";
 import { findSelfApplyingUnit } from "./selfApplying.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
-import type { RenderUnit } from "./unitRenderer.ts";
 import { createDeclaredUnit } from "./units.ts";
 
-export interface IndirectUnitDiscovery {
-  /** Searches builds and the cluster for units and adds them to the index. Resolves to true if the index changed. */
-  discover(context: DiscoveryContext): Promise<boolean>;
-  findChildUnits(parent: RenderedUnit): Promise<readonly ApplyUnit[]>;
+interface IndirectUnitDiscovery extends Pick<UnitCatalog, "discover" | "findChildUnits"> {
   /** Replaces the unit of each generator object, such as an ApplicationSet, with the units that it has generated in the cluster. */
   expandGeneratorUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[];
   /**
@@ -42,7 +38,11 @@ export interface IndirectUnitDiscovery {
 
 const maxConcurrentBuilds = 2 * availableParallelism();
 
-export function createIndirectUnitDiscovery(files: WorkspaceFiles, finder: UnitFinder, render: RenderUnit): IndirectUnitDiscovery {
+export function createIndirectUnitDiscovery(
+  files: WorkspaceFiles,
+  finder: UnitFinder,
+  render: UnitCatalog["render"],
+): IndirectUnitDiscovery {
   const { index } = files;
   /** The inputs of the last build search, to detect when it is stale: the index's search count and the texts that the builds read. */
   let lastSearch: { readonly indexSearchCount: number; readonly texts: ReadonlyMap<string, string> } | undefined;
@@ -113,7 +113,7 @@ export function createIndirectUnitDiscovery(files: WorkspaceFiles, finder: UnitF
     }
     async function findIndirectChildren(parent: ApplyUnit): Promise<readonly ApplyUnit[]> {
       const hasNoDeployer = parent.declaration === undefined && parent.source.kind !== "chart";
-      const { unit, missing } = hasNoDeployer ? await findSelfApplyingUnit(parent, { render: renderAndRecordTexts, findChildUnits }) : {};
+      const { unit, missing } = hasNoDeployer ? await findSelfApplyingUnit(parent, renderAndRecordTexts, findChildUnits) : {};
       if (unit !== undefined) return [unit];
       if (missing !== undefined) missingSourceByUnit.set(parent.id, missing);
       return (await findChildUnits(await renderAndRecordTexts(parent))).filter(differsFromIndex);

@@ -4,7 +4,7 @@ import type { ListableCustomResource } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import type { KeptParents } from "./keptParents.ts";
-import type { ChartClusterLookupConsumer, RenderedUnit } from "./renderings.ts";
+import type { ChartClusterLookup, RenderedUnit } from "./renderings.ts";
 
 /** Lists all objects of a kind in the file's target cluster. Resolves to an empty list if they cannot be read. */
 export type ListLiveObjects = (file: string, resource: ListableCustomResource) => Promise<readonly Value[]>;
@@ -18,7 +18,9 @@ export interface DiscoveryContext extends UnitRenderContext {
   readonly listLiveObjects?: ListLiveObjects;
 }
 
-export interface UnitCatalog extends ChartClusterLookupConsumer {
+export interface UnitCatalog {
+  /** A setter, because the catalog is created before the session or service that knows the clusters. */
+  setChartClusterLookup(targets: ChartClusterLookup): void;
   /**
    * Adds to the index the units that are visible only in a build or in the cluster, and resolves to true if the index changed. Call it
    * after refreshing the index.

@@ -24,27 +24,17 @@ export interface ChartClusterLookup {
   readLookup(unit: ApplyUnit, release: HelmRelease, request: LookupRequest): Promise<Value | undefined>;
 }
 
-export interface ChartClusterLookupConsumer {
-  /**
-   * Sets the provider of cluster capabilities and namespaces for chart rendering. It is a setter because the catalog is created before the
-   * session or service that provides them.
-   */
-  setChartClusterLookup(targets: ChartClusterLookup): void;
-}
-
-export interface OpenFileUnitQueries extends Partial<ChartClusterLookupConsumer> {
+export interface OpenFileUnitQueries {
   /** Whether a file may be a source of a rendered unit. */
   isUnitInput(file: string, role: FileRole["kind"]): boolean;
   /** Call when anything but an open text may have changed. */
-  forgetRenderings?(): void;
+  forgetRenderings(): void;
   /** Returns the unit of each of the `paths` that belongs to one, by default of all the texts. The texts override the disk. */
   findUnitsByFile(textsByPath: ReadonlyMap<string, string>, paths?: readonly string[]): Promise<ReadonlyMap<string, UnitLookup>>;
   /** The units that each file configures, refused ones included. Except in a chart, only the objects that the file affects are kept. */
-  findUnitsConfiguredBy?(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
-  /** Returns a unit that stands for the first path that the repository index left out, if there is one. */
-  findUnindexedUnits?(): readonly ApplyUnit[];
+  findUnitsConfiguredBy(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
   /** Renders everything that a deployer object applies, using these texts; undefined if the result is incomplete. */
-  appliedBy?(deployer: DeployerObject, textsByPath: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined>;
+  appliedBy(deployer: DeployerObject, textsByPath: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined>;
 }
 
 /** The unit that a file belongs to, or why that is unknown. */

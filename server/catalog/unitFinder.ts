@@ -1,4 +1,5 @@
 /** Finds units from the index alone. A deployer object that several overlays build is one unit for each of them. */
+
 import path from "node:path";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { getOrCompute } from "../common/maps.ts";
@@ -8,6 +9,7 @@ import { type AppliedFolder, findChartDeclarations } from "../files/appliedFolde
 import type { ApplyDeclaration } from "../files/declarations.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
+import type { UnitCatalog } from "./model.ts";
 import { createDeclaredUnit, createKustomizationUnit, createUnusedValuesUnit, isSameDeclaration, withDeclaration } from "./units.ts";
 
 export interface OverlayChoice {
@@ -15,15 +17,9 @@ export interface OverlayChoice {
    * The folder of a kustomization that kubectl applies. If set, every file is treated as belonging to it, even if other units use the file.
    */
   readonly only?: string | undefined;
-  /** The overlay to use for a file that belongs to several. Overrides `.field-ownership.yaml`. */
-  readonly chosen?: string | undefined;
 }
 
-export interface UnitFinder {
-  /** Returns the units of the Helm releases that use the file, or else of the folders that apply it, narrowed to the chosen overlay. */
-  findUnitsUsing(file: string): readonly ApplyUnit[];
-  /** Like `findUnitsUsing`, but ignores the choice of overlay. */
-  findAllUnitsUsing(file: string): readonly ApplyUnit[];
+export interface UnitFinder extends Pick<UnitCatalog, "findUnitsUsing" | "findAllUnitsUsing"> {
   findReleasesUsing(file: string): readonly ApplyUnit[];
   /** Returns one unit for each build of the declaring object. */
   findUnitsOfDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[];
@@ -48,7 +44,7 @@ const nestingTooDeep = {
   nextStep: "Look for objects that apply each other's folders",
 };
 
-export function createUnitFinder(files: WorkspaceFiles, { only, chosen }: OverlayChoice): UnitFinder {
+export function createUnitFinder(files: WorkspaceFiles, { only }: OverlayChoice): UnitFinder {
   const boundUnits = new WeakMap<ApplyDeclaration, ApplyUnit>();
   const getCaches = memoize((_revision: object) => ({
     instances: new Map<ApplyDeclaration, readonly ApplyUnit[]>(),
@@ -68,9 +64,7 @@ export function createUnitFinder(files: WorkspaceFiles, { only, chosen }: Overla
 
   function computeUnitsUsing(file: string, narrowsToOverlay: boolean): readonly ApplyUnit[] {
     const rules = narrowsToOverlay ? files.getRules(file) : undefined;
-    const chosenOverlay = narrowsToOverlay
-      ? (chosen ?? (rules?.overlay && path.resolve(path.dirname(rules.file), rules.overlay)))
-      : undefined;
+    const chosenOverlay = rules?.overlay && path.resolve(path.dirname(rules.file), rules.overlay);
     const releases = findReleasesUsing(file);
     const folders = releases.length > 0 ? [] : files.listAppliedFolders(file);
     if (narrowsToOverlay && only !== undefined && releases.length === 0) return [createKustomizationUnit(only, getRepositoryRoots())];

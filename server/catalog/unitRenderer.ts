@@ -10,7 +10,7 @@ import { isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { getOrCompute } from "../common/maps.ts";
-import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
+import { type ApplyUnit, getRepositoryRelativeName, type ReleaseRequest } from "../deployers/applyUnit.ts";
 import type { RenderingWithRelease, UnitWorkspace } from "../deployers/discovery.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
 import { checkIgnoreEntries, listEntryLines } from "../deployers/ignoreEntries.ts";
@@ -21,44 +21,28 @@ import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
 import type { CommitView } from "../files/gitOps.ts";
 import { formatKindAndName } from "../files/indexedFile.ts";
-import { findConfinedRoot, type GitSource } from "../files/readPolicy.ts";
+import { findConfinedRoot } from "../files/readPolicy.ts";
 import { createChartRenderer } from "../render/helm/renderer.ts";
 import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";
 import { attachTemplateLocations, type LocatedValue, locateGeneratedText, parseLocatedDocuments } from "../render/locatedValues.ts";
-import { RenderError, type RenderProblem } from "../render/model.ts";
+import { RenderError } from "../render/model.ts";
 import { addRenderOmissions, describeUnexpectedError, throwRenderError, withoutCertainty } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
-import { createLocalRevisions, type LocalRevisions } from "../sources/localRevisions.ts";
+import { createLocalRevisions } from "../sources/localRevisions.ts";
 import { recordStaleSources } from "../sources/staleSources.ts";
 import { listRenderedDeployerObjects, type RenderedDeployerObject } from "./builtObjects.ts";
 import { confirmFailures } from "./confirmFailures.ts";
-import type { UnitRenderContext } from "./model.ts";
+import type { UnitCatalog, UnitRenderContext } from "./model.ts";
 import type { ChartClusterLookup, RenderedUnit, UnitEdits } from "./renderings.ts";
 import { listRequiredObjects } from "./requiredObjects.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
 import { getUnitEntryFile, toChartSource, withDeclaration } from "./units.ts";
-import { createUnitWorkspace, recordSourceTexts } from "./unitWorkspace.ts";
+import { createUnitWorkspace, type RenderRecord, recordSourceTexts } from "./unitWorkspace.ts";
 import { createDeployerObjectReader, locateClusterOnlyObject } from "./writtenObjects.ts";
-
-export type RenderUnit = (unit: ApplyUnit, context: UnitRenderContext) => Promise<RenderedUnit>;
 
 interface RenderOutcome extends RenderingWithRelease {
   /** The unit, with its deployer object as built. */
   readonly unit: ApplyUnit;
-}
-
-/** What a deployer reports while it renders a unit. */
-interface RenderRecord {
-  /** The texts of the files that it read. */
-  readonly texts: Map<string, string>;
-  readonly referencedObjects: Map<string, Value | undefined>;
-  readonly revisions: LocalRevisions;
-  isSourceUncertain: boolean;
-  /** The declaring object as built. It has the namespace that an overlay sets, which a unit that fails to render needs too. */
-  builtDeployer?: ApplyUnit["deployer"];
-  checkDeployer?: (rendering: RenderedUnit["rendering"]) => NonNullable<RenderedUnit["deployerFindings"]>;
-  isPinned: boolean;
-  gitSource?: GitSource;
 }
 
 /**
@@ -70,7 +54,7 @@ export function createUnitRenderer(
   finder: UnitFinder,
   defaults: RenderContext & { readonly env?: NodeJS.ProcessEnv },
   getChartTargets: () => ChartClusterLookup | undefined,
-): RenderUnit {
+): UnitCatalog["render"] {
   const [kustomizeRenderer, helmRenderer] = [createKustomizeRenderer(), createChartRenderer()];
   const reader = createDeployerObjectReader();
   const openRevisions = createLocalRevisions({
@@ -106,27 +90,25 @@ export function createUnitRenderer(
     capabilities: async () => (await getChartTargets()?.findCapabilities(unit)) ?? {},
   });
 
-  function bindChartRenderer(unit: ApplyUnit, context: UnitRenderContext, rootFolder?: string): UnitWorkspace["renderChart"] {
+  async function renderChart(unit: ApplyUnit, request: ReleaseRequest, context: UnitRenderContext, rootFolder?: string) {
     const { deployer, declaredAt } = unit;
-    return async (request) => {
-      const entryFile = request.remote === undefined ? findChartFile(request.chart) : declaredAt.file;
-      const isHelmCliRelease = unit.declaration === undefined && unit.source.kind === "chart" && !unit.isBootstrap;
-      const targetNamespace = isHelmCliRelease ? await getChartTargets()?.findNamespace(unit, request.name) : undefined;
-      const release = {
-        ...request,
-        namespace: targetNamespace ?? request.namespace ?? files.getRules(entryFile)?.namespace ?? "default",
-        ...(deployer && { deployer }),
-      };
-      return {
-        release,
-        rendering: await helmRenderer.render(release, {
-          ...buildRenderOptions(unit, context),
-          isHelmCommand: isHelmCliRelease && unit.tool === "helm",
-          hasRelease: async () => getChartTargets()?.hasRelease(unit, release),
-          readLookup: async (lookup) => getChartTargets()?.readLookup(unit, release, lookup),
-          top: rootFolder ?? findRepositoryRoot(path.dirname(entryFile)),
-        }),
-      };
+    const entryFile = request.remote === undefined ? findChartFile(request.chart) : declaredAt.file;
+    const isHelmCliRelease = unit.declaration === undefined && unit.source.kind === "chart" && !unit.isBootstrap;
+    const targetNamespace = isHelmCliRelease ? await getChartTargets()?.findNamespace(unit, request.name) : undefined;
+    const release = {
+      ...request,
+      namespace: targetNamespace ?? request.namespace ?? files.getRules(entryFile)?.namespace ?? "default",
+      ...(deployer && { deployer }),
+    };
+    return {
+      release,
+      rendering: await helmRenderer.render(release, {
+        ...buildRenderOptions(unit, context),
+        isHelmCommand: isHelmCliRelease && unit.tool === "helm",
+        hasRelease: async () => getChartTargets()?.hasRelease(unit, release),
+        readLookup: async (lookup) => getChartTargets()?.readLookup(unit, release, lookup),
+        top: rootFolder ?? findRepositoryRoot(path.dirname(entryFile)),
+      }),
     };
   }
 
@@ -136,35 +118,21 @@ export function createUnitRenderer(
     context: UnitRenderContext,
     record: RenderRecord,
   ): Promise<RenderOutcome> {
-    const { texts } = record;
+    const { texts, notes, omissionsByMessage } = record;
     const { file, objectKey: key, range } = writtenDeclaration;
     const runCache = getRunCache(context.open ?? context);
     const ancestors = await renderAncestors(unit, context);
     const repository = await files.index.getRepository(file);
-    const notes: string[] = [];
-    const omissionsByMessage = new Map<string, RenderProblem>();
-    const sourceContext = { ...context, sources: record.revisions };
     const createWorkspace = (workspaceUnit: ApplyUnit): UnitWorkspace =>
-      createUnitWorkspace({
-        ...{ files, file, repository, context: sourceContext, ancestorUnits: ancestors, texts, notes, parse: reader.parse },
-        markSourceUncertain: () => {
-          record.isSourceUncertain = true;
-        },
-        markPinned: () => {
-          record.isPinned = true;
-        },
-        markGitSource: (source, lacksIgnored) => {
-          record.gitSource = { ...source, isIgnored: lacksIgnored && !record.isSourceUncertain ? record.revisions.isIgnored : undefined };
-        },
-        getGitSource: () => record.gitSource,
-        reportOmission: (problem) => void omissionsByMessage.set(problem.message, problem),
-        classifyRef: (name) => record.revisions.classifyRef(repository.top, name),
+      createUnitWorkspace(record, {
+        ...{ files, file, repository, context, ancestorUnits: ancestors, parse: reader.parse },
         renderChart: (request) =>
-          bindChartRenderer(
+          renderChart(
             workspaceUnit,
-            { ...(record.isPinned ? sourceContext : context), gitSource: record.gitSource },
+            request,
+            { ...context, ...(record.isPinned && { sources: record.revisions }), gitSource: record.gitSource },
             repository.top,
-          )(request),
+          ),
         buildKustomization: ({ folder, top }, overrides, generated) =>
           kustomizeRenderer.render(folder, {
             ...buildRenderOptions(unit, context),
@@ -205,11 +173,8 @@ export function createUnitRenderer(
       throwIfUnavailable(builtUnit);
       record.builtDeployer = builtUnit.deployer;
       if (ignoreList && ignoreLines.length > 0) record.checkDeployer = (whole) => checkIgnoreEntries(ignoreList, written, builtUnit, whole);
-      const { rendering, ...deployedResult } = await discovery.render(
-        declaration,
-        object,
-        recordLookups(withFormerInputs(createWorkspace(builtUnit), object, commit), record),
-      );
+      const workspace = withLookups(createWorkspace(builtUnit), object, record, commit);
+      const { rendering, ...deployedResult } = await discovery.render(declaration, object, workspace);
       const requiredObjects = listRequiredObjects(builtUnit, object, rendering, { ancestors, index: files.index, finder });
       return {
         ...deployedResult,
@@ -252,7 +217,7 @@ export function createUnitRenderer(
     const { source, declaration } = unit;
     throwIfUnavailable(unit);
     if (declaration !== undefined) return renderDeclaredUnit(unit, declaration, context, record);
-    if (source.kind === "chart") return { unit, ...(await bindChartRenderer(unit, context)(source.release)) };
+    if (source.kind === "chart") return { unit, ...(await renderChart(unit, source.release, context)) };
     if (source.kind !== "kustomization") throw new Error(`${unit.id} needs no rendering`);
     const options = {
       ...buildRenderOptions(unit, context),
@@ -269,23 +234,23 @@ export function createUnitRenderer(
       texts,
       referencedObjects: new Map(),
       revisions: openRevisions(recorder?.sources),
-      isSourceUncertain: false,
-      isPinned: false,
+      notes: [],
+      omissionsByMessage: new Map(),
     };
+    const refuse = (error: unknown): RenderOutcome => ({
+      unit: record.builtDeployer ? { ...requestedUnit, deployer: record.builtDeployer } : requestedUnit,
+      rendering: {
+        objects: [],
+        files: new Map(),
+        refusal: error instanceof RenderError ? error.refusal : describeUnexpectedError(error, requestedUnit.declaredAt),
+      },
+    });
+    const recordingContext = { ...context, ...(recorder && { sources: recorder.sources }) };
     const {
       unit,
       release,
       rendering: unconfirmedRendering,
-    } = await renderUnitSource(requestedUnit, { ...context, ...(recorder && { sources: recorder.sources }) }, record).catch(
-      (error: unknown): RenderOutcome => ({
-        unit: record.builtDeployer ? { ...requestedUnit, deployer: record.builtDeployer } : requestedUnit,
-        rendering: {
-          objects: [],
-          files: new Map(),
-          refusal: error instanceof RenderError ? error.refusal : describeUnexpectedError(error, requestedUnit.declaredAt),
-        },
-      }),
-    );
+    } = await renderUnitSource(requestedUnit, recordingContext, record).catch(refuse);
     record.revisions.close();
     const staleSources = recorder?.listStale() ?? [];
     const rendering = await confirmFailures(staleSources.length === 0 ? unconfirmedRendering : { ...unconfirmedRendering, staleSources }, {
@@ -322,7 +287,7 @@ export function createUnitRenderer(
   }
 
   /** Edits are tried by a renderer of their own, so that they do not displace the real rendering from the caches. */
-  let renderTrial: RenderUnit | undefined;
+  let renderTrial: UnitCatalog["render"] | undefined;
 
   function renderEdited(unit: ApplyUnit, context: UnitRenderContext, { texts, trace, helmFlag }: UnitEdits): Promise<RenderedUnit> {
     if (texts.size === 0 && helmFlag === undefined) return render(unit, { ...context, trace });
@@ -362,25 +327,18 @@ export function createUnitRenderer(
   };
 }
 
-function recordLookups(workspace: UnitWorkspace, { referencedObjects }: RenderRecord): UnitWorkspace {
+/** Records the objects that a deployer looks up, and gives it the former inputs of a view of the commit. */
+function withLookups(workspace: UnitWorkspace, anchor: LocatedValue, record: RenderRecord, commit: CommitView = {}): UnitWorkspace {
   return {
     ...workspace,
+    sourceCommit: commit.sourceCommit,
     async findObject(kind, name, namespace) {
-      const object = await workspace.findObject(kind, name, namespace);
-      referencedObjects.set(`${kind} ${name}`, object?.value);
+      const live = commit.liveInputs?.find((input) => formatKindAndName(input) === `${kind} ${name}`);
+      const [object] = live
+        ? parseLocatedDocuments(printJson(live), locateGeneratedText(anchor))
+        : [await workspace.findObject(kind, name, namespace)];
+      record.referencedObjects.set(`${kind} ${name}`, object?.value);
       return object;
-    },
-  };
-}
-
-function withFormerInputs(workspace: UnitWorkspace, anchor: LocatedValue, { sourceCommit, liveInputs }: CommitView = {}): UnitWorkspace {
-  return {
-    ...workspace,
-    sourceCommit,
-    async findObject(kind, name, namespace) {
-      const live = liveInputs?.find((input) => formatKindAndName(input) === `${kind} ${name}`);
-      if (live === undefined) return workspace.findObject(kind, name, namespace);
-      return parseLocatedDocuments(printJson(live), locateGeneratedText(anchor))[0];
     },
   };
 }

@@ -1,7 +1,9 @@
 /** Gives a deployer the files, objects and renderers for one unit, and records what it reads. */
+
 import path from "node:path";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { markUnresolvedValues } from "../deployers/chartValues.ts";
 import type { UnitWorkspace } from "../deployers/discovery.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
@@ -13,35 +15,36 @@ import { decodeText } from "../files/textEncoding.ts";
 import { describeReadError } from "../render/kustomize/inputFiles.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
-import { RenderError, type RenderedObject, type Rendering } from "../render/model.ts";
+import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../render/model.ts";
 import { throwRenderError, throwRenderErrorAt, toReadProblem, toRenderProblem } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
+import type { LocalRevisions } from "../sources/localRevisions.ts";
 import type { RenderedUnit } from "./renderings.ts";
 
-export interface UnitWorkspaceInputs
-  extends Pick<
-    UnitWorkspace,
-    | "buildKustomization"
-    | "renderChart"
-    | "repository"
-    | "markSourceUncertain"
-    | "markPinned"
-    | "markGitSource"
-    | "reportOmission"
-    | "classifyRef"
-  > {
+/** What a deployer reads and reports while it renders a unit. */
+export interface RenderRecord {
+  /** The texts of the files that it read. */
+  readonly texts: Map<string, string>;
+  readonly referencedObjects: Map<string, Value | undefined>;
+  /** What each remote Git branch or version range resolved to. */
+  readonly notes: string[];
+  readonly omissionsByMessage: Map<string, RenderProblem>;
+  readonly revisions: LocalRevisions;
+  isSourceUncertain?: true;
+  isPinned?: true;
+  gitSource?: GitSource;
+  /** The declaring object as built. It has the namespace that an overlay sets, which a unit that fails to render needs too. */
+  builtDeployer?: ApplyUnit["deployer"];
+  checkDeployer?: (rendering: Rendering) => NonNullable<RenderedUnit["deployerFindings"]>;
+}
+
+interface UnitWorkspaceInputs extends Pick<UnitWorkspace, "buildKustomization" | "renderChart" | "repository"> {
   readonly files: WorkspaceFiles;
   /** The file that declares the unit. */
   readonly file: string;
   readonly context: RenderContext;
   /** The rendered ancestors of the unit, nearest first. */
   readonly ancestorUnits: readonly RenderedUnit[];
-  /** Receives the text of each file that is read. */
-  readonly texts: Map<string, string>;
-  /** Receives a note on what each remote Git branch or version range resolved to. */
-  readonly notes: string[];
-  /** Returns what `markGitSource` has recorded. */
-  getGitSource(): GitSource | undefined;
   /** `parseObjects`, shared by the units of a run. */
   parse(file: string, text: string): readonly LocatedValue[];
 }
@@ -49,9 +52,10 @@ export interface UnitWorkspaceInputs
 /** The limit on the total size of the files that a deployer reads for one unit. */
 const maxBytesPerUnit = 32 * 1024 * 1024;
 
-export function createUnitWorkspace(inputs: UnitWorkspaceInputs): UnitWorkspace {
-  const { files, repository, context, ancestorUnits, texts, getGitSource } = inputs;
-  const { open = new Map<string, string>(), sources, signal } = context;
+export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceInputs): UnitWorkspace {
+  const { files, repository, context, ancestorUnits } = inputs;
+  const { texts, revisions } = record;
+  const { open = new Map<string, string>(), signal } = context;
   const hasUnknownVariables = ancestorUnits[0]?.unit.declaration?.substitutesVariables === true;
   let bytesRead = 0;
 
@@ -116,17 +120,23 @@ export function createUnitWorkspace(inputs: UnitWorkspaceInputs): UnitWorkspace 
     unsavedTexts: open,
     hasUnknownVariables,
     parentObject: ancestorUnits[0]?.deployer?.value,
-    markSourceUncertain: inputs.markSourceUncertain,
-    markPinned: inputs.markPinned,
-    reportOmission: inputs.reportOmission,
-    classifyRef: inputs.classifyRef,
-    markGitSource: inputs.markGitSource,
-    readText: (file, root, requiredBy) => readText(file, { root, gitSource: getGitSource(), isOptional: !requiredBy }, requiredBy),
+    markSourceUncertain() {
+      record.isSourceUncertain = true;
+    },
+    markPinned() {
+      record.isPinned = true;
+    },
+    markGitSource(source, lacksIgnored) {
+      record.gitSource = { ...source, isIgnored: lacksIgnored && !record.isSourceUncertain ? revisions.isIgnored : undefined };
+    },
+    reportOmission: (problem) => void record.omissionsByMessage.set(problem.message, problem),
+    classifyRef: (name) => revisions.classifyRef(repository.top, name),
+    readText: (file, root, requiredBy) => readText(file, { root, gitSource: record.gitSource, isOptional: !requiredBy }, requiredBy),
     exists: async (file) =>
       (open.has(file) || (await pathExists(file))) &&
-      !(await isLackedByDeployer(file, { root: repository.top, gitSource: getGitSource() })),
+      !(await isLackedByDeployer(file, { root: repository.top, gitSource: record.gitSource })),
     assertReadable: async (target, root, field, isOptional = false) =>
-      void (await mayRead(target, { root, gitSource: getGitSource(), isOptional }, field)),
+      void (await mayRead(target, { root, gitSource: record.gitSource, isOptional }, field)),
     getFileText: (locatedValue) => texts.get(locatedValue.text.file) ?? "",
     async findObject(kind, name, namespace) {
       const hasKindAndName = (object: Value): boolean => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name;
@@ -149,10 +159,10 @@ export function createUnitWorkspace(inputs: UnitWorkspaceInputs): UnitWorkspace 
     },
     async resolveRemote(source, declaringField) {
       const resolution =
-        (await sources?.resolve(source, signal)) ??
+        (await revisions.resolve(source, signal)) ??
         throwRenderErrorAt(declaringField, "its source is in another repository", "Run the check with --fetch", "remote");
       if (resolution.state === "missing") throwRenderErrorAt(declaringField, resolution.reason, resolution.nextStep, "remote");
-      if (resolution.note !== undefined) inputs.notes.push(resolution.note);
+      if (resolution.note !== undefined) record.notes.push(resolution.note);
       return resolution.path;
     },
     buildKustomization: (...request) => inputs.buildKustomization(...request).then(throwIfRefused),

@@ -126,3 +126,7 @@ export function getUnitEntryFile({ source, declaredAt }: ApplyUnit): string {
   if (source.kind === "kustomization") return path.join(source.folder, "kustomization.yaml");
   return source.kind === "chart" && path.isAbsolute(source.release.chart) ? findChartFile(source.release.chart) : declaredAt.file;
 }
+
+export function uniqueById(units: readonly ApplyUnit[]): readonly ApplyUnit[] {
+  return [...new Map(units.map((unit) => [unit.id, unit])).values()];
+}

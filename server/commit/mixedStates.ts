@@ -18,7 +18,7 @@ import { withFinding } from "../plan/linkedObjects.ts";
 import { runUnit } from "../plan/runUnit.ts";
 import { removesObject } from "../rules/removals/removesObject.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
-import type { CommitContext, PredictAgain } from "./model.ts";
+import { type CommitContext, type PredictAgain, withNote } from "./model.ts";
 import { isSameSpec } from "./storedControllers.ts";
 import { createUnitOrder, describeUnit, getObjectIdInPlan, getRevisionSource, isRelease, type UnitOrder } from "./unitOrder.ts";
 
@@ -179,7 +179,7 @@ function noteUnknownFiles(run: PredictedUnit): PredictedUnit {
   const hasClaim = run.objects.some(({ object, live }) => object.kind === "PersistentVolumeClaim" && live?.state === "live");
   if (!hasClaim || run.decision?.reusesChart || startsNothing(run.decision)) return run;
   const note = `${describeUnit(run)} can get its new spec before its new ${isRelease(run) ? "chart" : "files"}. That was not checked, since the deployed revision is not at hand. Run git fetch, or use --fetch`;
-  return { ...run, notes: [...(run.notes ?? []), note] };
+  return withNote(run, note);
 }
 
 function isDestroyedNow(object: PlannedObject): boolean {

@@ -32,3 +32,7 @@ export type PredictAgain = (unit: PredictedUnit, view: CommitView) => Promise<Pr
 
 /** Predicts a unit with the spec that its object has in the cluster; undefined if that is not known. */
 export type PredictWithLiveSpec = (unit: PredictedUnit, options?: Pick<CommitView, "isProbe">) => Promise<PredictedUnit | undefined>;
+
+export function withNote<P extends Plan>(plan: P, note: string | undefined): P {
+  return note === undefined ? plan : { ...plan, notes: [...(plan.notes ?? []), note] };
+}

@@ -5,7 +5,7 @@
 import type { PredictedUnit } from "../model/plan.ts";
 import { isCertainFailure, isDeferred } from "../plan/fate.ts";
 import { willUnitFail } from "../plan/summary.ts";
-import type { PredictWithLiveSpec } from "./model.ts";
+import { type PredictWithLiveSpec, withNote } from "./model.ts";
 import { describeUnit, type UnitOrder } from "./unitOrder.ts";
 
 /** Returns the prediction of such a release with that spec; undefined for any other unit. */
@@ -22,5 +22,5 @@ export async function predictUnappliedRelease(
   if (prediction === undefined || !(["upgrade", "reinstall"].includes(prediction.decision?.action ?? "") || willUnitFail(prediction)))
     return undefined;
   const note = `${describeUnit(run)} is planned with its spec in the cluster, since ${describeUnit(trigger.parent)} does not apply it now`;
-  return { ...prediction, notes: [...(prediction.notes ?? []), note] };
+  return withNote(prediction, note);
 }

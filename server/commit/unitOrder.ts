@@ -54,16 +54,16 @@ export function describeUnit({ unit }: Plan): string {
 }
 
 export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
-  const plansByKey = groupBy(plans, getUnitKey);
-  const declarationsByKey = groupBy(
+  const plansById = groupBy(plans, getControllerId);
+  const declarationsById = groupBy(
     plans.flatMap((parent) =>
-      parent.objects.flatMap((object) => (object.live && plansByKey.has(formatKey(object.object)) ? { parent, object } : [])),
+      parent.objects.flatMap((object) => (object.live && plansById.has(getObjectId(object.object)) ? { parent, object } : [])),
     ),
-    ({ object }) => formatKey(object.object),
+    ({ object }) => getObjectId(object.object),
   );
   // `ApplyUnit.parent` is not enough: it is set only where that parent changes the object.
   const findDeclaration = memoize((plan: Plan) => {
-    const candidates = declarationsByKey.get(getUnitKey(plan))?.filter(({ parent }) => parent !== plan) ?? [];
+    const candidates = declarationsById.get(getControllerId(plan))?.filter(({ parent }) => parent !== plan) ?? [];
     const sameFile = candidates.filter(({ object }) => object.file === plan.unit.declaredAt.file);
     return candidates.find(({ parent }) => parent.unit.id === plan.unit.parent?.id) ?? (sameFile.length === 1 ? sameFile[0] : undefined);
   });
@@ -77,7 +77,7 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     isWithin(getRootFolder(a), getRootFolder(b)) || isWithin(getRootFolder(b), getRootFolder(a));
 
   function findPlan(key: ObjectKey, dependent: Plan): Plan | undefined {
-    const candidates = plansByKey.get(formatKey(key)) ?? [];
+    const candidates = plansById.get(getObjectId(key)) ?? [];
     return candidates.length === 1 ? candidates[0] : candidates.find((candidate) => haveSameRoot(candidate, dependent));
   }
 
@@ -85,7 +85,8 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     const awaited = getUnitOrdering(plan.unit)?.awaitedObjects ?? [];
     return (childrenByParentId.get(plan.unit.id) ?? []).filter(
       // A child whose object does not change is still ready from the last commit, so nothing waits for it.
-      (child) => findTrigger(child) !== undefined && (awaited === "all" || awaited.some((key) => formatKey(key) === getUnitKey(child))),
+      (child) =>
+        findTrigger(child) !== undefined && (awaited === "all" || awaited.some((key) => getObjectId(key) === getControllerId(child))),
     );
   };
   const listDependencies = memoize((plan: Plan): readonly Plan[] => {
@@ -106,7 +107,7 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
 
   return {
     listDependencies,
-    listUnplannedDependencies: (plan) => getUnitOrdering(plan.unit)?.dependencies.filter((key) => !plansByKey.has(formatKey(key))) ?? [],
+    listUnplannedDependencies: (plan) => getUnitOrdering(plan.unit)?.dependencies.filter((key) => !plansById.has(getObjectId(key))) ?? [],
     findDeclaration,
     findTrigger,
     isAfter,
@@ -148,10 +149,8 @@ function collectReachable(starts: readonly Plan[], listNext: (plan: Plan) => rea
   return reached;
 }
 
-function getUnitKey({ unit: { deployer } }: Plan): string {
-  return formatKey({ kind: stringAt(deployer?.value, "kind") ?? "", namespace: deployer?.namespace, name: deployer?.name ?? "" });
-}
-
-function formatKey({ kind, namespace, name }: Omit<ObjectKey, "apiVersion">): string {
-  return [kind, namespace, name].join("\n");
+/** The ID of the object that declares the unit. */
+export function getControllerId({ unit: { deployer } }: Plan): ObjectId {
+  const [apiVersion = "", kind = ""] = ["apiVersion", "kind"].map((key) => stringAt(deployer?.value, key));
+  return getObjectId({ apiVersion, kind, namespace: deployer?.namespace, name: deployer?.name ?? "" });
 }

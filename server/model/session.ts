@@ -88,7 +88,7 @@ export interface SessionOptions {
   readonly contexts?: Readonly<Record<string, string>>;
   readonly files: WorkspaceFiles;
   /** Renders the units that files belong to. If absent, such files are not checked. */
-  readonly renderings?: OpenFileUnitQueries & Partial<Pick<UnitCatalog, "findUnitsDeclaredIn" | "discover">>;
+  readonly renderings?: OpenFileUnitQueries & UnitCatalog;
   /** Makes the service of `SessionHost.createService`, given the session's current options. */
   readonly openService?: (options: SessionOptions) => OwnershipService;
   /** Loads the cluster module on first use. Absent in offline mode. */

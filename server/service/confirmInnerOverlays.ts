@@ -1,12 +1,11 @@
 /** Drops the included overlays that turn out to be bases, since a base that is checked alone gives false errors. */
 
 import { judgeInnerUnit } from "../catalog/innerUnits.ts";
-import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Plan } from "../model/plan.ts";
 import type { Rendering } from "../render/model.ts";
-import { maxUnitsAtOnce } from "./concurrency.ts";
+import { flatMapUnits } from "./concurrency.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
@@ -30,12 +29,9 @@ export async function confirmInnerOverlays(
     return verdict(objects) ? [selection] : keepCrash(plan);
   }
 
-  const confirmedSelections: UnitSelection[] = [];
-  const confirmSafely = (selection: UnitSelection): Promise<readonly UnitSelection[]> =>
-    confirm(selection).catch((error: unknown) => keepCrash(createCrashPlan(selection, error)));
-  for await (const keptSelections of mapConcurrently(selections, maxUnitsAtOnce, confirmSafely))
-    confirmedSelections.push(...keptSelections);
-  return confirmedSelections;
+  return flatMapUnits(selections, (selection) =>
+    confirm(selection).catch((error: unknown) => keepCrash(createCrashPlan(selection, error))),
+  );
 }
 
 /** Keeps an overlay as a gap if checking it threw. Dropping it could hide a failure, and planning a base alone gives false errors. */

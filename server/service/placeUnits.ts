@@ -3,22 +3,25 @@
  * has judged its deployer object (`analysis/placements.ts`); this adds what only other units show. They are planned on demand, so the result
  * does not depend on which units are in the run. Without evidence a unit is checked.
  */
+
 import path from "node:path";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { listUnitAndAncestors, matchesOverlay } from "../catalog/unitFinder.ts";
 import { getUnitEntryFile } from "../catalog/units.ts";
+import { withNote } from "../commit/model.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { getOrCompute, groupByEachKey } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { describeController } from "../deployers/deployer.ts";
 import { adviseOnOtherCluster, type OtherCluster, type Placement } from "../deployers/destination.ts";
 import { findDeployer, findDestination } from "../deployers/registry.ts";
-import type { InputFileText, Plan, PlanOptions } from "../model/plan.ts";
+import type { InputFileText, PlanOptions } from "../model/plan.ts";
 import { setAside } from "../plan/otherCluster.ts";
 import { namespaceMissing } from "../rules/validity/namespaces.ts";
 import { unknownKind } from "../rules/validity/unknownKind.ts";
 import { compareWithRival } from "../units/clusterEvidence.ts";
+import { getDestinationId } from "./environments.ts";
 import { type PlannedSelection, type Planner, planSelectedUnit } from "./planSelection.ts";
 import { createRivalFinder } from "./rivalUnits.ts";
 import type { UnitSelection } from "./selectUnits.ts";
@@ -102,7 +105,7 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
   /** A new unit has no live object to prove its destination, but one that is proven for other units is proven for it too. */
   function isDestinationProven(destinationId: string): Promise<boolean> {
     return getOrCompute(proofsByDestination, destinationId, async () => {
-      const units = catalog.listDeployedUnits().filter(({ deployer }) => deployer && findDestination(deployer.value)?.id === destinationId);
+      const units = catalog.listDeployedUnits().filter((unit) => getDestinationId(unit) === destinationId);
       return (await Promise.all(units.slice(0, maxWitnesses).map(getOutline))).some(({ placement }) => placement?.runsHere);
     });
   }
@@ -191,7 +194,7 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
 
   /** Whether the unit, or one that it declares in turn, declares one whose destination is proven to be this cluster. */
   async function declaresUnitForThisCluster({ childUnits }: UnitOutline, depth: number): Promise<boolean> {
-    const destinationIds = new Set(childUnits.flatMap(({ deployer }) => (deployer && findDestination(deployer.value)?.id) ?? []));
+    const destinationIds = new Set(childUnits.flatMap((child) => getDestinationId(child) ?? []));
     for (const id of [...destinationIds].slice(0, 4 * maxWitnesses)) if (await isDestinationProven(id)) return true;
     if (depth > 0 || childUnits.length > maxWitnesses) return false;
     for (const child of childUnits) if (await declaresUnitForThisCluster(await getOutline(child), depth + 1)) return true;
@@ -221,28 +224,24 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
     const planning = planSelectedUnit(planner, selection, options);
     if (!outlinesById.has(unit.id)) outlinesById.set(unit.id, planning.then(outlineUnit));
     const [planned, placement] = await Promise.all([planning, place(unit, [])]);
-    const plan = addNote(planned.plan, selection.note);
+    const plan = withNote(planned.plan, selection.note);
     if (placement?.runsHere === false) return { ...planned, selection, prerequisites: [], plan: setAside(plan, placement, isNamed(unit)) };
     if (plan.placement?.runsHere === false) {
       const provenSelection = { ...selection, runsHere: true };
       const replanned = await planSelectedUnit(planner, provenSelection, options);
       const note = plan.placement.evidence === "same-name" ? plan.placement.reason : undefined;
-      return { ...replanned, selection: provenSelection, plan: addNote(replanned.plan, note) };
+      return { ...replanned, selection: provenSelection, plan: withNote(replanned.plan, note) };
     }
     const competitor = (await getOutline(unit)).errorCodes.size > 0 ? competitorsById.get(unit.id) : undefined;
     if (competitor === undefined) return { ...planned, selection, plan };
     const note = `${unit.name} and ${competitor} apply the same objects, so one may be for another cluster. ${adviseOnOtherCluster({ evidence: "rival" })}`;
-    return { ...planned, selection, plan: addNote(plan, note) };
+    return { ...planned, selection, plan: withNote(plan, note) };
   };
 }
 
 const indexByInputFile = memoize((selections: readonly UnitSelection[]) =>
   groupByEachKey(selections, ({ inputs }) => inputs.map(getInputPath)),
 );
-
-function addNote(plan: Plan, note: string | undefined): Plan {
-  return note === undefined ? plan : { ...plan, notes: [...(plan.notes ?? []), note] };
-}
 
 function getInputPath({ name, path: file = name }: InputFileText): string {
   return file;

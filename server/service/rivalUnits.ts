@@ -1,6 +1,8 @@
 /** Finds the units that may be another environment's variant of a planned unit. Reads only the index and the input texts. */
+
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
+import { uniqueById } from "../catalog/units.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { groupByEachKey } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
@@ -12,13 +14,11 @@ const maxRivals = 10;
 /** A file or an object's name that more units share, such as a common component, tells nothing about environments. */
 const maxUnitsPerObject = 100;
 
-export type RivalObject = Pick<PlannedObject, "object" | "file">;
-
 /** Returns a function that lists a unit's rivals: they use the files of its objects, declare objects of those names, or track them. */
 export function createRivalFinder(
   { catalog }: Workspace,
   selections: readonly UnitSelection[],
-): (unit: ApplyUnit, objects: readonly RivalObject[], trackers: readonly string[]) => readonly ApplyUnit[] {
+): (unit: ApplyUnit, objects: readonly Pick<PlannedObject, "object" | "file">[], trackers: readonly string[]) => readonly ApplyUnit[] {
   const indexByObjectName = memoize((all: readonly UnitSelection[]) =>
     groupByEachKey(all, ({ inputs }) => [...new Set(inputs.flatMap(listObjectNames))]),
   );
@@ -26,15 +26,14 @@ export function createRivalFinder(
     const ownObjects = objects.filter(({ object }) => object.kind !== "Namespace");
     const hits = ownObjects.flatMap(({ object, file }) => {
       const namesakes = (indexByObjectName(selections).get(`${object.kind} ${object.name}`) ?? []).map((selection) => selection.unit);
-      const units = [catalog.findAllUnitsUsing(file), namesakes].filter(({ length }) => length <= maxUnitsPerObject).flat();
-      return [...new Map(units.map((other) => [other.id, other])).values()];
+      return uniqueById([catalog.findAllUnitsUsing(file), namesakes].filter(({ length }) => length <= maxUnitsPerObject).flat());
     });
     const byCommonObjects = [...groupBy(hits, ({ id }) => id).values()]
       .filter(({ length }) => 4 * length > ownObjects.length)
       .sort((a, b) => b.length - a.length)
       .map(([other]) => other);
     const rivals = [...trackers.flatMap(catalog.findDeployedUnitsNamed), ...byCommonObjects].filter(({ id }) => id !== unit.id);
-    return [...new Map(rivals.map((rival) => [rival.id, rival])).values()].slice(0, maxRivals);
+    return uniqueById(rivals).slice(0, maxRivals);
   };
 }
 

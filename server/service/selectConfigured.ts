@@ -6,15 +6,17 @@
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { findReleasesConfiguredByFile } from "../catalog/configuredUnits.ts";
 import { listUnitAndAncestors } from "../catalog/unitFinder.ts";
+import { uniqueById } from "../catalog/units.ts";
 import { groupBy } from "../common/groupBy.ts";
-import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { countLevelsToCommonFolder } from "../files/findFiles.ts";
 import { formatKindAndName } from "../files/indexedFile.ts";
-import { maxUnitsAtOnce } from "./concurrency.ts";
+import { flatMapUnits } from "./concurrency.ts";
 import type { Planner } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
+
+type Referrer = { readonly unit: ApplyUnit; readonly paths: string[] };
 
 export async function selectReleasesUsingInputs(planner: Planner, selections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
   const { files, catalog, render } = planner;
@@ -25,7 +27,7 @@ export async function selectReleasesUsingInputs(planner: Planner, selections: re
   // Skip a unit whose declaring file is an input, since planning that file reaches the unit anyway.
   const isNotYetSelected = ({ id, declaredAt }: ApplyUnit): boolean => !selectedUnitIds.has(id) && !inputPaths.has(declaredAt.file);
 
-  const referringUnitsById = new Map<string, { readonly unit: ApplyUnit; readonly paths: string[] }>();
+  const referringUnitsById = new Map<string, Referrer>();
   const isHiddenFrom = createHiddenFileCheck(planner);
   for (const file of inputPaths)
     for (const unit of catalog.findUnitsReferringTo(file).filter((referrer) => isNotYetSelected(referrer) && !isHiddenFrom(file, referrer)))
@@ -35,13 +37,7 @@ export async function selectReleasesUsingInputs(planner: Planner, selections: re
    * Renders the unit to confirm that it reads one of the files. The index matches by name only, and another cluster's release may use a
    * different object with that name.
    */
-  async function keepUnitIfItReadsFiles({
-    unit,
-    paths,
-  }: {
-    readonly unit: ApplyUnit;
-    readonly paths: readonly string[];
-  }): Promise<readonly ApplyUnit[]> {
+  async function keepUnitIfItReadsFiles({ unit, paths }: Referrer): Promise<readonly ApplyUnit[]> {
     const { rendering } = await render(unit, { trace: "objects" });
     return paths.some((file) => rendering.files.has(file)) ? [unit] : [];
   }
@@ -55,12 +51,9 @@ export async function selectReleasesUsingInputs(planner: Planner, selections: re
   }
 
   const partialSelections = selections.filter(({ unit, isWhole }) => !isWhole && unit.source.kind === "kustomization");
-  const configuredUnits: ApplyUnit[] = [];
-  for await (const units of mapConcurrently([...referringUnitsById.values()], maxUnitsAtOnce, keepUnitIfItReadsFiles))
-    configuredUnits.push(...units);
-  for await (const units of mapConcurrently(partialSelections, maxUnitsAtOnce, findReleasesViaKustomizeBuild))
-    configuredUnits.push(...units.filter(isNotYetSelected));
-  return [...new Map(configuredUnits.map((unit) => [unit.id, unit])).values()].map((unit) => ({ unit, inputs: [], isWhole: true }));
+  const readers = await flatMapUnits(referringUnitsById.values(), keepUnitIfItReadsFiles);
+  const builtReaders = await flatMapUnits(partialSelections, findReleasesViaKustomizeBuild);
+  return uniqueById([...readers, ...builtReaders.filter(isNotYetSelected)]).map((unit) => ({ unit, inputs: [], isWhole: true }));
 }
 
 /**

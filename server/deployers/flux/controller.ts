@@ -66,10 +66,10 @@ export function listRequiredSources({ value, namespace }: ControllerObject, ...l
   });
 }
 
-/** Completes a reference with the kind and namespace of the object that holds it. */
+/** Completes a reference with the type and namespace of the object that holds it. */
 export function resolveReference(reference: Value | undefined, { value, namespace }: ControllerObject): ObjectKey {
   return {
-    apiVersion: stringAt(value, "apiVersion") ?? "",
+    apiVersion: stringAt(reference, "apiVersion") ?? stringAt(value, "apiVersion") ?? "",
     kind: stringAt(reference, "kind") ?? stringAt(value, "kind") ?? "",
     namespace: stringAt(reference, "namespace") || namespace,
     name: stringAt(reference, "name") ?? "",
