@@ -1,9 +1,8 @@
 /** Parses a write request from the user and predicts its effect. Secret values are masked as in live objects. */
 import { splitJsonPointer } from "../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
-import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
+import { evaluateTrees, parseDocumentTrees } from "../../shared/manifest/documents.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
-import { evaluateYaml } from "../../shared/yaml/evaluate.ts";
 import { YamlError } from "../../shared/yaml/node.ts";
 import type { LocatedObject } from "../documents/openFile.ts";
 import { explainWrite } from "../features/explainWrite.ts";
@@ -14,16 +13,10 @@ import { waitForSnapshot } from "./liveDocuments.ts";
 
 /** Parses a request body or returns the error. Secret values are not yet masked in the result. */
 export function parseRequestBody(text: string): { readonly body: Value } | { readonly problem: string } {
-  const { roots, error } = parseDocumentTrees(text);
-  if (error !== undefined) return { problem: error.message };
-  const [root, ...extraRoots] = roots;
-  if (root === undefined || extraRoots.length > 0) return { problem: root === undefined ? "it is empty" : "it holds several values" };
-  try {
-    return { body: evaluateYaml(root).value };
-  } catch (thrownError) {
-    if (thrownError instanceof YamlError) return { problem: thrownError.message };
-    throw thrownError;
-  }
+  const trees = evaluateTrees(parseDocumentTrees(text));
+  if (trees instanceof YamlError) return { problem: trees.message };
+  if (trees.length > 1) return { problem: "it holds several values" };
+  return trees[0] === undefined ? { problem: "it is empty" } : { body: trees[0].value };
 }
 
 /** Predicts the effect of a write request on an object, first waiting for its live object if that has not been read yet. */

@@ -2,15 +2,15 @@
 
 import path from "node:path";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
-import { parseDocumentTrees, splitDocuments } from "../../shared/manifest/documents.ts";
+import { evaluateTrees, parseDocumentTrees, splitDocuments } from "../../shared/manifest/documents.ts";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { fetchLfsAdvice, isLfsPointer } from "../../shared/manifest/gitLfs.ts";
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import { findKeyEntries } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { evaluateYaml, type OverriddenDuplicateKey } from "../../shared/yaml/evaluate.ts";
+import type { OverriddenDuplicateKey } from "../../shared/yaml/evaluate.ts";
 import { resolveAlias, YamlError, type YamlNode } from "../../shared/yaml/node.ts";
-import { type CertainFailure, RenderError } from "./model.ts";
+import { RenderError } from "./model.ts";
 
 /** A value with its source location. */
 export interface LocatedValue {
@@ -85,21 +85,15 @@ export function parseLocatedDocuments(text: string, location: TextLocation): rea
   refuseLockedFile(location.file, text);
   return splitDocuments(text).flatMap((document) => {
     const documentLocation = shiftLocation(location, document.start);
-    const throwAsRefusal = ({ message, start, end }: YamlError, failure?: CertainFailure): never => {
-      throw new RenderError("broken", message, location.file, documentLocation.toFileRange({ start, end }), undefined, undefined, failure);
-    };
-    const { roots, error } = parseDocumentTrees(document.text);
-    if (error !== undefined) throwAsRefusal(error, { detail: `invalid YAML: ${error.message}` });
-    try {
-      return roots.flatMap((node) => {
-        const { value, overriddenKeys } = evaluateYaml(node);
-        const document = { value, node, key: undefined, text: documentLocation };
-        return value === null ? [] : [overriddenKeys.length === 0 ? document : { ...document, overriddenKeys }];
-      });
-    } catch (thrownError) {
-      if (thrownError instanceof YamlError) throwAsRefusal(thrownError);
-      throw thrownError;
+    const parseResult = parseDocumentTrees(document.text);
+    const trees = evaluateTrees(parseResult);
+    if (trees instanceof YamlError) {
+      const failure = parseResult.error && { detail: `invalid YAML: ${trees.message}` };
+      throw new RenderError("broken", trees.message, location.file, documentLocation.toFileRange(trees), undefined, undefined, failure);
     }
+    return trees.flatMap(({ value, node, overriddenKeys }) =>
+      value === null ? [] : { value, node, key: undefined, text: documentLocation, ...(overriddenKeys.length > 0 && { overriddenKeys }) },
+    );
   });
 }
 

@@ -1,14 +1,14 @@
 /** Types for the rendered output of a kustomization or Helm chart, and its source map. */
 
-import { appendToPointer } from "../../shared/fieldpath/jsonPointer.ts";
-import { comparePathElements, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
+import { toJsonPointer } from "../../shared/fieldpath/jsonPointer.ts";
+import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../shared/manifest/gapCause.ts";
+import { toKeyPath } from "../../shared/manifest/keyPaths.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "../../shared/ownership/renderFacts.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { listValueChildren } from "../../shared/typed/atPath.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { StaleSource } from "../sources/model.ts";
 import type { ChartIdentity } from "./chartIdentity.ts";
@@ -165,15 +165,9 @@ export function findFieldSource(
   path: FieldPath,
   objectType: SchemaType,
 ): FieldSource | undefined {
-  let [pointer, currentValue, type]: [string, Value, SchemaType | undefined] = ["", value, objectType];
-  for (const element of path) {
-    const children = listValueChildren(currentValue, type);
-    const index = children.findIndex((candidate) => comparePathElements(candidate.element, element) === 0);
-    const child = children[index];
-    if (child === undefined) return undefined;
-    pointer = appendToPointer(pointer, element.kind === "field" ? element.name : String(index));
-    [currentValue, type] = [child.value, child.type];
-  }
+  const keys = toKeyPath(value, path, objectType);
+  if (keys === undefined) return undefined;
+  const pointer = toJsonPointer(keys);
   const schemaSource = locateInSchema?.(pointer);
   // An object of a remote base or a chart has been given other sources than the file that it was read from.
   return sources.get(pointer) ?? (schemaSource?.file === sources.get("")?.file ? schemaSource : undefined);

@@ -38,18 +38,11 @@ export function buildAcceptedOutcome(
     ? withServerSetFields(normalizeAsServerStores(restoredObject, live, type), live)
     : normalizeCustomResourceMetadata(restoredObject, live, type);
   const entries = buildManagedFields(request, preparedApply, writeResult.owners, writeResult.unchanged);
-  if (request.live === undefined)
-    return { verdict: "accepted", created: true, unchanged: false, object, managedFields: sortManagedFieldsEntries(entries) };
   // The server skips the write if only timestamps would differ.
-  const liveEntries = request.live.managedFields;
-  const isUnchanged = equalValues(object, live) && equalManagedFields(entries, liveEntries);
-  return {
-    verdict: "accepted",
-    created: false,
-    unchanged: isUnchanged,
-    object,
-    managedFields: sortManagedFieldsEntries(isUnchanged ? liveEntries : entries),
-  };
+  const liveEntries = request.live?.managedFields;
+  const unchanged = liveEntries !== undefined && equalValues(object, live) && equalManagedFields(entries, liveEntries);
+  const managedFields = sortManagedFieldsEntries(unchanged ? liveEntries : entries);
+  return { verdict: "accepted", created: liveEntries === undefined, unchanged, object, managedFields };
 }
 
 const statusFieldSet: FieldSet = createFieldSet(fieldPath("status"));

@@ -4,7 +4,7 @@
  * Quantities are canonicalized and base64 loses its line breaks. No defaults are added. Parts shared with `live` are already normalized.
  * Counterpart in Go: runtime `DefaultUnstructuredConverter` and the `json` tags of k8s.io/api.
  */
-import { type Value, type ValueList, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, mapItems, mapValues, type Value, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
 import { isBase64SchemaField } from "../schema/base64Fields.ts";
 import { type GoSerializationRules, getGoSerializationRules } from "../schema/goFields.ts";
 import type { MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
@@ -36,32 +36,14 @@ export function normalizeCustomResourceMetadata(object: Value, live: Value, { sc
 function normalizeEmbeddedMetadata(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
   if (value === live) return value;
   if (ref.named === "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta") return normalizeValue(value, live, ref, { schema, isStored: false });
-  const atom = resolveTypeRef(schema, ref);
-  if (value instanceof Map && atom?.map !== undefined) {
-    const { map } = atom;
-    const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
-    return mapValues(value, (child, key) => {
-      const type = findValueTypeForKey(map, key);
-      return type === undefined ? child : normalizeEmbeddedMetadata(child, liveMap?.get(key), type, schema);
-    });
-  }
-  if (!Array.isArray(value) || atom?.list === undefined) return value;
-  const { element } = atom.list;
-  const items = (value as ValueList).map((item) => normalizeEmbeddedMetadata(item, undefined, element, schema));
-  return items.every((item, index) => item === (value as ValueList)[index]) ? value : items;
-}
-
-/** Maps the values through `transform`, dropping undefined results. Returns the same map if nothing changes. */
-function mapValues(value: ValueMap, transform: (child: Value, key: string) => Value | undefined): ValueMap {
-  let changedMap: Map<string, Value> | undefined;
-  for (const [key, child] of value) {
-    const newChild = transform(child, key);
-    if (newChild === child) continue;
-    changedMap ??= new Map(value);
-    if (newChild === undefined) changedMap.delete(key);
-    else changedMap.set(key, newChild);
-  }
-  return changedMap ?? value;
+  const { map, list } = resolveTypeRef(schema, ref) ?? {};
+  if (isList(value) && list !== undefined)
+    return mapItems(value, (item) => normalizeEmbeddedMetadata(item, undefined, list.element, schema));
+  if (!isMap(value) || map === undefined) return value;
+  return mapValues(value, (child, key) => {
+    const type = findValueTypeForKey(map, key);
+    return type === undefined ? child : normalizeEmbeddedMetadata(child, valueAt(live, key), type, schema);
+  });
 }
 
 export const quantityTypeName = "io.k8s.apimachinery.pkg.api.resource.Quantity";
@@ -97,15 +79,10 @@ const schemaUnionTypePattern = /^(.*\.JSONSchemaProps)Or(?:Array|Bool)$/;
 
 /** The server decodes nested schemas separately and silently drops their unknown fields. */
 function dropUnknownFields(value: Value, live: Value | undefined, ref: TypeRef, schema: Schema): Value {
-  const atom = resolveTypeRef(schema, ref);
-  if (Array.isArray(value) && atom?.list !== undefined) {
-    const { element } = atom.list;
-    const items = value.map((item: Value) => dropUnknownFields(item, undefined, element, schema));
-    return items.every((item, index) => item === value[index]) ? value : items;
-  }
-  if (!(value instanceof Map) || atom?.map === undefined || atom.scalar !== undefined) return value;
-  const { map } = atom;
-  const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
+  const { map, list, scalar } = resolveTypeRef(schema, ref) ?? {};
+  if (isList(value) && list !== undefined) return mapItems(value, (item) => dropUnknownFields(item, undefined, list.element, schema));
+  if (!isMap(value) || map === undefined || scalar !== undefined) return value;
+  const liveMap = isMap(live) ? live : undefined;
   return mapValues(value, (child, key) => {
     const type = findValueTypeForKey(map, key);
     // A field in the live object is known to the server, even if this schema lacks it.
@@ -127,16 +104,14 @@ function dropLegacyAnnotations(object: ValueMap, { named = "" }: TypeRef): Value
   const [metadata, annotations] = [object.get("metadata"), valueAt(object, "metadata", "annotations")];
   if (!(metadata instanceof Map && annotations instanceof Map)) return object;
   const droppedKeyPattern = droppedLegacyAnnotations.find(({ types }) => types.test(named))?.keyPattern;
-  const keptAnnotations = [...annotations].filter(([key]) => droppedKeyPattern?.test(key) !== true);
-  return keptAnnotations.length === annotations.size
-    ? object
-    : new Map(object).set("metadata", new Map(metadata).set("annotations", new Map(keptAnnotations)));
+  const keptAnnotations = mapValues(annotations, (text, key) => (droppedKeyPattern?.test(key) ? undefined : text));
+  return keptAnnotations === annotations ? object : withEntry(object, "metadata", withEntry(metadata, "annotations", keptAnnotations));
 }
 
 /** A Service keeps `sessionAffinityConfig` only while it has an affinity. Counterpart in Go: `SetDefaults_Service`. */
 function dropUnusedAffinityConfig(spec: ValueMap, { named }: TypeRef): ValueMap {
   if (named !== "io.k8s.api.core.v1.ServiceSpec" || (spec.get("sessionAffinity") || "None") !== "None") return spec;
-  return mapValues(spec, (child, key) => (key === "sessionAffinityConfig" ? undefined : child));
+  return spec.has("sessionAffinityConfig") ? withEntry(spec, "sessionAffinityConfig", undefined) : spec;
 }
 
 /** `serviceAccountName` takes precedence over the deprecated `serviceAccount`. */

@@ -7,7 +7,7 @@
 import { printFieldsV1, readFieldsV1FromValue } from "../fieldpath/fieldsV1.ts";
 import { parseJson } from "../fieldpath/json.ts";
 import { emptySet, type FieldSet, union } from "../fieldpath/set.ts";
-import { isList, isMap, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
+import { isList, isMap, stringAt, type Value, type ValueMap, withEntry } from "../fieldpath/value.ts";
 
 export interface CsaUpgradeOptions {
   /** The managers whose Update entries are migrated, in order. */
@@ -66,10 +66,7 @@ const entryStringFieldNames = ["manager", "operation", "apiVersion", "fieldsType
 
 /** Sets a string field, or removes it if the string is empty. */
 function setStringField(entry: ValueMap, name: string, text: string): Map<string, Value> {
-  const updatedEntry = new Map(entry);
-  if (text === "") updatedEntry.delete(name);
-  else updatedEntry.set(name, text);
-  return updatedEntry;
+  return withEntry(entry, name, text || undefined);
 }
 
 /** Normalizes a timestamp to whole seconds in UTC. Returns "" for null or the zero time, and undefined if it is malformed. */

@@ -5,10 +5,10 @@
  * Counterpart in Go: managedfields/internal lastappliedmanager.go, lastappliedupdater.go.
  */
 import { compareUtf8Strings } from "../fieldpath/compare.ts";
-import { parseJson, utf8Length } from "../fieldpath/json.ts";
+import { parseJson, toUnicodeEscape, utf8Length } from "../fieldpath/json.ts";
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { difference, type FieldSet } from "../fieldpath/set.ts";
-import { isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { isMap, stringAt, type Value, valueAt, withEntry } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { compare } from "../typed/compare.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
@@ -64,10 +64,7 @@ export function readAnnotations(object: Value): Map<string, string> | undefined 
 export function withAnnotations(object: Value, annotations: ReadonlyMap<string, string> | undefined): Value {
   const metadata = valueAt(object, "metadata");
   if (!isMap(object) || !isMap(metadata)) return object;
-  const newMetadata = new Map(metadata);
-  if (annotations === undefined) newMetadata.delete("annotations");
-  else newMetadata.set("annotations", annotations);
-  return new Map(object).set("metadata", newMetadata);
+  return withEntry(object, "metadata", withEntry(metadata, "annotations", annotations));
 }
 
 /** Removes the last-applied annotation, and the annotations map too if it becomes empty. */
@@ -104,7 +101,7 @@ function printAsGoEncodingJson(value: Value): string {
 }
 
 function printGoJsonString(text: string): string {
-  return JSON.stringify(text).replace(/[<>&\u2028\u2029]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  return JSON.stringify(text).replace(/[<>&\u2028\u2029]/g, toUnicodeEscape);
 }
 
 export const lastAppliedPath: FieldPath = fieldPath("metadata", "annotations", lastAppliedAnnotation);

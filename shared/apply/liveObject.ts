@@ -5,7 +5,7 @@
  */
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { type FieldSet, iteratePaths } from "../fieldpath/set.ts";
-import { isMap, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import { isMap, type Value, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { ValidationProblem } from "../typed/problem.ts";
 import { validate } from "../typed/validate.ts";
@@ -16,9 +16,7 @@ export function withoutManagedFields(object: Value): Value {
   if (!isMap(object) || !isMap(metadata) || !metadata.has("managedFields")) return object;
   const cachedObject = withoutManagedFieldsCache.get(object);
   if (cachedObject !== undefined) return cachedObject;
-  const strippedMetadata = new Map(metadata);
-  strippedMetadata.delete("managedFields");
-  const strippedObject = new Map(object).set("metadata", strippedMetadata);
+  const strippedObject = withEntry(object, "metadata", withEntry(metadata, "managedFields", undefined));
   withoutManagedFieldsCache.set(object, strippedObject);
   return strippedObject;
 }
@@ -47,17 +45,7 @@ const liveValidationCache = new WeakMap<ValueMap, { readonly type: SchemaType; r
 function restoreFieldAt(object: Value, live: Value | undefined, path: FieldPath): Value {
   const [element, ...remainingPath] = path;
   if (!isMap(object) || element?.kind !== "field") return object;
-  const liveChild = isMap(live) ? live.get(element.name) : undefined;
-  const currentChild = object.get(element.name);
-  const restoredChild =
-    remainingPath.length === 0
-      ? liveChild
-      : currentChild === undefined
-        ? currentChild
-        : restoreFieldAt(currentChild, liveChild, remainingPath);
-  if (restoredChild === currentChild) return object;
-  const restoredObject = new Map(object);
-  if (restoredChild === undefined) restoredObject.delete(element.name);
-  else restoredObject.set(element.name, restoredChild);
-  return restoredObject;
+  const [liveChild, child] = [valueAt(live, element.name), object.get(element.name)];
+  const restoredChild = remainingPath.length === 0 ? liveChild : child && restoreFieldAt(child, liveChild, remainingPath);
+  return restoredChild === child ? object : withEntry(object, element.name, restoredChild);
 }

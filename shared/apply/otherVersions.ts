@@ -11,46 +11,35 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { type FieldSet, isEmpty, iteratePaths } from "../fieldpath/set.ts";
 import { isSubsetOf } from "../fieldpath/subset.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
-import type { Atom, SchemaType } from "../schema/model.ts";
+import type { SchemaType } from "../schema/model.ts";
 import { resolveSchemaType } from "../schema/resolve.ts";
 import { getChildType, valueAtPath } from "../typed/atPath.ts";
 import { validate } from "../typed/validate.ts";
-import type { ManagedFieldsEntry, PredictionCertainty } from "./model.ts";
-import type { FieldSetFilter } from "./updater.ts";
+import type { ApplyRequest, ManagedFieldsEntry } from "./model.ts";
+import type { PreparedApply } from "./prepareApply.ts";
 
-export interface CrossVersionContext {
-  readonly live: Value;
-  readonly config: Value;
-  readonly builtIn: boolean;
-  readonly type: SchemaType;
-  readonly typeAt: (apiVersion: string) => SchemaType | undefined;
-  /** The live object as served at other versions. */
-  readonly liveAt: ReadonlyMap<string, Value> | undefined;
-  readonly filter: FieldSetFilter;
-}
-
-/** Whether conflicts with a manager at another API version can be predicted for these fields, and if not, why. */
-export function getCertaintyAcrossVersions(
+/** Says why conflicts on these fields with a manager at another API version cannot be predicted; undefined if they can. */
+export function explainUncertaintyAcrossVersions(
   entry: ManagedFieldsEntry,
   touchedFields: FieldSet,
-  context: CrossVersionContext,
-): PredictionCertainty {
+  request: ApplyRequest,
+  { writeRequest: { live, filter }, isBuiltIn }: PreparedApply,
+): string | undefined {
   const { manager, apiVersion } = entry;
   const reasonPrefix = `${manager} was recorded at ${apiVersion}`;
-  const type = context.typeAt(apiVersion);
-  if (type !== undefined && mayFailToConvert(context, type, context.liveAt?.get(apiVersion))) {
-    return { kind: "serverDecides", reason: `${reasonPrefix}, which does not know all fields of the object` };
-  }
-  if (isEmpty(touchedFields)) return { kind: "certain" };
-  if (type === undefined) return { kind: "serverDecides", reason: `${reasonPrefix}, whose schema is not known` };
-  const atWriteVersion: ObjectAtVersion = { type: context.type, object: context.live };
-  const atEntryVersion: ObjectAtVersion = { type, object: context.liveAt?.get(apiVersion) };
+  const [type, liveAtEntryVersion] = [request.typeAt(apiVersion), request.live?.objectsByApiVersion?.get(apiVersion)];
+  if (type !== undefined && !isBuiltIn && mayFailToConvert(live, request.config, type, liveAtEntryVersion))
+    return `${reasonPrefix}, which does not know all fields of the object`;
+  if (isEmpty(touchedFields)) return undefined;
+  if (type === undefined) return `${reasonPrefix}, whose schema is not known`;
+  const atWriteVersion: ObjectAtVersion = { type: request.type, object: live };
+  const atEntryVersion: ObjectAtVersion = { type, object: liveAtEntryVersion };
   const areSameAcrossVersions = (set: FieldSet, isSameIfAbsent: boolean): boolean =>
     [...iteratePaths(set)].every((path) => isSameFieldAcrossVersions(path, atWriteVersion, atEntryVersion, isSameIfAbsent));
   // A field that the write touches may not exist yet, so its absence is harmless. An owned field that is absent is not: the conversion
   // could fill it from any other field.
-  if (areSameAcrossVersions(touchedFields, true) || areSameAcrossVersions(context.filter(entry.fields), false)) return { kind: "certain" };
-  return { kind: "serverDecides", reason: `${reasonPrefix}, which names some fields differently` };
+  if (areSameAcrossVersions(touchedFields, true) || areSameAcrossVersions(filter(entry.fields), false)) return undefined;
+  return `${reasonPrefix}, which names some fields differently`;
 }
 
 /**
@@ -58,13 +47,9 @@ export function getCertaintyAcrossVersions(
  * unchanged and fails on fields that the other version lacks. A webhook is assumed if the object has content at the other version that it
  * lacks at the applied version.
  */
-function mayFailToConvert(
-  { live, config, builtIn }: CrossVersionContext,
-  otherType: SchemaType,
-  liveAtOtherVersion: Value | undefined,
-): boolean {
+function mayFailToConvert(live: Value, config: Value, otherType: SchemaType, liveAtOtherVersion: Value | undefined): boolean {
   const isValid = (object: Value): boolean => validate(object, otherType, { allowDuplicates: true }).length === 0;
-  if (builtIn || (isValid(live) && isValid(config))) return false;
+  if (isValid(live) && isValid(config)) return false;
   const specAndStatusPairs = ["spec", "status"].map((name) => [valueAt(liveAtOtherVersion, name), valueAt(live, name)] as const);
   return specAndStatusPairs.every(
     ([otherVersionValue, liveValue]) => otherVersionValue === undefined || isSubsetOf(otherVersionValue, liveValue),
@@ -84,15 +69,10 @@ function isSameFieldAcrossVersions(
   isSameIfAbsent: boolean,
 ): boolean {
   let [writeType, entryType]: [SchemaType | undefined, SchemaType | undefined] = [atWriteVersion.type, atEntryVersion.type];
-  if (!haveSameMergeSemantics(resolveSchemaType(writeType), resolveSchemaType(entryType))) return false;
+  if (!haveSameMergeSemantics(writeType, entryType)) return false;
   for (const element of path) {
     [writeType, entryType] = [writeType && getChildType(writeType, element), entryType && getChildType(entryType, element)];
-    if (
-      writeType === undefined ||
-      entryType === undefined ||
-      !haveSameMergeSemantics(resolveSchemaType(writeType), resolveSchemaType(entryType))
-    )
-      return false;
+    if (writeType === undefined || entryType === undefined || !haveSameMergeSemantics(writeType, entryType)) return false;
   }
   if (atEntryVersion.object === undefined) return true;
   const [writeValue, entryValue] = [
@@ -103,7 +83,8 @@ function isSameFieldAcrossVersions(
   return isGranularContainer(writeValue, writeType) ? isGranularContainer(entryValue, entryType) : equalValues(writeValue, entryValue);
 }
 
-function haveSameMergeSemantics(a: Atom | undefined, b: Atom | undefined): boolean {
+function haveSameMergeSemantics(type: SchemaType, otherType: SchemaType): boolean {
+  const [a, b] = [resolveSchemaType(type), resolveSchemaType(otherType)];
   return (
     a !== undefined &&
     b !== undefined &&

@@ -15,7 +15,7 @@ import { refuseForbiddenNull } from "./forbiddenNull.ts";
 import { kubectlManager, readLastAppliedFields } from "./lastApplied.ts";
 import { restoreResetFields, validateLiveObject } from "./liveObject.ts";
 import type { ApplyOutcome, ApplyRequest, Conflict, ManagerIdentity } from "./model.ts";
-import { getCertaintyAcrossVersions } from "./otherVersions.ts";
+import { explainUncertaintyAcrossVersions } from "./otherVersions.ts";
 import { type PreparedApply, prepareApply } from "./prepareApply.ts";
 import { findRefusalBeforeMerge, refuseFailedPrecondition, refuseUnparsableValue } from "./refusals.ts";
 import { apply, type SuccessfulWrite, type WriteOutcome } from "./updater.ts";
@@ -48,16 +48,13 @@ export function predictApply(request: ApplyRequest): ApplyOutcome {
       conflicts: conflicts.filter(({ manager }) => !reasonsByUncertainManager.has(manager)),
     };
   }
+  const oldObject = preparedApply.writeRequest.live;
+  const refuseNull = ({ object }: SuccessfulWrite): ApplyOutcome | undefined =>
+    preparedApply.isBuiltIn ? undefined : refuseForbiddenNull(restoreResetFields(object, oldObject, request.resetFields), oldObject, type);
   const toFinalOutcome = (writeResult: SuccessfulWrite): ApplyOutcome =>
     decodeRefusal ??
     refuseFailedPrecondition(request) ??
-    (preparedApply.isBuiltIn
-      ? undefined
-      : refuseForbiddenNull(
-          restoreResetFields(writeResult.object, preparedApply.writeRequest.live, request.resetFields),
-          preparedApply.writeRequest.live,
-          type,
-        )) ??
+    refuseNull(writeResult) ??
     buildAcceptedOutcome(request, preparedApply, writeResult);
   if (outcome.kind === "written") return toFinalOutcome(outcome);
   let forcedOutcome: ApplyOutcome | undefined;
@@ -102,26 +99,17 @@ function listConflicts({ entries }: PreparedApply, conflicts: ReadonlyMap<string
 /** The entries at other API versions whose conflicts cannot be predicted, each with the reason. */
 function findUnpredictableManagers(
   request: ApplyRequest,
-  { entries, writeRequest, isBuiltIn }: PreparedApply,
+  preparedApply: PreparedApply,
   touchedFields: FieldSet,
 ): ReadonlyMap<ManagerIdentity, string> {
-  const { type, typeAt, config } = request;
-  const context = {
-    live: writeRequest.live,
-    config,
-    builtIn: isBuiltIn,
-    type,
-    typeAt,
-    liveAt: request.live?.objectsByApiVersion,
-    filter: writeRequest.filter,
-  };
+  const { entries, writeRequest } = preparedApply;
   const reasonsByManager = new Map<ManagerIdentity, string>();
   for (const [key, entry] of entries) {
     if (entry.apiVersion === writeRequest.apiVersion) continue;
     // The server prunes the applier's dropped fields at the API version of its previous apply.
     const affectedFields = key === writeRequest.self ? union(touchedFields, entry.fields) : touchedFields;
-    const certainty = getCertaintyAcrossVersions(entry, affectedFields, context);
-    if (certainty.kind === "serverDecides") reasonsByManager.set(entry, certainty.reason);
+    const reason = explainUncertaintyAcrossVersions(entry, affectedFields, request, preparedApply);
+    if (reason !== undefined) reasonsByManager.set(entry, reason);
   }
   return reasonsByManager;
 }

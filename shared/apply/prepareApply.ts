@@ -32,30 +32,27 @@ export function prepareApply(request: ApplyRequest): PreparedApply {
   const isBuiltIn = findBundledKind(apiVersion, kind) !== undefined;
   const live = request.live === undefined ? getGoZeroValue(type) : withoutManagedFields(request.live.object);
   const filter = createWritableFieldFilter(kind, subresource, request.resetFields);
-  const knownEntries = listEntriesAtKnownVersions(request, live, { apiVersion, isBuiltIn, filter });
+  const isUntracked = request.live?.managedFields.length === 0;
+  const knownEntries = isUntracked
+    ? createBeforeFirstApplyEntry(request, live, apiVersion, filter)
+    : listEntriesAtKnownVersions(request, apiVersion, isBuiltIn);
   const entries = new Map(knownEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
   const [object, self] = [withoutManagedFields(config), serializeManagerIdentity(applierIdentity)];
   const write = { live, object, type, apiVersion, typeAt, owners: toOwnedSets(entries), self, filter };
   return { writeRequest: write, applierIdentity, entries, isBuiltIn };
 }
 
-/** The write's API version, whether its kind is built in, and its field filter. */
-interface WriteTarget {
-  readonly apiVersion: string;
-  readonly isBuiltIn: boolean;
-  readonly filter: FieldSetFilter;
-}
-
 /**
  * Lists the managedFields entries that take part in the apply. Omits entries at API versions that the server no longer knows (unless they
  * already caused a refusal), and a built-in kind's entries from another API group (Events exist in two groups).
  */
-function listEntriesAtKnownVersions(request: ApplyRequest, live: Value, target: WriteTarget): readonly ManagedFieldsEntry[] {
-  const liveEntries = request.live?.managedFields ?? [];
-  if (request.live === undefined) return [];
-  if (liveEntries.length === 0) return createBeforeFirstApplyEntry(request, live, target);
-  return liveEntries.filter(
-    (entry) => request.versions?.includes(entry.apiVersion) !== false && (!target.isBuiltIn || isInSameApiGroup(entry, target.apiVersion)),
+function listEntriesAtKnownVersions(
+  { live, versions }: ApplyRequest,
+  apiVersion: string,
+  isBuiltIn: boolean,
+): readonly ManagedFieldsEntry[] {
+  return (live?.managedFields ?? []).filter(
+    (entry) => versions?.includes(entry.apiVersion) !== false && (!isBuiltIn || isInSameApiGroup(entry, apiVersion)),
   );
 }
 
@@ -66,9 +63,9 @@ function listEntriesAtKnownVersions(request: ApplyRequest, live: Value, target: 
 function createBeforeFirstApplyEntry(
   { type, subresource, time }: ApplyRequest,
   live: Value,
-  target: WriteTarget,
+  apiVersion: string,
+  filter: FieldSetFilter,
 ): readonly ManagedFieldsEntry[] {
-  const { apiVersion, filter } = target;
   const manager = "before-first-apply";
   const outcome = update({ live: getGoZeroValue(type), object: live, type, apiVersion, owners: new Map(), self: manager, filter });
   const ownedFields = outcome.kind === "written" ? outcome.owners.get(manager)?.set : undefined;

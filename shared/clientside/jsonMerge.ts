@@ -6,7 +6,7 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import { parseJson, printJsonNumber } from "../fieldpath/json.ts";
 import { fieldPath } from "../fieldpath/pathElement.ts";
-import { isList, isMap, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, mapValues, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { formatAsGoValue, type PatchResult } from "./patching.ts";
 import type { ThreeWayDiffInputs } from "./strategicDiff.ts";
 
@@ -61,18 +61,15 @@ function createTwoWayPatch(from: ValueMap, to: ValueMap): ValueMap {
 
 /** Extracts either the deletions (nulls) or the changes from a patch. An empty map counts as a change. */
 function filterPatch(patch: ValueMap, selection: "deletions" | "changes"): ValueMap {
-  const filteredPatch = new Map<string, Value>();
-  for (const [key, value] of patch) {
-    if (isMap(value) && value.size > 0) {
-      const nestedPatch = filterPatch(value, selection);
-      if (nestedPatch.size > 0) filteredPatch.set(key, nestedPatch);
-    } else if ((value === null) === (selection === "deletions")) filteredPatch.set(key, value);
-  }
-  return filteredPatch;
+  return mapValues(patch, (value) => {
+    if (!isMap(value) || value.size === 0) return (value === null) === (selection === "deletions") ? value : undefined;
+    const nestedPatch = filterPatch(value, selection);
+    return nestedPatch.size > 0 ? nestedPatch : undefined;
+  });
 }
 
 function roundMapNumbersToFloat64(map: ValueMap): ValueMap {
-  return new Map([...map].map(([key, value]) => [key, roundNumbersToFloat64(value)]));
+  return mapValues(map, roundNumbersToFloat64);
 }
 
 /** Round-trips all numbers through float64. */

@@ -119,21 +119,13 @@ export function getListItemType({ schema }: PatchTraversal, { type }: StructFiel
 
 export function getPatchStrategy(walk: PatchTraversal, patchMeta: PatchMeta | undefined): PatchStrategy {
   const strategyTag = patchMeta?.strategy ?? "";
-  const commonStrategy = patchStrategiesByGoTag.get(strategyTag);
-  if (commonStrategy !== undefined) return commonStrategy;
+  if (strategyTag === "retainKeys") return { name: "", retainKeys: true };
+  if (!strategyTag.includes(",")) return { name: strategyTag, retainKeys: false };
   const names = strategyTag.split(",");
-  if (names.length === 1) return { name: strategyTag, retainKeys: false };
   const mainStrategyIndex = names.findIndex((name) => name !== "retainKeys");
   if (names.length > 2 || !names.includes("retainKeys")) failPatch(walk, `unexpected patch strategy: ${formatAsGoValue(names)}`);
   return { name: names[mainStrategyIndex] ?? "retainKeys", retainKeys: true };
 }
-
-const patchStrategiesByGoTag: ReadonlyMap<string, PatchStrategy> = new Map([
-  ["", { name: "", retainKeys: false }],
-  ["merge", { name: "merge", retainKeys: false }],
-  ["retainKeys", { name: "", retainKeys: true }],
-  ["merge,retainKeys", { name: "merge", retainKeys: true }],
-]);
 
 /** The name of a value's Go type. */
 export function getGoTypeName(value: Value): string {
@@ -196,7 +188,7 @@ export function isSameMergeKey(walk: PatchTraversal, a: Value | undefined, b: Va
 }
 
 /** Looks up a key, emulating Go's linear search, which panics on incomparable keys. */
-export function findByMergeKey<T>(walk: PatchTraversal, entries: ReadonlyMap<Value, T>, key: Value): T | undefined {
+export function findByMergeKey<T>(walk: PatchTraversal, entries: ReadonlyMap<Value | undefined, T>, key: Value): T | undefined {
   if (isMap(key) || isList(key)) for (const entryKey of entries.keys()) isSameMergeKey(walk, key, entryKey);
   return entries.get(key);
 }

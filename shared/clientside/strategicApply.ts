@@ -3,8 +3,10 @@
  * Invariant: inputs are never mutated, and untouched parts are shared with the original object.
  * Counterpart in Go: strategicpatch `mergeMap`, `mergeSlice`, `mergePatchIntoOriginal`.
  */
+
+import { groupByKey } from "../fieldpath/collections.ts";
 import { equalValues } from "../fieldpath/compare.ts";
-import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
+import { isList, isMap, mapItems, mapValues, type Value, type ValueList, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
 import type { SchemaType, StructField, TypeRef } from "../schema/model.ts";
 import { dedupeScalarsInPlace, type ListItemIdentity, orderMergedItems } from "./itemOrder.ts";
 import {
@@ -47,12 +49,8 @@ export function applyStrategicPatch(current: ValueMap, patch: ValueMap, { schema
 
 /** Combines two patches into one that has the effect of applying them in sequence. */
 export function mergePatches({ schema }: PatchTraversal, firstPatch: ValueMap, secondPatch: ValueMap, type: TypeRef): ValueMap {
-  return mergeMap(
-    { schema, steps: [], isMergingPatches: true, bothOrdersDepth: 0, orderDependentLists: [] },
-    firstPatch,
-    secondPatch,
-    type,
-  );
+  const walk: MergeTraversal = { schema, steps: [], isMergingPatches: true, bothOrdersDepth: 0, orderDependentLists: [] };
+  return mergeMap(walk, firstPatch, secondPatch, type);
 }
 
 interface MergeTraversal extends PatchTraversal {
@@ -99,9 +97,7 @@ function applyMapPatchDirective(walk: MergeTraversal, directive: Value, patch: V
   if (directive === "delete") return new Map();
   if (directive !== "replace")
     return failPatch(walk, `unknown patch type: ${formatAsGoValue(directive)} in map: ${formatAsGoValue(patch)}`);
-  const replacement = new Map(patch);
-  replacement.delete(patchDirectiveKey);
-  return replacement;
+  return withEntry(patch, patchDirectiveKey, undefined);
 }
 
 function applyRetainKeysDirective(walk: MergeTraversal, mergedMap: Map<string, Value>, patch: ValueMap, retainedKeys: Value): void {
@@ -289,21 +285,11 @@ function mergeField(
 
 /** Strips patch directives from a new value, and also nulls if `dropNulls` is set, as the server does. Undefined if nothing remains. */
 function stripDirectives(value: Value, dropNulls: boolean): Value | undefined {
-  if (isList(value)) {
-    const items = value.map((item) => stripDirectives(item, dropNulls));
-    return items.every((item, index) => item === value[index]) ? value : items.filter((item) => item !== undefined);
-  }
+  if (isList(value)) return mapItems(value, (item) => stripDirectives(item, dropNulls));
   if (!isMap(value)) return value;
   const directive = value.get(patchDirectiveKey);
   if (directive !== undefined && !(directive === null && dropNulls)) return undefined;
-  let strippedMap: Map<string, Value> | undefined;
-  for (const [key, child] of value) {
-    const strippedChild = child === null && dropNulls ? undefined : stripDirectives(child, dropNulls);
-    if (strippedChild === child) continue;
-    strippedMap ??= new Map(value);
-    setOrDelete(strippedMap, key, strippedChild);
-  }
-  return strippedMap ?? value;
+  return mapValues(value, (child) => (child === null && dropNulls ? undefined : stripDirectives(child, dropNulls)));
 }
 
 function applyDeletionList(walk: MergeTraversal, list: ValueList, itemsToDelete: ValueList, field: StructField): ValueList {
@@ -400,14 +386,7 @@ function deleteItemsByKey(
   deletedKeys: ValueList,
   mergeKey: string,
 ): { readonly rest: Value[]; readonly vacated: ValueList } {
-  const indexesByKey = new Map<Value, number[]>();
-  for (const [index, item] of list.entries()) {
-    const key = isMap(item) ? item.get(mergeKey) : undefined;
-    if (key === undefined) continue;
-    const indexes = indexesByKey.get(key);
-    if (indexes === undefined) indexesByKey.set(key, [index]);
-    else indexes.push(index);
-  }
+  const indexesByKey = groupByKey(list.keys(), (index) => valueAt(list[index], mergeKey));
   const removedIndexes = new Set<number>();
   const vacatedSlots: Value[] = [];
   let lastKeptIndex = list.length - 1;

@@ -3,6 +3,8 @@
  * Invariant: names are ordered by their UTF-8 bytes. An int and a float are compared as float64, two ints exactly.
  * Counterpart in Go: structured-merge-diff `value.Compare`.
  */
+
+import { compareLists } from "./collections.ts";
 import type { Value, ValueList, ValueMap } from "./value.ts";
 
 /** Compares two values for sorting. Values of different types are ordered number < string < boolean < list < map < null. */
@@ -18,7 +20,7 @@ export function compareValues(a: Value, b: Value): number {
     case 2:
       return a === false ? -1 : 1;
     case 3:
-      return compareLists(a as ValueList, b as ValueList);
+      return compareLists(a as ValueList, b as ValueList, compareValues);
     case 4:
       return compareMaps(a as ValueMap, b as ValueMap);
     default:
@@ -82,26 +84,9 @@ function compareNumbers(a: number | bigint, b: number | bigint): number {
   return floatA < floatB ? -1 : floatA > floatB ? 1 : 0;
 }
 
-function compareLists(a: ValueList, b: ValueList): number {
-  const length = Math.min(a.length, b.length);
-  for (let i = 0; i < length; i++) {
-    const result = compareValues(a[i] as Value, b[i] as Value);
-    if (result !== 0) return result;
-  }
-  return a.length - b.length;
-}
-
 /** Compares two maps entry by entry, in key order. At the first differing key, the map with the smaller key sorts first. */
 function compareMaps(a: ValueMap, b: ValueMap): number {
-  const sortedKeysA = [...a.keys()].sort(compareUtf8Strings);
-  const sortedKeysB = [...b.keys()].sort(compareUtf8Strings);
-  const length = Math.min(sortedKeysA.length, sortedKeysB.length);
-  for (let i = 0; i < length; i++) {
-    const key = sortedKeysA[i] as string;
-    const keyOrder = compareUtf8Strings(key, sortedKeysB[i] as string);
-    if (keyOrder !== 0) return keyOrder;
-    const valueOrder = compareValues(a.get(key) as Value, b.get(key) as Value);
-    if (valueOrder !== 0) return valueOrder;
-  }
-  return sortedKeysA.length - sortedKeysB.length;
+  const compareEntries = (keyA: string, keyB: string): number =>
+    compareUtf8Strings(keyA, keyB) || compareValues(a.get(keyA) as Value, b.get(keyB) as Value);
+  return compareLists([...a.keys()].sort(compareUtf8Strings), [...b.keys()].sort(compareUtf8Strings), compareEntries);
 }

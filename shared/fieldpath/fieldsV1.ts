@@ -6,9 +6,10 @@
  */
 import { printJsonString } from "./json.ts";
 import { JsonError } from "./jsonReader.ts";
-import { comparePathElements, type PathElement, parsePathElement, serializePathElement } from "./pathElement.ts";
+import { type PathElement, parsePathElement, serializePathElement } from "./pathElement.ts";
 import { emptySet, type FieldSet } from "./set.ts";
 import { FieldSetBuilder } from "./setBuilder.ts";
+import { mergeSorted } from "./sorted.ts";
 import { isMap, maxNestingDepth, type Value } from "./value.ts";
 
 export interface FieldsV1ParseResult {
@@ -73,26 +74,13 @@ function parseAndCacheElement(text: string, elementCache: PathElementCache): Pat
 
 /** Prints a set's members and children as FieldsV1 entries, interleaved in path element order. */
 function printFieldsV1Entries({ members, children }: FieldSet): string {
-  let text = "";
-  let i = 0;
-  for (const { element, set } of children) {
-    let order = 1;
-    for (; i < members.length; i++) {
-      const member = members[i] as PathElement;
-      order = comparePathElements(element, member);
-      if (order <= 0) break;
-      text += printFieldsV1Entry(text, member, "");
-    }
-    const isAlsoMember = i < members.length && order === 0;
-    if (isAlsoMember) i++;
-    text += printFieldsV1Entry(text, element, `${isAlsoMember ? '".":{},' : ""}${printFieldsV1Entries(set)}`);
-  }
-  for (; i < members.length; i++) text += printFieldsV1Entry(text, members[i] as PathElement, "");
-  return text;
-}
-
-function printFieldsV1Entry(precedingText: string, element: PathElement, content: string): string {
-  return `${precedingText === "" ? "" : ","}${printFieldsV1Key(element)}:{${content}}`;
+  const entries = mergeSorted(
+    members.map((element) => ({ element, content: "" })),
+    children.map(({ element, set }) => ({ element, content: printFieldsV1Entries(set) })),
+    ({ element }) => element,
+    (_, { element, content }) => ({ element, content: `".":{},${content}` }),
+  );
+  return entries.map(({ element, content }) => `${printFieldsV1Key(element)}:{${content}}`).join(",");
 }
 
 /** Prints a path element as a FieldsV1 key. Memoized, because parsed sets share their elements and most are printed again unchanged. */

@@ -4,7 +4,7 @@
  */
 import { compareUtf8Strings } from "./compare.ts";
 import { JsonError, JsonReader, type StringMode } from "./jsonReader.ts";
-import { isMap, type Value, type ValueMap } from "./value.ts";
+import { isList, isMap, mapItems, mapValues, type Value, type ValueMap } from "./value.ts";
 
 export interface ParsedJson {
   /** Null if there is a problem. */
@@ -36,15 +36,7 @@ export function printJson(value: Value, options: { readonly html?: boolean } = {
 
 /** A JSON string literal as Go's encoders write it. */
 export function printJsonString(text: string, escapeHtml: boolean): string {
-  let escapedText = "";
-  let copiedLength = 0;
-  for (let i = 0; i < text.length; i++) {
-    const code = text.charCodeAt(i);
-    if (!needsEscape(code, escapeHtml)) continue;
-    escapedText += text.slice(copiedLength, i) + getJsonEscapeSequence(code);
-    copiedLength = i + 1;
-  }
-  return copiedLength === 0 ? `"${text}"` : `"${escapedText}${text.slice(copiedLength)}"`;
+  return `"${text.replace(escapeHtml ? htmlEscapePattern : escapePattern, getJsonEscapeSequence)}"`;
 }
 
 /** Formats a number as Go's JSON encoders do. Unlike in JavaScript, a negative exponent has at least two digits and -0 keeps its sign. */
@@ -88,18 +80,8 @@ function printJsonValue(value: Value, escapeHtml: boolean): string {
 
 /** Returns the value as it is read back from `printJson`. The parts that are already sorted are not copied. */
 export function sortKeysRecursively(value: Value): Value {
-  if (typeof value !== "object" || value === null) return value;
-  if (!isMap(value)) {
-    const items = value.map(sortKeysRecursively);
-    return items.some((item, index) => item !== value[index]) ? items : value;
-  }
-  const sortedMap = sortByKey(value);
-  let copy: Map<string, Value> | undefined;
-  for (const [key, item] of sortedMap) {
-    const sortedItem = sortKeysRecursively(item);
-    if (sortedItem !== item) copy = (copy ?? new Map(sortedMap)).set(key, sortedItem);
-  }
-  return copy ?? sortedMap;
+  if (isMap(value)) return mapValues(sortByKey(value), sortKeysRecursively);
+  return isList(value) ? mapItems(value, sortKeysRecursively) : value;
 }
 
 /** Returns the map with its entries sorted by key. A map that is already sorted, as in API server responses, is not copied. */
@@ -113,19 +95,15 @@ function sortByKey(map: ValueMap): ValueMap {
   return map;
 }
 
-function needsEscape(code: number, escapeHtml: boolean): boolean {
-  if (code < 0x20 || code === 0x22 || code === 0x5c) return true;
-  return escapeHtml && (code === 0x3c || code === 0x3e || code === 0x26 || code === 0x2028 || code === 0x2029);
+/** `[^ -\uffff]` stands for the control characters. */
+const escapePattern = /["\\]|[^ -\uffff]/g;
+const htmlEscapePattern = /["\\<>&\u2028\u2029]|[^ -\uffff]/g;
+const shortEscapes: Readonly<Record<string, string>> = { '"': '\\"', "\\": "\\\\", "\n": "\\n", "\r": "\\r", "\t": "\\t" };
+
+function getJsonEscapeSequence(character: string): string {
+  return shortEscapes[character] ?? toUnicodeEscape(character);
 }
 
-function getJsonEscapeSequence(code: number): string {
-  return shortEscapesByCharCode.get(code) ?? `\\u${code.toString(16).padStart(4, "0")}`;
+export function toUnicodeEscape(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
-
-const shortEscapesByCharCode: ReadonlyMap<number, string> = new Map([
-  [0x22, '\\"'],
-  [0x5c, "\\\\"],
-  [0x0a, "\\n"],
-  [0x0d, "\\r"],
-  [0x09, "\\t"],
-]);

@@ -4,6 +4,7 @@
  * Counterpart in Go: fieldpath `PathElement`, serialize-pe.go.
  */
 
+import { compareLists } from "./collections.ts";
 import { compareUtf8Strings, compareValues } from "./compare.ts";
 import { internKey } from "./internKey.ts";
 import { printJson, printJsonString } from "./json.ts";
@@ -50,7 +51,7 @@ export function createKeyedItemElement(keys: readonly MergeKeyField[]): PathElem
 export function comparePathElements(a: PathElement, b: PathElement): number {
   if (a === b) return 0;
   if (a.kind === "field" && b.kind === "field") return compareUtf8Strings(a.name, b.name);
-  if (a.kind === "key" && b.kind === "key") return compareMergeKeys(a.keys, b.keys);
+  if (a.kind === "key" && b.kind === "key") return compareLists(a.keys, b.keys, compareMergeKeys);
   if (a.kind === "value" && b.kind === "value") return compareValues(a.value, b.value);
   if (a.kind === "index" && b.kind === "index") return a.index < b.index ? -1 : a.index > b.index ? 1 : 0;
   return sortRankByElementKind[a.kind] - sortRankByElementKind[b.kind];
@@ -112,27 +113,15 @@ export function serializePath(path: FieldPath): string[] {
 
 /** The inverse of `serializePath`; undefined if an element is invalid. */
 export function deserializePath(elementTexts: readonly string[]): FieldPath | undefined {
-  const path: PathElement[] = [];
-  for (const text of elementTexts) {
-    const { element } = parsePathElement(text);
-    if (element === undefined) return undefined;
-    path.push(element);
-  }
-  return path;
+  const path = elementTexts.map((text) => parsePathElement(text).element);
+  return path.every((element) => element !== undefined) ? path : undefined;
 }
 
 const sortRankByElementKind = { field: 0, key: 1, value: 2, index: 3 } as const;
 
-/** Compares two merge key lists pair by pair, name before value. A list that is a strict prefix of the other sorts first. */
-function compareMergeKeys(a: readonly MergeKeyField[], b: readonly MergeKeyField[]): number {
-  const length = Math.min(a.length, b.length);
-  for (let i = 0; i < length; i++) {
-    const keyA = a[i] as MergeKeyField;
-    const keyB = b[i] as MergeKeyField;
-    const order = compareUtf8Strings(keyA.name, keyB.name) || compareValues(keyA.value, keyB.value);
-    if (order !== 0) return order;
-  }
-  return a.length - b.length;
+/** Compares two merge keys, name before value. */
+function compareMergeKeys(a: MergeKeyField, b: MergeKeyField): number {
+  return compareUtf8Strings(a.name, b.name) || compareValues(a.value, b.value);
 }
 
 function sortMergeKeys(keys: readonly MergeKeyField[]): readonly MergeKeyField[] {

@@ -65,8 +65,15 @@ export function listScalars(value: Value | undefined): readonly (string | number
 }
 
 /** The value if it is a map, and otherwise an empty one. */
-export function asMap(value: Value): ValueMap {
+export function asMap(value: Value | undefined): ValueMap {
   return isMap(value) ? value : new Map();
+}
+
+/** A copy of the map in which the key has this value, or is absent if the value is undefined. */
+export function withEntry(map: ValueMap, key: string, value: Value | undefined): Map<string, Value> {
+  const copy = new Map(map);
+  if (value === undefined) copy.delete(key);
+  return value === undefined ? copy : copy.set(key, value);
 }
 
 /** Merges maps recursively. Any other value of `override` wins, even null. */
@@ -93,4 +100,23 @@ export function isTruthy(value: Value | undefined): boolean {
 export function mapChildren(value: Value, transform: (child: Value) => Value): Value {
   if (isList(value)) return value.map((item) => transform(item));
   return isMap(value) ? new Map(Array.from(value, ([key, child]) => [key, transform(child)])) : value;
+}
+
+/** Transforms the values of a map, and drops those that become undefined. Returns the same map if nothing changes. */
+export function mapValues(map: ValueMap, transform: (child: Value, key: string) => Value | undefined): ValueMap {
+  let changedMap: Map<string, Value> | undefined;
+  for (const [key, child] of map) {
+    const newChild = transform(child, key);
+    if (newChild === child) continue;
+    changedMap ??= new Map(map);
+    if (newChild === undefined) changedMap.delete(key);
+    else changedMap.set(key, newChild);
+  }
+  return changedMap ?? map;
+}
+
+/** Like `mapValues`, for the items of a list. */
+export function mapItems(list: ValueList, transform: (item: Value, index: number) => Value | undefined): ValueList {
+  const items = list.map(transform);
+  return items.every((item, index) => item === list[index]) ? list : items.filter((item) => item !== undefined);
 }

@@ -3,6 +3,9 @@
  * Invariant: the documents cover the text without gaps; each but the first starts with its separator line.
  * Counterpart in Go: apimachinery YAMLReader and YAMLOrJSONDecoder.
  */
+
+import type { Value } from "../fieldpath/value.ts";
+import { evaluateYaml, type OverriddenDuplicateKey } from "../yaml/evaluate.ts";
 import { YamlError, type YamlNode } from "../yaml/node.ts";
 import { looksLikeJson, parseJsonTree } from "../yaml/parseJson.ts";
 import { parseYaml } from "../yaml/parseYaml.ts";
@@ -62,6 +65,22 @@ export function parseDocumentTrees(text: string, withSeparator = false): Documen
   const parseStart = text.charCodeAt(bodyStart) === 0xfeff ? bodyStart + 1 : bodyStart;
   const { root, error, end, sawTemplateExpression } = parseYaml(/[\r\n]$/.test(text) ? text : `${text}\n`, parseStart);
   return { roots: root === undefined ? [] : [root], error, parseEndOffset: end, isJson: false, hasTemplateSyntax: sawTemplateExpression };
+}
+
+export interface EvaluatedTree {
+  readonly node: YamlNode;
+  readonly value: Value;
+  readonly overriddenKeys: readonly OverriddenDuplicateKey[];
+}
+
+/** Evaluates a document's trees. Returns the error instead if the parse or the evaluation fails. */
+export function evaluateTrees({ roots, error }: Pick<DocumentSyntaxTrees, "roots" | "error">): readonly EvaluatedTree[] | YamlError {
+  try {
+    return error ?? roots.map((node) => ({ node, ...evaluateYaml(node) }));
+  } catch (thrownError) {
+    if (thrownError instanceof YamlError) return thrownError;
+    throw thrownError;
+  }
 }
 
 /** Parses consecutive JSON values up to the first error. */

@@ -2,14 +2,21 @@
  * Parses a file into the objects that kubectl would send, or the first reason why it refuses the file.
  * Counterpart in Go: cli-runtime's StreamVisitor and FlattenListVisitor.
  */
-import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
+import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { getOwnProperty } from "../schema/bundled.ts";
 import { listValueChildren } from "../typed/atPath.ts";
-import { evaluateYaml } from "../yaml/evaluate.ts";
 import { YamlError, type YamlNode } from "../yaml/node.ts";
 import { looksLikeJson } from "../yaml/parseJson.ts";
-import { type DocumentSyntaxTrees, findSeparatorLine, parseDocumentTrees, readJsonStream, splitDocuments } from "./documents.ts";
+import {
+  type DocumentSyntaxTrees,
+  evaluateTrees,
+  findSeparatorLine,
+  parseDocumentTrees,
+  readJsonStream,
+  splitDocuments,
+} from "./documents.ts";
 
 export interface KubectlDocuments {
   /** The objects, with lists flattened and empty documents skipped. After an error, those that are still readable. */
@@ -22,16 +29,13 @@ export function readDocumentsAsKubectl(text: string): KubectlDocuments {
   const documents: Value[] = [];
   const errors: string[] = [];
   const addDocumentObjects = (root: YamlNode): void => {
-    try {
-      const { value } = evaluateYaml(root);
-      if (value === null) return;
-      const { objects, error } = listDocumentObjects(value);
-      for (const object of objects) documents.push(object);
-      if (error !== undefined) errors.push(error);
-    } catch (error) {
-      if (!(error instanceof YamlError)) throw error;
-      errors.push(error.message);
-    }
+    const trees = evaluateTrees({ roots: [root], error: undefined });
+    if (trees instanceof YamlError) return void errors.push(trees.message);
+    const value = trees[0]?.value ?? null;
+    if (value === null) return;
+    const { objects, error } = listDocumentObjects(value);
+    for (const object of objects) documents.push(object);
+    if (error !== undefined) errors.push(error);
   };
   for (const { roots, error } of parseYamlOrJsonStream(text)) {
     for (const root of roots) addDocumentObjects(root);
@@ -49,15 +53,7 @@ export function listDocumentObjects(value: Value): { readonly objects: readonly 
   if (!(value instanceof Map)) return { objects: [], error: "a document must be a map with apiVersion and kind" };
   const kind = stringAt(value, "kind") ?? "";
   const apiVersion = stringAt(value, "apiVersion") ?? "";
-  const metadataProblem = findMetadataTypeError(value);
-  const refusal =
-    metadataProblem !== undefined
-      ? `${printPath(metadataProblem.path)} must be ${metadataProblem.expectedType}`
-      : kind === ""
-        ? "kind is missing"
-        : apiVersion.split("/").length > 2
-          ? "apiVersion is no group/version"
-          : undefined;
+  const refusal = explainRefusal(value, kind, apiVersion);
   const items = valueAt(value, "items");
   if (items === undefined) return refusal === undefined ? { objects: [value] } : { objects: [value], error: refusal };
   const objects: Value[] = [];
@@ -69,6 +65,13 @@ export function listDocumentObjects(value: Value): { readonly objects: readonly 
     else objects.push(object);
   }
   return error === undefined ? { objects } : { objects, error };
+}
+
+function explainRefusal(object: Value, kind: string, apiVersion: string): string | undefined {
+  const problem = findMetadataTypeError(object);
+  if (problem !== undefined) return `${printPath(problem.path)} must be ${problem.expectedType}`;
+  if (kind === "") return "kind is missing";
+  return apiVersion.split("/").length > 2 ? "apiVersion is no group/version" : undefined;
 }
 
 /** A list item with the kind and apiVersion inherited from its list; undefined if it is not an object. */
@@ -117,75 +120,47 @@ export function findMetadataTypeError(object: Value): MetadataProblem | undefine
   return findShapeMismatch(object, typeAndObjectMetaShape, []);
 }
 
-type ExpectedJsonShape =
-  | { readonly is: "string" | "boolean" | "integer" | "time" }
-  | { readonly fields: ReadonlyMap<string, ExpectedJsonShape> }
-  | { readonly valuesOf: ExpectedJsonShape }
-  | { readonly itemsOf: ExpectedJsonShape };
+/** A scalar's type, a list with the shape of its items, or a map with the shapes of its fields. The key `*` stands for any other. */
+type ExpectedJsonShape = "string" | "boolean" | "integer" | "time" | [ExpectedJsonShape] | { readonly [key: string]: ExpectedJsonShape };
 
-const stringShape: ExpectedJsonShape = { is: "string" };
-const booleanShape: ExpectedJsonShape = { is: "boolean" };
-const integerShape: ExpectedJsonShape = { is: "integer" };
-const timeShape: ExpectedJsonShape = { is: "time" };
-
-const ownerReferenceShape = createStructShape({
-  apiVersion: stringShape,
-  kind: stringShape,
-  name: stringShape,
-  uid: stringShape,
-  controller: booleanShape,
-  blockOwnerDeletion: booleanShape,
-});
-const managedFieldsEntryShape = createStructShape({
-  manager: stringShape,
-  operation: stringShape,
-  apiVersion: stringShape,
-  time: timeShape,
-  fieldsType: stringShape,
-  subresource: stringShape,
-});
-const typeAndObjectMetaShape = createStructShape({
-  apiVersion: stringShape,
-  kind: stringShape,
-  metadata: createStructShape({
-    name: stringShape,
-    generateName: stringShape,
-    namespace: stringShape,
-    selfLink: stringShape,
-    uid: stringShape,
-    resourceVersion: stringShape,
-    generation: integerShape,
-    creationTimestamp: timeShape,
-    deletionTimestamp: timeShape,
-    deletionGracePeriodSeconds: integerShape,
-    labels: { valuesOf: stringShape },
-    annotations: { valuesOf: stringShape },
-    ownerReferences: { itemsOf: ownerReferenceShape },
-    finalizers: { itemsOf: stringShape },
-    managedFields: { itemsOf: managedFieldsEntryShape },
-  }),
-});
-
-function createStructShape(shapesByField: Readonly<Record<string, ExpectedJsonShape>>): ExpectedJsonShape {
-  return { fields: new Map(Object.entries(shapesByField)) };
-}
+const typeAndObjectMetaShape: ExpectedJsonShape = {
+  apiVersion: "string",
+  kind: "string",
+  metadata: {
+    name: "string",
+    generateName: "string",
+    namespace: "string",
+    selfLink: "string",
+    uid: "string",
+    resourceVersion: "string",
+    generation: "integer",
+    creationTimestamp: "time",
+    deletionTimestamp: "time",
+    deletionGracePeriodSeconds: "integer",
+    labels: { "*": "string" },
+    annotations: { "*": "string" },
+    ownerReferences: [
+      { apiVersion: "string", kind: "string", name: "string", uid: "string", controller: "boolean", blockOwnerDeletion: "boolean" },
+    ],
+    finalizers: ["string"],
+    managedFields: [
+      { manager: "string", operation: "string", apiVersion: "string", time: "time", fieldsType: "string", subresource: "string" },
+    ],
+  },
+};
 
 function findShapeMismatch(value: Value, shape: ExpectedJsonShape, path: FieldPath): MetadataProblem | undefined {
   if (value === null) return undefined;
-  if ("is" in shape) return matchesScalarType(value, shape.is) ? undefined : { path, expectedType: descriptionsByScalarType[shape.is] };
-  if ("itemsOf" in shape && !isList(value)) return { path, expectedType: "a list" };
-  if (!("itemsOf" in shape) && !isMap(value)) return { path, expectedType: "a map" };
+  if (typeof shape === "string")
+    return matchesScalarType(value, shape) ? undefined : { path, expectedType: descriptionsByScalarType[shape] };
+  if (Array.isArray(shape) ? !isList(value) : !isMap(value)) return { path, expectedType: Array.isArray(shape) ? "a list" : "a map" };
   for (const { element, value: childValue } of listValueChildren(value, undefined)) {
-    const childShape = getChildShape(shape, element);
-    const problem = childShape && findShapeMismatch(childValue, childShape, [...path, element]);
+    const key = element.kind === "field" ? element.name : "";
+    const childShape = Array.isArray(shape) ? shape[0] : (getOwnProperty(shape, key) ?? shape["*"]);
+    const problem = childShape === undefined ? undefined : findShapeMismatch(childValue, childShape, [...path, element]);
     if (problem !== undefined) return problem;
   }
   return undefined;
-}
-
-function getChildShape(shape: Exclude<ExpectedJsonShape, { readonly is: unknown }>, element: PathElement): ExpectedJsonShape | undefined {
-  if ("fields" in shape) return element.kind === "field" ? shape.fields.get(element.name) : undefined;
-  return "itemsOf" in shape ? shape.itemsOf : shape.valuesOf;
 }
 
 const descriptionsByScalarType = {

@@ -7,10 +7,10 @@ import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
 import { deducedType } from "../schema/deduced.ts";
-import { evaluateYaml, type OverriddenDuplicateKey } from "../yaml/evaluate.ts";
+import type { OverriddenDuplicateKey } from "../yaml/evaluate.ts";
 import { type MapNode, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
 import { isLocalToolConfig } from "./couldBeManifest.ts";
-import { type DocumentSyntaxTrees, parseDocumentTrees } from "./documents.ts";
+import { type DocumentSyntaxTrees, evaluateTrees, parseDocumentTrees } from "./documents.ts";
 import { isLockedByGitCrypt } from "./gitCrypt.ts";
 import { findMetadataTypeError, inheritTypeMetaFromList } from "./kubectlValues.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
@@ -30,19 +30,12 @@ export function parseDocument(text: string): ManifestDocument {
   const parseResult = parseDocumentTrees(text);
   const errorLineStart = parseResult.error === undefined ? text.length : startOfLine(text, parseResult.error.start);
   if (parseResult.hasTemplateSyntax || hasTemplateLine(text.slice(errorLineStart))) return createObjectlessDocument(text, "template");
-  if (parseResult.error !== undefined) return createObjectlessDocument(text, "broken", [toSyntaxProblem(text, parseResult.error)]);
-  const problems: ManifestProblem[] = [...findTextAfterDocumentEnd(text, parseResult)];
-  const roots: { readonly node: YamlNode; readonly value: Value }[] = [];
-  try {
-    for (const node of parseResult.roots) {
-      const { value, overriddenKeys } = evaluateYaml(node);
-      if (value !== null) roots.push({ node, value });
-      for (const key of overriddenKeys) problems.push({ code: "duplicate-key", ...describeDuplicateKey(text, key) });
-    }
-  } catch (error) {
-    if (!(error instanceof YamlError)) throw error;
-    return createObjectlessDocument(text, "broken", [toSyntaxProblem(text, error)]);
-  }
+  const trees = evaluateTrees(parseResult);
+  if (trees instanceof YamlError) return createObjectlessDocument(text, "broken", [toSyntaxProblem(text, trees)]);
+  const problems = findTextAfterDocumentEnd(text, parseResult);
+  for (const key of trees.flatMap(({ overriddenKeys }) => overriddenKeys))
+    problems.push({ code: "duplicate-key", ...describeDuplicateKey(text, key) });
+  const roots = trees.filter(({ value }) => value !== null);
   if (roots.length === 0) return createObjectlessDocument(text, "empty", problems);
   if (text.includes("ENC[") && roots.some(({ value }) => isMap(valueAt(value, "sops")))) return createObjectlessDocument(text, "encrypted");
   const objects = roots.flatMap(({ node, value }) => listObjects(text, node, value));
@@ -58,13 +51,8 @@ export function parseDocument(text: string): ManifestDocument {
     if (problem === undefined || root.kind !== "map") continue;
     const location = findFieldLocations({ source: { text, root } }, problem.path, deducedType).find(({ effective }) => effective);
     const { start, end } = location?.value ?? root;
-    problems.push(
-      createProblem(
-        "bad-object",
-        `${printPath(problem.path).slice(1)} must be ${problem.expectedType}`,
-        toDiagnosticRange(text, start, end),
-      ),
-    );
+    const message = `${printPath(problem.path).slice(1)} must be ${problem.expectedType}`;
+    problems.push(createProblem("bad-object", message, toDiagnosticRange(text, start, end)));
   }
   return { text, kind: "objects", problems, objects, ...defects };
 }
@@ -111,14 +99,11 @@ function listMissingIdentityFields(value: Value): readonly NonNullable<ManifestD
   const [apiVersion = "", kind = ""] = [stringAt(value, "apiVersion"), stringAt(value, "kind")];
   if (isLocalToolConfig(apiVersion, kind)) return [];
   const items = valueAt(value, "items");
-  if (isList(items))
-    return apiVersion === "" || kind === ""
-      ? []
-      : items.flatMap((item) =>
-          listMissingIdentityFields(
-            isObjectList(item) ? item : (inheritTypeMetaFromList(item, kind.replace(/List$/, ""), apiVersion) ?? item),
-          ),
-        );
+  if (isList(items)) {
+    if (apiVersion === "" || kind === "") return [];
+    const toObject = (item: Value): Value => inheritTypeMetaFromList(item, kind.replace(/List$/, ""), apiVersion) ?? item;
+    return items.map(toObject).flatMap(listMissingIdentityFields);
+  }
   const hasMetadata = valueAt(value, "metadata") !== undefined;
   const isNamed = ["name", "generateName"].some((key) => (stringAt(value, "metadata", key) ?? "") !== "");
   if (apiVersion === "") return isNamed && /^[A-Z]/.test(kind) && kind !== "Kustomization" ? ["apiVersion"] : [];
@@ -164,14 +149,8 @@ function findTextAfterDocumentEnd(text: string, { parseEndOffset, isJson }: Docu
   );
   if (trailingTextMatch === null) return [];
   const trailingTextOffset = text.slice(parseEndOffset).indexOf(trailingTextMatch[0]);
-  return [
-    createProblem(
-      "text-after-document-end",
-      "Ignored: the document ended before this text",
-      getTrimmedLineRange(text, parseEndOffset + trailingTextOffset),
-      "warning",
-    ),
-  ];
+  const range = getTrimmedLineRange(text, parseEndOffset + trailingTextOffset);
+  return [createProblem("text-after-document-end", "Ignored: the document ended before this text", range, "warning")];
 }
 
 /**

@@ -4,13 +4,12 @@
  * disables all of the file's rules, because the broken rule may be the one that selects the right cluster.
  */
 
-import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
+import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
 import { deducedType } from "../schema/deduced.ts";
-import { evaluateYaml } from "../yaml/evaluate.ts";
 import { type CollectionEntry, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
 import { applyEdits } from "./applyEdits.ts";
-import { parseDocumentTrees } from "./documents.ts";
+import { evaluateTrees, parseDocumentTrees } from "./documents.ts";
 import { findEndAfterComments } from "./dropFields.ts";
 import { isScopeName, scopeNameHint } from "./gapCause.ts";
 import { findGlobLimitError } from "./glob.ts";
@@ -77,23 +76,15 @@ const severityLevels = ["error", "warning", "information", "hint", "off"] as con
 
 /** Parses the config file's single document. An empty file has no rules. */
 export function parsePathRules(text: string): ParsedPathRules {
-  try {
-    const { roots, error } = parseDocumentTrees(text);
-    if (error !== undefined) throw error;
-    const [node] = roots;
-    if (node === undefined) return { rules: [], problems: [] };
-    const { value, overriddenKeys } = evaluateYaml(node);
-    const duplicateKeyProblems = overriddenKeys.map((key) => describeDuplicateKey(text, key));
-    if (value === null) return { rules: [], problems: duplicateKeyProblems };
-    const root = resolveAlias(node);
-    const reader = new PathRulesReader(text, root);
-    const rules = reader.readRules(value);
-    const problems = [...duplicateKeyProblems, ...reader.problems];
-    return { rules: problems.some(({ severity }) => severity === "error") ? [] : rules, problems };
-  } catch (error) {
-    if (!(error instanceof YamlError)) throw error;
-    return { rules: [], problems: [{ severity: "error", message: error.message, range: toDiagnosticRange(text, error.start, error.end) }] };
-  }
+  const trees = evaluateTrees(parseDocumentTrees(text));
+  if (trees instanceof YamlError)
+    return { rules: [], problems: [{ severity: "error", message: trees.message, range: toDiagnosticRange(text, trees.start, trees.end) }] };
+  const [tree] = trees;
+  if (tree === undefined || tree.value === null) return { rules: [], problems: [] };
+  const reader = new PathRulesReader(text, resolveAlias(tree.node));
+  const rules = reader.readRules(tree.value);
+  const problems = [...tree.overriddenKeys.map((key) => describeDuplicateKey(text, key)), ...reader.problems];
+  return { rules: problems.some(({ severity }) => severity === "error") ? [] : rules, problems };
 }
 
 /** A user's choice for the files that match a glob: their applier, namespace or apply unit. Keys are written in this order. */
@@ -134,11 +125,9 @@ function buildPathRuleEdits(text: string, rule: UserChosenPathRule): readonly Te
 
   const [node] = parseDocumentTrees(text).roots;
   const root = node && resolveAlias(node);
-  if (root === undefined || (root.kind === "scalar" && root.style === "absent")) {
-    return insertLines(text.length, `paths:${newline}${printRuleItem(0)}`);
-  }
-  if (root.kind !== "map" || root.flow) return undefined;
-  const pathsEntry = root.entries.find(({ key }) => key?.kind === "scalar" && key.text === "paths");
+  const isEmpty = root === undefined || (root.kind === "scalar" && root.style === "absent");
+  if (!isEmpty && (root.kind !== "map" || root.flow)) return undefined;
+  const pathsEntry = root?.kind === "map" ? root.entries.find(({ key }) => key?.kind === "scalar" && key.text === "paths") : undefined;
   if (pathsEntry === undefined) return insertLines(text.length, `paths:${newline}${printRuleItem(0)}`);
   const list = pathsEntry.value;
   const lastRuleEntry = list.kind === "list" ? list.entries.at(-1) : undefined;
@@ -178,18 +167,8 @@ function buildEditsToUpdateLastRule(
 
 const plainStringKeys = ["context", "namespace", "manager", "overlay", "release"] as const;
 const stringValuedRuleKeys = ["path", "applyWith", "chart", "version", ...plainStringKeys];
-const knownRuleKeys: ReadonlySet<string> = new Set([
-  ...stringValuedRuleKeys,
-  "values",
-  "force",
-  "partial",
-  "severities",
-  "ignores",
-  "aliases",
-  "us",
-  "outOfScope",
-]);
-const knownIgnoreKeys: ReadonlySet<string> = new Set(["code", "reason", "field", "until"]);
+const knownRuleKeys = [...stringValuedRuleKeys, "values", "force", "partial", "severities", "ignores", "aliases", "us", "outOfScope"];
+const knownIgnoreKeys = ["code", "reason", "field", "until"];
 
 class PathRulesReader {
   readonly problems: ProjectConfigProblem[] = [];
@@ -203,26 +182,26 @@ class PathRulesReader {
 
   readRules(value: Value): readonly PathRule[] {
     if (!isMap(value)) return this.reportError([], 'must be a map with the key "paths"') ?? [];
-    for (const key of value.keys()) if (key !== "paths") this.reportUnknownKey(fieldPath(key), key);
+    this.reportUnknownKeys([], value, ["paths"]);
     const list = value.get("paths") ?? [];
     if (!isList(list)) return this.reportError(fieldPath("paths"), "paths must be a list") ?? [];
-    return list.flatMap((item, index) => this.readRule([...fieldPath("paths"), { kind: "index", index }], item) ?? []);
+    return list.flatMap((item, index) => this.readRule([field("paths"), { kind: "index", index }], item) ?? []);
   }
 
   private readRule(rulePath: FieldPath, item: Value): PathRule | undefined {
     if (!isMap(item)) return this.reportError(rulePath, "an item of paths must be a map");
-    for (const key of item.keys()) if (!knownRuleKeys.has(key)) this.reportUnknownKey([...rulePath, ...fieldPath(key)], key);
+    this.reportUnknownKeys(rulePath, item, knownRuleKeys);
     const path = this.readString(rulePath, item, "path");
     if (path === undefined) return item.has("path") ? undefined : this.reportError(rulePath, "an item of paths needs the key path");
     const globProblem = findGlobLimitError(path);
-    if (globProblem !== undefined) return this.reportError([...rulePath, ...fieldPath("path")], `path ${globProblem}`);
+    if (globProblem !== undefined) return this.reportError([...rulePath, field("path")], `path ${globProblem}`);
     const applyWith = this.readString(rulePath, item, "applyWith");
     const method = applyMethods.find((knownMethod) => knownMethod === applyWith);
     if (applyWith !== undefined && method === undefined)
-      this.reportError([...rulePath, ...fieldPath("applyWith")], `applyWith is ${applyMethods.join(", ")}`);
+      this.reportError([...rulePath, field("applyWith")], `applyWith is ${applyMethods.join(", ")}`);
     const [force, partial] = ["force", "partial"].map((key) => this.readBoolean(rulePath, item, key));
     const readIfSet = <T>(key: string, read: (settingPath: FieldPath, value: Value) => T): T | undefined =>
-      item.has(key) ? read.call(this, [...rulePath, ...fieldPath(key)], item.get(key) ?? null) : undefined;
+      item.has(key) ? read.call(this, [...rulePath, field(key)], item.get(key) ?? null) : undefined;
     const settings: { [Key in keyof PathRule]?: PathRule[Key] | undefined } = {
       applyWith: method,
       force,
@@ -242,7 +221,7 @@ class PathRulesReader {
   /** Reads a rule's `chart` and `version`. Invalid values are only warnings, like unknown keys, so they do not disable the file. */
   private readChart(rulePath: FieldPath, item: ValueMap): PathRule["chart"] {
     const [reference, version] = [item.get("chart"), item.get("version")];
-    const keyPath = [...rulePath, ...fieldPath(version === undefined ? "chart" : "version")];
+    const keyPath = [...rulePath, field(version === undefined ? "chart" : "version")];
     if (reference === undefined) return version === undefined ? undefined : this.reportWarning(keyPath, "version needs the key chart");
     if (typeof reference !== "string" || reference === "")
       return this.reportWarning(keyPath, "chart must be REPO/NAME, an address or a path");
@@ -257,9 +236,8 @@ class PathRulesReader {
     const entries = [...value].flatMap(([code, rawLevel]) => {
       // YAML 1.1 reads off as false.
       const level = severityLevels.find((knownLevel) => knownLevel === (rawLevel === false ? "off" : rawLevel));
-      if (level === undefined)
-        this.reportWarning([...settingPath, ...fieldPath(code)], `the severity of ${code} is ${severityLevels.join(", ")}`);
-      return level === undefined ? [] : [[code, level] as const];
+      if (level !== undefined) return [[code, level] as const];
+      return this.reportWarning([...settingPath, field(code)], `the severity of ${code} is ${severityLevels.join(", ")}`) ?? [];
     });
     return Object.fromEntries(entries);
   }
@@ -271,8 +249,8 @@ class PathRulesReader {
 
   private readIgnore(ignorePath: FieldPath, item: Value): FindingSuppression | undefined {
     if (!isMap(item)) return this.reportWarning(ignorePath, "an item of ignores must be a map");
-    for (const key of item.keys()) if (!knownIgnoreKeys.has(key)) this.reportUnknownKey([...ignorePath, ...fieldPath(key)], key);
-    const [code, reason, field, until] = ["code", "reason", "field", "until"].map((key) => item.get(key));
+    this.reportUnknownKeys(ignorePath, item, knownIgnoreKeys);
+    const [code, reason, field, until] = knownIgnoreKeys.map((key) => item.get(key));
     if (typeof code !== "string") return this.reportWarning(ignorePath, "an item of ignores needs the key code");
     if (typeof reason !== "string" || reason.trim() === "") return this.reportWarning(ignorePath, `${code} is not ignored: add a reason`);
     if (field !== undefined && typeof field !== "string") return this.reportWarning(ignorePath, "field must be a text");
@@ -286,8 +264,7 @@ class PathRulesReader {
     if (!isMap(value)) return this.reportWarning(settingPath, "aliases must be a map of managers' names");
     const entries = [...value].flatMap(([name, displayName]) => {
       if (typeof displayName === "string" && displayName.trim() !== "") return [[name, displayName] as const];
-      this.reportWarning([...settingPath, ...fieldPath(name)], `the alias of ${name} must be a text`);
-      return [];
+      return this.reportWarning([...settingPath, field(name)], `the alias of ${name} must be a text`) ?? [];
     });
     return Object.fromEntries(entries);
   }
@@ -296,8 +273,7 @@ class PathRulesReader {
     if (!isList(value)) return this.reportWarning(settingPath, "us must be a list of managers' names");
     return value.flatMap((name, index) => {
       if (typeof name === "string" && name !== "") return [name];
-      this.reportWarning([...settingPath, { kind: "index", index }], "a manager's name must be a text");
-      return [];
+      return this.reportWarning([...settingPath, { kind: "index", index }], "a manager's name must be a text") ?? [];
     });
   }
 
@@ -305,8 +281,7 @@ class PathRulesReader {
     if (!isList(value)) return this.reportWarning(settingPath, "outOfScope must be a list, such as [Secret, encrypted]");
     return value.flatMap((name, index) => {
       if (typeof name === "string" && isScopeName(name)) return [name];
-      this.reportWarning([...settingPath, { kind: "index", index }], `an item of outOfScope is ${scopeNameHint}`);
-      return [];
+      return this.reportWarning([...settingPath, { kind: "index", index }], `an item of outOfScope is ${scopeNameHint}`) ?? [];
     });
   }
 
@@ -320,31 +295,26 @@ class PathRulesReader {
   private readBoolean(rulePath: FieldPath, item: ValueMap, key: string): boolean | undefined {
     const value = item.get(key) ?? undefined;
     if (value === undefined || typeof value === "boolean") return value;
-    this.reportError([...rulePath, ...fieldPath(key)], `${key} is true or false`);
-    return undefined;
+    return this.reportError([...rulePath, field(key)], `${key} is true or false`);
   }
 
   private readString(rulePath: FieldPath, item: ValueMap, key: string): string | undefined {
     const value = item.get(key);
     if (value === undefined || (typeof value === "string" && value !== "")) return value;
-    this.reportError([...rulePath, ...fieldPath(key)], `${key} must be a text${typeof value === "string" ? " that is not empty" : ""}`);
-    return undefined;
+    return this.reportError([...rulePath, field(key)], `${key} must be a text${typeof value === "string" ? " that is not empty" : ""}`);
   }
 
-  private reportUnknownKey(path: FieldPath, key: string): void {
-    this.addProblem("warning", path, `unknown key "${key}": it is left out`);
+  private reportUnknownKeys(path: FieldPath, map: ValueMap, knownKeys: readonly string[]): void {
+    for (const key of map.keys())
+      if (!knownKeys.includes(key)) this.reportWarning([...path, field(key)], `unknown key "${key}": it is left out`);
   }
 
   private reportWarning(path: FieldPath, message: string): undefined {
-    this.addProblem("warning", path, message);
+    this.problems.push({ severity: "warning", message, range: this.findKeyOrItemRange(path) });
   }
 
   private reportError(path: FieldPath, message: string): undefined {
-    this.addProblem("error", path, message);
-  }
-
-  private addProblem(severity: ProjectConfigProblem["severity"], path: FieldPath, message: string): void {
-    this.problems.push({ severity, message, range: this.findKeyOrItemRange(path) });
+    this.problems.push({ severity: "error", message, range: this.findKeyOrItemRange(path) });
   }
 
   /** Returns the range of the key, or of the list item. */

@@ -12,10 +12,11 @@ import {
   type ToStringOptions,
 } from "yaml";
 import { stringTag } from "yaml/util";
+import { toUnicodeEscape } from "../fieldpath/json.ts";
 import { isMap, type Value } from "../fieldpath/value.ts";
-import { evaluateYaml } from "../yaml/evaluate.ts";
 import { YamlError } from "../yaml/node.ts";
 import { parseYaml } from "../yaml/parseYaml.ts";
+import { evaluateTrees } from "./documents.ts";
 import { printYamlFastPath, type ScalarPrinter } from "./printSimpleYaml.ts";
 
 /** YAML formatting options. */
@@ -131,18 +132,13 @@ const printOptions: ToStringOptions = { lineWidth: 0, doubleQuotedMinMultiLineLe
 
 /** Whether kubectl parses the text as a map with exactly this entry. */
 function parsesToSingleMapEntry(text: string, name: string, value: Value): boolean {
-  try {
-    const { root, error } = parseYaml(text, 0);
-    const parsedValue = root === undefined || error !== undefined ? undefined : evaluateYaml(root).value;
-    return isMap(parsedValue) && parsedValue.size === 1 && parsedValue.get(name) === value;
-  } catch (error) {
-    if (error instanceof YamlError) return false;
-    throw error;
-  }
+  const { root, error } = parseYaml(text, 0);
+  const trees = evaluateTrees({ roots: root === undefined ? [] : [root], error });
+  const parsedValue = trees instanceof YamlError ? undefined : trees[0]?.value;
+  return isMap(parsedValue) && parsedValue.size === 1 && parsedValue.get(name) === value;
 }
 
 /** Quotes a string as JSON does, also escaping characters that YAML does not allow literally. */
 function quoteString(text: string): string {
-  const toUnicodeEscape = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
   return JSON.stringify(text).replace(/[\x7f-\xa0\u2028\u2029\ufeff\ufffe\uffff]/g, toUnicodeEscape);
 }

@@ -1,12 +1,6 @@
-/**
- * Recovers from syntax errors by replacing the broken parts with spaces, so that the rest parses at the same offsets.
- * Invariant: work is bounded, and the blanked ranges are returned because their content is unknown rather than absent. There is no
- * counterpart in Go: kubectl rejects the whole document.
- */
-import { evaluateYaml } from "../yaml/evaluate.ts";
 import { YamlError } from "../yaml/node.ts";
 import { Scanner } from "../yaml/scanner.ts";
-import { findSeparatorLine, parseDocumentTrees } from "./documents.ts";
+import { evaluateTrees, findSeparatorLine, parseDocumentTrees } from "./documents.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import type { Range } from "./model.ts";
 
@@ -54,15 +48,8 @@ function getParsedLength({ text, error }: ParseAttempt): number {
 }
 
 function findParseError(text: string): YamlError | undefined {
-  const { roots, error } = parseDocumentTrees(text);
-  if (error !== undefined) return error;
-  try {
-    for (const root of roots) evaluateYaml(root);
-    return undefined;
-  } catch (caughtError) {
-    if (caughtError instanceof YamlError) return caughtError;
-    throw caughtError;
-  }
+  const trees = evaluateTrees(parseDocumentTrees(text));
+  return trees instanceof YamlError ? trees : undefined;
 }
 
 /**

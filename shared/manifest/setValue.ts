@@ -5,10 +5,9 @@
 import { equalValues } from "../fieldpath/compare.ts";
 import { field } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
-import { evaluateYaml } from "../yaml/evaluate.ts";
 import { type CollectionEntry, type CollectionNode, YamlError, type YamlNode } from "../yaml/node.ts";
 import { applyEdits } from "./applyEdits.ts";
-import { parseDocumentTrees, splitDocuments } from "./documents.ts";
+import { evaluateTrees, parseDocumentTrees, splitDocuments } from "./documents.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import type { TextEdit } from "./model.ts";
 import { printYaml } from "./printYaml.ts";
@@ -35,14 +34,8 @@ export interface ParsedYamlDocument {
 /** The document at an offset of a file; undefined if it does not parse. */
 export function parseYamlDocumentAt(fileText: string, offset: number): ParsedYamlDocument | undefined {
   const { start, text } = splitDocuments(fileText).findLast((document) => document.start <= offset) ?? { start: 0, text: fileText };
-  const { roots, error } = parseDocumentTrees(text);
-  const [root] = roots;
-  try {
-    return error === undefined ? { start, text, root, value: root === undefined ? null : evaluateYaml(root).value } : undefined;
-  } catch (caughtError) {
-    if (caughtError instanceof YamlError) return undefined;
-    throw caughtError;
-  }
+  const trees = evaluateTrees(parseDocumentTrees(text));
+  return trees instanceof YamlError ? undefined : { start, text, root: trees[0]?.node, value: trees[0]?.value ?? null };
 }
 
 export function valueAtKeyPath(root: Value | undefined, keys: KeyPath): Value | undefined {

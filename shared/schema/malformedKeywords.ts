@@ -26,21 +26,15 @@ export function reportMalformedKeywords(definition: Value, report: ProblemReport
 
 interface KeywordCheckContext {
   readonly schemaPath: string[];
-  readonly report: (message: string) => void;
+  readonly report: (message: string) => undefined;
 }
 
 /** Checks the non-null value of an OpenAPI keyword, and reports problems to the context. */
 type KeywordCheck = (value: Value, walk: KeywordCheckContext) => void;
 
-function checkSchema(value: Value, walk: KeywordCheckContext): void {
-  if (!isMap(value)) {
-    walk.report("a schema must be an object");
-    return;
-  }
-  if (walk.schemaPath.length > maxNestingDepth) {
-    walk.report(`nested deeper than ${maxNestingDepth} levels`);
-    return;
-  }
+function checkSchema(value: Value, walk: KeywordCheckContext): undefined {
+  if (!isMap(value)) return walk.report("a schema must be an object");
+  if (walk.schemaPath.length > maxNestingDepth) return walk.report(`nested deeper than ${maxNestingDepth} levels`);
   for (const [keyword, keywordValue] of value) {
     const check = checksByKeyword.get(keyword);
     if (check !== undefined && keywordValue !== null) checkSchemaChild(keyword, keywordValue, check, walk);
@@ -53,30 +47,19 @@ function checkSchemaChild(step: string, value: Value, check: KeywordCheck, walk:
   walk.schemaPath.pop();
 }
 
-const checkString: KeywordCheck = (value, walk) => {
-  if (typeof value !== "string") walk.report("must be a string");
-};
+function createScalarCheck(isValid: (value: Value) => boolean, message: string): KeywordCheck {
+  return (value, walk) => (isValid(value) ? undefined : walk.report(message));
+}
 
-const checkBoolean: KeywordCheck = (value, walk) => {
-  if (typeof value !== "boolean") walk.report("must be true or false");
-};
-
-const checkNumber: KeywordCheck = (value, walk) => {
-  if (typeof value !== "number" && typeof value !== "bigint") walk.report("must be a number");
-};
-
-const checkInteger: KeywordCheck = (value, walk) => {
-  if (!Number.isInteger(value) && typeof value !== "bigint") walk.report("must be an integer");
-};
-
+const checkString = createScalarCheck((value) => typeof value === "string", "must be a string");
+const checkBoolean = createScalarCheck((value) => typeof value === "boolean", "must be true or false");
+const checkNumber = createScalarCheck((value) => typeof value === "number" || typeof value === "bigint", "must be a number");
+const checkInteger = createScalarCheck((value) => Number.isInteger(value) || typeof value === "bigint", "must be an integer");
 const acceptAnything: KeywordCheck = () => {};
 
 function createListCheck(check: KeywordCheck): KeywordCheck {
   return (value, walk) => {
-    if (!isList(value)) {
-      walk.report("must be a list");
-      return;
-    }
+    if (!isList(value)) return walk.report("must be a list");
     for (const [index, item] of value.entries()) if (item !== null) checkSchemaChild(String(index), item, check, walk);
   };
 }
@@ -84,10 +67,7 @@ function createListCheck(check: KeywordCheck): KeywordCheck {
 /** Creates a check for each value of a map. In reported paths, the keyword and the map key form one step, such as `properties.name`. */
 function createMapCheck(check: KeywordCheck): KeywordCheck {
   return (value, walk) => {
-    if (!isMap(value)) {
-      walk.report("must be an object");
-      return;
-    }
+    if (!isMap(value)) return walk.report("must be an object");
     const keyword = walk.schemaPath.pop() ?? "";
     for (const [key, item] of value) if (item !== null) checkSchemaChild(`${keyword}.${key}`, item, check, walk);
     walk.schemaPath.push(keyword);
@@ -110,10 +90,7 @@ const checkTypeNames: KeywordCheck = (value, walk) => {
 };
 
 const checkExternalDocs: KeywordCheck = (value, walk) => {
-  if (!isMap(value)) {
-    walk.report("must be an object");
-    return;
-  }
+  if (!isMap(value)) return walk.report("must be an object");
   for (const key of ["description", "url"]) {
     const fieldValue = value.get(key) ?? null;
     if (fieldValue !== null) checkSchemaChild(key, fieldValue, checkString, walk);

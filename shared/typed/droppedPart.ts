@@ -6,17 +6,17 @@
  */
 import { field, type PathElement } from "../fieldpath/pathElement.ts";
 import { childAt, emptySet, type FieldSet, hasMember, isEmpty } from "../fieldpath/set.ts";
-import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
-import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
+import { isList, isMap, mapItems, mapValues, type Value } from "../fieldpath/value.ts";
+import type { Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { findValueTypeForKey, resolveTypeRef, selectTypeMatchingValue } from "../schema/resolve.ts";
-import { identifyListItems, isUnidentifiableItem } from "./listItem.ts";
+import { identifyListItems } from "./listItem.ts";
 
 /**
  * Reduces a value to the entries that matter for pruning `droppedFields`. `appliedFields`: the field set of the current manifest, all of
  * which is present in `value`.
  */
 export function reduceForPruning(value: Value, droppedFields: FieldSet, appliedFields: FieldSet, { schema, type }: SchemaType): Value {
-  return new PruningReducer(schema).reduceValue(value, { droppedFields, appliedFields }, type, []).value;
+  return reduceValue(value, { droppedFields, appliedFields }, type, schema, []).value;
 }
 
 interface ReducedValue {
@@ -31,84 +31,46 @@ interface DroppedAndAppliedFields {
   readonly appliedFields: FieldSet;
 }
 
-class PruningReducer {
-  readonly #schema: Schema;
-
-  constructor(schema: Schema) {
-    this.#schema = schema;
-  }
-
-  /**
-   * Reduces a value that is still applied. A container with no field that is sure to survive may be pruned entirely, so it is returned
-   * whole.
-   */
-  reduceValue(value: Value, sets: DroppedAndAppliedFields, ref: TypeRef, mergeKeys: readonly string[]): ReducedValue {
-    const atom = resolveTypeRef(this.#schema, ref);
-    const shape = atom && selectTypeMatchingValue(atom, value);
-    let reducedValue: ReducedValue = { value, survivesPruning: true };
-    if (shape?.kind === "map" && shape.map.relationship !== "atomic" && value instanceof Map && value.size > 0) {
-      reducedValue = this.#reduceMap(value, sets, shape.map, mergeKeys);
-    } else if (shape?.kind === "list" && shape.list.relationship !== "atomic" && Array.isArray(value)) {
-      reducedValue = this.#reduceList(value, sets, shape.list);
-    }
-    return reducedValue.survivesPruning ? reducedValue : { value, survivesPruning: false };
-  }
-
-  /** List items keep their merge keys, so that their paths stay the same. */
-  #reduceMap(value: ValueMap, sets: DroppedAndAppliedFields, map: MapType, mergeKeys: readonly string[]): ReducedValue {
-    const keptEntries = new Map<string, Value>();
-    let survivesPruning = false;
-    for (const [key, child] of value) {
-      const reducedChild: ReducedValue | undefined = this.#reduceChild(
-        field(key),
-        child,
-        sets,
-        findValueTypeForKey(map, key) ?? {},
-        [],
-        survivesPruning,
-      );
-      if (reducedChild !== undefined) keptEntries.set(key, reducedChild.value);
-      else if (mergeKeys.includes(key)) keptEntries.set(key, child);
-      survivesPruning ||= reducedChild?.survivesPruning === true;
-    }
-    return { value: keptEntries, survivesPruning };
-  }
-
-  #reduceList(value: ValueList, sets: DroppedAndAppliedFields, list: ListType): ReducedValue {
-    const keptItems: Value[] = [];
-    let survivesPruning = false;
-    for (const [index, elementResult] of identifyListItems(value, list, this.#schema).entries()) {
-      if (isUnidentifiableItem(elementResult)) continue;
-      const reducedItem: ReducedValue | undefined = this.#reduceChild(
-        elementResult.element,
-        value[index] ?? null,
-        sets,
-        list.element,
-        list.keys,
-        survivesPruning,
-      );
-      if (reducedItem !== undefined) keptItems.push(reducedItem.value);
-      survivesPruning ||= reducedItem?.survivesPruning === true;
-    }
-    return { value: keptItems, survivesPruning };
-  }
+/**
+ * Reduces a value that is still applied. A container with no field that is sure to survive may be pruned entirely, so it is returned whole.
+ * A list item keeps its `mergeKeys`, so that its path stays the same.
+ */
+function reduceValue(
+  value: Value,
+  sets: DroppedAndAppliedFields,
+  ref: TypeRef,
+  schema: Schema,
+  mergeKeys: readonly string[],
+): ReducedValue {
+  let survivesPruning = false;
 
   /** Reduces one map entry or list item. Returns undefined if it is irrelevant to pruning. */
-  #reduceChild(
-    element: PathElement,
-    child: Value,
-    sets: DroppedAndAppliedFields,
-    ref: TypeRef,
-    mergeKeys: readonly string[],
-    hasSurvivingSibling: boolean,
-  ): ReducedValue | undefined {
-    const dropped = childAt(sets.droppedFields, element) ?? emptySet;
-    const applied = childAt(sets.appliedFields, element) ?? emptySet;
-    const isDropped = !isEmpty(dropped) || hasMember(sets.droppedFields, element);
-    const isApplied = !isEmpty(applied) || hasMember(sets.appliedFields, element);
-    if (!isApplied) return isDropped ? { value: child, survivesPruning: false } : undefined;
-    return isDropped || !hasSurvivingSibling
-      ? this.reduceValue(child, { droppedFields: dropped, appliedFields: applied }, ref, mergeKeys)
-      : undefined;
+  function reduceChild(element: PathElement, child: Value, childRef: TypeRef, childKeys: readonly string[]): Value | undefined {
+    const droppedFields = childAt(sets.droppedFields, element) ?? emptySet;
+    const appliedFields = childAt(sets.appliedFields, element) ?? emptySet;
+    const isDropped = !isEmpty(droppedFields) || hasMember(sets.droppedFields, element);
+    const isApplied = !isEmpty(appliedFields) || hasMember(sets.appliedFields, element);
+    if (!isApplied) return isDropped ? child : undefined;
+    if (!isDropped && survivesPruning) return undefined;
+    const reducedChild = reduceValue(child, { droppedFields, appliedFields }, childRef, schema, childKeys);
+    survivesPruning ||= reducedChild.survivesPruning;
+    return reducedChild.value;
   }
+
+  const atom = resolveTypeRef(schema, ref);
+  const shape = atom && selectTypeMatchingValue(atom, value);
+  let keptPart: Value;
+  if (shape?.kind === "map" && shape.map.relationship !== "atomic" && isMap(value) && value.size > 0) {
+    keptPart = mapValues(value, (child, key) => {
+      const reducedChild = reduceChild(field(key), child, findValueTypeForKey(shape.map, key) ?? {}, []);
+      return reducedChild === undefined && mergeKeys.includes(key) ? child : reducedChild;
+    });
+  } else if (shape?.kind === "list" && shape.list.relationship !== "atomic" && isList(value)) {
+    const identities = identifyListItems(value, shape.list, schema);
+    keptPart = mapItems(value, (item, index) => {
+      const element = identities[index]?.element;
+      return element && reduceChild(element, item, shape.list.element, shape.list.keys);
+    });
+  } else return { value, survivesPruning: true };
+  return { value: survivesPruning ? keptPart : value, survivesPruning };
 }

@@ -19,6 +19,7 @@ export interface ListItemPathElement {
 /** Why a list item has no path element, for example because it lacks all of its merge keys. */
 export interface UnidentifiableListItem {
   readonly problem: string;
+  readonly element?: undefined;
 }
 
 type ItemIdentity = ListItemPathElement | UnidentifiableListItem;
@@ -43,12 +44,7 @@ export function identifyListItems(items: ValueList, list: ListType, schema: Sche
   return elements;
 }
 
-interface CachedItemPathElements {
-  readonly list: ListType;
-  readonly schema: Schema;
-  readonly elements: readonly ItemIdentity[];
-}
-const itemElementsCache = new WeakMap<ValueList, CachedItemPathElements>();
+const itemElementsCache = new WeakMap<ValueList, { readonly list: ListType; readonly schema: Schema; readonly elements: ItemIdentity[] }>();
 
 interface ItemsWithSameKey {
   readonly element: PathElement;
@@ -87,10 +83,7 @@ export function listItemPathElements(items: ValueList, type: SchemaType | undefi
   const cachedEntry = pathElementsCache.get(items);
   if (cachedEntry !== undefined && cachedEntry.list === list) return cachedEntry.elements;
   const elementResults = type !== undefined && list?.relationship === "associative" ? identifyListItems(items, list, type.schema) : [];
-  const elements = items.map((_, index): PathElement => {
-    const result = elementResults[index];
-    return result === undefined || isUnidentifiableItem(result) ? { kind: "index", index } : result.element;
-  });
+  const elements = items.map((_, index): PathElement => elementResults[index]?.element ?? { kind: "index", index });
   pathElementsCache.set(items, { list, elements });
   return elements;
 }

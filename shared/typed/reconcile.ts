@@ -17,59 +17,55 @@ export function reconcileFieldSetWithSchema(
   { schema, type }: SchemaType,
 ): { readonly set: FieldSet; readonly problem?: string } {
   if (schema === deducedType.schema) return { set };
-  const walker = new ReconcileWalker(schema);
-  const reconciledSet = walker.reconcileSet(set, type);
-  if (walker.problem !== undefined) return { set, problem: walker.problem };
+  const walk: ReconcileContext = { schema, problem: undefined };
+  const reconciledSet = reconcileSet(walk, set, type);
+  if (walk.problem !== undefined) return { set, problem: walk.problem };
   // The root cannot be a set member, so it cannot be owned atomically. Go substitutes a copy of the same set.
   return { set: reconciledSet === "whole" ? { ...set } : reconciledSet };
 }
 
-class ReconcileWalker {
+interface ReconcileContext {
+  readonly schema: Schema;
   problem: string | undefined;
-  readonly #schema: Schema;
+}
 
-  constructor(schema: Schema) {
-    this.#schema = schema;
+/** The reconciled subset below a node, or "whole" if the node is now atomic. */
+function reconcileSet(walk: ReconcileContext, set: FieldSet, ref: TypeRef): FieldSet | "whole" {
+  const atom = resolveOrReport(walk, ref);
+  if (atom?.map !== undefined) {
+    const { map } = atom;
+    if (isSchemalessMap(map)) return set;
+    if (map.relationship === "atomic") return isEmpty(set) ? set : "whole";
+    return reconcileChildren(walk, set, (element) => (element.kind === "field" ? findValueTypeForKey(map, element.name) : map.element));
   }
+  if (atom?.scalar !== undefined || atom?.list === undefined) return set;
+  const { list } = atom;
+  return list.relationship === "atomic" ? "whole" : reconcileChildren(walk, set, () => list.element);
+}
 
-  /** The reconciled subset below a node, or "whole" if the node is now atomic. */
-  reconcileSet(set: FieldSet, ref: TypeRef): FieldSet | "whole" {
-    const atom = this.#resolveTypeRef(ref);
-    if (atom?.map !== undefined) {
-      const { map } = atom;
-      if (isSchemalessMap(map)) return set;
-      if (map.relationship === "atomic") return isEmpty(set) ? set : "whole";
-      return this.#reconcileChildren(set, (element) => (element.kind === "field" ? findValueTypeForKey(map, element.name) : map.element));
-    }
-    if (atom?.scalar !== undefined || atom?.list === undefined) return set;
-    const { list } = atom;
-    return list.relationship === "atomic" ? "whole" : this.#reconcileChildren(set, () => list.element);
+function reconcileChildren(walk: ReconcileContext, set: FieldSet, getChildType: (element: PathElement) => TypeRef | undefined): FieldSet {
+  for (const member of set.members) {
+    const ref = childAt(set, member) === undefined ? getChildType(member) : undefined;
+    if (ref !== undefined) resolveOrReport(walk, ref);
   }
+  const builder = new FieldSetBuilder();
+  let hasChanged = false;
+  for (const { element, set: below } of set.children) {
+    const ref = getChildType(element);
+    const reconciledChild = ref === undefined ? below : reconcileSet(walk, below, ref);
+    hasChanged ||= reconciledChild !== below;
+    if (reconciledChild === "whole") builder.addMember(element);
+    else builder.addChild(element, reconciledChild);
+  }
+  if (!hasChanged) return set;
+  for (const member of set.members) builder.addMember(member);
+  return builder.build();
+}
 
-  #reconcileChildren(set: FieldSet, getChildType: (element: PathElement) => TypeRef | undefined): FieldSet {
-    for (const member of set.members) {
-      const ref = childAt(set, member) === undefined ? getChildType(member) : undefined;
-      if (ref !== undefined) this.#resolveTypeRef(ref);
-    }
-    const builder = new FieldSetBuilder();
-    let hasChanged = false;
-    for (const { element, set: below } of set.children) {
-      const ref = getChildType(element);
-      const reconciledChild = ref === undefined ? below : this.reconcileSet(below, ref);
-      hasChanged ||= reconciledChild !== below;
-      if (reconciledChild === "whole") builder.addMember(element);
-      else builder.addChild(element, reconciledChild);
-    }
-    if (!hasChanged) return set;
-    for (const member of set.members) builder.addMember(member);
-    return builder.build();
-  }
-
-  #resolveTypeRef(ref: TypeRef): Atom | undefined {
-    const atom = resolveTypeRef(this.#schema, ref);
-    if (atom === undefined) this.problem ??= `could not resolve ${ref.named ?? "inlined"}`;
-    return atom;
-  }
+function resolveOrReport(walk: ReconcileContext, ref: TypeRef): Atom | undefined {
+  const atom = resolveTypeRef(walk.schema, ref);
+  if (atom === undefined) walk.problem ??= `could not resolve ${ref.named ?? "inlined"}`;
+  return atom;
 }
 
 /** Whether the map is schemaless. Such maps are not reconciled, even if atomic. */

@@ -4,100 +4,53 @@
  * that the set reaches into. Values that lose nothing are returned as they are.
  * Counterpart in Go: typed `removingWalker` (remove.go) of structured-merge-diff v6.4.2.
  */
-import { type FieldPath, field } from "../fieldpath/pathElement.ts";
+import { type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
 import { childAt, type FieldSet, fieldSetFromPaths, has, hasMember, iteratePaths, union } from "../fieldpath/set.ts";
-import type { Value, ValueList, ValueMap } from "../fieldpath/value.ts";
-import type { ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
+import { hasChildren, isList, isMap, mapItems, mapValues, type Value } from "../fieldpath/value.ts";
+import type { Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { findValueTypeForKey, resolveTypeRef, selectTypeMatchingValue } from "../schema/resolve.ts";
-import { identifyListItems, isUnidentifiableItem } from "./listItem.ts";
+import { identifyListItems } from "./listItem.ts";
 import { computeFieldSet } from "./toFieldSet.ts";
 
 /** Returns the value without the fields in the set and their descendants. */
 export function removeItems(value: Value, set: FieldSet, { schema, type }: SchemaType): Value {
-  return removeOrExtractInValue(value, set, type, schema, removalStrategy);
+  return removeOrExtract(value, set, type, schema, "remove");
 }
 
 /** Returns only the fields of the value that are in the set. With `withKeys`, list items also keep their merge keys. */
 export function extractItems(value: Value, set: FieldSet, type: SchemaType, withKeys: boolean): Value {
   const fieldsToExtract = withKeys ? union(set, collectMergeKeyFields(set, computeFieldSet(value, type))) : set;
-  return removeOrExtractInValue(value, fieldsToExtract, type.type, type.schema, extractionStrategy);
+  return removeOrExtract(value, fieldsToExtract, type.type, type.schema, "extract");
 }
 
-/** The operations in which removal and extraction differ. Returning undefined drops the entry. */
-interface RemoveOrExtractStrategy {
-  /** Returns the result for an atomic or empty container if the set has paths inside it. */
-  handleLeaf(value: Value): Value;
-  handleListItem(item: Value, isMember: boolean, childSet: FieldSet | undefined, descend: (set: FieldSet) => Value): Value | undefined;
-  handleMapEntry(
-    value: Value,
-    isMember: boolean,
-    childSet: FieldSet | undefined,
-    parentSet: FieldSet,
-    descend: (set: FieldSet) => Value,
-  ): Value | undefined;
-}
+function removeOrExtract(value: Value, set: FieldSet, ref: TypeRef, schema: Schema, mode: "remove" | "extract"): Value {
+  /** Returns what remains of a map entry or list item; undefined drops it. */
+  function visitChild(child: Value, element: PathElement | undefined, childRef: TypeRef): Value | undefined {
+    const isMember = element !== undefined && hasMember(set, element);
+    if (mode === "remove" && isMember) return undefined;
+    // Like Go, whose callers extract only leaves, descend into a member key with the parent's set.
+    const childSet = isMember && element.kind === "field" ? set : element && childAt(set, element);
+    if (childSet !== undefined) return removeOrExtract(child, childSet, childRef, schema, mode);
+    return mode === "remove" || isMember ? child : undefined;
+  }
 
-const removalStrategy: RemoveOrExtractStrategy = {
-  handleLeaf: () => null,
-  handleListItem: (item, isMember, childSet, descend) => (isMember ? undefined : childSet === undefined ? item : descend(childSet)),
-  handleMapEntry: (value, isMember, childSet, _parentSet, descend) =>
-    isMember ? undefined : childSet === undefined ? value : descend(childSet),
-};
-
-const extractionStrategy: RemoveOrExtractStrategy = {
-  handleLeaf: (value) => value,
-  handleListItem: (item, isMember, childSet, descend) => (childSet !== undefined ? descend(childSet) : isMember ? item : undefined),
-  // Like Go, whose callers pass only leaves, descend into a member key with the parent's set.
-  handleMapEntry: (_value, isMember, childSet, parentSet, descend) =>
-    isMember ? descend(parentSet) : childSet === undefined ? undefined : descend(childSet),
-};
-
-function removeOrExtractInValue(value: Value, set: FieldSet, ref: TypeRef, schema: Schema, mode: RemoveOrExtractStrategy): Value {
   const atom = resolveTypeRef(schema, ref);
   const shape = atom && selectTypeMatchingValue(atom, value);
-  switch (shape?.kind) {
-    case "scalar":
-      return value;
-    case "list":
-      if (!Array.isArray(value)) return null;
-      if (value.length === 0 || shape.list.relationship === "atomic") return mode.handleLeaf(value);
-      return removeOrExtractInList(value, set, shape.list, schema, mode);
-    case "map":
-      if (!(value instanceof Map)) return null;
-      if (value.size === 0 || shape.map.relationship === "atomic") return mode.handleLeaf(value);
-      return removeOrExtractInMap(value, set, shape.map, schema, mode);
-    default:
-      return null;
+  const leafResult = mode === "extract" ? value : null;
+  if (shape?.kind === "map" && isMap(value)) {
+    if (value.size === 0 || shape.map.relationship === "atomic") return leafResult;
+    return nullIfEmpty(mapValues(value, (child, key) => visitChild(child, field(key), findValueTypeForKey(shape.map, key) ?? {})));
   }
+  if (shape?.kind === "list" && isList(value)) {
+    if (value.length === 0 || shape.list.relationship === "atomic") return leafResult;
+    const identities = identifyListItems(value, shape.list, schema);
+    return nullIfEmpty(mapItems(value, (item, index) => visitChild(item, identities[index]?.element, shape.list.element)));
+  }
+  return shape?.kind === "scalar" ? value : null;
 }
 
-function removeOrExtractInMap(value: ValueMap, set: FieldSet, map: MapType, schema: Schema, mode: RemoveOrExtractStrategy): Value {
-  const keptEntries = new Map<string, Value>();
-  let isUnchanged = true;
-  for (const [key, child] of value) {
-    const element = field(key);
-    const descend = (childSet: FieldSet): Value =>
-      removeOrExtractInValue(child, childSet, findValueTypeForKey(map, key) ?? {}, schema, mode);
-    const remainingChild = mode.handleMapEntry(child, hasMember(set, element), childAt(set, element), set, descend);
-    if (remainingChild !== undefined) keptEntries.set(key, remainingChild);
-    isUnchanged &&= remainingChild === child;
-  }
-  return isUnchanged ? value : keptEntries.size > 0 ? keptEntries : null;
-}
-
-function removeOrExtractInList(value: ValueList, set: FieldSet, list: ListType, schema: Schema, mode: RemoveOrExtractStrategy): Value {
-  const keptItems: Value[] = [];
-  let isUnchanged = true;
-  for (const [index, elementResult] of identifyListItems(value, list, schema).entries()) {
-    const item = value[index] ?? null;
-    const element = isUnidentifiableItem(elementResult) ? undefined : elementResult.element;
-    const descend = (childSet: FieldSet): Value => removeOrExtractInValue(item, childSet, list.element, schema, mode);
-    const isMember = element !== undefined && hasMember(set, element);
-    const remainingItem = mode.handleListItem(item, isMember, element && childAt(set, element), descend);
-    if (remainingItem !== undefined) keptItems.push(remainingItem);
-    isUnchanged &&= remainingItem === item;
-  }
-  return isUnchanged ? value : keptItems.length > 0 ? keptItems : null;
+function nullIfEmpty(container: Value): Value {
+  return hasChildren(container) ? container : null;
 }
 
 /** The merge key fields of every list item along the set's existing paths. */

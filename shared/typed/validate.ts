@@ -5,9 +5,9 @@
  */
 import { type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
 import { printPathElement } from "../fieldpath/printPath.ts";
-import { maxNestingDepth, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
-import type { Atom, ListType, MapType, Schema, SchemaType, TypeRef } from "../schema/model.ts";
-import { findValueTypeForKey, resolveTypeRef, type ScalarListOrMapType, selectTypeMatchingValue } from "../schema/resolve.ts";
+import { isList, isMap, maxNestingDepth, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
+import type { Atom, ListType, MapType, SchemaType, TypeRef } from "../schema/model.ts";
+import { findValueTypeForKey, resolveTypeRef, selectTypeMatchingValue } from "../schema/resolve.ts";
 import { identifyListItems, isUnidentifiableItem } from "./listItem.ts";
 import type { ValidationProblem } from "./problem.ts";
 
@@ -28,105 +28,85 @@ export interface ValidationError extends ValidationProblem {
  * that has no path element.
  */
 export function validate(value: Value, type: SchemaType, { allowDuplicates }: ValidateOptions): readonly ValidationProblem[] {
-  const walker = new ValidatingWalker(type.schema, allowDuplicates, false);
-  walker.validateValue(value, type.type, []);
-  return walker.errors.map(({ path, message }) => ({ path, message }));
+  return collectErrors(value, type, allowDuplicates, false).map(({ path, message }) => ({ path, message }));
 }
 
 /** All schema violations of an applied value, including those after the one at which the server stops. */
 export function listValidationErrors(value: Value, type: SchemaType): readonly ValidationError[] {
-  const walker = new ValidatingWalker(type.schema, false, true);
-  walker.validateValue(value, type.type, []);
-  return walker.errors;
+  return collectErrors(value, type, false, true);
 }
 
-class ValidatingWalker {
-  readonly #schema: Schema;
-  readonly #allowDuplicates: boolean;
-  readonly #continuesAfterError: boolean;
-  readonly errors: ValidationError[] = [];
+function collectErrors(
+  root: Value,
+  { schema, type }: SchemaType,
+  allowDuplicates: boolean,
+  continuesAfterError: boolean,
+): ValidationError[] {
+  const errors: ValidationError[] = [];
+  const reportError = (kind: ValidationError["kind"], path: FieldPath, message: string): void => void errors.push({ kind, path, message });
 
-  constructor(schema: Schema, allowDuplicates: boolean, continuesAfterError: boolean) {
-    this.#schema = schema;
-    this.#allowDuplicates = allowDuplicates;
-    this.#continuesAfterError = continuesAfterError;
-  }
-
-  validateValue(value: Value, ref: TypeRef, path: FieldPath): void {
-    const atom = resolveTypeRef(this.#schema, ref);
+  function validateValue(value: Value, ref: TypeRef, path: FieldPath): void {
+    const atom = resolveTypeRef(schema, ref);
     const shape = atom && selectTypeMatchingValue(atom, value);
-    if (path.length > maxNestingDepth) this.#reportError("tooDeep", path, `nested deeper than ${maxNestingDepth} levels`);
-    else if (atom === undefined) this.#reportError("schema", path, `schema error: no type found matching: ${ref.named ?? "inlined"}`);
-    else if (shape === undefined) this.#reportError("schema", path, `schema error: invalid atom: ${ref.named ?? "inlined"}`);
-    else if (value !== null) this.#validateAsMapListOrScalar(value, shape, path);
-  }
-
-  #validateAsMapListOrScalar(value: Value, shape: ScalarListOrMapType, path: FieldPath): void {
-    switch (shape.kind) {
-      case "scalar":
-        if (!matchesScalarType(shape.scalar, value))
-          this.#reportError("wrongType", path, `expected ${scalarTypeDisplayNames[shape.scalar]}, got ${describeValueType(value)}`);
-        return;
-      case "list":
-        if (Array.isArray(value)) this.#validateList(value, shape.list, path);
-        else this.#reportError("wrongType", path, `expected list, got ${describeValueType(value)}`);
-        return;
-      case "map":
-        if (value instanceof Map) this.#validateMap(value, shape.map, path);
-        else this.#reportError("wrongType", path, `expected map, got ${describeValueType(value)}`);
+    if (path.length > maxNestingDepth) reportError("tooDeep", path, `nested deeper than ${maxNestingDepth} levels`);
+    else if (atom === undefined) reportError("schema", path, `schema error: no type found matching: ${ref.named ?? "inlined"}`);
+    else if (shape === undefined) reportError("schema", path, `schema error: invalid atom: ${ref.named ?? "inlined"}`);
+    else if (shape.kind === "map" && isMap(value)) validateMap(value, shape.map, path);
+    else if (shape.kind === "list" && isList(value)) validateList(value, shape.list, path);
+    else if (value !== null && (shape.kind !== "scalar" || !matchesScalarType(shape.scalar, value))) {
+      const expectedType = shape.kind === "scalar" ? scalarTypeDisplayNames[shape.scalar] : shape.kind;
+      reportError("wrongType", path, `expected ${expectedType}, got ${describeValueType(value)}`);
     }
   }
 
-  #validateMap(value: ValueMap, map: MapType, path: FieldPath): void {
+  function validateMap(value: ValueMap, map: MapType, path: FieldPath): void {
     for (const [key, child] of value) {
       const childPath = [...path, field(key)];
-      const type = findValueTypeForKey(map, key);
-      if (type === undefined) {
-        this.#reportError("undeclared", childPath, "field not declared in schema");
-        if (this.#continuesAfterError) continue;
+      const childType = findValueTypeForKey(map, key);
+      if (childType === undefined) {
+        reportError("undeclared", childPath, "field not declared in schema");
+        if (continuesAfterError) continue;
         return;
       }
-      this.validateValue(child, type, childPath);
+      validateValue(child, childType, childPath);
     }
   }
 
-  #validateList(value: ValueList, list: ListType, path: FieldPath): void {
+  function validateList(value: ValueList, list: ListType, path: FieldPath): void {
     const countsByItemId = new Map<string, number>();
-    const elements = list.relationship === "associative" ? identifyListItems(value, list, this.#schema) : [];
+    const elements = list.relationship === "associative" ? identifyListItems(value, list, schema) : [];
     for (const [index, item] of value.entries()) {
       let element: PathElement = { kind: "index", index };
       const elementResult = elements[index];
       if (elementResult !== undefined) {
         if (isUnidentifiableItem(elementResult)) {
-          this.errors.push({
+          errors.push({
             kind: "noElement",
             path,
             message: `element ${index}: ${elementResult.problem}`,
             item: { element, earlierDuplicateCount: 0 },
           });
-          if (this.#continuesAfterError) continue;
+          if (continuesAfterError) continue;
           return;
         }
         element = elementResult.element;
         const earlierDuplicateCount = countsByItemId.get(elementResult.id) ?? 0;
-        if (earlierDuplicateCount > 0 && !this.#allowDuplicates) {
+        if (earlierDuplicateCount > 0 && !allowDuplicates) {
           const message = `duplicate entries for key ${printPathElement(element)}`;
-          this.errors.push({ kind: "duplicate", path, message, item: { element, earlierDuplicateCount } });
+          errors.push({ kind: "duplicate", path, message, item: { element, earlierDuplicateCount } });
         }
         countsByItemId.set(elementResult.id, earlierDuplicateCount + 1);
       }
-      this.validateValue(item, list.element, [...path, element]);
+      validateValue(item, list.element, [...path, element]);
     }
   }
 
-  #reportError(kind: ValidationError["kind"], path: FieldPath, message: string): void {
-    this.errors.push({ kind, path, message });
-  }
+  validateValue(root, type, []);
+  return errors;
 }
 
 /** An untyped scalar takes any scalar, but no map or list. */
 function matchesScalarType(scalar: NonNullable<Atom["scalar"]>, value: Value): boolean {
-  if (value === null) return true;
   if (scalar === "untyped") return typeof value !== "object";
   if (scalar === "numeric") return typeof value === "number" || typeof value === "bigint";
   return typeof value === scalar;

@@ -1,9 +1,8 @@
 /** Parses the YAML that Helm reads and prints. Like Helm, it accepts duplicate keys. Invalid input is left for Helm to report. */
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { parseDocumentTrees, splitDocuments } from "../../../shared/manifest/documents.ts";
+import { evaluateTrees, parseDocumentTrees, splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { evaluateYaml } from "../../../shared/yaml/evaluate.ts";
 import { YamlError } from "../../../shared/yaml/node.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems, locateWholeFile, type TextLocation } from "../locatedValues.ts";
@@ -100,14 +99,7 @@ function flattenList(locatedValue: LocatedValue): readonly LocatedValue[] {
 }
 
 function parseDocument(text: string, location: TextLocation): readonly LocatedValue[] | undefined {
-  const { roots, error } = parseDocumentTrees(text);
-  if (error !== undefined) return undefined;
-  try {
-    return roots
-      .map((node) => ({ value: evaluateYaml(node).value, node, key: undefined, text: location }))
-      .filter(({ value }) => value !== null);
-  } catch (thrownError) {
-    if (thrownError instanceof YamlError) return undefined;
-    throw thrownError;
-  }
+  const trees = evaluateTrees(parseDocumentTrees(text));
+  if (trees instanceof YamlError) return undefined;
+  return trees.flatMap(({ value, node }) => (value === null ? [] : { value, node, key: undefined, text: location }));
 }
