@@ -14,8 +14,8 @@ import type { Cluster, ClusterKind, ClusterTarget, Log, ObjectKey, ObjectReadRes
 import { listHelmReleases, readStoredRelease } from "./releases/helmReleases.ts";
 import { createReleaseExistenceReader, type ReleaseExistenceReader } from "./releases/releaseExistence.ts";
 import { createReleaseObjectFinder, type ReleaseObjectFinder } from "./releases/releaseObjects.ts";
-import { abortedAnswer, type RestLocation, resolveRestLocation } from "./restLocation.ts";
-import { createDiscoveryClient, type DiscoveryClient, type ResourceLookup } from "./schemas/discovery.ts";
+import { abortedAnswer, type KubeContext, type RestLocation, resolveRestLocation } from "./restLocation.ts";
+import { createDiscoveryClient, type DiscoveryClient } from "./schemas/discovery.ts";
 import { createOpenApiClient, type OpenApiClient } from "./schemas/openapi.ts";
 import type { SchemaDiskCache } from "./schemas/schemaFiles.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
@@ -34,6 +34,9 @@ interface ClusterClient {
   readonly releaseObjectFinder: ReleaseObjectFinder;
   readonly releaseExistence: ReleaseExistenceReader;
 }
+
+/** The client of a target's cluster and user, which other contexts may share. */
+type TargetClient = ClusterClient & { readonly connectionKey: string; readonly context: KubeContext };
 
 /** Caps cached connections, so that a kubeconfig rewritten with new tokens doesn't accumulate them. */
 const maxCachedClients = 16;
@@ -62,26 +65,27 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
   const watchControllers = new Set<AbortController>();
   const neverAborted = new AbortController().signal;
 
-  function getClient(
-    target: ClusterTarget,
-  ): ValueOrErrorMessage<{ readonly connectionKey: string; readonly resolvedTarget: PinnedClusterTarget; readonly client: ClusterClient }> {
+  function getClient(target: ClusterTarget): ValueOrErrorMessage<TargetClient> {
     const resolvedTarget = kubeconfigs.resolve(target);
     if ("problem" in resolvedTarget) return resolvedTarget;
     if (target.identity !== undefined && target.identity !== resolvedTarget.value.identity) {
       return { problem: "The kubeconfig changed a moment ago: refresh to use it as it is now" };
     }
     const connectionKey = getConnectionKey(resolvedTarget.value);
-    const cachedClient = clientsByKey.get(connectionKey);
-    const client = cachedClient === undefined ? createClient(resolvedTarget.value, options, watchSlots) : { value: cachedClient };
+    const client = clientsByKey.get(connectionKey) ?? createClient(resolvedTarget.value, options, watchSlots);
     if ("problem" in client) return client;
-    clientsByKey.set(connectionKey, client.value);
-    return { value: { connectionKey, resolvedTarget: resolvedTarget.value, client: client.value } };
+    clientsByKey.set(connectionKey, client);
+    return { value: { ...client, connectionKey, context: resolvedTarget.value } };
   }
 
-  /** Answers with `fallback` if the target has no client. */
-  async function withClient<T>(target: ClusterTarget, fallback: NoInfer<T>, read: (client: ClusterClient) => Promise<T>): Promise<T> {
-    const clientResult = getClient(target);
-    return "problem" in clientResult ? fallback : read(clientResult.value.client);
+  /** Answers with `onProblem` if the target has no client. */
+  async function withClient<T, Fallback>(
+    target: ClusterTarget,
+    onProblem: (problem: string) => Fallback,
+    read: (client: TargetClient) => Promise<T>,
+  ): Promise<T | Fallback> {
+    const client = getClient(target);
+    return "problem" in client ? onProblem(client.problem) : read(client.value);
   }
 
   /** Resolves an object's REST path and the client for its cluster. On failure, returns a `ObjectReadResult` that says why. */
@@ -90,35 +94,24 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     key: ObjectKey,
     signal: AbortSignal,
   ): Promise<{ readonly location: RestLocation; readonly client: ClusterClient } | { readonly answer: ObjectReadResult }> {
-    const clientResult = getClient(target);
-    if ("problem" in clientResult) return { answer: { state: "off", message: clientResult.problem } };
-    const { resolvedTarget, client } = clientResult.value;
-    const location = await resolveRestLocation(client.discovery, resolvedTarget, key, signal);
-    return "answer" in location ? location : { location, client };
+    const client = getClient(target);
+    if ("problem" in client) return { answer: toOffAnswer(client.problem) };
+    const location = await resolveRestLocation(client.value.discovery, client.value.context, key, signal);
+    return "answer" in location ? location : { location, client: client.value };
   }
 
   return {
     describe: (target) => kubeconfigs.describe(target),
     listContexts: (kubeconfig) => kubeconfigs.listContexts(kubeconfig),
-    async get(target, key, signal) {
-      const clientResult = getClient(target);
-      if ("problem" in clientResult) return { state: "off", message: clientResult.problem };
-      const { connectionKey, resolvedTarget, client } = clientResult.value;
-      const readKey = [
-        connectionKey,
-        resolvedTarget.context,
-        resolvedTarget.namespace,
-        key.apiVersion,
-        key.kind,
-        key.namespace,
-        key.name,
-      ].join("\n");
-      const answer = await inFlightReads.get(readKey, signal, async (flightSignal) => {
-        const location = await resolveRestLocation(client.discovery, resolvedTarget, key, flightSignal);
-        return "answer" in location ? location.answer : client.liveObjectReader.get(location, flightSignal);
-      });
-      return answer ?? abortedAnswer;
-    },
+    get: (target, key, signal) =>
+      withClient(target, toOffAnswer, async ({ connectionKey, context, discovery, liveObjectReader }) => {
+        const readKey = [connectionKey, context.context, context.namespace, key.apiVersion, key.kind, key.namespace, key.name].join("\n");
+        const answer = await inFlightReads.get(readKey, signal, async (flightSignal) => {
+          const location = await resolveRestLocation(discovery, context, key, flightSignal);
+          return "answer" in location ? location.answer : liveObjectReader.get(location, flightSignal);
+        });
+        return answer ?? abortedAnswer;
+      }),
     prioritize(target, key) {
       void locateObject(target, key, neverAborted).then((locateResult) => {
         if ("location" in locateResult) locateResult.client.liveObjectReader.prioritize(locateResult.location);
@@ -137,9 +130,9 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
         watchController.abort();
       };
     },
-    kind: (target, apiVersion, kind, signal) => withClient(target, undefined, (client) => findKind(client, apiVersion, kind, signal)),
-    findKindByName: (target, name, signal) => withClient(target, undefined, ({ discovery }) => discovery.findKindByName(name, signal)),
-    getCapabilities: (target, signal) => withClient(target, {}, ({ readCapabilities }) => readCapabilities(signal)),
+    kind: (target, apiVersion, kind, signal) => withClient(target, toUnknown, (client) => findKind(client, apiVersion, kind, signal)),
+    findKindByName: (target, name, signal) => withClient(target, toUnknown, ({ discovery }) => discovery.findKindByName(name, signal)),
+    getCapabilities: async (target, signal) => (await withClient(target, toUnknown, (client) => client.readCapabilities(signal))) ?? {},
     async dryRun(target, key, request, signal) {
       const locateResult = await locateObject(target, key, signal);
       if ("location" in locateResult) return locateResult.client.dryRunClient.run(locateResult.location, request, signal);
@@ -147,28 +140,17 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
         ? locateResult.answer
         : { state: "unreachable", message: "The kind of the object is not known" };
     },
-    async listObjects(target, resource, namespace, signal) {
-      const clientResult = getClient(target);
-      return "problem" in clientResult ? clientResult : listObjects(clientResult.value.client.connection, resource, namespace, signal);
-    },
-    async listHelmReleases(target, signal) {
-      const clientResult = getClient(target);
-      if ("problem" in clientResult) return [];
-      const { client, resolvedTarget } = clientResult.value;
-      return listHelmReleases(client.connection, resolvedTarget.namespace, signal);
-    },
-    async findReleaseObjects(target, release, search, signal) {
-      const clientResult = getClient(target);
-      return "problem" in clientResult ? clientResult : clientResult.value.client.releaseObjectFinder.find(release, search, signal);
-    },
-    hasRelease: (target, release, signal) => withClient(target, undefined, (client) => client.releaseExistence.exists(release, signal)),
+    listObjects: (target, resource, namespace, signal) =>
+      withClient(target, toProblem, ({ connection }) => listObjects(connection, resource, namespace, signal)),
+    listHelmReleases: async (target, signal) =>
+      (await withClient(target, toUnknown, ({ connection, context }) => listHelmReleases(connection, context.namespace, signal))) ?? [],
+    findReleaseObjects: (target, release, search, signal) =>
+      withClient(target, toProblem, ({ releaseObjectFinder }) => releaseObjectFinder.find(release, search, signal)),
+    hasRelease: (target, release, signal) => withClient(target, toUnknown, (client) => client.releaseExistence.exists(release, signal)),
     listReleaseRevisions: (target, release, signal) =>
-      withClient(target, undefined, (client) => client.releaseExistence.listRevisions(release, signal)),
-    async readStoredRelease(target, release, signal) {
-      const clientResult = getClient(target);
-      if ("problem" in clientResult) return clientResult;
-      return readStoredRelease(clientResult.value.client.connection, release, options.limits.body, signal);
-    },
+      withClient(target, toUnknown, (client) => client.releaseExistence.listRevisions(release, signal)),
+    readStoredRelease: (target, release, signal) =>
+      withClient(target, toProblem, ({ connection }) => readStoredRelease(connection, release, options.limits.body, signal)),
     refresh() {
       for (const client of clientsByKey.values()) {
         client.connection.resetBackoff();
@@ -188,6 +170,10 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
   };
 }
 
+const toUnknown = (): undefined => undefined;
+const toProblem = (problem: string): { readonly problem: string } => ({ problem });
+const toOffAnswer = (message: string): ObjectReadResult => ({ state: "off", message });
+
 function closeClient({ connection }: ClusterClient): void {
   connection.close();
 }
@@ -196,7 +182,7 @@ function createClient(
   target: PinnedClusterTarget,
   { env, limits, log, schemas }: ClusterOptions,
   watchSlots: Semaphore,
-): ValueOrErrorMessage<ClusterClient> {
+): ClusterClient | { readonly problem: string } {
   const endpoint = resolveEndpoint(target, env, limits);
   if ("problem" in endpoint) return endpoint;
   const { serverName } = endpoint.value;
@@ -213,17 +199,15 @@ function createClient(
   const liveObjects = createLiveObjectReader(connection);
   const releaseObjects = createReleaseObjectFinder(connection, discovery);
   return {
-    value: {
-      connection,
-      discovery,
-      readCapabilities: createCapabilityReader(connection, discovery),
-      openApi,
-      liveObjectReader: liveObjects,
-      watcher: createWatcher(connection, liveObjects, watchSlots, log),
-      releaseObjectFinder: releaseObjects,
-      releaseExistence: createReleaseExistenceReader(connection, releaseObjects),
-      dryRunClient: createDryRunClient(connection, openApi),
-    },
+    connection,
+    discovery,
+    readCapabilities: createCapabilityReader(connection, discovery),
+    openApi,
+    liveObjectReader: liveObjects,
+    watcher: createWatcher(connection, liveObjects, watchSlots, log),
+    releaseObjectFinder: releaseObjects,
+    releaseExistence: createReleaseExistenceReader(connection, releaseObjects),
+    dryRunClient: createDryRunClient(connection, openApi),
   };
 }
 
@@ -236,21 +220,14 @@ function getConnectionKey({ identity, cluster, user }: PinnedClusterTarget): str
 const allVerbs = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
 
 /** Looks up a kind's REST resource and schema. Returns undefined if the server doesn't know the kind or is unavailable. */
-async function findKind(
-  client: { readonly discovery: DiscoveryClient; readonly openApi: OpenApiClient },
-  apiVersion: string,
-  kind: string,
-  signal: AbortSignal,
-): Promise<ClusterKind | undefined> {
+async function findKind(client: ClusterClient, apiVersion: string, kind: string, signal: AbortSignal): Promise<ClusterKind | undefined> {
   const bundledKind = findBundledKind(apiVersion, kind);
   const [resourceLookup, type] = await Promise.all([
-    bundledKind === undefined ? client.discovery.findResource(apiVersion, kind, signal) : toBuiltInResource(bundledKind),
+    bundledKind === undefined ? client.discovery.findResource(apiVersion, kind, signal) : undefined,
     client.openApi.getSchemaType(apiVersion, kind, signal),
   ]);
-  if (resourceLookup?.state !== "found" || type === "unknown") return undefined;
-  return { ...resourceLookup.resource, type };
-}
-
-function toBuiltInResource({ resource, namespaced, subresources }: NonNullable<ReturnType<typeof findBundledKind>>): ResourceLookup {
-  return { state: "found", resource: { resource, namespaced, subresources, verbs: allVerbs } };
+  if (type === "unknown") return undefined;
+  if (bundledKind === undefined) return resourceLookup?.state === "found" ? { ...resourceLookup.resource, type } : undefined;
+  const { resource, namespaced, subresources } = bundledKind;
+  return { resource, namespaced, subresources, verbs: allVerbs, type };
 }

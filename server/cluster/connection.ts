@@ -41,7 +41,22 @@ const maxRetriesAndRedirects = 10;
 export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: RequestLimits): ApiServerConnection {
   const { server, serverName } = endpoint;
   const requestSlots = createSemaphore(maxConcurrentRequests);
-  const health = createConnectionHealth(limits);
+  const backoff = createBackoff(limits.backoffMs, limits.maxBackoffMs);
+  let lastFailure: RequestFailure | undefined;
+  let rejectedCredentials: RequestCredentials | undefined;
+  let consecutiveTimeouts = 0;
+
+  function startBackoff(failure: RequestFailure, minDelayMs?: number): RequestFailure {
+    lastFailure = failure;
+    return { ...failure, retryAfterMs: backoff.recordFailure(minDelayMs) };
+  }
+
+  /** Returns the cached failure during backoff. Credentials other than the rejected ones get a new attempt. */
+  function getActiveFailure(credentials: RequestCredentials): RequestFailure | undefined {
+    const retryAfterMs = backoff.remainingMs();
+    if (retryAfterMs === 0 || (lastFailure?.state === "signedOut" && credentials !== rejectedCredentials)) return undefined;
+    return lastFailure && { ...lastFailure, retryAfterMs };
+  }
 
   /** Sends a request, follows redirects, honours `Retry-After` for up to `retryMs`, and renews refused credentials once. */
   async function openResponse(
@@ -60,7 +75,7 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
     for (let repeats = 0; ; repeats++) {
       const credentials = await endpoint.getCredentials();
       if ("state" in credentials) return credentials;
-      const cachedFailure = health.getActiveFailure(credentials);
+      const cachedFailure = getActiveFailure(credentials);
       if (cachedFailure !== undefined) return cachedFailure;
       const headers = { ...userAgent, Accept: accept, "Accept-Encoding": encoding, ...contentTypeHeader, ...credentials.headers };
       const response = await sendRequest({ method, url, body, ...credentials, headers }, signal);
@@ -78,23 +93,26 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
     }
   }
 
-  /** Updates the connection's health from a response. */
+  /** Starts a backoff if the server rejects the credentials or asks for one (HTTP 429 or `Retry-After`), and otherwise ends it. */
   function updateHealth(answer: ApiAnswer, { response, credentials }: OpenResponse): ApiAnswer {
-    if (answer.state === "signedOut")
-      return health.recordRejectedCredentials({ ...answer, message: `${answer.message}: ${endpoint.signInAdvice}` }, credentials);
+    consecutiveTimeouts = 0;
+    if (answer.state === "signedOut") {
+      rejectedCredentials = credentials;
+      return startBackoff({ ...answer, message: `${answer.message}: ${endpoint.signInAdvice}` });
+    }
     const retryAfterMs = readRetryAfterMs(response);
     if (answer.state === "unreachable" && (response.statusCode === 429 || retryAfterMs !== undefined))
-      return health.recordRetryAfter(answer, retryAfterMs);
-    health.recordSuccess();
+      return startBackoff(answer, retryAfterMs);
+    backoff.reset();
     return answer;
   }
 
   function recordConnectionFailure(error: unknown, isTimeout: boolean, timeoutMs: number): RequestFailure {
-    if (isTimeout) return health.recordTimeout({ state: "slow", message: `${serverName} did not answer within ${timeoutMs / 1000} s` });
-    return health.recordUnreachable({
-      state: "unreachable",
-      message: `${serverName} cannot be reached: ${describeNetworkError(error, endpoint)}`,
-    });
+    if (!isTimeout)
+      return startBackoff({ state: "unreachable", message: `${serverName} cannot be reached: ${describeNetworkError(error, endpoint)}` });
+    const failure: RequestFailure = { state: "slow", message: `${serverName} did not answer within ${timeoutMs / 1000} s` };
+    // A single timeout may be specific to the requested object, so only the second in a row starts a backoff.
+    return ++consecutiveTimeouts > 1 ? startBackoff(failure) : failure;
   }
 
   /** A truncated or oversized body fails only this request and starts no backoff. */
@@ -120,10 +138,8 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
     const stopSignal = AbortSignal.any([signal, timeoutSignal]);
     let openedResponse: OpenResponse | undefined;
     try {
-      const answer = await raceAbort(
-        openResponse(request, endpoint.cluster.compress ? "gzip" : "identity", stopSignal, limits.retryBudgetMs),
-        stopSignal,
-      );
+      const encoding = endpoint.cluster.compress ? "gzip" : "identity";
+      const answer = await raceAbort(openResponse(request, encoding, stopSignal, limits.retryBudgetMs), stopSignal);
       if (answer === undefined) throw stopSignal.reason;
       if ("state" in answer) return answer;
       openedResponse = answer;
@@ -182,66 +198,10 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
     send,
     streamWatch,
     resetBackoff() {
-      health.reset();
+      consecutiveTimeouts = 0;
+      backoff.reset();
       endpoint.clearFailures();
     },
     close: () => endpoint.close(),
-  };
-}
-
-interface ConnectionHealth {
-  /** Returns the cached failure during backoff. Credentials other than the rejected ones get a new attempt. */
-  getActiveFailure(credentials: RequestCredentials): RequestFailure | undefined;
-  /** Records that the server responded. */
-  recordSuccess(): void;
-  /** Starts a backoff because the server asked for one (HTTP 429 or `Retry-After`). */
-  recordRetryAfter(answer: RequestFailure, retryAfterMs: number | undefined): RequestFailure;
-  /** Records that the server rejected these credentials. */
-  recordRejectedCredentials(answer: RequestFailure, credentials: RequestCredentials): RequestFailure;
-  /** Records that the server is unreachable. */
-  recordUnreachable(answer: RequestFailure): RequestFailure;
-  /** Clears failures when the user asks to retry. */
-  reset(): void;
-  /** Records a timeout. A single timeout may be specific to the requested object, so only the second in a row starts a backoff. */
-  recordTimeout(answer: RequestFailure): RequestFailure;
-}
-
-function createConnectionHealth(limits: RequestLimits): ConnectionHealth {
-  const backoff = createBackoff(limits.backoffMs, limits.maxBackoffMs);
-  let lastFailure: RequestFailure | undefined;
-  let rejectedCredentials: RequestCredentials | undefined;
-  let consecutiveTimeouts = 0;
-
-  function startBackoff(answer: RequestFailure, minDelayMs?: number): RequestFailure {
-    lastFailure = answer;
-    return { ...answer, retryAfterMs: backoff.recordFailure(minDelayMs) };
-  }
-
-  const recordSuccess = (): void => {
-    consecutiveTimeouts = 0;
-    lastFailure = undefined;
-    backoff.reset();
-  };
-
-  return {
-    getActiveFailure(credentials) {
-      const remainingMs = backoff.remainingMs();
-      if (lastFailure === undefined || remainingMs === 0 || (lastFailure.state === "signedOut" && credentials !== rejectedCredentials))
-        return undefined;
-      return { ...lastFailure, retryAfterMs: remainingMs };
-    },
-    recordSuccess,
-    reset: recordSuccess,
-    recordRetryAfter(answer, retryAfterMs) {
-      consecutiveTimeouts = 0;
-      return startBackoff(answer, retryAfterMs);
-    },
-    recordRejectedCredentials(answer, credentials) {
-      consecutiveTimeouts = 0;
-      rejectedCredentials = credentials;
-      return startBackoff(answer);
-    },
-    recordUnreachable: (answer) => startBackoff(answer),
-    recordTimeout: (answer) => (++consecutiveTimeouts > 1 ? startBackoff(answer) : answer),
   };
 }

@@ -44,9 +44,8 @@ export function createDryRunClient(connection: ApiServerConnection, openApi: Pic
     signal: AbortSignal,
   ): Promise<DryRunAnswer | undefined> {
     const dryRunSupport = await openApi.supportsDryRun(location.key.apiVersion, getPathTemplate(location), signal);
-    if (dryRunSupport === false) return { state: "off", message: describeUnsupportedDryRun(location) };
-    if (dryRunSupport !== true)
-      return dryRunSupport.state === "notFound" ? { state: "off", message: describeUnsupportedDryRun(location) } : dryRunSupport;
+    if (typeof dryRunSupport === "object" && dryRunSupport.state !== "notFound") return dryRunSupport;
+    if (dryRunSupport !== true) return { state: "off", message: describeUnsupportedDryRun(location) };
     for (const verb of request.createsObject ? ["patch", "create"] : ["patch"]) {
       const reviewJson = printJson(buildAccessReview(location, verb));
       const accessResult = await accessCache.get(reviewJson, signal, (flightSignal) => reviewAccess(reviewJson, flightSignal));
@@ -66,17 +65,8 @@ export function createDryRunClient(connection: ApiServerConnection, openApi: Pic
       const { manager, force, object } = request;
       const query = new URLSearchParams({ dryRun: "All", fieldManager: manager, force: String(force), fieldValidation: "Strict" });
       const path = `${getObjectPath(location)}?${query}`;
-      const response = await connection.send(
-        {
-          method: "PATCH",
-          path,
-          body: printJson(object),
-          contentType: "application/apply-patch+yaml",
-          answers: "object",
-        },
-        signal,
-      );
-      return toDryRunAnswer(response);
+      const patch = { body: printJson(object), contentType: "application/apply-patch+yaml" };
+      return toDryRunAnswer(await connection.send({ method: "PATCH", path, ...patch, answers: "object" }, signal));
     },
   };
 }

@@ -1,5 +1,5 @@
 /** Lists all objects of a custom resource, such as Argo CD's Applications. */
-import { isMap, listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { asMap, isMap, listAt, stringAt, type Value, withEntry } from "../../shared/fieldpath/value.ts";
 import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import type { ListableCustomResource, ObjectList } from "./ports.ts";
@@ -26,16 +26,9 @@ export async function listObjects(
     if (response.state === "denied") return { problem: response.message, isDenied: true };
     if (response.state !== "ok") return { problem: signal.aborted ? "it took too long" : response.message };
     for (const item of listAt(response.body, "items").filter(isMap)) {
-      const metadata = item.get("metadata");
-      const trimmedMetadata = new Map([...(isMap(metadata) ? metadata : [])].filter(([name]) => name !== "managedFields"));
-      objects.push(
-        new Map([
-          ...(isWhole ? item : [["spec", item.get("spec") ?? null] as const]),
-          ["apiVersion", apiVersion],
-          ["kind", kind],
-          ["metadata", trimmedMetadata],
-        ]),
-      );
+      const fields = isWhole ? item : new Map([["spec", item.get("spec") ?? null]]);
+      const metadata = withEntry(asMap(item.get("metadata")), "managedFields", undefined);
+      objects.push(new Map([...fields, ["apiVersion", apiVersion], ["kind", kind], ["metadata", metadata]]));
     }
     continueToken = stringAt(response.body, "metadata", "continue") ?? "";
     if (continueToken === "") return { objects };

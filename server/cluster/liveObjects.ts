@@ -5,7 +5,7 @@
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { createSemaphore } from "../common/semaphore.ts";
 import type { ApiServerConnection } from "./connection.ts";
-import type { ApiAnswer, UnsuccessfulAnswer } from "./model.ts";
+import type { ApiAnswer } from "./model.ts";
 import type { ObjectReadResult } from "./ports.ts";
 import { abortedAnswer, getObjectPath, groupByCollection, type RestLocation, toClusterAnswer, toLiveAnswer } from "./restLocation.ts";
 
@@ -126,22 +126,21 @@ export function createLiveObjectReader(connection: ApiServerConnection): LiveObj
     const signal = abortWhenAllAbort([...readsByName.values()].map((read) => read.signal));
     const listResult = await findObjectsByListing(connection, collection, new Set(readsByName.keys()), onFound, signal);
     if (listResult.resourceVersion !== undefined) listVersionByCollection.set(collection, listResult.resourceVersion);
-    else if (listResult.failure?.state === "denied") deniedUntilByCollection.set(collection, performance.now() + listDeniedTtlMs);
+    else if (listResult.isDenied) deniedUntilByCollection.set(collection, performance.now() + listDeniedTtlMs);
     if (listResult.isComplete) for (const read of readsByName.values()) finishRead(read, { state: "absent", source: read.location.source });
   }
 
   function scheduleReads(): void {
     const readGroups = groupByCollection(unscheduledReads);
     unscheduledReads = [];
-    enqueueJobs(
-      readGroups.flatMap((reads) => {
-        const [firstRead] = reads;
-        const minObjects = firstRead?.location.source.namespace === undefined ? minObjectsForList : minObjectsForNamespacedList;
-        return firstRead !== undefined && reads.length >= minObjects && mayUseListRequest(firstRead.location)
-          ? [createListJob(firstRead.location.collectionPath, reads)]
-          : createGetJobs(reads);
-      }),
-    );
+    const jobs = readGroups.flatMap((reads) => {
+      const [{ location }] = reads;
+      const minObjects = location.source.namespace === undefined ? minObjectsForList : minObjectsForNamespacedList;
+      return reads.length >= minObjects && mayUseListRequest(location)
+        ? createListJob(location.collectionPath, reads)
+        : createGetJobs(reads);
+    });
+    enqueueJobs(jobs);
   }
 
   function mayUseListRequest({ collectionPath, key }: RestLocation): boolean {
@@ -194,8 +193,7 @@ interface ListResult {
   readonly isComplete: boolean;
   /** The list's resourceVersion, from which a watch can start; undefined if nothing was listed. */
   readonly resourceVersion: string | undefined;
-  /** Why the last page request failed. */
-  readonly failure: UnsuccessfulAnswer | undefined;
+  readonly isDenied?: boolean;
 }
 
 const maxPageSize = 100;
@@ -231,13 +229,12 @@ async function findObjectsByListing(
     if (response.state !== "ok") {
       // HTTP 410 means that the continue token expired, so restart once.
       const canRestart = continueToken !== "" && "status" in response && response.status === 410 && !hasRestarted;
-      if (!canRestart) return { isComplete: false, resourceVersion, failure: response };
+      if (!canRestart) return { isComplete: false, resourceVersion, isDenied: response.state === "denied" };
       [hasRestarted, continueToken, listedCount, resourceVersion] = [true, "", 0, undefined];
       continue;
     }
     const items = valueAt(response.body, "items");
-    if (!isList(items))
-      return { isComplete: false, resourceVersion, failure: { state: "unreachable", message: "The server sent no list" } };
+    if (!isList(items)) return { isComplete: false, resourceVersion };
     resourceVersion ??= stringAt(response.body, "metadata", "resourceVersion");
     for (const item of items) {
       const name = stringAt(item, "metadata", "name");
@@ -245,14 +242,13 @@ async function findObjectsByListing(
     }
     listedCount += items.length;
     continueToken = stringAt(response.body, "metadata", "continue") ?? "";
-    if (continueToken === "") return { isComplete: true, resourceVersion, failure: undefined };
+    if (continueToken === "") return { isComplete: true, resourceVersion };
     const remainingItemCount = valueAt(response.body, "metadata", "remainingItemCount");
     const areGetsCheaper =
       typeof remainingItemCount === "number"
         ? remainingItemCount > listedObjectsPerGet * missingNames.size
         : listedCount > listedObjectsPerGet * wantedCount;
-    if (missingNames.size === 0 || areGetsCheaper || pageCount > maxPages)
-      return { isComplete: false, resourceVersion, failure: undefined };
+    if (missingNames.size === 0 || areGetsCheaper || pageCount > maxPages) return { isComplete: false, resourceVersion };
     pageSize = maxPageSize;
   }
 }

@@ -1,9 +1,11 @@
 /** The module's entry point. It is imported at the first trusted request, so TLS and HTTP cost nothing until then. */
+import path from "node:path";
+import { findCacheFolder } from "../files/cacheFolder.ts";
 import { createCluster as createWith } from "./cluster.ts";
 import type { Impersonation } from "./config/impersonation.ts";
 import { createCliRequestLimits } from "./model.ts";
 import type { Cluster, Log } from "./ports.ts";
-import { createSchemaDiskCache, findSchemaCacheFolder } from "./schemas/schemaFiles.ts";
+import { createSchemaDiskCache } from "./schemas/schemaFiles.ts";
 
 /** Creates the cluster client for the editor, using the on-disk schema cache from earlier runs. */
 export function createCluster(log?: Log): Cluster {
@@ -17,4 +19,8 @@ export function createCliCluster(requestTimeoutMs: number | undefined, impersona
     limits: createCliRequestLimits(requestTimeoutMs),
     impersonation,
   });
+}
+
+function findSchemaCacheFolder(): string {
+  return path.join(findCacheFolder(process.env), "schemas");
 }

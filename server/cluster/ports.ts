@@ -1,7 +1,8 @@
 /** The cluster module's public interface. Failures are returned as states with a message. */
-import type { Value, ValueMap } from "../../shared/fieldpath/value.ts";
+import type { Value } from "../../shared/fieldpath/value.ts";
 import type { DryRunOutcome, LiveLookupResult, LiveSource } from "../../shared/ownership/snapshot.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
+import type { StoredRelease } from "../files/releaseSecret.ts";
 
 /** Identifies an object. An undefined namespace means the context's default. */
 export interface ObjectKey {
@@ -167,13 +168,7 @@ export interface ReleaseRevision {
 /** The last deployed release, including Secret values, or an error with advice. */
 export type StoredReleaseResult = StoredRelease | { readonly problem: string };
 
-export interface StoredRelease {
-  readonly manifest: string;
-  /** Set if the release's `apply_method` is `ssa` (server-side apply). Helm 3 doesn't record an apply method. */
-  readonly isServerSide?: true;
-  /** The release's Helm values, which may contain secrets. Present only if the query set `withValues`. */
-  readonly values?: { readonly supplied: ValueMap; readonly chartDefaults: ValueMap };
-}
+export type { StoredRelease };
 
 export interface ReleaseQuery extends HelmRelease {
   readonly withValues?: boolean;
@@ -191,7 +186,8 @@ export type ReleaseSearch =
 export type ReleaseObjects =
   | {
       readonly objects: readonly ObjectKey[];
-      readonly unlistedKinds: readonly string[] /** Set if a list is missing for another reason than a refusal. */;
+      readonly unlistedKinds: readonly string[];
+      /** Set if a list is missing for another reason than a refusal. */
       readonly hasFailedRequest?: true;
     }
   | { readonly problem: string };

@@ -1,5 +1,5 @@
 /** Resolves an object's REST path and interprets responses about it. */
-import { isList, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { groupBy } from "../common/groupBy.ts";
@@ -78,13 +78,9 @@ export function toLiveAnswer(object: Value, { key, source }: Pick<RestLocation, 
     stringAt(object, "metadata", "name") === key.name;
   if (!isRequested)
     return { state: "unreachable", source, message: `The server answered with another object than ${key.kind} "${key.name}"` };
-  const managedFields = valueAt(object, "metadata", "managedFields");
-  if (isList(managedFields) && managedFields.length > maxManagedFieldsEntries) {
-    return {
-      state: "unreachable",
-      source,
-      message: `The server names more than ${maxManagedFieldsEntries} managers of ${key.kind} "${key.name}"`,
-    };
+  if (listAt(object, "metadata", "managedFields").length > maxManagedFieldsEntries) {
+    const message = `The server names more than ${maxManagedFieldsEntries} managers of ${key.kind} "${key.name}"`;
+    return { state: "unreachable", source, message };
   }
   return { state: "live", object, source, readAt: Date.now() };
 }
@@ -100,7 +96,7 @@ function describeDenial(message: string, { key, resource, source }: RestLocation
 export const abortedAnswer: ObjectReadResult = { state: "off", message: "No longer asked for" };
 
 /** Groups items by kind and namespace, preserving order. */
-export function groupByCollection<T extends { readonly location: RestLocation }>(items: readonly T[]): readonly (readonly T[])[] {
+export function groupByCollection<T extends { readonly location: RestLocation }>(items: readonly T[]): readonly (readonly [T, ...T[]])[] {
   return [...groupBy(items, ({ location }) => `${location.collectionPath} ${location.key.kind}`).values()];
 }
 

@@ -56,22 +56,19 @@ export function createWatcher(connection: ApiServerConnection, liveObjects: Live
     const activeWatches = queuedWatches.filter(({ signal }) => !signal.aborted);
     queuedWatches = [];
     for (const watch of activeWatches) if (!mayWatch(watch)) watch.listener.onEnded();
-    const watchGroups = groupByCollection(activeWatches.filter(mayWatch));
-    for (const watches of watchGroups) {
-      const [firstWatch] = watches;
-      if (firstWatch === undefined) continue;
-      const isCollectionWatch =
-        watches.length >= minObjectsForList &&
-        firstWatch.location.key.kind !== "Secret" &&
-        liveObjects.getListResourceVersion(firstWatch.location.collectionPath) !== undefined;
-      if (isCollectionWatch) void runWatchStream(watches, firstWatch.location.collectionPath, true);
-      else void watchIndividually(watches, firstWatch.location.collectionPath);
+    for (const watches of groupByCollection(activeWatches.filter(mayWatch))) {
+      const { key, collectionPath } = watches[0].location;
+      const isListed = liveObjects.getListResourceVersion(collectionPath) !== undefined;
+      if (isListed && watches.length >= minObjectsForList && key.kind !== "Secret") void runWatchStream(watches, collectionPath, true);
+      else void watchIndividually(watches, collectionPath);
     }
   }
 
   /** Starts one watch first, to find out whether watching is permitted. */
-  async function watchIndividually([firstWatch, ...otherWatches]: readonly WatchRequest[], collection: string): Promise<void> {
-    if (firstWatch === undefined) return;
+  async function watchIndividually(
+    [firstWatch, ...otherWatches]: readonly [WatchRequest, ...WatchRequest[]],
+    collection: string,
+  ): Promise<void> {
     await new Promise<void>((resolve) => {
       setTimeout(resolve, permissionProbeMs).unref();
       firstWatch.signal.addEventListener("abort", () => resolve());

@@ -3,7 +3,6 @@ import path from "node:path";
 import type { ApplyDeclaration, DeclaredSource } from "./declarations.ts";
 import { listFolderAndAncestors } from "./findFiles.ts";
 import type { GitOpsObject } from "./gitOps.ts";
-import type { KustomizationIndex } from "./kustomization.ts";
 import type { RepositoryIndex } from "./repositoryIndex.ts";
 
 export interface AppliedFolder {
@@ -17,11 +16,8 @@ export interface AppliedFolder {
  * Lists the folders through which a file is applied: first those that a deployer applies, then the outermost kustomizations that include
  * the file and that no deployer applies.
  */
-export function findAppliedFolders(
-  file: string,
-  { listIncludingFolders, isOutermost, existsIn }: Pick<KustomizationIndex, "listIncludingFolders" | "isOutermost" | "existsIn">,
-  index: Pick<RepositoryIndex, "findNaming">,
-): readonly AppliedFolder[] {
+export function findAppliedFolders(file: string, index: RepositoryIndex): readonly AppliedFolder[] {
+  const { listIncludingFolders, isOutermost, existsIn } = index;
   const findFoldersByReadMode = (
     targets: readonly string[],
     ...readModes: readonly DeclaredSource["readMode"][]
@@ -47,12 +43,9 @@ export function findAppliedFolders(
     ...findRecursivelyAppliedParents(folder),
   ];
   const enclosingFolders = listFolderAndAncestors(path.dirname(file));
+  const ownPlainFolder = enclosingFolders.slice(0, 1).filter((folder) => !existsIn(folder));
   const plainFolderDeployments = [
-    ...findFoldersByReadMode(
-      enclosingFolders.slice(0, 1).filter((folder) => !existsIn(folder)),
-      "directory",
-      "opaque",
-    ),
+    ...findFoldersByReadMode(ownPlainFolder, "directory", "opaque"),
     ...findFoldersByReadMode(enclosingFolders, "tree"),
   ];
   const includingFolders = listIncludingFolders(file).map((folder) => ({ folder, deployed: findDeploymentsOfFolder(folder) }));

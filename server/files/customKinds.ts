@@ -7,11 +7,12 @@
  */
 
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { isList, isMap, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
+import { isList, isMap, listAt, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { type CustomKind, readCrdKindNames, readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { createLruCache } from "../common/lruCache.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { getDisplayName } from "./findFiles.ts";
 import { createParsedFileCache, type GetUnsavedText } from "./parsedFiles.ts";
 import { readRegularFile, type UnreadableFileHandler } from "./regularFile.ts";
@@ -112,14 +113,9 @@ function mergeSchemas(schema: Value | undefined, otherSchema: Value | undefined,
     for (const [name, field] of otherProperties) properties.set(name, mergeSchemas(properties.get(name), field, depth + 1) ?? field);
     mergedSchema.set("properties", properties);
   }
-  const [required, otherRequired] = [schema.get("required"), otherSchema.get("required")];
-  if (isList(required)) {
-    const otherRequiredNames = new Set(isList(otherRequired) ? otherRequired : []);
-    mergedSchema.set(
-      "required",
-      required.filter((name) => otherRequiredNames.has(name)),
-    );
-  }
+  const otherRequiredNames = new Set(listAt(otherSchema, "required"));
+  const requiredNames = listAt(schema, "required").filter((name) => otherRequiredNames.has(name));
+  if (isList(schema.get("required"))) mergedSchema.set("required", requiredNames);
   if (otherSchema.get(preserveUnknownFieldsKey) === true) mergedSchema.set(preserveUnknownFieldsKey, true);
   return mergedSchema;
 }
@@ -196,11 +192,7 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsa
       if (hasChanged || changedFiles === undefined) kindsById.clear();
       return hasChanged;
     },
-    findCustomKind(apiVersion, kind) {
-      const customKind = kindsById.get(`${apiVersion} ${kind}`) ?? readCustomKind(apiVersion, kind);
-      kindsById.set(`${apiVersion} ${kind}`, customKind);
-      return customKind;
-    },
+    findCustomKind: (apiVersion, kind) => getOrCompute(kindsById, `${apiVersion} ${kind}`, () => readCustomKind(apiVersion, kind)),
     hasNamespace: (name, listNewNames) => listNamespaces(name, listNewNames).length > 0,
     findNamespace(name, listNewNames, isElsewhere) {
       const [first, ...others] = listNamespaces(name, listNewNames).flatMap(({ file, value }) => (isElsewhere?.(file) ? [] : [value]));

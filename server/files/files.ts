@@ -170,7 +170,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     return caches;
   }
   const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] =>
-    getOrCompute(getCaches().appliedFolders, file, () => findAppliedFolders(file, kustomizations, index));
+    getOrCompute(getCaches().appliedFolders, file, () => findAppliedFolders(file, index));
   const listDeclarations = (file: string): readonly ApplyDeclaration[] =>
     findAppliedFoldersOf(file).flatMap(({ declaration }) => declaration ?? []);
   const listNewNamespaceNames = (file: string): readonly string[] => [
@@ -212,8 +212,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     const disabler = isDiskFixed || usage !== undefined ? undefined : kustomizations.findDisablingKustomization(absolutePath);
     if (disabler !== undefined) return { kind: "disabled", disabledIn: getDisplayName(disabler, options.roots) };
     const undeployed =
-      listDeclarations(absolutePath).length === 0 &&
-      explainUndeployedFile(absolutePath, usage !== undefined, index, kustomizations, getRepositoryRoots());
+      listDeclarations(absolutePath).length === 0 && explainUndeployedFile(absolutePath, usage !== undefined, index, getRepositoryRoots());
     return { kind: "manifest", ...(usage !== undefined && { listedBy: usage.kustomization }), ...(undeployed && { undeployed }) };
   }
 

@@ -6,10 +6,11 @@
 import path from "node:path";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { groupBy } from "../common/groupBy.ts";
 import { getOrCompute } from "../common/maps.ts";
 import { findMatchingFiles, isWithin, listFolderAndAncestors } from "./findFiles.ts";
 import { findInnerOverlay, type InnerOverlay, type KustomizationGraph, type KustomizationSummary } from "./innerOverlays.ts";
-import { createParsedFileCache, type GetUnsavedText, type ParsedFile } from "./parsedFiles.ts";
+import { createParsedFileCache, type GetUnsavedText } from "./parsedFiles.ts";
 import { limitExceededCode, type UnreadableFileHandler } from "./regularFile.ts";
 
 export const kustomizationNames: readonly string[] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
@@ -45,16 +46,11 @@ export interface KustomizationIndex {
   existsIn(folder: string): boolean;
 }
 
-/** What a kustomization does with a file or folder. */
+/** A kustomization's reference to a file or folder. A folder refers to the kustomization in it. */
 interface KustomizationUsage {
   /** The kustomization's path. */
   readonly kustomization: string;
-  readonly changes: boolean;
-  readonly isResource: boolean;
-}
-
-/** A kustomization's reference to an absolute path. A folder refers to the kustomization in it. */
-interface PathReference {
+  /** The absolute path that it refers to. */
   readonly path: string;
   /** True if the referenced file is modified before it is applied, or is not applied itself. */
   readonly changes: boolean;
@@ -62,7 +58,7 @@ interface PathReference {
 }
 
 interface ParsedKustomization extends KustomizationSummary {
-  readonly references: readonly PathReference[];
+  readonly references: readonly KustomizationUsage[];
   /** The paths below its folder that list entries in comments name. */
   readonly disabledPaths: readonly string[];
 }
@@ -119,23 +115,12 @@ export function createKustomizationIndex(
         if (firstSkipped !== undefined) onUnread(firstSkipped, limitExceededCode);
         await kustomizations.refresh(new Set([...nearbyCandidates, ...allKustomizationFiles.slice(0, maxFiles)]), allowedRoots);
       }
-      usagesByPath = indexUsages(kustomizations.all());
-      kustomizationsByFolder = new Map(
-        Array.from(kustomizations.all(), ([file, { parsedContent }]) => [path.dirname(file), parsedContent]),
-      );
-      disablersByPath = new Map(
-        [...kustomizations.all()].flatMap(
-          ([file, { parsedContent }]) => parsedContent?.disabledPaths.map((target) => [target, file] as const) ?? [],
-        ),
-      );
-      patchFolders = new Set(
-        [...usagesByPath].flatMap(([target, usages]) =>
-          /\.ya?ml$/.test(target) &&
-          usages.some(({ isResource, kustomization }) => !isResource && isWithin(target, path.dirname(kustomization)))
-            ? path.dirname(target)
-            : [],
-        ),
-      );
+      const parsedFiles = Array.from(kustomizations.all(), ([file, { parsedContent }]) => ({ file, parsed: parsedContent }));
+      const usages = parsedFiles.flatMap(({ parsed }) => parsed?.references ?? []);
+      usagesByPath = groupBy(usages, (usage) => usage.path);
+      kustomizationsByFolder = new Map(parsedFiles.map(({ file, parsed }) => [path.dirname(file), parsed]));
+      disablersByPath = new Map(parsedFiles.flatMap(({ file, parsed }) => parsed?.disabledPaths.map((target) => [target, file]) ?? []));
+      patchFolders = new Set(usages.filter(isOwnPatchFile).map((usage) => path.dirname(usage.path)));
       cycleFlagsByFolder.clear();
       innerOverlaysByFolder.clear();
     },
@@ -177,19 +162,8 @@ export function createKustomizationIndex(
   };
 }
 
-/** Indexes usages by the path of the referenced file or folder. */
-function indexUsages(
-  parsedKustomizations: Iterable<readonly [file: string, ParsedFile<ParsedKustomization>]>,
-): Map<string, KustomizationUsage[]> {
-  const usagesByPath = new Map<string, KustomizationUsage[]>();
-  for (const [kustomization, { parsedContent }] of parsedKustomizations) {
-    for (const { path: referencedPath, ...usage } of parsedContent?.references ?? []) {
-      const pathUsages = usagesByPath.get(referencedPath);
-      if (pathUsages === undefined) usagesByPath.set(referencedPath, [{ kustomization, ...usage }]);
-      else pathUsages.push({ kustomization, ...usage });
-    }
-  }
-  return usagesByPath;
+function isOwnPatchFile({ path: target, isResource, kustomization }: KustomizationUsage): boolean {
+  return !isResource && /\.ya?ml$/.test(target) && isWithin(target, path.dirname(kustomization));
 }
 
 /** Kustomization fields that don't modify resources. */
@@ -236,23 +210,19 @@ function listDisabledPaths(text: string, folder: string): readonly string[] {
   return entries.map((name) => path.resolve(folder, name)).filter((target) => target !== folder && isWithin(target, folder));
 }
 
-function listReferences(kustomization: Value, file: string, modifiesResources: boolean): readonly PathReference[] {
-  const toReferences = (listFields: readonly string[], changes: boolean): readonly PathReference[] =>
-    listFields
-      .flatMap((list) => listPathEntries(valueAt(kustomization, list)))
-      .map((name) => ({ path: path.resolve(path.dirname(file), name), changes, isResource: listFields !== nonResourcePathFields }));
+function listReferences(kustomization: Value, file: string, modifiesResources: boolean): readonly KustomizationUsage[] {
+  const listEntries = (fields: readonly string[], parent = kustomization): readonly string[] =>
+    fields.flatMap((field) => listPathEntries(valueAt(parent, field)));
+  const toReferences = (names: readonly string[], changes: boolean, isResource: boolean): readonly KustomizationUsage[] =>
+    names.map((name) => ({ kustomization: file, path: path.resolve(path.dirname(file), name), changes, isResource }));
   const generators = ["configMapGenerator", "secretGenerator"].flatMap((name) => listAt(kustomization, name));
-  const generatorSources = ["files", "envs"].flatMap((name) => generators.flatMap((entry) => listPathEntries(valueAt(entry, name))));
+  // A generator's source is either "key=path" or just the path.
+  const generatorFiles = generators
+    .flatMap((entry) => listEntries(["files", "envs"], entry))
+    .map((source) => source.replace(/^[^=]*=/, ""));
   return [
-    ...toReferences(["resources", "bases"], modifiesResources),
-    ...toReferences(nonResourcePathFields, true),
-    ...listChartInputs(kustomization).map((name) => ({ path: path.resolve(path.dirname(file), name), changes: true, isResource: false })),
-    // A generator's source is either "key=path" or just the path.
-    ...generatorSources.map((source) => ({
-      path: path.resolve(path.dirname(file), source.replace(/^[^=]*=/, "")),
-      changes: true,
-      isResource: false,
-    })),
+    ...toReferences(listEntries(["resources", "bases"]), modifiesResources, true),
+    ...toReferences([...listEntries(nonResourcePathFields), ...listChartInputs(kustomization), ...generatorFiles], true, false),
   ];
 }
 

@@ -7,6 +7,7 @@ import path from "node:path";
 import { type Glob, parseGlob } from "../../shared/manifest/glob.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { type ParsedPathRules, type PathRule, type ProjectConfigProblem, parsePathRules } from "../../shared/manifest/pathRules.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { listReleaseEntries, type ReleaseEntry, selectReleasesUsingFile } from "./configuredReleases.ts";
 import { getDisplayName, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
 import { createParsedFileCache } from "./parsedFiles.ts";
@@ -72,9 +73,7 @@ export function createProjectConfigs(onUnread: UnreadableFileHandler): ProjectCo
   function listNearestConfigReleases(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
     const [configFile, config] = findNearestConfig(file, repositoryRoots);
     if (configFile === undefined || config === undefined) return [];
-    const configReleases = releasesByConfig.get(config) ?? listReleases(config, configFile, repositoryRoots);
-    releasesByConfig.set(config, configReleases);
-    return configReleases;
+    return getOrCompute(releasesByConfig, config, () => listReleases(config, configFile, repositoryRoots));
   }
 
   const listReleasesOf: ProjectConfigs["listReleasesUsingFile"] = (file, repositoryRoots) =>
@@ -136,9 +135,7 @@ function listCandidatePaths(folder: string, repositoryRoots: ReadonlySet<string>
 const rootSetCache = new WeakMap<readonly string[], ReadonlySet<string>>();
 
 function getRootSet(repositoryRoots: readonly string[]): ReadonlySet<string> {
-  const rootSet = rootSetCache.get(repositoryRoots) ?? new Set(repositoryRoots.map((root) => normalizeCase(path.resolve(root))));
-  rootSetCache.set(repositoryRoots, rootSet);
-  return rootSet;
+  return getOrCompute(rootSetCache, repositoryRoots, () => new Set(repositoryRoots.map((root) => normalizeCase(path.resolve(root)))));
 }
 
 /** Normalizes case on Windows, where paths are case-insensitive and editors vary the drive letter. */

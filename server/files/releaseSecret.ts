@@ -4,10 +4,12 @@ import { gunzip } from "node:zlib";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 
-/** See `StoredRelease`. */
-interface DecodedRelease {
+/** What Helm stores of a revision, including Secret values. */
+export interface StoredRelease {
   readonly manifest: string;
+  /** Set if the release's `apply_method` is `ssa` (server-side apply). Helm 3 doesn't record an apply method. */
   readonly isServerSide?: true;
+  /** The release's Helm values, which may contain secrets. Present only if the query set `withValues`. */
   readonly values?: { readonly supplied: ValueMap; readonly chartDefaults: ValueMap };
 }
 
@@ -24,7 +26,7 @@ export async function decodeReleaseSecret(
   secret: Value,
   limit: { readonly bytes: number; readonly values: number },
   withValues: boolean,
-): Promise<DecodedRelease | undefined> {
+): Promise<StoredRelease | undefined> {
   const gzippedRelease = Buffer.from(Buffer.from(stringAt(secret, "data", "release") ?? "", "base64").toString("latin1"), "base64");
   const jsonBytes = await promisify(gunzip)(gzippedRelease, { maxOutputLength: limit.bytes }).catch(() => undefined);
   const release = jsonBytes && parseJson(jsonBytes.toString(), "copies", limit.values).value;

@@ -16,7 +16,7 @@ import { omitIgnored } from "./readPolicy.ts";
 import { limitExceededCode, type UnreadableFileHandler } from "./regularFile.ts";
 import { createRepositoryFinder } from "./repository.ts";
 
-export interface RepositoryIndex {
+export interface RepositoryIndex extends Omit<KustomizationIndex, "refresh"> {
   /** Rescans all files, or only `changedFiles`. Returns true if the declarations may have changed. */
   refresh(
     repositoryRoots: readonly string[],
@@ -41,12 +41,6 @@ export interface RepositoryIndex {
   findRepresentativeFile(target: string): string | undefined;
   /** Finds the files that may contain an object of this kind and name, including patches. */
   findFilesWithObject(kind: string, name: string): readonly string[];
-  /** Whether kustomizations reference the file only as a patch or another input, never as a resource. */
-  isFragment(file: string): boolean;
-  readonly listIncludingFolders: KustomizationIndex["listIncludingFolders"];
-  readonly listInnerOverlays: KustomizationIndex["listInnerOverlays"];
-  readonly findDisablingKustomization: KustomizationIndex["findDisablingKustomization"];
-  readonly isUnlistedBesideKustomization: KustomizationIndex["isUnlistedBesideKustomization"];
   /** Lists the files whose declarations are known only after rendering: templates, patches and incomplete objects. */
   listFilesNeedingRendering(): readonly string[];
   /**
@@ -167,6 +161,7 @@ export function createRepositoryIndex({
   }
 
   return {
+    ...kustomizations,
     async refresh(roots, allowedRoots, changedFiles) {
       const hasChanged = await parsedFiles.refreshByGlobs(
         { globs: ["**/*.{yaml,yml,gotmpl}"], roots, within: allowedRoots, max: maxFiles },
@@ -194,10 +189,8 @@ export function createRepositoryIndex({
       );
       settingsByName = groupByEachKey(deployerSettings, ({ name }) => [name]);
       writtenDeclarations = await collectDeclarations(filesWithObjects);
-      [declarationsByFile, declarationsByPath] = [
-        groupByEachKey(writtenDeclarations, ({ file }) => [file]),
-        indexByPath(writtenDeclarations),
-      ];
+      declarationsByFile = groupByEachKey(writtenDeclarations, ({ file }) => [file]);
+      declarationsByPath = indexByPath(writtenDeclarations);
       declarationsByReference = groupByEachKey(writtenDeclarations, ({ references = [] }) => references);
       searchCount++;
       return true;
@@ -227,11 +220,6 @@ export function createRepositoryIndex({
       [...kustomizationNames, "Chart.yaml"].map((name) => path.join(target, name)).find((file) => parsedFiles.get(file) !== undefined) ??
       [...parsedFiles.all()].find(([file]) => file.startsWith(target) && isWithin(file, target))?.[0],
     findFilesWithObject: (kind, name) => filesByName.get(`${kind} ${name}`) ?? [],
-    isFragment: kustomizations.isFragment,
-    listIncludingFolders: kustomizations.listIncludingFolders,
-    listInnerOverlays: kustomizations.listInnerOverlays,
-    findDisablingKustomization: kustomizations.findDisablingKustomization,
-    isUnlistedBesideKustomization: kustomizations.isUnlistedBesideKustomization,
     listFilesNeedingRendering: () =>
       [...parsedFiles.all()].flatMap(([file, { parsedContent }]) => {
         if (parsedContent === undefined) return [];
@@ -243,11 +231,9 @@ export function createRepositoryIndex({
           : [];
       }),
     setBuilt(builtDeclarations, correctedDeclarations) {
-      [renderedDeclarationsByPath, renderedDeclarationsByFile, replacedDeclarations] = [
-        indexByPath(builtDeclarations),
-        groupByEachKey(builtDeclarations, ({ file }) => [file]),
-        correctedDeclarations,
-      ];
+      renderedDeclarationsByPath = indexByPath(builtDeclarations);
+      renderedDeclarationsByFile = groupByEachKey(builtDeclarations, ({ file }) => [file]);
+      replacedDeclarations = correctedDeclarations;
     },
     getRepository,
     readDeclarations: declare,

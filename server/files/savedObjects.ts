@@ -7,6 +7,7 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { getApiGroup } from "../../shared/schema/kindNames.ts";
+import { groupByEachKey } from "../common/maps.ts";
 import { getDisplayName } from "./findFiles.ts";
 import { createParsedFileCache, type ParsedFile } from "./parsedFiles.ts";
 import type { UnreadableFileHandler } from "./regularFile.ts";
@@ -79,18 +80,10 @@ interface ObjectNameMention {
 function indexByMentionedName(
   files: Iterable<readonly [string, ParsedFile<readonly SavedDocument[]>]>,
 ): ReadonlyMap<string, readonly ObjectNameMention[]> {
-  const mentionsByName = new Map<string, ObjectNameMention[]>();
-  for (const [file, parsedFile] of files) {
-    for (const savedDocument of parsedFile.parsedContent ?? []) {
-      const mention = { file, parsedFile, savedDocument };
-      for (const name of savedDocument.mentionedObjectNames) {
-        const nameMentions = mentionsByName.get(name);
-        if (nameMentions === undefined) mentionsByName.set(name, [mention]);
-        else nameMentions.push(mention);
-      }
-    }
-  }
-  return mentionsByName;
+  const mentions = [...files].flatMap(([file, parsedFile]) =>
+    (parsedFile.parsedContent ?? []).map((savedDocument) => ({ file, parsedFile, savedDocument })),
+  );
+  return groupByEachKey(mentions, ({ savedDocument }) => [...savedDocument.mentionedObjectNames]);
 }
 
 function splitSavedDocuments(text: string): readonly SavedDocument[] {
@@ -102,9 +95,7 @@ function createSavedDocument(text: string): SavedDocument {
   const names = new Set([...text.matchAll(/\bname["']?\s*:\s*["']?([^"'\s,}]+)/g)].map((match) => match[1] ?? ""));
   let parsedObjectsRef: WeakRef<readonly Value[]> | undefined;
   const objects = (): readonly Value[] => {
-    const cachedObjects = parsedObjectsRef?.deref();
-    if (cachedObjects !== undefined) return cachedObjects;
-    const parsedObjects = readDocumentsAsKubectl(text).documents;
+    const parsedObjects = parsedObjectsRef?.deref() ?? readDocumentsAsKubectl(text).documents;
     parsedObjectsRef = new WeakRef(parsedObjects);
     return parsedObjects;
   };

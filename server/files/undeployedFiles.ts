@@ -8,7 +8,6 @@ import type { UndeployedFile } from "../../shared/manifest/undeployedFile.ts";
 import { groupByEachKey } from "../common/maps.ts";
 import type { ApplyDeclaration } from "./declarations.ts";
 import { getDisplayName, isWithin, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
-import type { KustomizationIndex } from "./kustomization.ts";
 import type { RepositoryIndex } from "./repositoryIndex.ts";
 
 /** Folders of these names are usually applied by hand, or never. */
@@ -20,7 +19,6 @@ export function explainUndeployedFile(
   file: string,
   isListed: boolean,
   index: RepositoryIndex,
-  { existsIn }: Pick<KustomizationIndex, "existsIn">,
   repositoryRoots: readonly string[],
 ): UndeployedFile | undefined {
   const root = repositoryRoots.find((candidate) => isWithin(file, candidate));
@@ -31,13 +29,12 @@ export function explainUndeployedFile(
   for (const [depth, folder] of folders.entries()) {
     const name = toSlashes(getDisplayName(folder, repositoryRoots));
     const reader = index.findNaming(folder).find((declaration) => readsManifests(declaration, folder));
-    // An object that points at the folder around it is the one that is applied by hand.
-    if (
-      reader !== undefined &&
-      ((depth === 0 && !existsIn(folder)) || declared.some(({ sources }) => sources.some((source) => source.folder === folder)))
-    )
-      return undefined;
-    if (reader !== undefined) return explainUnreadSubfolder(reader, name, existsIn(folder));
+    if (reader !== undefined) {
+      // An object that points at the folder around it is the one that is applied by hand.
+      const isBootstrap = declared.some(({ sources }) => sources.some((source) => source.folder === folder));
+      const hasKustomization = index.existsIn(folder);
+      return isBootstrap || (depth === 0 && !hasKustomization) ? undefined : explainUnreadSubfolder(reader, name, hasKustomization);
+    }
     if (manualFolderPattern.test(path.basename(folder))) return undefined;
   }
   const [folder] = folders;
@@ -51,17 +48,11 @@ export function explainUndeployedFile(
 
 function explainUnreadSubfolder({ value, name, tool }: ApplyDeclaration, folderName: string, hasKustomization: boolean): UndeployedFile {
   const reader = `${stringAt(value, "kind")} ${name}`;
-  return tool === "argo" && !hasKustomization
-    ? {
-        reason: `${reader} reads ${folderName}, but not its subfolders`,
-        advice: "Add a source for it, or set directory.recurse: true",
-        isInSource: true,
-      }
-    : {
-        reason: `${reader} builds ${folderName}, and no kustomization there lists it`,
-        advice: "List it under resources",
-        isInSource: true,
-      };
+  const [reason, advice] =
+    tool === "argo" && !hasKustomization
+      ? [`${reader} reads ${folderName}, but not its subfolders`, "Add a source for it, or set directory.recurse: true"]
+      : [`${reader} builds ${folderName}, and no kustomization there lists it`, "List it under resources"];
+  return { reason, advice, isInSource: true };
 }
 
 function readsManifests({ deployer, sources }: ApplyDeclaration, folder: string): boolean {

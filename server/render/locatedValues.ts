@@ -65,17 +65,13 @@ export function assembleLocatedMap(fields: ReadonlyMap<string, LocatedValue>, an
 export function attachTemplateLocations(template: LocatedValue, value: Value): LocatedValue {
   if (isMap(value)) {
     const fields = getFields(template);
-    return assembleLocatedMap(
-      new Map([...value].map(([name, child]) => [name, attachTemplateLocations(fields.get(name) ?? template, child)])),
-      template,
-    );
+    const children = new Map([...value].map(([name, child]) => [name, attachTemplateLocations(fields.get(name) ?? template, child)]));
+    return assembleLocatedMap(children, template);
   }
   if (isList(value)) {
     const items = listItems(template);
-    return assembleLocatedList(
-      [...value.entries()].map(([index, child]) => attachTemplateLocations(items[index] ?? template, child)),
-      template,
-    );
+    const children = value.map((child, index) => attachTemplateLocations(items[index] ?? template, child));
+    return assembleLocatedList(children, template);
   }
   return value === template.value ? template : { ...template, value, text: locateGeneratedText(template) };
 }

@@ -1,6 +1,7 @@
 /** Writes the files of a commit into a folder: regular files only, within limits that are checked before anything is written. */
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
+import { readBlobs } from "../files/git.ts";
 import { writeFiles } from "../files/temporaryFolder.ts";
 import type { ArchiveLimits } from "./archive.ts";
 import { FetchError, vendorSourceAdvice } from "./fetchError.ts";
@@ -31,7 +32,7 @@ export async function writeCommitFiles(git: GitRunner, commit: string, folder: s
     batch.push(file);
     batchSize += file.size;
     if (batchSize < blobBatchBytes && file !== files.at(-1)) continue;
-    await writeFiles(await readBlobs(git, batch), folder, readOnlyFileMode);
+    await writeFiles(await readContents(git, batch), folder, readOnlyFileMode);
     [batch, batchSize] = [[], 0];
   }
   return sumDiskUsage(files.map((file) => file.size));
@@ -66,7 +67,7 @@ async function replaceLinksWithCopies(
   const links = entries.filter(({ isLink, size }) => isLink && size <= 4096);
   if (links.length > maxSymlinks) throw new FetchError(`it has more than ${maxSymlinks} symbolic links`, vendorSourceAdvice);
   const files = [...regularFiles];
-  for (const [link, content] of await readBlobs(git, links)) {
+  for (const [link, content] of await readContents(git, links)) {
     if (content.toString().startsWith("/")) continue;
     const target = path.posix.join(path.posix.dirname(link), content.toString(), ".");
     const prefix = `${target}/`;
@@ -78,17 +79,9 @@ async function replaceLinksWithCopies(
   return files;
 }
 
-async function readBlobs(git: GitRunner, entries: readonly GitTreeEntry[]): Promise<ReadonlyMap<string, Buffer>> {
-  const contentsByPath = new Map<string, Buffer>();
-  if (entries.length === 0) return contentsByPath;
-  const input = entries.map(({ blobId }) => `${blobId}\n`).join("");
-  // Each blob is printed as a header line, its content and a line break.
-  const output = await git(["cat-file", "--batch"], { input, maxBytes: entries.reduce((sum, { size }) => sum + size + 128, 0) });
-  let offset = 0;
-  for (const { name, size } of entries) {
-    const start = output.indexOf("\n", offset) + 1;
-    contentsByPath.set(name, output.subarray(start, start + size));
-    offset = start + size + 1;
-  }
-  return contentsByPath;
+async function readContents(git: GitRunner, entries: readonly GitTreeEntry[]): Promise<ReadonlyMap<string, Buffer>> {
+  const maxBytes = entries.reduce((sum, { size }) => sum + size + 128, 0);
+  const blobs = await readBlobs((args, input = "") => git(args, { input, maxBytes }), new Set(entries.map(({ blobId }) => blobId)));
+  if (blobs === undefined) throw new FetchError("git cannot read its files", "Try again");
+  return new Map(entries.map(({ name, blobId }) => [name, blobs.get(blobId) as Buffer]));
 }

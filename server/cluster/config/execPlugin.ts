@@ -92,6 +92,7 @@ export function createExecCredentialCache(plugin: ExecPlugin, messagePrefix: str
 
 /** The plugin's output limit, far above any real credential. */
 const maxOutputBytes = 1024 * 1024;
+const maxShownCharacters = 300;
 
 /** Runs the plugin. Error messages include none of its output except the end of stderr, with likely secrets redacted. */
 async function runPlugin(
@@ -102,46 +103,24 @@ async function runPlugin(
   const program = "value" in resolvedProgram ? findProgram(resolvedProgram.value, env) : resolvedProgram;
   if ("problem" in program)
     return {
-      problem: program.problem + (spec.installHint === "" ? "" : `. Its install hint: ${redactAndTruncateOutput(spec.installHint, 300)}`),
+      problem: program.problem + (spec.installHint === "" ? "" : `. Its install hint: ${redactAndTruncateOutput(spec.installHint)}`),
     };
   const policyRefusal = checkPluginPolicy(program.value, env);
   if (policyRefusal !== undefined) return { problem: policyRefusal };
   const execCredential = { apiVersion: spec.apiVersion, kind: "ExecCredential", spec: new Map<string, Value>([["interactive", false]]) };
   if (cluster !== undefined) execCredential.spec.set("cluster", cluster);
   const execInfoEnv = { KUBERNETES_EXEC_INFO: printJson(new Map<string, Value>(Object.entries(execCredential))) };
-  const result = await capturePluginOutput(
-    program.value,
-    spec.args,
-    { ...env, ...Object.fromEntries(spec.env), ...execInfoEnv },
-    timeoutMs,
-    signal,
-  );
-  return "problem" in result ? result : parseExecCredential(result.value, spec.apiVersion);
-}
-
-async function capturePluginOutput(
-  program: string,
-  args: readonly string[],
-  env: NodeJS.ProcessEnv,
-  timeoutMs: number,
-  signal: AbortSignal,
-): Promise<ValueOrErrorMessage<string>> {
+  const pluginEnv = { ...env, ...Object.fromEntries(spec.env), ...execInfoEnv };
   // Run the plugin in its own folder. In the language server's working directory, the workspace, a Python plugin would import the
   // repository's modules.
-  const cwd = path.dirname(program);
-  const { output, stderr, exitCode, failureCode } = await runProgram(program, args, {
-    cwd,
-    env,
-    maxMs: timeoutMs,
-    maxBytes: maxOutputBytes,
-    signal,
-  });
+  const options = { cwd: path.dirname(program.value), env: pluginEnv, maxMs: timeoutMs, maxBytes: maxOutputBytes, signal };
+  const { output, stderr, exitCode, failureCode } = await runProgram(program.value, spec.args, options);
   if (failureCode === "ETIMEDOUT") return { problem: describeTimeout(timeoutMs) };
   if (failureCode === "ABORT_ERR") return { problem: "was stopped" };
   if (failureCode === "EFBIG") return { problem: "printed more than 1 MB" };
   if (failureCode !== undefined && !failureCode.startsWith("SIG")) return { problem: `cannot be started (${failureCode})` };
-  if (exitCode === 0) return { value: output.toString("utf8") };
-  const stderrSummary = redactAndTruncateOutput(stderr, 300);
+  if (exitCode === 0) return parseExecCredential(output.toString("utf8"), spec.apiVersion);
+  const stderrSummary = redactAndTruncateOutput(stderr);
   return { problem: `ended with ${failureCode ?? `code ${exitCode}`}${stderrSummary === "" ? ", saying nothing" : `: ${stderrSummary}`}` };
 }
 
@@ -171,7 +150,7 @@ function parseExecCredential(text: string, apiVersion: string): ValueOrErrorMess
 }
 
 /** Reduces a program's output to one short line for display: keeps the end, strips control characters and redacts likely secrets. */
-function redactAndTruncateOutput(text: string, maxCharacters: number): string {
+function redactAndTruncateOutput(text: string): string {
   const line = stripVTControlCharacters(text)
     .replace(/\p{Cc}+/gu, " ")
     .replace(
@@ -180,7 +159,7 @@ function redactAndTruncateOutput(text: string, maxCharacters: number): string {
     )
     .replace(/[A-Za-z0-9+=_-][A-Za-z0-9+=_.-]{39,}/g, "[hidden]")
     .trim();
-  return line.length <= maxCharacters ? line : `… ${line.slice(-maxCharacters)}`;
+  return line.length <= maxShownCharacters ? line : `… ${line.slice(-maxShownCharacters)}`;
 }
 
 /**

@@ -56,7 +56,7 @@ interface KubeconfigResolver {
 }
 
 /** A resolved target with its identity and plugin path pinned, so that neither is looked up again. */
-export type PinnedClusterTarget = ResolvedTarget & Pick<ConsentTerms, "identity" | "program">;
+export type PinnedClusterTarget = ResolvedTarget & ConsentTerms & { readonly contextCount: number };
 
 /** The process environment that kubeconfig loading depends on. */
 export interface KubeconfigEnvironment {
@@ -100,9 +100,7 @@ export function createKubeconfigResolver(environment: KubeconfigEnvironment): Ku
     return loadResult;
   }
 
-  function loadAndResolve(
-    target: ClusterTarget,
-  ): ValueOrErrorMessage<{ readonly config: Kubeconfig; readonly resolvedTarget: ResolvedTarget }> {
+  function resolve(target: ClusterTarget): ValueOrErrorMessage<PinnedClusterTarget> {
     const files = listKubeconfigFiles(target.kubeconfig, environment.env);
     // Merely accessing a network path would send the user's Windows credentials to that host.
     if (target.chosenBy?.of === "kubeconfig" && files.some(isUncPath)) return { problem: remoteKubeconfigProblem };
@@ -113,26 +111,20 @@ export function createKubeconfigResolver(environment: KubeconfigEnvironment): Ku
     const resolvedTarget = resolveTarget(config.value, target, files);
     if ("problem" in resolvedTarget) return resolvedTarget;
     const { impersonation } = environment;
-    if (impersonation === undefined) return { value: { config: config.value, resolvedTarget: resolvedTarget.value } };
-    const user = impersonate(resolvedTarget.value.user, impersonation, resolvedTarget.value.contextEntry.file);
-    return "problem" in user ? user : { value: { config: config.value, resolvedTarget: { ...resolvedTarget.value, user: user.value } } };
+    const { user: ownUser, contextEntry } = resolvedTarget.value;
+    const user = impersonation === undefined ? { value: ownUser } : impersonate(ownUser, impersonation, contextEntry.file);
+    if ("problem" in user) return user;
+    const finalTarget = { ...resolvedTarget.value, user: user.value };
+    return { value: { ...finalTarget, ...getConsentTerms(finalTarget), contextCount: config.value.contexts.size } };
   }
 
   return {
-    resolve(target) {
-      const resolution = loadAndResolve(target);
-      if ("problem" in resolution) return resolution;
-      const { identity, program } = getConsentTerms(resolution.value.resolvedTarget);
-      return { value: { ...resolution.value.resolvedTarget, identity, program } };
-    },
+    resolve,
     describe(target) {
-      const resolution = loadAndResolve(target);
+      const resolution = resolve(target);
       if ("problem" in resolution) return resolution;
-      const { config, resolvedTarget } = resolution.value;
-      const { context, namespace, namespaceFrom, cluster } = resolvedTarget;
-      const { identity, reach: connectionDetails } = getConsentTerms(resolvedTarget);
-      const description = { context, cluster: cluster.name, server: cluster.server, namespace, namespaceFrom };
-      return { ...description, contexts: config.contexts.size, identity, reach: connectionDetails };
+      const { context, namespace, namespaceFrom, cluster, contextCount, identity, reach } = resolution.value;
+      return { context, cluster: cluster.name, server: cluster.server, namespace, namespaceFrom, contexts: contextCount, identity, reach };
     },
     listContexts(kubeconfig) {
       const loadResult = readKubeconfigIfChanged(listKubeconfigFiles(kubeconfig, environment.env));
@@ -208,15 +200,10 @@ export function resolveTarget(
   if (context === undefined)
     return { problem: `The ${kubeconfigLabel} has no context "${contextName}"${formatContextNames(config.contexts)}` };
   const cluster = config.clusters.get(context.cluster);
-  if (cluster === undefined)
-    return {
-      problem: `Context "${contextName}" needs cluster "${context.cluster}", and the ${kubeconfigLabel} lacks it: add it, or choose another context`,
-    };
   const user = config.users.get(context.user);
-  if (user === undefined && context.user !== "") {
-    return {
-      problem: `Context "${contextName}" needs user "${context.user}", and the ${kubeconfigLabel} lacks it: add it, or choose another context`,
-    };
+  if (cluster === undefined || (user === undefined && context.user !== "")) {
+    const entry = cluster === undefined ? `cluster "${context.cluster}"` : `user "${context.user}"`;
+    return { problem: `Context "${contextName}" needs ${entry}, and the ${kubeconfigLabel} lacks it: add it, or choose another context` };
   }
   return { value: { context: contextName, contextEntry: context, ...resolveDefaultNamespace(target, context, config), cluster, user } };
 }

@@ -7,6 +7,7 @@
 
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { getApiGroup, isNameOfKind } from "../../../shared/schema/kindNames.ts";
+import { groupBy } from "../../common/groupBy.ts";
 import { isGroupVersion, isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import type { UnsuccessfulAnswer } from "../model.ts";
@@ -57,6 +58,7 @@ const maxAgeToReportMissingMs = 5_000;
 const aggregatedMediaTypes = ["v2", "v2beta1"].map(
   (version) => `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`,
 );
+const apiRoots = ["/api", "/apis"];
 const acceptHeader = [...aggregatedMediaTypes, "application/json"].join(",");
 
 export function createDiscoveryClient(connection: ApiServerConnection): DiscoveryClient {
@@ -65,12 +67,18 @@ export function createDiscoveryClient(connection: ApiServerConnection): Discover
     200,
   );
 
+  const discoverRoot = (apiRoot: string, signal: AbortSignal): Promise<DiscoveryResult | undefined> =>
+    discoveryCache.get(apiRoot, signal, (flightSignal) => fetchAggregatedDiscovery(connection, apiRoot, flightSignal));
+
+  /** Undefined unless both roots have aggregated discovery. */
+  async function discoverAllVersions(signal: AbortSignal): Promise<ReturnType<typeof listFreshVersions> | undefined> {
+    const results = await Promise.all(apiRoots.map((root) => discoverRoot(root, signal)));
+    return results.every((result) => result?.state === "ok") ? results.flatMap(listFreshVersions) : undefined;
+  }
+
   /** Discovers all kinds under /api or /apis, or only those of `apiVersion` if aggregated discovery is unavailable. */
   async function discoverKinds(apiVersion: string, signal: AbortSignal): Promise<DiscoveryResult | undefined> {
-    const apiRoot = apiVersion.includes("/") ? "/apis" : "/api";
-    const aggregatedResult = await discoveryCache.get(apiRoot, signal, (flightSignal) =>
-      fetchAggregatedDiscovery(connection, apiRoot, flightSignal),
-    );
+    const aggregatedResult = await discoverRoot(apiVersion.includes("/") ? "/apis" : "/api", signal);
     // If aggregated discovery is unsupported or forbidden, fall back to the single group-version.
     if (aggregatedResult === undefined || !["denied", "notFound"].includes(aggregatedResult.state)) return aggregatedResult;
     return discoveryCache.get(apiVersion, signal, (flightSignal) => fetchLegacyDiscovery(connection, apiVersion, flightSignal));
@@ -100,47 +108,30 @@ export function createDiscoveryClient(connection: ApiServerConnection): Discover
       }
     },
     async findKindByName(name, signal) {
-      for (const root of ["/api", "/apis"]) {
-        const aggregatedResult = await discoveryCache.get(root, signal, (flightSignal) =>
-          fetchAggregatedDiscovery(connection, root, flightSignal),
-        );
-        for (const [apiVersion, kinds] of aggregatedResult?.state === "ok" ? aggregatedResult.versions : []) {
-          const matchingEntry =
-            kinds === "stale" ? undefined : [...kinds].find(([kind, resource]) => isNameOfKind(name, { apiVersion, kind, ...resource }));
-          if (matchingEntry !== undefined) return { apiVersion, kind: matchingEntry[0] };
-        }
+      for (const root of apiRoots) {
+        for (const [apiVersion, kinds] of listFreshVersions(await discoverRoot(root, signal)))
+          for (const [kind, resource] of kinds) if (isNameOfKind(name, { apiVersion, kind, ...resource })) return { apiVersion, kind };
       }
       return undefined;
     },
     async listableKinds(signal) {
-      const rootResults = await Promise.all(
-        ["/api", "/apis"].map((root) =>
-          discoveryCache.get(root, signal, (flightSignal) => fetchAggregatedDiscovery(connection, root, flightSignal)),
-        ),
-      );
-      if (!rootResults.every((root) => root?.state === "ok")) return undefined;
-      const kindsByGroupKind = new Map<string, ListableKind>();
-      for (const [apiVersion, kinds] of rootResults.flatMap(({ versions }) => [...versions])) {
-        for (const [kind, resource] of kinds === "stale" ? [] : kinds) {
-          const groupKind = `${getApiGroup(apiVersion)}/${kind}`;
-          if (!kindsByGroupKind.has(groupKind)) kindsByGroupKind.set(groupKind, { apiVersion, kind, ...resource });
-        }
-      }
-      return [...kindsByGroupKind.values()].filter(({ verbs }) => verbs.includes("list") && verbs.includes("delete"));
+      const versions = await discoverAllVersions(signal);
+      if (versions === undefined) return undefined;
+      const allKinds = versions.flatMap(([apiVersion, kinds]) => [...kinds].map(([kind, resource]) => ({ apiVersion, kind, ...resource })));
+      const versionsByKind = groupBy(allKinds, ({ apiVersion, kind }) => `${getApiGroup(apiVersion)}/${kind}`);
+      const preferredKinds = [...versionsByKind.values()].map(([preferredKind]) => preferredKind);
+      return preferredKinds.filter(({ verbs }) => verbs.includes("list") && verbs.includes("delete"));
     },
     async listApiVersions(signal) {
-      const rootResults = await Promise.all(
-        ["/api", "/apis"].map((root) =>
-          discoveryCache.get(root, signal, (flightSignal) => fetchAggregatedDiscovery(connection, root, flightSignal)),
-        ),
-      );
-      if (rootResults.some((root) => root?.state !== "ok")) return undefined;
-      return rootResults
-        .flatMap((root) => (root?.state === "ok" ? [...root.versions] : []))
-        .flatMap(([version, kinds]) => (kinds === "stale" ? [] : [version, ...[...kinds.keys()].map((kind) => `${version}/${kind}`)]));
+      const versions = await discoverAllVersions(signal);
+      return versions?.flatMap(([version, kinds]) => [version, ...[...kinds.keys()].map((kind) => `${version}/${kind}`)]);
     },
     invalidate: discoveryCache.evictAll,
   };
+}
+
+function listFreshVersions(result: DiscoveryResult | undefined): readonly (readonly [string, ReadonlyMap<string, ApiResource>])[] {
+  return [...(result?.state === "ok" ? result.versions : [])].flatMap(([version, kinds]) => (kinds === "stale" ? [] : [[version, kinds]]));
 }
 
 async function fetchAggregatedDiscovery(connection: ApiServerConnection, apiRoot: string, signal: AbortSignal): Promise<DiscoveryResult> {

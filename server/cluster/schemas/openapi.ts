@@ -5,7 +5,7 @@
  * nothing, and a server of the bundled version costs no memory.
  */
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { asMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { type OpenApiSchema, toKindKey } from "../../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
@@ -99,25 +99,17 @@ export function createOpenApiClient(
     if (indexResponse.state === "notFound" || indexResponse.state === "denied") return previousEntry?.type;
     if (indexResponse.state !== "ok") return fallbackType;
     const documentUrl = readDocumentUrl(indexResponse, apiVersion);
-    if (
-      previousEntry !== undefined &&
-      previousEntry.documentUrl === documentUrl &&
-      (documentUrl === undefined || hasContentHash(documentUrl))
-    )
-      return previousEntry.type;
-    const document =
-      documentUrl === undefined
-        ? undefined
-        : await documentCache.get(documentUrl, signal, (flightSignal) => readDocument(documentUrl, flightSignal));
-    const schema = document?.definitions === undefined ? undefined : buildKindSchema(kind, document.definitions, maxValues);
-    if (documentUrl !== undefined && schema === undefined) return fallbackType;
-    const fetchedType = schema && discardUnusableSchema(schema, key, log);
-    const type =
-      fetchedType &&
-      ([previousEntry?.type, findBundledKind(apiVersion, kind)?.type].find(
-        (candidate) => candidate && equalTypes(candidate, fetchedType),
-      ) ??
-        fetchedType);
+    const isUnchanged = previousEntry?.documentUrl === documentUrl && (documentUrl === undefined || hasContentHash(documentUrl));
+    if (previousEntry !== undefined && isUnchanged) return previousEntry.type;
+    let type: SchemaType | undefined;
+    if (documentUrl !== undefined) {
+      const document = await documentCache.get(documentUrl, signal, (flightSignal) => readDocument(documentUrl, flightSignal));
+      const schema = document?.definitions === undefined ? undefined : buildKindSchema(kind, document.definitions, maxValues);
+      if (schema === undefined) return fallbackType;
+      const fetchedType = discardUnusableSchema(schema, key, log);
+      const knownTypes = [previousEntry?.type, findBundledKind(apiVersion, kind)?.type];
+      type = fetchedType && (knownTypes.find((knownType) => knownType && equalTypes(knownType, fetchedType)) ?? fetchedType);
+    }
     typesByKindKey.set(key, { documentUrl, type });
     return type;
   }
@@ -158,15 +150,9 @@ interface DryRunPaths {
 
 /** The paths whose PATCH has the parameter `dryRun`. */
 function listDryRunPaths(document: Value): ReadonlySet<string> {
-  const paths = valueAt(document, "paths");
-  const hasDryRunParameter = ([, pathItem]: readonly [string, Value]): boolean => {
-    const parameters = valueAt(pathItem, "patch", "parameters");
-    return (
-      isList(parameters) &&
-      parameters.some((parameter) => stringAt(parameter, "name") === "dryRun" && stringAt(parameter, "in") === "query")
-    );
-  };
-  return new Set(isMap(paths) ? [...paths].filter(hasDryRunParameter).map(([path]) => path) : []);
+  const isDryRun = (parameter: Value): boolean => stringAt(parameter, "name") === "dryRun" && stringAt(parameter, "in") === "query";
+  const pathItems = [...asMap(valueAt(document, "paths"))];
+  return new Set(pathItems.flatMap(([path, pathItem]) => (listAt(pathItem, "patch", "parameters").some(isDryRun) ? path : [])));
 }
 
 type SchemaLookup = SchemaType | undefined | "unknown";

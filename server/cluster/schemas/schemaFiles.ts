@@ -6,9 +6,7 @@
 
 import { createHash, randomUUID } from "node:crypto";
 import { mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
-import os from "node:os";
 import path from "node:path";
-import { findCacheFolder } from "../../files/cacheFolder.ts";
 import type { Log } from "../ports.ts";
 
 export interface SchemaDiskCache {
@@ -22,21 +20,15 @@ export interface SchemaDiskCacheOptions {
   readonly folder: string;
   /** The limit on the total size of the cache files. Defaults to 64 MiB, enough for dozens of clusters. */
   readonly maxBytes?: number;
-  /** How long an unused file is kept, in ms; default 30 days. */
-  readonly maxUnusedAgeMs?: number;
   readonly log?: Log | undefined;
 }
 
 const dayMs = 86_400_000;
+const maxUnusedAgeMs = 30 * dayMs;
 /** Change this suffix when the file format changes. */
 const cacheFileSuffix = ".schema1.json";
 
-export function createSchemaDiskCache({
-  folder,
-  maxBytes = 64 * 1024 * 1024,
-  maxUnusedAgeMs = 30 * dayMs,
-  log,
-}: SchemaDiskCacheOptions): SchemaDiskCache {
+export function createSchemaDiskCache({ folder, maxBytes = 64 * 1024 * 1024, log }: SchemaDiskCacheOptions): SchemaDiskCache {
   const getCachePath = (key: string): string => path.join(folder, `${computeSha256(key)}${cacheFileSuffix}`);
   let pendingEviction: Promise<void> | undefined;
   let hasWarned = false;
@@ -57,8 +49,9 @@ export function createSchemaDiskCache({
     async read(key) {
       const file = getCachePath(key);
       try {
-        const [checksum, text = ""] = splitFirstLine(await readFile(file, "utf8"));
-        if (checksum !== computeSha256(text)) return undefined;
+        const content = await readFile(file, "utf8");
+        const text = content.slice(content.indexOf("\n") + 1);
+        if (!content.startsWith(`${computeSha256(text)}\n`)) return undefined;
         await markAsUsed(file);
         return text;
       } catch {
@@ -68,7 +61,7 @@ export function createSchemaDiskCache({
     async write(key, document) {
       try {
         await writeAtomically(getCachePath(key), document);
-        pendingEviction ??= evictFiles(folder, maxBytes, maxUnusedAgeMs).finally(() => {
+        pendingEviction ??= evictFiles(folder, maxBytes).finally(() => {
           pendingEviction = undefined;
         });
         await pendingEviction;
@@ -81,17 +74,8 @@ export function createSchemaDiskCache({
   };
 }
 
-/** Returns the schema folder within the platform's user cache directory. */
-export function findSchemaCacheFolder(
-  env: NodeJS.ProcessEnv = process.env,
-  platform: NodeJS.Platform = process.platform,
-  home: string = os.homedir(),
-): string {
-  return path.join(findCacheFolder(env, platform, home), "schemas");
-}
-
 /** Deletes expired files, then the least recently used until the cache fits. Leaves other programs' files alone. */
-async function evictFiles(folder: string, maxBytes: number, maxAgeMs: number): Promise<void> {
+async function evictFiles(folder: string, maxBytes: number): Promise<void> {
   const fileNames = (await readdir(folder)).filter((name) => name.includes(cacheFileSuffix));
   const files = await Promise.all(
     fileNames.map(async (name) => {
@@ -103,7 +87,7 @@ async function evictFiles(folder: string, maxBytes: number, maxAgeMs: number): P
   for (const { name, size, mtimeMs } of files.sort((a, b) => b.mtimeMs - a.mtimeMs)) {
     totalBytes += size;
     // Temporary files left by interrupted writes expire after a day.
-    const fileMaxAgeMs = name.endsWith(cacheFileSuffix) ? maxAgeMs : Math.min(maxAgeMs, dayMs);
+    const fileMaxAgeMs = name.endsWith(cacheFileSuffix) ? maxUnusedAgeMs : dayMs;
     if (totalBytes > maxBytes || Date.now() - mtimeMs > fileMaxAgeMs) await rm(path.join(folder, name), { force: true });
   }
 }
@@ -113,11 +97,6 @@ async function markAsUsed(file: string): Promise<void> {
   const { mtimeMs } = await stat(file);
   const now = new Date();
   if (now.getTime() - mtimeMs > dayMs) await utimes(file, now, now);
-}
-
-function splitFirstLine(text: string): readonly string[] {
-  const newlineIndex = text.indexOf("\n");
-  return newlineIndex < 0 ? [text] : [text.slice(0, newlineIndex), text.slice(newlineIndex + 1)];
 }
 
 function computeSha256(text: string): string {

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { findProgram } from "../../files/findProgram.ts";
-import type { ClusterEntry, ContextEntry, ExecSpec, UserEntry } from "../config/kubeconfigFile.ts";
+import type { ClusterEntry, ContextEntry, UserEntry } from "../config/kubeconfigFile.ts";
 import type { ValueOrErrorMessage } from "../model.ts";
 import type { ConnectionDetails } from "../ports.ts";
 import { resolveRoute } from "./route.ts";
@@ -60,13 +60,9 @@ function selectUserDigestFields(user: UserEntry): object {
   return {
     ...otherFields,
     authProvider: authProvider && [authProvider.name, stableProviderConfig],
-    exec: exec && selectExecDigestFields(exec),
+    exec: exec && { ...exec, installHint: undefined },
   };
 }
 
 /** The auth-provider config keys that kubectl rewrites when it renews a token. */
 const renewedTokenKeys: readonly string[] = ["id-token", "refresh-token", "access-token", "expiry", "expires-in", "expires-on"];
-
-function selectExecDigestFields({ installHint: _hint, ...otherFields }: ExecSpec): object {
-  return otherFields;
-}

@@ -7,7 +7,7 @@ import { findTemplate } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import { findTemplatesInHelmError, toHelmRenderError } from "./failures.ts";
 import type { HelmFailure, HelmInputs } from "./model.ts";
-import { findValueReferences, listTemplateActions, readControlKeyword, type TemplateAction } from "./templateSyntax.ts";
+import { findValueReferences, listOpenBlocks, listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
 import type { UnknownChartInput } from "./unknownInputs.ts";
 import { type ChartValueNode, findEffectiveChartValue, mayBeSetByFlag, toReleaseKeyPath } from "./values.ts";
 
@@ -90,18 +90,11 @@ function findRejectedValue(error: string, { chart, layers, release }: HelmInputs
   const file = template && chart.files.get(template.name);
   if (namedTemplate === undefined || template === undefined || file === undefined) return undefined;
   const lines = createLineIndex(getChartFileText(file));
-  const openBlocks: TemplateAction[] = [];
-  const readers: TemplateAction[] = [];
-  for (const action of listTemplateActions(file)) {
-    const [line, keyword] = [lines.positionAt(action.start).line + 1, readControlKeyword(action)];
-    if (line > namedTemplate.line) break;
-    if (line === namedTemplate.line) readers.push(action);
-    else if (keyword === "end") openBlocks.pop();
-    else if (keyword === "else") openBlocks.splice(-1, 1, action);
-    else if (keyword !== undefined) openBlocks.push(action);
-  }
+  const getLine = ({ start }: TemplateAction): number => lines.positionAt(start).line + 1;
+  const readers = listTemplateActions(file).filter((action) => getLine(action) === namedTemplate.line);
+  const innermostBlock = listOpenBlocks(listTemplateActions(file).filter((action) => getLine(action) < namedTemplate.line)).at(-1) ?? [];
   // `required` fails on its own argument, whichever condition leads to it.
-  const conditions = readers.some(({ code }) => /\brequired\b/.test(code)) ? [] : openBlocks.slice(-1);
+  const conditions = readers.some(({ code }) => /\brequired\b/.test(code)) ? [] : innermostBlock.slice(-1);
   return [...readers, ...conditions]
     .flatMap(({ code }) => findValueReferences(code))
     .map((keys) => toReleaseKeyPath(template.scope, keys))

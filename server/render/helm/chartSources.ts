@@ -3,6 +3,7 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { toValueSource } from "../kustomize/sources.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import type { FieldSource } from "../model.ts";
@@ -135,38 +136,21 @@ export function locateFieldSources(
 }
 
 function listChildFields({ pointer, value, lineTracedValue, valueTracedValues }: TracedField): readonly TracedField[] {
-  if (isMap(value)) {
-    const fields = lineTracedValue && getFields(lineTracedValue);
-    const maps = valueTracedValues.filter(isMap);
-    return [...value].map(([name, child]) => ({
-      pointer: appendToPointer(pointer, name),
-      name,
-      value: child,
-      lineTracedValue: fields?.get(name),
-      valueTracedValues: keepValuesChangedByTracing(
-        maps.map((map) => map.get(name)),
-        child,
-      ),
-    }));
-  }
-  if (!isList(value)) return [];
-  const items = lineTracedValue && listItems(lineTracedValue);
-  const lists = valueTracedValues.filter(isList).filter(({ length }) => length === value.length);
-  return value.map((child, index) => ({
-    pointer: `${pointer}/${index}`,
-    name: "",
+  if (!isCollection(value)) return [];
+  const [tracedFields, tracedItems] = lineTracedValue ? [getFields(lineTracedValue), listItems(lineTracedValue)] : [];
+  const counterparts = valueTracedValues.filter((traced) =>
+    isMap(value) ? isMap(traced) : isList(traced) && traced.length === value.length,
+  );
+  return [...value.entries()].map(([key, child]) => ({
+    pointer: appendToPointer(pointer, String(key)),
+    name: typeof key === "string" ? key : "",
     value: child,
-    lineTracedValue: items?.[index],
-    valueTracedValues: keepValuesChangedByTracing(
-      lists.map((list) => list[index]),
-      child,
-    ),
+    lineTracedValue: typeof key === "string" ? tracedFields?.get(key) : tracedItems?.[key],
+    // A traced value that equals the plain one holds no sentinel. Dropping it saves searching the whole schema of a CRD at every depth.
+    valueTracedValues: counterparts
+      .map((counterpart) => valueAtKeyPath(counterpart, [key]))
+      .filter((traced): traced is Value => traced !== undefined && !equalValues(traced, child)),
   }));
-}
-
-/** A traced value that equals the plain one holds no sentinel. Dropping it saves searching the whole schema of a CRD at every depth. */
-function keepValuesChangedByTracing(tracedValues: readonly (Value | undefined)[], value: Value): readonly Value[] {
-  return tracedValues.filter((tracedValue): tracedValue is Value => tracedValue !== undefined && !equalValues(tracedValue, value));
 }
 
 function toChartValueMatch(writtenValue: ChartValueNode | undefined, renderedValue: Value): ChartValueMatch | undefined {

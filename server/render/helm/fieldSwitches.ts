@@ -7,7 +7,7 @@ import type { ChartSwitch } from "../model.ts";
 import { findChartScopesOfFile } from "./chart.ts";
 import type { ChartFile } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
-import { listTemplateActions, parseTemplate, readControlKeyword, type TemplateAction } from "./templateSyntax.ts";
+import { listOpenBlocks, listTemplateActions, parseTemplate, type TemplateAction } from "./templateSyntax.ts";
 import { findEffectiveChartValue, toReleaseKeyPath } from "./values.ts";
 
 type ChartInputs = Pick<HelmInputs, "chart" | "templates" | "layers">;
@@ -51,29 +51,16 @@ function invertCondition(value: Value | undefined): boolean | null {
 
 /** For each line that prints the key, the conditions of its blocks, innermost first. */
 function listConditionsOfKey(file: ChartFile, key: string): readonly (readonly TemplateAction[])[] {
-  const openBlocks: TemplateAction[][] = [];
-  const conditionsPerLine: (readonly TemplateAction[])[] = [];
-  for (const { start, actions, textWithActionsBlanked } of parseTemplate(file)) {
-    const keyOffset = textWithActionsBlanked.indexOf(`${key}:`);
-    const isKeyLine = keyOffset >= 0 && /^[\s-]*$/.test(textWithActionsBlanked.slice(0, keyOffset));
-    const trackBlocks = (action: TemplateAction): void => {
-      const keyword = readControlKeyword(action);
-      if (keyword === "end") openBlocks.pop();
-      else if (keyword === "else") openBlocks.at(-1)?.push(action);
-      else if (keyword !== undefined) openBlocks.push([action]);
-    };
-    const precedesKey = (action: TemplateAction): boolean => action.start < start + keyOffset;
-    actions.filter(precedesKey).forEach(trackBlocks);
-    if (isKeyLine && conditionsPerLine.length < maxLines)
-      conditionsPerLine.push(
-        openBlocks
-          .slice(-maxConditions)
-          .flatMap((block) => block.slice(0, maxConditions))
-          .reverse(),
-      );
-    actions.filter((action) => !precedesKey(action)).forEach(trackBlocks);
-  }
-  return conditionsPerLine;
+  const keyOffsets = parseTemplate(file).flatMap(({ start, textWithActionsBlanked }) => {
+    const column = textWithActionsBlanked.indexOf(`${key}:`);
+    return column >= 0 && /^[\s-]*$/.test(textWithActionsBlanked.slice(0, column)) ? start + column : [];
+  });
+  return keyOffsets.slice(0, maxLines).map((keyOffset) =>
+    listOpenBlocks(listTemplateActions(file).filter(({ start }) => start < keyOffset))
+      .slice(-maxConditions)
+      .flatMap((block) => block.slice(0, maxConditions))
+      .reverse(),
+  );
 }
 
 /** The first actions of the named template that a condition includes. */

@@ -3,8 +3,8 @@ import { findTemplate } from "./chart.ts";
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";
 import type { TaintedTemplateBody } from "./taint.ts";
-import { replaceInAction, type TemplateAction } from "./templateSyntax.ts";
-import { lookupCallPattern, type UnknownChartInput } from "./unknownInputs.ts";
+import type { TemplateAction } from "./templateSyntax.ts";
+import { lookupCallPattern, replaceInActions, type UnknownChartInput } from "./unknownInputs.ts";
 
 export interface LookupGuard {
   /** The template's name in the chart. */
@@ -15,10 +15,8 @@ export interface LookupGuard {
 export async function findLookupGuard(
   inputs: HelmInputs,
   taintedInputs: readonly UnknownChartInput[],
-  {
-    objects,
-    edits,
-  }: { readonly objects: readonly (ObjectWithUnknownInputs & { readonly template: string })[]; readonly edits: TemplateEdits },
+  objects: readonly (ObjectWithUnknownInputs & { readonly template: string })[],
+  edits: TemplateEdits,
   runHelm: HelmRunner,
 ): Promise<LookupGuard | undefined> {
   const bodies = taintedInputs.find(({ kind }) => kind === "lookup")?.bodies ?? [];
@@ -34,9 +32,7 @@ export async function findLookupGuard(
     return action === undefined ? [] : { body, template: body.name, action };
   });
   if (guards.length === 0) return undefined;
-  const trapEdits = [...listWithIncludes(guards.map(({ body }) => body))].flatMap(({ name, actions }) =>
-    [...actions].flatMap((action) => replaceInAction(action, lookupCallPattern, "fail").map((edit) => ({ name, ...edit }))),
-  );
+  const trapEdits = replaceInActions([...listWithIncludes(guards.map(({ body }) => body))], lookupCallPattern, "fail");
   // Without edits, the `lookup` is in a value that the template passes to `tpl`.
   if (trapEdits.length === 0) return guards[0];
   const result = await runHelm({ edits: [...trapEdits, ...edits] });

@@ -56,7 +56,7 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
   const probedObjects = maskSecretStoredValues(markUnknownFields(objects, probe, inputs), inputs.layers);
   const { declaredAt } = inputs.chart;
   const objectsWithTemplate = probedObjects.map((object, index) => ({ ...object, template: objects[index]?.template ?? "" }));
-  const guard = await findLookupGuard(inputs, probe.taintedInputs, { ...renderedOutput, objects: objectsWithTemplate }, runHelm);
+  const guard = await findLookupGuard(inputs, probe.taintedInputs, objectsWithTemplate, renderedOutput.edits, runHelm);
   return {
     ...renderedOutput,
     objects: objectsWithTemplate,

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { createLruCache, type LruCache } from "../../common/lruCache.ts";
+import { createLatestResultCache, createLruCache } from "../../common/lruCache.ts";
 import { getFields, type LocatedValue, listItems, locateValue, refuseLockedFile } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering } from "../model.ts";
 import { toRenderProblem, withoutCertainty } from "../refusals.ts";
@@ -45,9 +45,9 @@ const maxFetchedCharts = 16;
 
 export function createChartRenderer(): Renderer<Release, ChartOptions> {
   const fetchedChartCache: ChartLoadOptions["fetchedChartCache"] = createLruCache(maxFetchedCharts);
-  const manifestCache = createLruCache<string, CachedResult<ReleaseManifest>>(maxCachedReleases);
-  const traceCache = createLruCache<string, CachedResult<readonly RenderedObject[]>>(maxCachedReleases);
-  const sizeCache = createLruCache<string, CachedResult<Rendering["oversizedRelease"]>>(maxCachedReleases);
+  const getManifest = createLatestResultCache<ReleaseManifest>(maxCachedReleases);
+  const getTracedObjects = createLatestResultCache<readonly RenderedObject[]>(maxCachedReleases);
+  const getOversizedRelease = createLatestResultCache<Rendering["oversizedRelease"]>(maxCachedReleases);
   const lookupCache = createLruCache<string, { readonly digest: string; readonly resolution: LookupResolution }>(maxCachedReleases);
 
   async function addLookups(inputs: HelmInputs, key: string, digest: string, options: ChartOptions): Promise<HelmInputs> {
@@ -69,18 +69,17 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
       .update(JSON.stringify(inputs.lookups?.edits ?? []))
       .digest("base64");
     const run: HelmRunner = (changes) => runHelm(inputs, changes, options);
-    const manifestPromise = getOrComputeByDigest(manifestCache, key, digest, async () =>
+    const manifestPromise = getManifest(key, digest, async () =>
       markNullDependentFields(await renderManifest(inputs, run), inputs, options),
     );
     const objectsPromise =
       options.trace === "objects"
         ? manifestPromise.then((manifest) => locateObjects(manifest, inputs, []))
-        : getOrComputeByDigest(traceCache, key, digest, () => traceObjectFieldSources(manifestPromise, inputs, run));
+        : getTracedObjects(key, digest, () => traceObjectFieldSources(manifestPromise, inputs, run));
     const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
     const { errors, crds = [] } = manifest;
     const isInSecret = release.deployer !== undefined || (options.env ?? process.env).HELM_DRIVER !== "sql";
-    const oversizedRelease =
-      isInSecret && (await getOrComputeByDigest(sizeCache, key, digest, () => findOversizedRelease(inputs, manifest.output)));
+    const oversizedRelease = isInSecret && (await getOversizedRelease(key, digest, () => findOversizedRelease(inputs, manifest.output)));
     const leftOut = [...chart.leftOut, ...manifest.leftOut];
     const notes = [...chart.notes, ...manifest.notes];
     const metadata = readChartMetadata(chart.files, "");
@@ -175,30 +174,6 @@ function locateObjects(
     ...object,
     sources: tracedSources[index] ?? new Map([["", getLocator(template).locateLine()]]),
   }));
-}
-
-interface CachedResult<T> {
-  readonly digest: string;
-  readonly result: Promise<T>;
-}
-
-/**
- * Returns the cached result if its digest matches, and otherwise computes it. A cached failure is retried, since it may come from another
- * caller's abort.
- */
-async function getOrComputeByDigest<T>(
-  cache: LruCache<string, CachedResult<T>>,
-  key: string,
-  digest: string,
-  compute: () => Promise<T>,
-): Promise<T> {
-  const computeAndCache = (): Promise<T> => {
-    const result = compute();
-    cache.set(key, { digest, result });
-    return result;
-  };
-  const cachedEntry = cache.get(key);
-  return cachedEntry?.digest === digest ? cachedEntry.result.catch(computeAndCache) : computeAndCache();
 }
 
 /** Collects the texts of the files that source locations can refer to. */

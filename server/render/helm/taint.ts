@@ -155,12 +155,9 @@ function propagateTaint(
   isConditionFalse: (action: TemplateAction) => boolean,
   findIncludedBodies: (action: TemplateAction) => readonly TaintedTemplateBody[],
 ): void {
-  if (
-    !tokens.some(
-      ({ action }) => action && (isTaintSource(action) || findIncludedBodies(action).some(({ hasTaintedOutput }) => hasTaintedOutput)),
-    )
-  )
-    return;
+  const readsInput = (action: TemplateAction): boolean =>
+    isTaintSource(action) || findIncludedBodies(action).some(({ hasTaintedOutput }) => hasTaintedOutput);
+  if (!tokens.some(({ action }) => action && readsInput(action))) return;
   const keyLines = findYamlKeyLines(file);
   const taintedVariables = new Set<string>();
   const openBlocks: ControlBlock[] = [];
@@ -220,12 +217,8 @@ function propagateTaint(
       isDirectlyTainted ||
       (isTainted && !verbatimIncludePattern.test(action.code)) ||
       taintedIncludes.some(({ topLevelTaintExtent }) => topLevelTaintExtent === "value");
-    visitOutput(
-      line,
-      isWholeOutputTainted
-        ? "value"
-        : taintedIncludes.find(({ topLevelTaintExtent }) => topLevelTaintExtent !== undefined)?.topLevelTaintExtent,
-    );
+    const includedExtent = taintedIncludes.find(({ topLevelTaintExtent }) => topLevelTaintExtent !== undefined)?.topLevelTaintExtent;
+    visitOutput(line, isWholeOutputTainted ? "value" : includedExtent);
   }
 }
 

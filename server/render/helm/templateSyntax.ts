@@ -82,6 +82,18 @@ export function readControlKeyword({ code }: TemplateAction): string | undefined
   return /^\{\{-?\s*(if|with|range|block|define|else|end)\b/.exec(code)?.[1];
 }
 
+/** Lists the blocks that are open after these actions, outermost first. Each has its opening action and then its `else` actions. */
+export function listOpenBlocks(actions: readonly TemplateAction[]): readonly (readonly TemplateAction[])[] {
+  const openBlocks: TemplateAction[][] = [];
+  for (const action of actions) {
+    const keyword = readControlKeyword(action);
+    if (keyword === "end") openBlocks.pop();
+    else if (keyword === "else" && openBlocks.length > 0) openBlocks.at(-1)?.push(action);
+    else if (keyword !== undefined) openBlocks.push([action]);
+  }
+  return openBlocks;
+}
+
 /** Returns the key path of each `.Values` reference in template code. */
 export function findValueReferences(code: string): readonly (readonly string[])[] {
   return [...code.matchAll(/\.Values\b([.\w]*)/g)].map(([, keys = ""]) => keys.split(".").slice(1));

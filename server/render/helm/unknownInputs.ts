@@ -8,7 +8,7 @@ import { findChartScopesOfFile } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 import { analyzeTaint, type TaintedTemplateBody, type TemplateActionPredicate } from "./taint.ts";
-import { findValueReferences, listTemplateActions, replaceInAction, type TemplateAction, type TextReplacement } from "./templateSyntax.ts";
+import { findValueReferences, listTemplateActions, replaceInAction, type TemplateAction } from "./templateSyntax.ts";
 import {
   type ChartValueNode,
   findEffectiveChartValue,
@@ -64,14 +64,9 @@ export function findUnknownInputs(inputs: HelmInputs): readonly UnknownChartInpu
     const readsTemplatedValue = createReadsValuesPredicate((keys) =>
       templatedValuePaths.some((valuePath) => doKeyPathsOverlap(valuePath, keys)),
     );
-    taintedInputs.push({
-      ...input,
-      bodies: analyzeTaint(
-        templates,
-        (action, name) => isUsedIn(action, name) || (templatedValuePaths.length > 0 && readsTemplatedValue(action, name)),
-        isConditionFalse,
-      ),
-    });
+    const isTaintSource: TemplateActionPredicate = (action, name) =>
+      isUsedIn(action, name) || (templatedValuePaths.length > 0 && readsTemplatedValue(action, name));
+    taintedInputs.push({ ...input, bodies: analyzeTaint(templates, isTaintSource, isConditionFalse) });
   }
 
   if (release.operation !== "template")
@@ -157,11 +152,25 @@ export function findValuesWithTemplateCode({ layers }: HelmInputs, matches: (tex
     .flatMap(visit);
 }
 
+type ActionsInTemplate = { readonly name: string; readonly actions: Iterable<TemplateAction> };
+
+/** Edits that replace the matches of a global pattern in these actions. */
+export function replaceInActions(bodies: readonly ActionsInTemplate[], pattern: RegExp, text: string): TemplateEdits {
+  return bodies.flatMap(({ name, actions }) =>
+    [...actions].flatMap((action) => replaceInAction(action, pattern, text)).map((edit) => ({ name, ...edit })),
+  );
+}
+
+function listAllActions({ templates }: HelmInputs): readonly ActionsInTemplate[] {
+  return [...templates].map(([name, file]) => ({ name, actions: listTemplateActions(file) }));
+}
+
 /** Disables the `fail` and `required` calls among these actions. */
-export function disableFailAndRequiredCalls(
-  bodies: readonly { readonly name: string; readonly actions: Iterable<TemplateAction> }[],
-): TemplateEdits {
-  return bodies.flatMap(({ name, actions }) => [...actions].flatMap(disableValidationsInAction).map((edit) => ({ name, ...edit })));
+export function disableFailAndRequiredCalls(bodies: readonly ActionsInTemplate[]): TemplateEdits {
+  return [
+    ...replaceInActions(bodies, failCallPattern, 'and ""'),
+    ...replaceInActions(bodies, /(?<![\w.$])required +(?:" *"|\([^()]{0,500}\)|\$\w+)/g, `default "${unknownValuePlaceholder}"`),
+  ];
 }
 
 /** Disables the `fail` and `required` calls next to a `lookup`, which fail only because `lookup` finds nothing offline. */
@@ -221,17 +230,8 @@ export function disableUpgradeValidations({ templates }: HelmInputs): TemplateEd
 }
 
 /** Disables all `fail` calls for traced runs, since a chart that validates its values would reject the sentinels. */
-export function disableFailCalls({ templates }: HelmInputs): TemplateEdits {
-  return [...templates].flatMap(([name, file]) =>
-    listTemplateActions(file).flatMap((action) => replaceInAction(action, failCallPattern, 'and ""').map((edit) => ({ name, ...edit }))),
-  );
-}
-
-function disableValidationsInAction(action: TemplateAction): readonly TextReplacement[] {
-  return [
-    ...replaceInAction(action, failCallPattern, 'and ""'),
-    ...replaceInAction(action, /(?<![\w.$])required +(?:" *"|\([^()]{0,500}\)|\$\w+)/g, `default "${unknownValuePlaceholder}"`),
-  ];
+export function disableFailCalls(inputs: HelmInputs): TemplateEdits {
+  return replaceInActions(listAllActions(inputs), failCallPattern, 'and ""');
 }
 
 /**
@@ -240,17 +240,13 @@ function disableValidationsInAction(action: TemplateAction): readonly TextReplac
  */
 export function replaceLookupsWithFail(inputs: HelmInputs): TemplateEdits | undefined {
   if (findValuesWithTemplateCode(inputs, (text) => text.search(lookupCallPattern) >= 0).length > 0) return undefined;
-  return [...inputs.templates].flatMap(([name, file]) =>
-    listTemplateActions(file).flatMap((action) => replaceInAction(action, lookupCallPattern, "fail").map((edit) => ({ name, ...edit }))),
-  );
+  return replaceInActions(listAllActions(inputs), lookupCallPattern, "fail");
 }
 
 /** Makes `lookup` find a stub, for templates that read its result without testing it. */
 export function stubLookups(taintedInputs: readonly UnknownChartInput[]): TemplateEdits {
-  return listLookupTaintedBodies(taintedInputs).flatMap(({ name, actions }) =>
-    [...actions].flatMap((action) =>
-      replaceInAction(action, lookupCallPattern, createLookupStub(actions)).map((edit) => ({ name, ...edit })),
-    ),
+  return listLookupTaintedBodies(taintedInputs).flatMap((body) =>
+    replaceInActions([body], lookupCallPattern, createLookupStub(body.actions)),
   );
 }
 

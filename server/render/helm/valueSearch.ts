@@ -6,7 +6,7 @@ import type { ChartScope } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
 import type { TemplateLine } from "./templateLines.ts";
-import { findValueReferences, listTemplateActions, readControlKeyword } from "./templateSyntax.ts";
+import { findValueReferences, listOpenBlocks, listTemplateActions, readControlKeyword } from "./templateSyntax.ts";
 import {
   type ChartValueNode,
   findEffectiveChartValue,
@@ -139,16 +139,8 @@ function readConditionsBefore(template: ChartFile, offset: number): readonly str
     getChartFileText(template).slice(precedingAction.end, offset).trim() !== ""
   )
     return [];
-  const conditions: string[] = [];
-  let depth = 0;
-  for (const action of actions.slice(Math.max(0, index - maxCandidates), index + 1).toReversed()) {
-    const keyword = readControlKeyword(action);
-    if (keyword === undefined) continue;
-    if (depth === 0 && keyword !== "end") conditions.push(action.code);
-    if (keyword !== "else") depth += keyword === "end" ? 1 : -1;
-    if (depth < 0) break;
-  }
-  return conditions;
+  const block = listOpenBlocks(actions.slice(Math.max(0, index - maxCandidates), index + 1)).at(-1) ?? [];
+  return block.map(({ code }) => code).reverse();
 }
 
 function listScalars(parent: ChartValueNode): readonly ChartValueNode[] {

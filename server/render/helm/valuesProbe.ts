@@ -1,6 +1,6 @@
 /** Tells what a chart knows of the user's values, and proves by rendering whether one of them has any effect. */
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import { locateValue } from "../locatedValues.ts";
 import type { GivenValue, ValuesProbe } from "../model.ts";
@@ -77,9 +77,7 @@ function listValues(layers: readonly ValuesLayer[]): readonly GivenValue[] {
 function changeAt(value: Value, [key, ...innerKeys]: readonly string[], change: (value: Value) => Value | undefined): Value | undefined {
   if (key === undefined) return change(value);
   if (!isMap(value) || !value.has(key)) return value;
-  const [map, child] = [new Map(value), changeAt(value.get(key) ?? null, innerKeys, change)];
-  if (child === undefined) map.delete(key);
-  return child === undefined ? map : map.set(key, child);
+  return withEntry(value, key, changeAt(value.get(key) ?? null, innerKeys, change));
 }
 
 /** Removing a value is not enough, since it may equal the chart's default. */

@@ -57,23 +57,14 @@ export function matchObjectsAcrossRuns(
   const getKindKey = ({ locatedValue, template }: HelmObject): string => `${template} ${stringAt(locatedValue.value, "kind")}`;
   const getNameKey = (object: HelmObject): string =>
     [getKindKey(object), ...["namespace", "name"].map((key) => stringAt(object.locatedValue.value, "metadata", key))].join(" ");
-  const [objectsByKind, othersByKind, othersByName] = [
-    groupBy(objects, getKindKey),
-    groupBy(otherRunObjects, getKindKey),
-    groupBy(otherRunObjects, getNameKey),
-  ];
+  const [objectsByKind, othersByKind] = [groupBy(objects, getKindKey), groupBy(otherRunObjects, getKindKey)];
+  const othersByName = groupBy(otherRunObjects, getNameKey);
   return objects.map((object) => {
-    const [sameKindObjects = [], sameKindInOtherRun = []]: readonly (readonly HelmObject[] | undefined)[] = [
-      objectsByKind.get(getKindKey(object)),
-      othersByKind.get(getKindKey(object)),
-    ];
-    const sameNameInOtherRun = othersByName.get(getNameKey(object));
+    const namesakes = othersByName.get(getNameKey(object));
+    if (namesakes?.length === 1) return namesakes[0];
     // If the name does not identify one object, match by position, since a sentinel or a random value may be part of the name.
-    return sameNameInOtherRun?.length === 1
-      ? sameNameInOtherRun[0]
-      : sameKindObjects.length === sameKindInOtherRun.length
-        ? sameKindInOtherRun[sameKindObjects.indexOf(object)]
-        : undefined;
+    const [own, others] = [objectsByKind.get(getKindKey(object)), othersByKind.get(getKindKey(object))];
+    return own !== undefined && own.length === others?.length ? others[own.indexOf(object)] : undefined;
   });
 }
 

@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync, statSync, truncateSync, utimesSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createSchemaDiskCache, findSchemaCacheFolder } from "../../../server/cluster/schemas/schemaFiles.ts";
+import { createSchemaDiskCache } from "../../../server/cluster/schemas/schemaFiles.ts";
+import { findCacheFolder } from "../../../server/files/cacheFolder.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const named = (name: string) => JSON.stringify({ components: { schemas: { [name]: { type: "object" } } } });
@@ -83,11 +84,11 @@ test("entries expire after a month unread, drafts after a day; unrelated files s
 });
 
 test("uses the platform's cache folder", () => {
-  const name = path.join("kubernetes-field-ownership", "schemas");
-  expect(findSchemaCacheFolder({}, "linux", "/home/me")).toBe(path.join("/home/me", ".cache", name));
-  expect(findSchemaCacheFolder({ XDG_CACHE_HOME: "/fast" }, "linux", "/home/me")).toBe(path.join("/fast", name));
-  expect(findSchemaCacheFolder({ XDG_CACHE_HOME: "relative" }, "linux", "/home/me")).toBe(path.join("/home/me", ".cache", name));
-  expect(findSchemaCacheFolder({ XDG_CACHE_HOME: "/fast" }, "darwin", "/Users/me")).toBe(path.join("/Users/me", "Library", "Caches", name));
-  expect(findSchemaCacheFolder({}, "win32", "/me")).toBe(path.join("/me", "AppData", "Local", name));
-  expect(findSchemaCacheFolder({ LOCALAPPDATA: path.resolve("/data") }, "win32", "/me")).toBe(path.join(path.resolve("/data"), name));
+  const name = "kubernetes-field-ownership";
+  expect(findCacheFolder({}, "linux", "/home/me")).toBe(path.join("/home/me", ".cache", name));
+  expect(findCacheFolder({ XDG_CACHE_HOME: "/fast" }, "linux", "/home/me")).toBe(path.join("/fast", name));
+  expect(findCacheFolder({ XDG_CACHE_HOME: "relative" }, "linux", "/home/me")).toBe(path.join("/home/me", ".cache", name));
+  expect(findCacheFolder({ XDG_CACHE_HOME: "/fast" }, "darwin", "/Users/me")).toBe(path.join("/Users/me", "Library", "Caches", name));
+  expect(findCacheFolder({}, "win32", "/me")).toBe(path.join("/me", "AppData", "Local", name));
+  expect(findCacheFolder({ LOCALAPPDATA: path.resolve("/data") }, "win32", "/me")).toBe(path.join(path.resolve("/data"), name));
 });
