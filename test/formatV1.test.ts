@@ -26,7 +26,11 @@ test("a remembered connection is still connected", () => {
     { context: atHome(contexts.get("prod")), cluster: atHome(clusters.get("prod")), user: atHome(users.get("me")) },
     {},
   );
-  const consent = createConsent({ connected: [remembered], mode: "ask", folders: [], onTargetQueried: () => undefined });
+  const consent = createConsent({
+    connected: [remembered],
+    getPolicy: () => ({ mode: "ask", folders: [] }),
+    onTargetQueried: () => undefined,
+  });
   const described = {
     ...terms,
     context: "prod",

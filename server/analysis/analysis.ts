@@ -11,8 +11,7 @@ import { memoize } from "../../shared/ownership/memoize.ts";
 import { getFinalApplyOutcome } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { getObjectNameWithoutContext } from "../../shared/ownership/words.ts";
-import type { Log } from "../cluster/ports.ts";
-import { type Derived, type GraphInput, hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { getOrCompute } from "../common/maps.ts";
 import { createPerDocumentCache, deferredParseMinLength, isComparedWithLive } from "../documents/documentCache.ts";
@@ -74,17 +73,6 @@ export interface FileAnalyzer {
   getSnapshots(file: OpenFile, document: YamlDocument): readonly (Snapshot | undefined)[];
 }
 
-export interface AnalysisOptions extends SnapshotDependencies {
-  /** Returns the files that are checked together with `file`, including itself. */
-  readonly listFilesCheckedWith: (file: OpenFile) => readonly OpenFile[];
-  /** True if a single command applies all companion files. */
-  readonly areFilesAppliedTogether: boolean;
-  /** Whether to cache more snapshots, because all will be requested after the analysis. See `SessionOptions.keepsSnapshots`. */
-  readonly keepsSnapshots: boolean;
-  readonly debounceMs: number;
-  readonly log: Log;
-}
-
 /** The derived values of one document. */
 interface DerivedDocument {
   readonly snapshotFacts: Derived<readonly (SnapshotFacts | undefined)[]>;
@@ -109,13 +97,15 @@ interface SharedApplySet {
 const timeSliceMs = 10;
 const maxLoggedReasons = 1_000;
 
-export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOptions): FileAnalyzer {
-  const { documentCache, appliers, listFilesCheckedWith, areFilesAppliedTogether } = options;
+/** A build that `isPartial` holds only part of its unit, and is not analyzed together with other files. */
+export function createFileAnalyzer(sources: SnapshotDependencies, isPartial: (file: OpenFile) => boolean): FileAnalyzer {
+  const { graph, documentCache, appliers, openFiles } = sources;
+  const { applySetMode, keepsSnapshots = false } = sources.options;
   const derivedByDocument = new WeakMap<YamlDocument, DerivedDocument>();
   /** The last logged reason why each object was not checked, to avoid repeating it. */
   const loggedReasons = createLruCache<string, string>(maxLoggedReasons);
   const snapshotCache = createPerDocumentCache<DocumentAnalysis, readonly (Snapshot | undefined)[]>(
-    options.keepsSnapshots,
+    keepsSnapshots,
     (_, snapshots) => snapshots.find(Boolean)?.document.text.length ?? 0,
   );
   const nextSliceByFile = new Map<OpenFile, Promise<void>>();
@@ -142,7 +132,7 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
 
   const deriveChangeToken = memoize((file: OpenFile) =>
     graph.derived<readonly unknown[]>(
-      () => [file.role, file.configWarnings, options.pruning.getRemovals(file), deriveFile(file).allAnalyses.get()],
+      () => [file.role, file.configWarnings, sources.pruning.getRemovals(file), deriveFile(file).allAnalyses.get()],
       hasSameElements,
     ),
   );
@@ -155,7 +145,7 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
 
   function deriveDocument(file: OpenFile, document: YamlDocument): DerivedDocument {
     const resolvedAppliers = graph.derived(
-      () => listObjects(file, document).map((object) => resolveObjectApplier(options, object)),
+      () => listObjects(file, document).map((object) => resolveObjectApplier(sources, object)),
       isSameJson,
     );
     const facts = graph.derived(
@@ -163,7 +153,7 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
         const applySet = getSharedApplySet(file).publishedApplySet.get();
         return listObjects(file, document).map((object, objectIndex) => {
           const applier = resolvedAppliers.get()[objectIndex];
-          return applier && collectSnapshotFacts(options, object, applier, applySet);
+          return applier && collectSnapshotFacts(sources, object, applier, applySet);
         });
       },
       (before, after) =>
@@ -172,11 +162,16 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
     return { snapshotFacts: facts, analysis: graph.derived(() => analyzeDocument(file, document, facts.get())) };
   }
 
+  // Memoized, because thousands of files may filter the same list.
+  const withoutPartialBuilds = memoize((files: readonly OpenFile[]) => files.filter((file) => !isPartial(file)));
+  /** Returns the files that are checked together with `file`, including itself. */
+  const listFilesCheckedWith = (file: OpenFile): readonly OpenFile[] =>
+    applySetMode === undefined || isPartial(file) ? [file] : withoutPartialBuilds(openFiles.listInSameCluster(file));
   const getSharedApplySet = (file: OpenFile): SharedApplySet => deriveApplySet(listFilesCheckedWith(file)[0] ?? file);
 
   /** Files that are applied together share one state, keyed by the first file. */
   const deriveApplySet = memoize((firstFile: OpenFile): SharedApplySet => {
-    const getGroup = () => ({ files: listFilesCheckedWith(firstFile), documentCache, isSingleCommand: areFilesAppliedTogether });
+    const getGroup = () => ({ files: listFilesCheckedWith(firstFile), documentCache, isSingleCommand: applySetMode === "applied" });
     const applySetIds = graph.derived(() => collectApplySetIds(getGroup()), isDeepStrictEqual);
     return {
       computedApplySet: graph.derived(() => buildApplySet(applySetIds.get(), getGroup()), isSameApplySet),
@@ -192,7 +187,7 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
   ): readonly (Snapshot | undefined)[] {
     return listObjects(file, document).map((object, objectIndex) => {
       const objectFacts = facts[objectIndex];
-      return objectFacts && buildSnapshot(options, object, objectFacts);
+      return objectFacts && buildSnapshot(sources, object, objectFacts);
     });
   }
 
@@ -228,7 +223,7 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
     const objectKey = `${uri}\n${getObjectNameWithoutContext(snapshot)}`;
     const reasonText = reasons.join("; ");
     if (reasonText !== "" && reasonText !== loggedReasons.get(objectKey))
-      options.log("info", `${path}: ${getObjectNameWithoutContext(snapshot)} is not checked: ${reasonText}`);
+      sources.log("info", `${path}: ${getObjectNameWithoutContext(snapshot)} is not checked: ${reasonText}`);
     loggedReasons.set(objectKey, reasonText);
   }
 
@@ -300,13 +295,13 @@ export function createFileAnalyzer(graph: IncrementalGraph, options: AnalysisOpt
     async bringUpToDate(file) {
       do {
         if (file.parts.some((part) => part.text.length > deferredParseMinLength && part.summary === undefined))
-          await waitForDebounce(file, options.debounceMs);
+          await waitForDebounce(file, sources.debounceMs);
         // Compute findings while each document is still parsed, then redo those that depend on cross-document results.
       } while (
         !(await runInTimeSlices(file, analyzeInSteps(file))) ||
         !(await publishCrossDocumentResults(file)) ||
         !(await runInTimeSlices(file, analyzeInSteps(file))) ||
-        (needsMergeBase(deriveFile(file).allAnalyses.get()) && (await options.history.readCommits(file)))
+        (needsMergeBase(deriveFile(file).allAnalyses.get()) && (await sources.history.readCommits(file)))
       );
     },
   };

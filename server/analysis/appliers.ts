@@ -9,16 +9,14 @@ import { createFolderApplierTally, type MajorityApplier } from "../../shared/own
 import { inferApplier, inferApplierForFirstApply } from "../../shared/ownership/appliers/inferApplier.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { type Applier, getUpToDateLiveObject, type LiveLookupResult } from "../../shared/ownership/snapshot.ts";
-import { type Derived, hasSameElements, type IncrementalGraph } from "../common/graph.ts";
+import { type Derived, hasSameElements } from "../common/graph.ts";
 import { getOrCompute } from "../common/maps.ts";
 import { findTrackingController, getControllerKey, readDeployerConfig, readLiveController } from "../deployers/deployedBy.ts";
 import { adjustApplierForDeployer, findUnitApplier } from "../deployers/policy.ts";
-import { type DocumentCache, isComparedWithLive } from "../documents/documentCache.ts";
+import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, ObjectSummary, OpenFile } from "../documents/openFile.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
-import type { KindSchemaResolver } from "../live/kinds.ts";
-import type { LiveObjectStore } from "../live/liveStore.ts";
-import type { HelmReleaseStore } from "../live/releases.ts";
+import type { SessionSources } from "../live/sources.ts";
 import type { PlacementResolver } from "./placements.ts";
 
 export interface ApplierResolver {
@@ -37,24 +35,14 @@ export interface ApplierResolver {
   reset(): void;
 }
 
-export interface ApplierResolverOptions {
-  readonly live: LiveObjectStore;
-  readonly kinds: KindSchemaResolver;
-  readonly releases: Pick<HelmReleaseStore, "complete">;
-  readonly documentCache: DocumentCache;
-  readonly placements: Pick<PlacementResolver, "listPossibleDeployers">;
-}
-
 interface InferredApplier {
   readonly applier: Applier;
   /** A cache key for the live object's field managers; undefined while there is no live object. */
   readonly managersKey: string | undefined;
 }
 
-export function createApplierResolver(
-  graph: IncrementalGraph,
-  { live, kinds, releases, documentCache, placements }: ApplierResolverOptions,
-): ApplierResolver {
+export function createApplierResolver(sources: SessionSources, placements: PlacementResolver): ApplierResolver {
+  const { graph, live, kinds, releases, documentCache } = sources;
   const getInferenceCache = memoize((_: OpenFile) => new Map<string, Derived<InferredApplier>>());
   const voteStateByFolder = new Map<string, ReturnType<typeof createFolderVoteState>>();
   const closedFiles = new WeakSet<OpenFile>();
@@ -109,12 +97,9 @@ export function createApplierResolver(
 
   const deriveApplierVotes = memoize((file: OpenFile) =>
     graph.derived<readonly Applier[]>(() => {
-      const objects = documentCache
-        .listObjects(file)
-        .flatMap((documentObjects) => documentObjects.filter((object) => isComparedWithLive(object, file.role)));
-      return [
-        ...new Set(objects.filter((object) => !belongsToOtherRelease(file, object)).map((object) => inferFromManagedFields(file, object))),
-      ];
+      const objects = documentCache.listObjects(file).flat();
+      const voters = objects.filter((object) => isComparedWithLive(object, file.role) && !belongsToOtherRelease(file, object));
+      return [...new Set(voters.map((object) => inferFromManagedFields(file, object)))];
     }, hasSameElements),
   );
 
@@ -179,9 +164,7 @@ export function createApplierResolver(
       if (!closedFiles.has(file)) replaceVotes(file, deriveApplierVotes(file).get());
     },
     forgetRemovedObjects(file) {
-      const declaredIds = new Set(
-        [...file.savedParts, ...file.parts].flatMap((part) => documentCache.summary(part).objects.map(({ id }) => id)),
-      );
+      const declaredIds = new Set(documentCache.listSummaries([...file.savedParts, ...file.parts]).map(({ id }) => id));
       for (const id of getInferenceCache(file).keys()) if (!declaredIds.has(id)) getInferenceCache(file).delete(id);
     },
     onFileClosed(file, openFiles) {

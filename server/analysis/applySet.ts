@@ -117,14 +117,8 @@ function listPodPolicies(files: readonly OpenFile[], documentCache: DocumentCach
     .filter(
       (file) => file.role.kind === "manifest" && documentCache.listObjects(file).some((part) => part.some(({ key }) => isPodPolicy(key))),
     )
-    .flatMap(({ parts, target }) =>
-      parts.flatMap((part) =>
-        documentCache
-          .summary(part)
-          .objects.flatMap(({ key }, index) =>
-            isPodPolicy(key) ? toPodPolicyChange(key, target.namespace, documentCache.document(part).objects[index]?.value) : [],
-          ),
-      ),
+    .flatMap((file) =>
+      documentCache.findManifests(file, isPodPolicy).flatMap(({ key, value }) => toPodPolicyChange(key, file.target.namespace, value)),
     );
   const copies = groupByEachKey(policies, ({ kind, namespace, name }) => [`${kind} ${namespace} ${name}`]);
   return [...copies.values()].flatMap(([first, ...others]) =>

@@ -1,7 +1,7 @@
 /** Notifies listeners of files whose results changed since they were last delivered. */
 
-import type { IncrementalGraph } from "../common/graph.ts";
 import type { OpenFile } from "../documents/openFile.ts";
+import type { SessionSources } from "../live/sources.ts";
 import type { FileAnalyzer } from "./analysis.ts";
 
 export interface ChangeEvents {
@@ -17,17 +17,10 @@ export interface ChangeEvents {
   dispose(): void;
 }
 
-export interface ChangeEventsOptions {
-  readonly analysis: Pick<FileAnalyzer, "bringUpToDate" | "dependencies">;
-  readonly listFiles: () => readonly OpenFile[];
-  /** Resolves when disk reads have finished or timed out. */
-  readonly waitForDiskReads: () => Promise<void>;
-}
-
 /** Changes within this window are batched into one event. */
 const batchMs = 15;
 
-export function createChangeEvents(graph: IncrementalGraph, { analysis, listFiles, waitForDiskReads }: ChangeEventsOptions): ChangeEvents {
+export function createChangeEvents(sources: SessionSources, analysis: FileAnalyzer, waitForDiskReads: () => Promise<void>): ChangeEvents {
   const listeners = new Set<(uris: readonly string[]) => void>();
   /** The dependencies of each file's last delivered results. Files that were never queried need no event. */
   const deliveredDependencies = new WeakMap<OpenFile, unknown>();
@@ -41,7 +34,7 @@ export function createChangeEvents(graph: IncrementalGraph, { analysis, listFile
     do {
       isOutdated = false;
       await waitForDiskReads();
-      for (const file of listFiles()) {
+      for (const file of sources.openFiles.listAll()) {
         await analysis.bringUpToDate(file);
         if (!deliveredDependencies.has(file)) continue;
         const dependencies = analysis.dependencies(file);
@@ -63,7 +56,7 @@ export function createChangeEvents(graph: IncrementalGraph, { analysis, listFile
       void emitChanges();
     }, batchMs);
   }
-  const unsubscribe = graph.onChange(scheduleEmit);
+  const unsubscribe = sources.graph.onChange(scheduleEmit);
 
   function notify(uri: string): void {
     changedUris.add(uri);

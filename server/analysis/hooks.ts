@@ -11,14 +11,10 @@ import { getControllerKey, readDeployerConfig } from "../deployers/deployedBy.ts
 import type { Deployer } from "../deployers/deployer.ts";
 import { helmCliDeployer } from "../deployers/helm/command.ts";
 import { deployers, findDeployer } from "../deployers/registry.ts";
-import type { DocumentCache } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile } from "../documents/openFile.ts";
-import type { LiveObjectStore } from "../live/liveStore.ts";
+import type { SessionSources } from "../live/sources.ts";
 
-interface HookSources {
-  readonly live: LiveObjectStore;
-  readonly documentCache: Pick<DocumentCache, "summary">;
-}
+type HookSources = Pick<SessionSources, "live" | "documentCache">;
 
 /** How many of a file's documents are asked who applies an object that does not exist yet. */
 const maxNeighbours = 20;
@@ -69,11 +65,8 @@ export function isHook(sources: HookSources, file: OpenFile, summary: ObjectSumm
  * Takes the tool from the configured field manager, else from the file's deployers or release, else from the last apply of the live object
  * or its neighbours. An undefined entry is kubectl or another tool without hooks.
  */
-function listPossibleTools(
-  { live, documentCache }: HookSources,
-  file: OpenFile,
-  { key, directives }: ObjectSummary,
-): readonly (Deployer | undefined)[] {
+function listPossibleTools(sources: HookSources, file: OpenFile, { key, directives }: ObjectSummary): readonly (Deployer | undefined)[] {
+  const { live, documentCache } = sources;
   const { manager = file.applier.manager, applyWith = file.applier.with } = { ...file.head, ...directives };
   if (applyWith === "helm3") return [helmCliDeployer];
   if (manager !== undefined) return [findDeployerOfManager(manager)];

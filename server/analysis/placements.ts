@@ -2,10 +2,11 @@
  * Decides whether a file's Flux and Argo CD objects deploy to the cluster that the file is compared with. If none does, its objects are
  * validated as without a cluster, and nothing is compared or pruned.
  */
+
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import type { Cluster, ClusterTarget } from "../cluster/ports.ts";
-import { type Derived, type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import type { ClusterTarget } from "../cluster/ports.ts";
+import { type Derived, isSameJson } from "../common/graph.ts";
 import { getOrCompute } from "../common/maps.ts";
 import {
   belongsToOtherCluster,
@@ -17,12 +18,10 @@ import {
 import { describeController } from "../deployers/deployer.ts";
 import type { Destination, OtherCluster, Placement } from "../deployers/destination.ts";
 import { findDestination } from "../deployers/registry.ts";
-import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { getTargetId } from "../documents/targets.ts";
-import type { WorkspaceFiles } from "../files/files.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
-import type { LiveObjectStore } from "../live/liveStore.ts";
+import type { SessionSources } from "../live/sources.ts";
 
 export interface PlacementResolver {
   /** Undefined if no deployer applies the file, or the cluster does not show where it runs. */
@@ -36,20 +35,10 @@ export interface PlacementResolver {
   matchContext(file: OpenFile): Promise<void>;
 }
 
-interface PlacementOptions {
-  readonly live: LiveObjectStore;
-  readonly documentCache: DocumentCache;
-  readonly files: Pick<WorkspaceFiles, "getRules">;
-  readonly listOpenFiles: () => readonly OpenFile[];
-  readonly cluster: () => Promise<Cluster> | undefined;
-  /** See `PlanOptions.runsHere`. */
-  readonly runsHere: boolean;
-}
-
 const here: Placement = { runsHere: true };
 
-export function createPlacementResolver(graph: IncrementalGraph, options: PlacementOptions): PlacementResolver {
-  const { live, documentCache, files } = options;
+export function createPlacementResolver(sources: SessionSources): PlacementResolver {
+  const { graph, live, documentCache, files, openFiles, clusters, options } = sources;
   const contextMatches = graph.createInputTable<boolean>(Object.is);
   const getVerdicts = memoize((_: OpenFile) =>
     graph.input<{ readonly targetId: string; readonly otherCluster: OtherCluster | undefined } | undefined>(undefined, isSameJson),
@@ -72,7 +61,7 @@ export function createPlacementResolver(graph: IncrementalGraph, options: Placem
           return "live" in answer && isTrackedBy(deployer, answer.live.object);
         }),
       );
-    return getOrCompute(trackingByDeployerId, id, () => graph.derived(() => options.listOpenFiles().some(hasTrackedObject))).get();
+    return getOrCompute(trackingByDeployerId, id, () => graph.derived(() => openFiles.listAll().some(hasTrackedObject))).get();
   }
 
   function place({ target, unit }: OpenFile, deployer: DeployerObject): Placement | undefined {
@@ -126,11 +115,10 @@ export function createPlacementResolver(graph: IncrementalGraph, options: Placem
       for (const deployer of deployers) {
         const destination = findDestination(deployer.value);
         if (destination === undefined) continue;
-        const description = (await options.cluster()?.catch(() => undefined))?.describe(target);
+        const description = await clusters.openTarget(target).catch(() => undefined);
         const [ownContext, deployerContext] = [path, deployer.file].map((file) => file && files.getRules(file)?.context);
         const isMatch =
           description !== undefined &&
-          !("problem" in description) &&
           // A context that is set for the whole repository does not tell one destination from another.
           (namesCluster(destination, description) || (ownContext === description.context && ownContext !== deployerContext));
         contextMatches.set(getDeployerId(target, deployer), isMatch);

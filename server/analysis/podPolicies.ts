@@ -16,21 +16,13 @@ import { enforceLabel } from "../../shared/ownership/admission/podSecurity.ts";
 import { getUpToDateLiveObject, isSimulated } from "../../shared/ownership/snapshot.ts";
 import { hasSameElements } from "../common/graph.ts";
 import type { ObjectSummary, OpenFile } from "../documents/openFile.ts";
-import type { CrdLookup } from "../live/crds.ts";
-import type { LiveObjectStore } from "../live/liveStore.ts";
-import type { NamespaceChecker } from "../live/namespaces.ts";
-import { type ResourcePolicyStore, resourcePolicyKinds } from "../live/resourcePolicies.ts";
+import { resourcePolicyKinds } from "../live/resourcePolicies.ts";
+import type { SessionSources } from "../live/sources.ts";
 import type { PlacementResolver } from "./placements.ts";
 import type { PruneAnalyzer } from "./pruning.ts";
 
-export interface PodPolicySources {
-  readonly live: LiveObjectStore;
+export interface PodPolicySources extends SessionSources {
   readonly placements: PlacementResolver;
-  readonly namespaces: NamespaceChecker;
-  readonly resourcePolicies: ResourcePolicyStore;
-  /** The policies for pods that the commit applies outside the open files. */
-  readonly earlierPodPolicies: readonly PodPolicyChange[];
-  readonly crds: CrdLookup;
   readonly pruning: PruneAnalyzer;
 }
 
@@ -49,7 +41,7 @@ export function collectPodPolicies(
   summary: ObjectSummary,
   declared: readonly PodPolicyChange[],
 ): PodPolicies | undefined {
-  const { live, namespaces, resourcePolicies, crds, pruning } = sources;
+  const { live, namespaces, resourcePolicies, crds, pruning, options } = sources;
   const { target } = file;
   const namespace = findPodNamespace(sources, file, summary);
   if (namespace === undefined) return undefined;
@@ -70,7 +62,8 @@ export function collectPodPolicies(
   const removed = before.some((policy) => policy !== liveNamespace) ? pruning.listPruneCandidates(file) : [];
   const changes = [
     ...removed.flatMap(({ key }) => (isPodPolicy(key) ? toPodPolicyChange(key, namespace, undefined) : [])),
-    ...sources.earlierPodPolicies,
+    ...(options.commit?.podPolicies ?? []),
+    ...(options.podPolicies ?? []),
     ...declared,
   ].filter((change) => (change.namespace ?? (summary.key.namespace === undefined ? namespace : undefined)) === namespace);
   const policiesByName = new Map<string, Value | undefined>(before.map((policy) => [getPolicyName(policy), policy]));

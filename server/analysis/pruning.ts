@@ -12,7 +12,7 @@ import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
-import { type Derived, type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import { type Derived, isSameJson } from "../common/graph.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit, NotCheckedReason } from "../deployers/applyUnit.ts";
 import { isTrackedBy, readDeployerConfig } from "../deployers/deployedBy.ts";
@@ -20,13 +20,12 @@ import type { Deployer, TrackingOwner } from "../deployers/deployer.ts";
 import { diffInventory, type InventoryDiff, type RenderedObjectKey } from "../deployers/inventory.ts";
 import { resolvePrunedObjects } from "../deployers/policy.ts";
 import { findDeployer } from "../deployers/registry.ts";
-import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { type ClusterObjectKey, getTargetId } from "../documents/targets.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
 import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
-import { belongsToRelease, type Inventory, type InventoryLookup } from "../live/inventories.ts";
-import type { LiveObjectStore } from "../live/liveStore.ts";
+import { belongsToRelease, type Inventory } from "../live/inventories.ts";
+import type { SessionSources } from "../live/sources.ts";
 import { deletionLosesData } from "../rules/removals/removesObject.ts";
 import { type CascadedRemovals, findCascadedRemovals } from "./cascade.ts";
 import type { PlacementResolver } from "./placements.ts";
@@ -70,17 +69,8 @@ export interface Removals {
   readonly gaps: readonly NotCheckedReason[];
 }
 
-export interface PruningOptions {
-  readonly live: LiveObjectStore;
-  readonly inventories: InventoryLookup;
-  readonly documentCache: DocumentCache;
-  readonly placements: Pick<PlacementResolver, "listPossibleDeployers">;
-  /**
-   * Renders a file's whole unit. Resolves to undefined if some objects cannot be rendered, and to "unfinished" while the user is in the
-   * middle of typing a line.
-   */
-  readonly renderUnit: (file: OpenFile, controller: DeployerObject | undefined) => Promise<RenderedUnit | "unfinished" | undefined>;
-}
+/** Renders a file's whole unit. Gives undefined if some objects cannot be rendered, and "unfinished" while a line is half typed. */
+export type RenderWholeUnit = (file: OpenFile, controller: DeployerObject | undefined) => Promise<RenderedUnit | "unfinished" | undefined>;
 
 /** One apply unit in one target cluster, whose inventory is compared with its rendering. */
 interface UnitInCluster {
@@ -101,10 +91,8 @@ interface InventoryComparison extends UnitInCluster {
   readonly removals: Derived<Removals>;
 }
 
-export function createPruneAnalyzer(
-  graph: IncrementalGraph,
-  { live, inventories, documentCache, placements, renderUnit }: PruningOptions,
-): PruneAnalyzer {
+export function createPruneAnalyzer(sources: SessionSources, placements: PlacementResolver, renderUnit: RenderWholeUnit): PruneAnalyzer {
+  const { graph, live, inventories, documentCache } = sources;
   const unitSummaries = graph.createInputTable<RenderedUnitSummary>(
     (before, after) => before.findDisablingHelmValue === after.findDisablingHelmValue && isSameJson(before, after),
   );

@@ -1,14 +1,13 @@
 /** Finds out whether the change to a deployer's own object, such as a HelmRelease, makes it uninstall its release. No chart is needed. */
+
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { toControllerObject } from "../deployers/deployer.ts";
 import { findCascadingDeletion, findDeployer, reinstallingKinds } from "../deployers/registry.ts";
-import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
-
-type LiveLookup = Pick<LiveObjectStore, "answer">;
+import type { SessionSources } from "../live/sources.ts";
 
 /** Only these kinds are read, since only they can hold data. */
 const kindsWithData: readonly string[] = [
@@ -19,7 +18,12 @@ const kindsWithData: readonly string[] = [
   "CustomResourceDefinition",
 ];
 
-export function findReinstall(live: LiveLookup, target: ClusterTarget, key: ObjectKey, manifest: Value): Snapshot["reinstall"] {
+export function findReinstall(
+  live: Pick<LiveObjectStore, "answer">,
+  target: ClusterTarget,
+  key: ObjectKey,
+  manifest: Value,
+): Snapshot["reinstall"] {
   if (!reinstallingKinds.includes(key.kind)) return undefined;
   const controller = toControllerObject(manifest);
   const decide = findDeployer({ controller })?.decide;
@@ -40,12 +44,9 @@ export function findReinstall(live: LiveLookup, target: ClusterTarget, key: Obje
 }
 
 /** Lists the objects that must be read to say whether the file's reinstalls lose data. */
-export function listObjectsAtRisk(live: LiveLookup, documentCache: DocumentCache, file: OpenFile): readonly { readonly key: ObjectKey }[] {
+export function listObjectsAtRisk({ live, documentCache }: SessionSources, file: OpenFile): readonly ObjectKey[] {
   if (!reinstallingKinds.some((kind) => file.text.includes(kind))) return [];
-  return file.parts.flatMap((part) =>
-    documentCache.summary(part).objects.flatMap(({ key }, index) => {
-      const manifest = reinstallingKinds.includes(key.kind) ? documentCache.document(part).objects[index]?.value : undefined;
-      return (manifest && findReinstall(live, file.target, key, manifest)?.deletedObjects) || [];
-    }),
-  );
+  return documentCache
+    .findManifests(file, ({ kind }) => reinstallingKinds.includes(kind))
+    .flatMap(({ key, value }) => findReinstall(live, file.target, key, value)?.deletedObjects.map((object) => object.key) ?? []);
 }

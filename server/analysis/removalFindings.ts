@@ -110,8 +110,7 @@ export function createRemovalFindings(
     // An overlay may put a prefix or suffix around the name.
     const isMatch = ({ key: declaredKey }: { readonly key: ObjectKey }): boolean =>
       declaredKey.kind === key.kind && key.name.includes(declaredKey.name);
-    const countMatches = (documents: OpenFile["parts"]): number =>
-      documents.flatMap((document) => documentCache.summary(document).objects).filter(isMatch).length;
+    const countMatches = (documents: OpenFile["parts"]): number => documentCache.listSummaries(documents).filter(isMatch).length;
     return ["kustomization", "values", "template"].includes(file.role.kind) || countMatches(documentsAtOpen) > countMatches(file.parts);
   }
 

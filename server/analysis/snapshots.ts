@@ -17,33 +17,36 @@ import { findOtherTrackingUnit } from "../deployers/otherUnit.ts";
 import { findUnitApplier, resolveApplyPolicy, resolvePrunedObjects } from "../deployers/policy.ts";
 import { disablesSubstitution } from "../deployers/registry.ts";
 import { type DocumentCache, toKindId, toNamespaceId } from "../documents/documentCache.ts";
-import type { ObjectHistory } from "../documents/history.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import { isLiveDumpWithoutFindings } from "../live/dumps.ts";
-import type { KindSchemaResolver } from "../live/kinds.ts";
 import type { LiveAnswerWithObject } from "../live/liveAnswers.ts";
 import type { LiveObjectStore, SavedObjectOrLiveAnswer } from "../live/liveStore.ts";
-import type { HelmReleaseStore } from "../live/releases.ts";
-import type { ApplierResolver } from "./appliers.ts";
+import type { SessionSources } from "../live/sources.ts";
+import { type ApplierResolver, createApplierResolver } from "./appliers.ts";
 import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } from "./applySet.ts";
-import type { DryRunFactStore } from "./dryRunFacts.ts";
+import { createDryRunFactStore, type DryRunFactStore } from "./dryRunFacts.ts";
 import { explainUncompared, getHookAnswer, isCreatedHook, withHookName } from "./hooks.ts";
 import { withLiteralTexts } from "./literalTexts.ts";
+import { createPlacementResolver } from "./placements.ts";
 import { collectPodPolicies, isSamePodPolicies, type PodPolicySources } from "./podPolicies.ts";
+import { createPruneAnalyzer, type RenderWholeUnit } from "./pruning.ts";
 import { findReinstall } from "./reinstalls.ts";
 import { judgeStorageClass } from "./storageClasses.ts";
 
 export interface SnapshotDependencies extends PodPolicySources {
-  readonly kinds: KindSchemaResolver;
-  readonly documentCache: DocumentCache;
   readonly appliers: ApplierResolver;
-  readonly history: ObjectHistory;
   readonly dryRunFacts: DryRunFactStore;
-  /** See `Snapshot.namespaceFlag`. */
-  readonly namespaceFlag: string | undefined;
-  readonly releases: Pick<HelmReleaseStore, "complete" | "findLast" | "getRevisions" | "isListingUnavailable" | "fetchRevisions">;
-  /** The approximate time in epoch milliseconds, tracked as a graph input. */
-  readonly clock: () => number;
+}
+
+export function createSnapshotDependencies(sources: SessionSources, renderUnit: RenderWholeUnit): SnapshotDependencies {
+  const placements = createPlacementResolver(sources);
+  return {
+    ...sources,
+    placements,
+    appliers: createApplierResolver(sources, placements),
+    pruning: createPruneAnalyzer(sources, placements, renderUnit),
+    dryRunFacts: createDryRunFactStore(sources.graph),
+  };
 }
 
 /** An object's applier, and the timestamps that its findings show as ages. */
@@ -221,7 +224,9 @@ export function buildSnapshot(
   { file, yamlDocument, objectIndex, summary }: LocatedObject,
   facts: SnapshotFacts,
 ): Snapshot | undefined {
-  const { live, kinds, documentCache, history, namespaceFlag } = sources;
+  const { live, kinds, documentCache, history, options } = sources;
+  // A namespace from settings or `.field-ownership.yaml` is only a default. Only the `-n` flag can conflict with an object's own namespace.
+  const namespaceFlag = options.flags && !options.allowsAnyNamespace ? options.settings["cluster.namespace"] : "";
   const document = documentCache.document(yamlDocument);
   const writtenObject = document.objects[objectIndex];
   if (writtenObject === undefined) return undefined;
@@ -257,7 +262,7 @@ export function buildSnapshot(
     ...(rendered !== undefined && { rendered }),
     ...(renderFacts !== undefined && { renderFacts }),
     ...(duplicate !== undefined && { duplicates: findDuplicates(documentCache, file, duplicate) }),
-    ...(namespaceFlag !== undefined && { namespaceFlag }),
+    ...(namespaceFlag !== "" && { namespaceFlag }),
     ...findInLastRelease(facts.config, summary.key, manifestObject.value),
     ...(file.role.kind === "manifest" && file.role.undeployed && { undeployed: file.role.undeployed }),
     reinstall: findReinstall(live, target, summary.key, manifestObject.value),

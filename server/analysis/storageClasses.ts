@@ -1,58 +1,35 @@
 /** Finds out whether the StorageClass of a growing claim allows expansion. No class is read for a claim that keeps its size. */
-import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
+
+import { type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findClassOfGrowingClaim } from "../../shared/ownership/validation/claimExpansion.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { DocumentCache } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
-import type { CrdLookup } from "../live/crds.ts";
-import type { LiveObjectStore } from "../live/liveStore.ts";
+import type { SessionSources } from "../live/sources.ts";
 
-type ObjectInFile = Omit<LocatedObject, "range">;
+const isClaim = ({ kind }: ObjectKey): boolean => kind === "PersistentVolumeClaim";
 
-interface ClassSources {
-  readonly live: LiveObjectStore;
-  readonly documentCache: DocumentCache;
-  readonly crds: CrdLookup;
-}
-
-function findClassKey(
-  { live, documentCache }: ClassSources,
-  { file, yamlDocument, objectIndex, summary }: ObjectInFile,
-): ObjectKey | undefined {
-  if (summary.key.kind !== "PersistentVolumeClaim") return undefined;
-  const manifest = documentCache.document(yamlDocument).objects[objectIndex]?.value;
-  const name = findClassOfGrowingClaim(manifest, getUpToDateLiveObject(live.answer(file.target, summary.key)));
+function findClassKey({ live }: SessionSources, { target }: OpenFile, key: ObjectKey, manifest: Value | undefined): ObjectKey | undefined {
+  const name = findClassOfGrowingClaim(manifest, getUpToDateLiveObject(live.answer(target, key)));
   return name ? { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", namespace: undefined, name } : undefined;
 }
 
-export function listClassesOfGrowingClaims(sources: ClassSources, file: OpenFile): readonly { readonly key: ObjectKey }[] {
-  return listObjectsOfKind(sources, file, "PersistentVolumeClaim").flatMap((claim) => {
-    const key = findClassKey(sources, claim);
-    return key === undefined ? [] : { key };
-  });
+export function listClassesOfGrowingClaims(sources: SessionSources, file: OpenFile): readonly ObjectKey[] {
+  if (!file.text.includes("PersistentVolumeClaim")) return [];
+  return sources.documentCache.findManifests(file, isClaim).flatMap(({ key, value }) => findClassKey(sources, file, key, value) ?? []);
 }
 
-export function judgeStorageClass(sources: ClassSources, claim: ObjectInFile): Snapshot["storageClass"] {
-  const key = findClassKey(sources, claim);
+export function judgeStorageClass(sources: SessionSources, claim: LocatedObject): Snapshot["storageClass"] {
+  const { live, documentCache, crds } = sources;
+  const { file, yamlDocument, objectIndex, summary } = claim;
+  if (!isClaim(summary.key)) return undefined;
+  const key = findClassKey(sources, file, summary.key, documentCache.document(yamlDocument).objects[objectIndex]?.value);
   if (key === undefined) return undefined;
-  const answer = sources.live.answer(claim.file.target, key);
+  const answer = live.answer(file.target, key);
   const liveClass = getUpToDateLiveObject(answer);
   if (valueAt(liveClass, "allowVolumeExpansion") === true) return "expands";
   if (liveClass === undefined && answer.state !== "absent") return "unread";
-  const isInSameApply = listObjectsOfKind(sources, claim.file, key.kind).some(({ yamlDocument, objectIndex }) => {
-    const manifest = sources.documentCache.document(yamlDocument).objects[objectIndex]?.value;
-    return stringAt(manifest, "metadata", "name") === key.name && valueAt(manifest, "allowVolumeExpansion") === true;
-  });
-  if (isInSameApply || sources.crds.hasExpandableClass(key.name)) return "pending";
+  const classes = documentCache.findManifests(file, ({ kind, name }) => kind === key.kind && name === key.name);
+  if (classes.some(({ value }) => valueAt(value, "allowVolumeExpansion") === true) || crds.hasExpandableClass(key.name)) return "pending";
   return liveClass === undefined ? "missing" : "fixed";
-}
-
-function listObjectsOfKind({ documentCache }: ClassSources, file: OpenFile, kind: string): readonly ObjectInFile[] {
-  if (!file.text.includes(kind)) return [];
-  return file.parts.flatMap((yamlDocument) =>
-    documentCache
-      .summary(yamlDocument)
-      .objects.flatMap((summary, objectIndex) => (summary.key.kind === kind ? { file, yamlDocument, objectIndex, summary } : [])),
-  );
 }

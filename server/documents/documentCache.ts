@@ -41,6 +41,10 @@ export interface DocumentCache {
   summary(yamlDocument: YamlDocument): DocumentSummary;
   /** Lists the objects of each document. The result keeps its identity until an edit changes them. */
   listObjects(file: OpenFile): readonly (readonly ObjectSummary[])[];
+  /** Lists the objects of these documents in text order. */
+  listSummaries(yamlDocuments: readonly YamlDocument[]): readonly ObjectSummary[];
+  /** Returns a file's objects with a wanted key. No other document is parsed. */
+  findManifests(file: OpenFile, isWanted: (key: ObjectKey) => boolean): readonly { readonly key: ObjectKey; readonly value: Value }[];
   /** Returns the document to analyze: the given one, or its last valid version while it is half typed. */
   getDocumentToAnalyze(yamlDocument: YamlDocument): YamlDocument;
   /** Returns every declaration of the object `id` in these documents, in text order. */
@@ -65,12 +69,6 @@ const [maxDocumentCacheWeight, minBatchCacheWeight] = [16 * 1024, 512];
 /** Documents longer than this are parsed only when typing pauses. */
 export const deferredParseMinLength: number = 1024 * 1024;
 
-interface DocumentCacheOptions {
-  /** Analyze the valid remainder of a document with syntax errors, for interactive use. */
-  readonly recoversFromSyntaxErrors: boolean;
-  readonly isBatch?: boolean;
-}
-
 /**
  * Creates an LRU cache for results computed per YAML document. A batch run passes over all documents several times, so it keeps more small
  * ones.
@@ -82,10 +80,8 @@ export function createPerDocumentCache<K, V>(isBatch: boolean, getLength: (key: 
   );
 }
 
-export function createDocumentCache(
-  graph: IncrementalGraph,
-  { recoversFromSyntaxErrors, isBatch = false }: DocumentCacheOptions,
-): DocumentCache {
+/** `recoversFromSyntaxErrors` analyzes the valid remainder of a document with syntax errors, for interactive use. */
+export function createDocumentCache(graph: IncrementalGraph, recoversFromSyntaxErrors: boolean, isBatch: boolean): DocumentCache {
   const parseCache = createPerDocumentCache<YamlDocument, ManifestDocument>(isBatch, ({ text }) => text.length);
 
   function parse(yamlDocument: YamlDocument): ManifestDocument {
@@ -159,6 +155,13 @@ export function createDocumentCache(
     document: (yamlDocument) => parse(getDocumentToAnalyze(yamlDocument)),
     summary: getSummary,
     listObjects: (file) => deriveObjects(file).get(),
+    listSummaries: (yamlDocuments) => yamlDocuments.flatMap((yamlDocument) => getSummary(yamlDocument).objects),
+    findManifests: ({ parts }, isWanted) =>
+      parts.flatMap((part) =>
+        getSummary(part).objects.flatMap(({ key }, index) =>
+          isWanted(key) ? { key, value: parse(getDocumentToAnalyze(part)).objects[index]?.value ?? null } : [],
+        ),
+      ),
     getDocumentToAnalyze,
     findObjectValues(yamlDocuments, id) {
       return (indexByObjectId(yamlDocuments).get(id) ?? []).flatMap((yamlDocument) => {

@@ -1,10 +1,14 @@
 /** Looks up an object's values from when its file was opened, from recent saves and from Git. They show what the user has changed. */
+
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
+import { getOrCompute } from "../common/maps.ts";
+import { readCommittedTexts } from "../files/gitHistory.ts";
 import type { DocumentCache } from "./documentCache.ts";
 import { type ObjectSummary, type OpenFile, splitIntoDocuments, type YamlDocument } from "./openFile.ts";
+import type { SessionConfig } from "./targets.ts";
 
 export interface ObjectHistory {
   /** Returns the same array until the file is saved again, so that callers can memoize on it. */
@@ -19,12 +23,7 @@ const maxCachedObjects = 64;
 /** Every commit is parsed, which would take too long for a larger file. */
 const maxCommittedTextLength = 200_000;
 
-/** `readCommittedTexts` returns undefined while no program may be run. */
-export function createObjectHistory(
-  graph: IncrementalGraph,
-  documentCache: DocumentCache,
-  readCommittedTexts: (path: string) => Promise<readonly string[]> | undefined,
-): ObjectHistory {
+export function createObjectHistory(graph: IncrementalGraph, documentCache: DocumentCache, getConfig: () => SessionConfig): ObjectHistory {
   const getCommittedDocuments = memoize((_: OpenFile) => graph.input<readonly YamlDocument[]>([]));
   const commitReads = new WeakMap<OpenFile, Promise<boolean> | "done">();
   const getValuesById = memoize((_: readonly YamlDocument[]) => new Map<string, readonly Value[]>());
@@ -42,20 +41,21 @@ export function createObjectHistory(
     },
     getCommittedManifests(file, { id }) {
       const documents = getCommittedDocuments(file).get();
-      const values = getValuesById(documents).get(id) ?? documentCache.findObjectValues(documents, id);
-      getValuesById(documents).set(id, values);
-      return values;
+      return getOrCompute(getValuesById(documents), id, () => documentCache.findObjectValues(documents, id));
     },
     async readCommits(file) {
       if (file.path === undefined || file.rendered !== undefined || file.text.length > maxCommittedTextLength) return false;
+      const { trusted, folders } = getConfig();
+      if (!trusted) return false;
+      const roots = folders.map((folder) => folder.path);
       const read =
         commitReads.get(file) ??
-        readCommittedTexts(file.path)?.then((texts) => {
+        readCommittedTexts(file.path, roots, process.env).then((texts) => {
           commitReads.set(file, "done");
           if (texts.length > 0) getCommittedDocuments(file).set(texts.flatMap((text) => splitIntoDocuments(text, [], false)));
           return texts.length > 0;
         });
-      if (read === undefined || read === "done") return false;
+      if (read === "done") return false;
       commitReads.set(file, read);
       return read;
     },

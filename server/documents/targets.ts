@@ -35,7 +35,7 @@ export interface SessionConfig {
   readonly folders: readonly FolderSettings[];
   readonly trusted: boolean;
   /** Context overrides chosen in the editor, keyed by the context that they replace. */
-  readonly contexts: ReadonlyMap<string, string>;
+  readonly contexts: Readonly<Record<string, string>>;
 }
 
 export interface TargetResolverOptions {
@@ -90,7 +90,7 @@ export function createTargetResolver(
       const namespaceOrigin = namespace !== undefined && namespace !== settingsNamespace ? { namespaceFrom: "path" as const } : {};
       if (!getSessionConfig().trusted) return { kubeconfig: undefined, context: undefined, namespace, ...namespaceOrigin };
       const context = pickByPrecedence(settings["cluster.context"] || undefined, rules?.context);
-      const contextOverride = getSessionConfig().contexts.get(context ?? "");
+      const contextOverride = Object.entries(getSessionConfig().contexts).find(([replaced]) => replaced === (context ?? ""))?.[1];
       if (contextOverride !== undefined) {
         // The override was picked from the user's own kubeconfig, so ignore the workspace's.
         const kubeconfig = settings["cluster.chosenByWorkspace"] === "kubeconfig" ? undefined : settings["cluster.kubeconfig"] || undefined;

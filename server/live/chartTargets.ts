@@ -2,6 +2,7 @@
  * Provides the inputs for rendering a unit's Helm charts: capabilities, namespace, stored values and whether the release exists. They come
  * from flags, saved files or the unit's cluster.
  */
+
 import { isList, stringAt, stringsAt, valueAt } from "../../shared/fieldpath/value.ts";
 import {
   isSecretOfRelease,
@@ -11,25 +12,16 @@ import {
 } from "../../shared/manifest/helmMetadata.ts";
 import type { ChartClusterLookup } from "../catalog/renderings.ts";
 import { getUnitEntryFile } from "../catalog/units.ts";
-import type { ClusterTarget, HelmCapabilities, HelmRelease, StoredRelease, StoredReleaseResult } from "../cluster/ports.ts";
+import type { HelmCapabilities, HelmRelease, StoredRelease, StoredReleaseResult } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import type { TargetResolver } from "../documents/targets.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "../files/releaseSecret.ts";
 import { unservedApiAnswer } from "../render/helm/lookups.ts";
 import { isUnserved, readLookup } from "./chartLookups.ts";
-import type { ClusterAccess } from "./clusters.ts";
 import { createDeployersHelmFinder } from "./deployersHelm.ts";
+import type { SessionEnvironment } from "./environment.ts";
 import { belongsToRelease } from "./inventories.ts";
 import { describeRelease } from "./releases.ts";
-
-interface ChartTargetsOptions {
-  readonly files: Pick<WorkspaceFiles, "getRules" | "findSavedMentioning" | "findSavedLiveObject">;
-  readonly targets: Pick<TargetResolver, "resolve">;
-  readonly clusters: Pick<ClusterAccess, "loadAllowed">;
-  /** The values of `--kube-version` and `--api-versions`. As in Helm, `--api-versions` adds to the detected versions. */
-  readonly given?: HelmCapabilities | undefined;
-}
 
 export interface ReleaseReadResult {
   /** The release's display name, as formatted by `describeRelease`; undefined if its Secret is among the saved objects. */
@@ -57,33 +49,34 @@ export interface ReleasePrefetcher {
 /** The timeout for the reads that a rendering waits for, so that an unresponsive cluster does not delay rendering for long. */
 const capabilitiesTimeoutMs = 10_000;
 
-export function createChartTargets({
-  files,
-  targets,
-  clusters,
-  given,
-}: ChartTargetsOptions): ChartClusterLookup & LastReleaseReader & ReleasePrefetcher {
+export function createChartTargets(environment: SessionEnvironment): ChartClusterLookup & LastReleaseReader & ReleasePrefetcher {
+  const { files, targets, clusters, options } = environment;
   const findHelm = createDeployersHelmFinder(files);
 
-  function resolveTarget(unit: ApplyUnit): { readonly target: ClusterTarget; loadCluster: ClusterAccess["loadAllowed"] } {
+  function resolveTarget(unit: ApplyUnit) {
     const entryPath = getUnitEntryFile(unit);
     const rules = (unit.source.kind === "chart" ? unit.source.release.rules : undefined) ?? files.getRules(entryPath);
-    // Do not contact a cluster if `.field-ownership.yaml` is invalid, since it may have named a different cluster.
+    const target = targets.resolve(entryPath, rules);
     return {
-      target: targets.resolve(entryPath, rules),
-      loadCluster: () => (rules?.error === undefined ? clusters.loadAllowed() : undefined),
+      target,
+      // A cluster chosen explicitly in the editor overrides saved objects.
+      saved: target.insteadOf === undefined ? files : undefined,
+      // Do not contact a cluster if `.field-ownership.yaml` is invalid, since it may have named a different cluster.
+      access: rules?.error === undefined ? clusters : undefined,
     };
   }
 
   async function findCapabilities(unit: ApplyUnit): Promise<HelmCapabilities> {
-    const { target, loadCluster } = resolveTarget(unit);
-    const savedCapabilities = target.insteadOf === undefined ? readSavedCapabilities(files) : {};
-    const cluster = Object.keys(savedCapabilities).length > 0 ? undefined : await loadCluster();
+    const { target, saved, access } = resolveTarget(unit);
+    const savedCapabilities = saved ? readSavedCapabilities(saved) : {};
+    const cluster = Object.keys(savedCapabilities).length > 0 ? undefined : await access?.loadAllowed();
     const capabilities = (await cluster?.getCapabilities(target, AbortSignal.timeout(capabilitiesTimeoutMs))) ?? savedCapabilities;
+    // As in Helm, `--api-versions` adds to the detected versions.
+    const { capabilities: given } = options;
     return {
       ...capabilities,
       ...given,
-      ...(unit.deployer && { helm: await findHelm(unit.deployer, target, await loadCluster()) }),
+      ...(unit.deployer && { helm: await findHelm(unit.deployer, target, await access?.loadAllowed()) }),
       ...(given?.apiVersions && { apiVersions: [...(capabilities.apiVersions ?? []), ...given.apiVersions] }),
     };
   }
@@ -91,28 +84,25 @@ export function createChartTargets({
   return {
     findCapabilities,
     async findNamespace(unit, release) {
-      const { target, loadCluster } = resolveTarget(unit);
+      const { target, saved, access } = resolveTarget(unit);
       if (target.namespace !== undefined) return target.namespace;
-      const savedReleases =
-        target.insteadOf === undefined ? files.findSavedMentioning(releaseNameAnnotation).map(readReleaseAnnotations) : [];
+      const savedReleases = saved?.findSavedMentioning(releaseNameAnnotation).map(readReleaseAnnotations) ?? [];
       const [firstNamespace, secondNamespace] = new Set(
         savedReleases.flatMap((savedRelease) => (savedRelease?.name === release ? savedRelease.namespace : [])),
       );
       if (firstNamespace !== undefined && secondNamespace === undefined) return firstNamespace;
-      const description = (await loadCluster())?.describe(target);
-      return description === undefined || "problem" in description ? undefined : description.namespace;
+      return (await access?.openTarget(target))?.namespace;
     },
     async hasRelease(unit, { name, namespace }) {
-      const { target, loadCluster } = resolveTarget(unit);
-      const savedObjects = target.insteadOf === undefined ? files.findSavedMentioning(releaseNameAnnotation) : [];
-      if (savedObjects.some((object) => belongsToRelease({ name, namespace }, object))) return true;
-      return (await loadCluster())?.hasRelease(target, { name, namespace }, AbortSignal.timeout(capabilitiesTimeoutMs));
+      const { target, saved, access } = resolveTarget(unit);
+      if (saved?.findSavedMentioning(releaseNameAnnotation).some((object) => belongsToRelease({ name, namespace }, object))) return true;
+      return (await access?.loadAllowed())?.hasRelease(target, { name, namespace }, AbortSignal.timeout(capabilitiesTimeoutMs));
     },
     async readLookup(unit, release, request) {
-      const { target, loadCluster } = resolveTarget(unit);
+      const { target, saved, access } = resolveTarget(unit);
       const answer = await readLookup(request, {
-        findSaved: (query) => (target.insteadOf === undefined ? files.findSavedLiveObject(query) : undefined),
-        cluster: await loadCluster(),
+        findSaved: (query) => saved?.findSavedLiveObject(query),
+        cluster: await access?.loadAllowed(),
         target,
         releaseNamespace: release.namespace,
         signal: AbortSignal.timeout(capabilitiesTimeoutMs),
@@ -120,28 +110,27 @@ export function createChartTargets({
       return answer ?? (isUnserved(request, await findCapabilities(unit)) ? unservedApiAnswer : undefined);
     },
     async prefetchRelease(unit, name, signal) {
-      const { target, loadCluster } = resolveTarget(unit);
-      const cluster = await loadCluster();
-      const description = cluster?.describe(target);
-      if (description === undefined || "problem" in description) return;
+      const { target, access } = resolveTarget(unit);
+      const connection = await access?.openTarget(target);
+      if (connection === undefined) return;
+      const { client, namespace } = connection;
       await Promise.all([
         // Nearly every chart has these kinds, and their OpenAPI documents are the largest.
-        cluster?.kind(target, "v1", "Service", signal),
-        cluster?.kind(target, "apps/v1", "Deployment", signal),
-        cluster?.findReleaseObjects(target, { name, namespace: description.namespace }, { purpose: "prefetch" }, signal),
+        client.kind(target, "v1", "Service", signal),
+        client.kind(target, "apps/v1", "Deployment", signal),
+        client.findReleaseObjects(target, { name, namespace }, { purpose: "prefetch" }, signal),
       ]);
     },
     async readLastRelease(unit, { name, namespace }, announce) {
-      const { target, loadCluster } = resolveTarget(unit);
-      const savedRelease = target.insteadOf === undefined ? await readSavedRelease(files, { name, namespace }) : undefined;
+      const { target, saved, access } = resolveTarget(unit);
+      const savedRelease = saved && (await readSavedRelease(saved, { name, namespace }));
       if (savedRelease !== undefined) return { name: undefined, answer: savedRelease };
       if (announce === undefined) return undefined;
-      const cluster = await loadCluster();
-      const description = cluster?.describe(target);
-      if (cluster === undefined || description === undefined || "problem" in description) return undefined;
-      const releaseLabel = describeRelease(name, description.context, namespace);
+      const connection = await access?.openTarget(target);
+      if (connection === undefined) return undefined;
+      const releaseLabel = describeRelease(name, connection.context, namespace);
       announce(releaseLabel);
-      const answer = await cluster.readStoredRelease(target, { name, namespace, withValues: true }, new AbortController().signal);
+      const answer = await connection.client.readStoredRelease(target, { name, namespace, withValues: true }, new AbortController().signal);
       return { name: releaseLabel, answer };
     },
   };
@@ -149,7 +138,7 @@ export function createChartTargets({
 
 const savedReleaseLimit = { bytes: 32 * 1024 * 1024, values: 1_000_000 };
 
-async function readSavedRelease(files: ChartTargetsOptions["files"], release: HelmRelease): Promise<StoredRelease | undefined> {
+async function readSavedRelease(files: WorkspaceFiles, release: HelmRelease): Promise<StoredRelease | undefined> {
   const secrets = files.findSavedMentioning(releaseSecretPrefix + release.name).filter((object) => isSecretOfRelease(object, release));
   const [secret] = releaseStatuses.flatMap(
     (status) => findNewestRevision(secrets.filter((candidate) => stringAt(candidate, "metadata", "labels", "status") === status)) ?? [],
@@ -161,7 +150,7 @@ async function readSavedRelease(files: ChartTargetsOptions["files"], release: He
  * Reads capabilities from a saved `{kind: Capabilities, kubeVersion, apiVersions}` document, or from saved output of `kubectl version -o
  * yaml`.
  */
-function readSavedCapabilities(files: ChartTargetsOptions["files"]): HelmCapabilities {
+function readSavedCapabilities(files: WorkspaceFiles): HelmCapabilities {
   const document = files.findSavedMentioning("Capabilities").find((object) => stringAt(object, "kind") === "Capabilities") ?? null;
   const [serverVersion] = files
     .findSavedMentioning("serverVersion")

@@ -2,11 +2,10 @@
 
 import type { TargetClusterResponse } from "../../shared/messages.ts";
 import { toSanitizedLine } from "../../shared/ownership/words.ts";
-import type { Settings } from "../../shared/settings.ts";
 import type { Cluster, ClusterTarget, ConnectionDetails, TargetDescription } from "../cluster/ports.ts";
-import { getTargetId } from "../documents/targets.ts";
-import type { FolderSettings, SessionOptions } from "../model/session.ts";
-import { connectOffMessage, createConsent, untrustedMessage } from "./consent.ts";
+import { getTargetId, type SessionConfig } from "../documents/targets.ts";
+import type { SessionOptions } from "../model/session.ts";
+import { connectOffMessage, createConsent, type ResolvedTarget, untrustedMessage } from "./consent.ts";
 
 /** The interval at which kubeconfigs are polled for changes. */
 const kubeconfigPollMs = 2_000;
@@ -16,6 +15,8 @@ export interface ClusterAccess {
   readonly loadClient: (() => Promise<Cluster>) | undefined;
   /** Returns undefined if the workspace is untrusted or cluster access is off. */
   loadAllowed(): Promise<Cluster> | undefined;
+  /** Like `loadAllowed`, with what the kubeconfig says of a target; undefined also if it cannot resolve the target. */
+  openTarget(target: ClusterTarget): Promise<(ResolvedTarget & { readonly client: Cluster }) | undefined>;
   /** Returns the cluster client only if it was already loaded. */
   getClientIfLoaded(): Promise<Cluster> | undefined;
   /** Resolves a target and reports whether access to it is allowed. */
@@ -25,31 +26,33 @@ export interface ClusterAccess {
   /** Calls `onChange` when a target resolves differently than when it was queried. Returns an unsubscribe function. */
   watchKubeconfigChanges(targets: () => readonly ClusterTarget[], onChange: () => void): () => void;
   connect(identities: readonly string[]): void;
-  configure(settings: Settings, folders: readonly FolderSettings[]): void;
-  markWorkspaceTrusted(): void;
 }
 
-export function createClusterAccess({ cluster, connected, settings, folders = [], ...options }: SessionOptions): ClusterAccess {
+export function createClusterAccess({ cluster, connected }: SessionOptions, getConfig: () => SessionConfig): ClusterAccess {
   const targetChanges = createKubeconfigChangeDetector();
+  const getMode = () => getConfig().settings["cluster.connect"];
   const consent = createConsent({
     connected,
-    mode: settings["cluster.connect"],
-    folders: listFolderPaths(folders),
+    getPolicy: () => ({ mode: getMode(), folders: getConfig().folders }),
     onTargetQueried: targetChanges.recordResolvedTarget,
   });
-  let { trusted } = options;
-  let mode = settings["cluster.connect"];
   let clusterPromise: Promise<Cluster> | undefined;
 
-  const loadCluster = cluster && ((): Promise<Cluster> => (clusterPromise ??= cluster().then(consent.wrapWithConsentChecks)));
+  const loadClient = cluster && ((): Promise<Cluster> => (clusterPromise ??= cluster().then(consent.wrapWithConsentChecks)));
+  const loadAllowed = (): Promise<Cluster> | undefined => (getConfig().trusted && getMode() !== "off" ? loadClient?.() : undefined);
 
   return {
-    loadClient: loadCluster,
-    loadAllowed: () => (trusted && mode !== "off" ? loadCluster?.() : undefined),
+    loadClient,
+    loadAllowed,
+    async openTarget(target) {
+      const client = await loadAllowed();
+      const description = client?.describe(target);
+      return client === undefined || description === undefined || "problem" in description ? undefined : { ...description, client };
+    },
     getClientIfLoaded: () => clusterPromise,
     async resolveTarget(target) {
-      if (!trusted) return { problem: untrustedMessage };
-      const client = mode === "off" ? undefined : await loadCluster?.();
+      if (!getConfig().trusted) return { problem: untrustedMessage };
+      const client = await loadAllowed();
       if (client === undefined) return { problem: connectOffMessage };
       const description = client.describe(target);
       if ("problem" in description) return description;
@@ -69,8 +72,7 @@ export function createClusterAccess({ cluster, connected, settings, folders = []
       };
     },
     async listContexts({ kubeconfig, chosenBy }) {
-      if (!trusted || mode === "off") return [];
-      return (await loadCluster?.())?.listContexts(chosenBy?.of === "kubeconfig" ? undefined : kubeconfig) ?? [];
+      return (await loadAllowed())?.listContexts(chosenBy?.of === "kubeconfig" ? undefined : kubeconfig) ?? [];
     },
     watchKubeconfigChanges(targets, onChange) {
       const poll = async (): Promise<void> => {
@@ -83,18 +85,7 @@ export function createClusterAccess({ cluster, connected, settings, folders = []
       return () => clearInterval(timer);
     },
     connect: consent.connect,
-    configure(nextSettings, nextFolders) {
-      mode = nextSettings["cluster.connect"];
-      consent.configure(mode, listFolderPaths(nextFolders));
-    },
-    markWorkspaceTrusted() {
-      trusted = true;
-    },
   };
-}
-
-function listFolderPaths(folders: readonly FolderSettings[]): readonly string[] {
-  return folders.map(({ path }) => path);
 }
 
 function describeWorkspaceChoice({ origin, of }: NonNullable<ClusterTarget["chosenBy"]>): string {

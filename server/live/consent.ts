@@ -15,8 +15,6 @@ export interface ClusterConsent {
   describeConnection(target: ClusterTarget, description: ResolvedTarget): ConnectableContext & { readonly allowed: boolean };
   /** Replaces the set of approved connections. */
   connect(identities: readonly string[]): void;
-  /** Updates the connect mode and the workspace folders. Mode `auto` allows all of the user's own contexts. */
-  configure(mode: ConnectMode, folders: readonly string[]): void;
   /** Wraps a cluster client so that every call checks consent. */
   wrapWithConsentChecks(cluster: Cluster): Cluster;
 }
@@ -24,32 +22,30 @@ export interface ClusterConsent {
 /** A target that was successfully resolved from a kubeconfig. */
 export type ResolvedTarget = Exclude<TargetDescription, { readonly problem: string }>;
 
-type ConnectMode = "ask" | "auto" | "off";
-
 export interface ConsentOptions {
   /** The approved connections; undefined if the editor has no connect UI, in which case `mode` alone decides. */
   readonly connected: readonly string[] | undefined;
-  readonly mode: ConnectMode;
-  readonly folders: readonly string[];
+  /** The current connect mode and workspace folders. Mode `auto` allows all of the user's own contexts. */
+  readonly getPolicy: () => { readonly mode: "ask" | "auto" | "off"; readonly folders: readonly { readonly path: string }[] };
   /** Called with the resolved description whenever a target is queried. */
   readonly onTargetQueried: (target: ClusterTarget, description: TargetDescription) => void;
 }
 
-export function createConsent({ connected: initialIdentities, onTargetQueried, ...options }: ConsentOptions): ClusterConsent {
+export function createConsent({ connected: initialIdentities, onTargetQueried, getPolicy }: ConsentOptions): ClusterConsent {
   const canConnect = initialIdentities !== undefined;
   let approvedIdentities = new Set(initialIdentities);
-  let { mode, folders } = options;
 
   /** Whether the kubeconfig or its credential plugin comes from the workspace. Mode `auto` does not cover those. */
   function isFromWorkspace({ chosenBy }: ClusterTarget, { reach: { kubeconfigs, runs } }: ResolvedTarget): boolean {
     const files = [...kubeconfigs, ...(runs === undefined ? [] : [runs.program])];
-    return chosenBy?.of === "kubeconfig" || files.some((file) => folders.some((folder) => isWithin(file, folder)));
+    return chosenBy?.of === "kubeconfig" || files.some((file) => getPolicy().folders.some(({ path }) => isWithin(file, path)));
   }
 
   const describe: ClusterConsent["describeConnection"] = (target, description) => {
     const { context, server, reach } = description;
     // Consent to a context that the user chose does not extend to the same context chosen by workspace files.
     const identity = JSON.stringify([context, description.identity, target.chosenBy?.origin ?? ""]);
+    const { mode } = getPolicy();
     const isAutoAllowed = mode === "auto" && !(canConnect && isFromWorkspace(target, description));
     const allowed = mode !== "off" && (isAutoAllowed || approvedIdentities.has(identity));
     return { context, server, executes: reach.runs?.program, identity, allowed };
@@ -57,7 +53,7 @@ export function createConsent({ connected: initialIdentities, onTargetQueried, .
 
   /** Pins the target to its current identity, or returns why access is refused. */
   function checkConsent(cluster: Cluster, target: ClusterTarget): ConsentResult {
-    if (mode === "off") return { refusal: { state: "off", message: connectOffMessage } };
+    if (getPolicy().mode === "off") return { refusal: { state: "off", message: connectOffMessage } };
     const description = cluster.describe(target);
     onTargetQueried(target, description);
     if ("problem" in description) return { refusal: { state: "off", message: description.problem } };
@@ -84,10 +80,6 @@ export function createConsent({ connected: initialIdentities, onTargetQueried, .
     describeConnection: describe,
     connect(identities) {
       approvedIdentities = new Set(identities);
-    },
-    configure(nextMode, nextFolders) {
-      mode = nextMode;
-      folders = nextFolders;
     },
     wrapWithConsentChecks: (cluster) => ({
       describe: (target) => cluster.describe(target),

@@ -5,11 +5,11 @@
 
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { type CustomKind, readCrdKinds } from "../../shared/schema/fromCrd.ts";
-import type { IncrementalGraph } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import type { CommitView } from "../files/gitOps.ts";
 import { expandableClassKind } from "../files/providedNames.ts";
+import type { SessionEnvironment } from "./environment.ts";
 
 export interface CrdLookup {
   /** Returns the kind from a workspace CRD; undefined if there is none or the scan is pending. */
@@ -39,12 +39,7 @@ export interface CrdLookup {
 const maxCachedKinds = 5_000;
 
 /** `onGitOpsChange` is called when the Flux and Argo CD objects change while no caller is waiting for them. */
-export function createCrdLookup(
-  graph: IncrementalGraph,
-  files: WorkspaceFiles,
-  onGitOpsChange: () => void,
-  commit?: CommitView,
-): CrdLookup {
+export function createCrdLookup({ graph, files, options: { commit } }: SessionEnvironment, onGitOpsChange: () => void): CrdLookup {
   const earlierKinds = (commit?.crds ?? []).flatMap(({ crd, ...origin }) => readCrdKinds(crd).map((kind) => ({ ...kind, ...origin })));
   /** Lookup results by apiVersion and kind, including misses. */
   const resultsByKindId = graph.createInputTable<{ readonly kind: CustomKind | undefined }>((before, after) => before.kind === after.kind);

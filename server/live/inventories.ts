@@ -6,16 +6,16 @@
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { findOwningHelmRelease } from "../../shared/manifest/helmMetadata.ts";
 import { formatList, pluralize } from "../../shared/ownership/words.ts";
-import type { Cluster, ClusterTarget, ObjectKey, ReleaseObjects } from "../cluster/ports.ts";
-import { type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import type { ClusterTarget, ObjectKey, ReleaseObjects } from "../cluster/ports.ts";
+import { isSameJson } from "../common/graph.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { getControllerKey, isTrackedBy, readLiveController } from "../deployers/deployedBy.ts";
 import { type Deployer, describeController, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../deployers/deployer.ts";
-import { getTargetId } from "../documents/targets.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
+import type { SessionEnvironment } from "./environment.ts";
 import { getGapCauseOfRead } from "./gapCauseOfRead.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
-import type { HelmReleaseStore } from "./releases.ts";
+import { getReleaseId, type HelmReleaseStore } from "./releases.ts";
 
 export interface Inventory {
   readonly appliedObjectKeys: readonly ObjectKey[];
@@ -42,24 +42,16 @@ export interface InventoryLookup {
   clear(): void;
 }
 
-interface InventoriesOptions {
-  readonly live: LiveObjectStore;
-  readonly releases: Pick<HelmReleaseStore, "findLast">;
-  readonly cluster: () => Promise<Cluster> | undefined;
-  readonly now: () => number;
-}
-
 /** How long a search result is reused. A search lists every kind, so it should be repeated rarely. */
 const searchMaxAgeMs = 300_000;
 const provideReleaseHint = "Give the last release with --read-release or --released FILE";
 
-export function createInventoryLookup(graph: IncrementalGraph, { live, releases, cluster, now }: InventoriesOptions): InventoryLookup {
+export function createInventoryLookup(environment: SessionEnvironment, live: LiveObjectStore, releases: HelmReleaseStore): InventoryLookup {
+  const { graph, clusters, now } = environment;
   const objectsByRelease = graph.createInputTable<ReleaseObjects>(isSameJson);
   const searchesByRelease = new Map<string, { readonly startedAt: number; readonly done: Promise<void> }>();
   let abortController = new AbortController();
   let isPaused = false;
-  const getReleaseId = (target: ClusterTarget, { name, namespace }: TrackingOwner): string =>
-    [getTargetId(target), namespace, name].join("\n");
 
   function findLastRelease(target: ClusterTarget, release: TrackingOwner, renderedKeys: readonly ObjectKey[]): LastHelmRelease | undefined {
     const lastRelease = releases.findLast(target, release);
@@ -71,11 +63,10 @@ export function createInventoryLookup(graph: IncrementalGraph, { live, releases,
 
   async function runSearch(target: ClusterTarget, release: TrackingOwner, renderedKeys: readonly ObjectKey[]): Promise<void> {
     const { signal } = abortController;
-    const client = await cluster();
-    const targetDescription = client?.describe(target);
-    if (client === undefined || targetDescription === undefined || "problem" in targetDescription) return;
-    const releaseIdentity = { name: release.name, namespace: release.namespace ?? targetDescription.namespace };
-    const result = await client.findReleaseObjects(target, releaseIdentity, { purpose: "deletions", renderedKeys }, signal);
+    const connection = await clusters.openTarget(target);
+    if (connection === undefined) return;
+    const releaseIdentity = { name: release.name, namespace: release.namespace ?? connection.namespace };
+    const result = await connection.client.findReleaseObjects(target, releaseIdentity, { purpose: "deletions", renderedKeys }, signal);
     if (!signal.aborted) objectsByRelease.set(getReleaseId(target, release), result);
   }
 
@@ -121,10 +112,7 @@ export function createInventoryLookup(graph: IncrementalGraph, { live, releases,
           : { appliedObjectKeys: [], gap: { cause: "no-live-object", reason: searchResult.problem, nextStep: provideReleaseHint } };
       const keys = [...new Map([...savedKeys, ...searchResult.objects].map((key) => [JSON.stringify(key), key])).values()];
       if (searchResult.unlistedKinds.length === 0) return { appliedObjectKeys: keys };
-      return {
-        appliedObjectKeys: keys,
-        gap: describeUnlistedKinds(searchResult.unlistedKinds, searchResult.hasFailedRequest === true),
-      };
+      return { appliedObjectKeys: keys, gap: describeUnlistedKinds(searchResult.unlistedKinds, searchResult.hasFailedRequest === true) };
     },
     async searchReleaseObjects(target, release, renderedKeys) {
       if (isPaused || findLastRelease(target, release, renderedKeys) !== undefined) return;

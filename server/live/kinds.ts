@@ -8,14 +8,15 @@ import { getResetFields } from "../../shared/apply/resetFields.ts";
 import type { KindInfo } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
-import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import type { Cluster, ClusterKind, ClusterTarget, Log } from "../cluster/ports.ts";
-import type { Derived, IncrementalGraph } from "../common/graph.ts";
+import type { Cluster, ClusterKind, ClusterTarget } from "../cluster/ports.ts";
+import type { Derived } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { getOrCompute } from "../common/maps.ts";
 import { waitAtMost } from "../common/orAborted.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
+import type { CrdLookup } from "./crds.ts";
+import type { SessionEnvironment } from "./environment.ts";
 
 export interface KindSchemaResolver {
   getKindInfo(target: ClusterTarget, apiVersion: string, kind: string): KindInfo;
@@ -35,20 +36,6 @@ export interface KindSchemaResolver {
   clear(): void;
 }
 
-export interface KindSchemaResolverOptions {
-  /** Looks up a kind in the workspace's CRDs. */
-  readonly findWorkspaceCrdKind: (apiVersion: string, kind: string) => CustomKind | undefined;
-  /** Looks up a kind as the cluster will have it once an earlier step of the same commit is applied. */
-  readonly findKindAppliedEarlier?: (apiVersion: string, kind: string) => (CustomKind & { readonly isOwn: boolean }) | undefined;
-  /** Called when a cluster's schema for a kind arrives or changes. */
-  readonly onSchemaChange: () => void;
-  readonly log: Log;
-  /**
-   * In a batch run, schemas are requested immediately, in parallel with the objects, because no editor is waiting for its first findings.
-   */
-  readonly isBatch?: boolean;
-}
-
 interface KindSchemaRequest {
   readonly cluster: Cluster;
   readonly target: ClusterTarget;
@@ -63,9 +50,11 @@ const schemaRequestDelayMs = 300;
 /** The maximum number of cached kinds, since each keystroke can name a new one. */
 const maxCachedKinds = 500;
 
+/** In a batch run, schemas are requested at once, in parallel with the objects, because no editor is waiting for its first findings. */
 export function createKindSchemaResolver(
-  graph: IncrementalGraph,
-  { findWorkspaceCrdKind, findKindAppliedEarlier, onSchemaChange, log, isBatch = false }: KindSchemaResolverOptions,
+  { graph, log, isBatch }: Pick<SessionEnvironment, "graph" | "log" | "isBatch">,
+  { findCustomKind: findWorkspaceCrdKind, findKindAppliedEarlier }: Pick<CrdLookup, "findCustomKind" | "findKindAppliedEarlier">,
+  onSchemaChange: () => void,
 ): KindSchemaResolver {
   const requestsByKey = createLruCache<string, KindSchemaRequest>(maxCachedKinds);
   const clusterKinds = graph.createInputTable<ClusterKind>(isSameKind);
@@ -77,19 +66,17 @@ export function createKindSchemaResolver(
 
   function buildKindInfo(target: ClusterTarget, apiVersion: string, kind: string): KindInfo {
     const { type, source } = resolveSchema(target, apiVersion, kind);
-    const description =
-      findKindAppliedEarlier?.(apiVersion, kind) ??
-      clusterKinds.get(getKindKey(target, apiVersion, kind)) ??
-      findBundledKind(apiVersion, kind) ??
-      findWorkspaceCrdKind(apiVersion, kind);
+    const earlierKind = findKindAppliedEarlier(apiVersion, kind);
+    const clusterKind = clusterKinds.get(getKindKey(target, apiVersion, kind));
+    const description = earlierKind ?? clusterKind ?? findBundledKind(apiVersion, kind) ?? findWorkspaceCrdKind(apiVersion, kind);
     const subresources = description?.subresources ?? [];
-    const { served, type: clusterType } = clusterKinds.get(getKindKey(target, apiVersion, kind)) ?? {};
+    const { served, type: clusterType } = clusterKind ?? {};
     const mayBeOutdated = !isBatch && source === "server" && findBundledKind(apiVersion, kind) === undefined;
     const workspaceKind = mayBeOutdated ? findWorkspaceCrdKind(apiVersion, kind) : undefined;
     return {
       type,
       ...(workspaceKind && !workspaceKind.isExample && workspaceKind.type !== deducedType && { workspaceType: workspaceKind.type }),
-      ...(clusterType && findKindAppliedEarlier?.(apiVersion, kind)?.isOwn && { typeBeforeApply: clusterType }),
+      ...(clusterType && earlierKind?.isOwn && { typeBeforeApply: clusterType }),
       schemaSource: source,
       typeAt: (version) => {
         const schema = resolveSchema(target, version, kind);
@@ -103,7 +90,7 @@ export function createKindSchemaResolver(
   }
 
   function resolveSchema(target: ClusterTarget, apiVersion: string, kind: string): { type: SchemaType; source: KindInfo["schemaSource"] } {
-    const serverType = (findKindAppliedEarlier?.(apiVersion, kind) ?? clusterKinds.get(getKindKey(target, apiVersion, kind)))?.type;
+    const serverType = (findKindAppliedEarlier(apiVersion, kind) ?? clusterKinds.get(getKindKey(target, apiVersion, kind)))?.type;
     const bundledType = findBundledKind(apiVersion, kind)?.type;
     if (serverType !== undefined) return { type: serverType, source: "server" };
     if (bundledType !== undefined) return { type: bundledType, source: "bundled" };
@@ -131,11 +118,6 @@ export function createKindSchemaResolver(
     return newFetch;
   }
 
-  function scheduleKindFetch(key: string, kindRequest: KindSchemaRequest): void {
-    delayedRequests.set(key, kindRequest);
-    delayTimer ??= setTimeout(flushDelayedRequests, schemaRequestDelayMs);
-  }
-
   function flushDelayedRequests(): void {
     clearTimeout(delayTimer);
     delayTimer = undefined;
@@ -157,8 +139,10 @@ export function createKindSchemaResolver(
       requestsByKey.set(key, kindRequest);
       const hasSchema = findBundledKind(apiVersion, kind) !== undefined || clusterKinds.get(key) !== undefined;
       if (hasSchema && isBatch) void fetchKindDeduplicated(key, kindRequest);
-      else if (hasSchema) scheduleKindFetch(key, kindRequest);
-      else await waitAtMost(schemaWaitMs, signal, fetchKindDeduplicated(key, kindRequest));
+      else if (hasSchema) {
+        delayedRequests.set(key, kindRequest);
+        delayTimer ??= setTimeout(flushDelayedRequests, schemaRequestDelayMs);
+      } else await waitAtMost(schemaWaitMs, signal, fetchKindDeduplicated(key, kindRequest));
     },
     refetchSchemasInUse(isUsed) {
       for (const kindRequest of requestsByKey.values()) {

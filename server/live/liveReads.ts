@@ -3,12 +3,15 @@
  * Invariants: one read per object at a time; late or abandoned responses are ignored; an object that can't be refreshed is kept
  * and flagged as stale.
  */
+
 import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
-import type { Cluster, ClusterTarget, Log, ObjectKey, ObjectReadResult } from "../cluster/ports.ts";
+import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../cluster/ports.ts";
 import { computeBackoffMs } from "../common/backoff.ts";
-import type { IncrementalGraph } from "../common/graph.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
+import { type ClusterObjectKey, getClusterObjectId } from "../documents/targets.ts";
+import type { SessionEnvironment } from "./environment.ts";
 import type { KindSchemaResolver } from "./kinds.ts";
 import {
   attachOtherApiVersions,
@@ -23,42 +26,25 @@ import {
   mergeIntoCachedAnswer,
 } from "./liveAnswers.ts";
 
-/** Identifies an object in a cluster. */
-export interface LiveObjectAddress {
-  /** The object's cache key. */
-  readonly id: string;
-  readonly target: ClusterTarget;
-  readonly key: ObjectKey;
-}
-
 export interface LiveObjectCache {
   /** Returns the cached answer; undefined until the object is requested. */
-  answer(id: string): LiveLookupResult | undefined;
+  answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult | undefined;
   /** Returns when the answer was last known to be current. For a watched object this is the present time. */
-  readAt(id: string): number | undefined;
+  readAt(target: ClusterTarget, key: ObjectKey): number | undefined;
   /** Whether the object needs a new read, given a maximum age. With `maxAgeMs` 0 it always does, unless a read is in flight. */
-  needsRead(id: string, maxAgeMs: number): boolean;
+  needsRead(target: ClusterTarget, key: ObjectKey, maxAgeMs: number): boolean;
   /** Reads the object from the cluster. `isUrgent` means that the user is waiting for it. */
-  request(address: LiveObjectAddress, isUrgent: boolean): Promise<void>;
+  fetch(target: ClusterTarget, key: ObjectKey, isUrgent?: boolean): Promise<void>;
   /** The read in flight, if any. */
-  getPendingRead(id: string): Promise<void> | undefined;
+  getPendingRead(target: ClusterTarget, key: ObjectKey): Promise<void> | undefined;
   /** Watches those of the given objects that have been read, and stops all other watches. */
-  watchOnly(addresses: readonly LiveObjectAddress[]): void;
-  /** Evicts all objects except those in `ids`, and cancels their reads. */
+  watchOnly(objects: readonly ClusterObjectKey[]): void;
+  /** Evicts all objects except those in `ids` (see `getClusterObjectId`), and cancels their reads. */
   evictAllExcept(ids: ReadonlySet<string>): void;
 }
 
-export interface LiveObjectCacheOptions {
-  readonly cluster: () => Promise<Cluster> | undefined;
-  readonly kinds: Pick<KindSchemaResolver, "request" | "getClusterKind">;
-  readonly now: () => number;
-  /** The approximate time, tracked as a graph input. */
-  readonly clock: () => number;
-  readonly log: Log;
-}
-
-interface CachedObjectState {
-  readonly address: LiveObjectAddress;
+interface CachedObjectState extends ClusterObjectKey {
+  readonly id: string;
   readonly abortController: AbortController;
   answer: LiveLookupResult;
   /** The time of the last answer, from `now()`. */
@@ -91,19 +77,15 @@ const maxBackoffMsByState: ReadonlyMap<LiveLookupResult["state"], number> = new 
 ]);
 
 export function createLiveObjectCache(
-  graph: IncrementalGraph,
-  { cluster, kinds, now, clock, log }: LiveObjectCacheOptions,
+  { graph, now, clock, log }: SessionEnvironment,
+  cluster: () => Promise<Cluster> | undefined,
+  kinds: Pick<KindSchemaResolver, "request" | "getClusterKind">,
 ): LiveObjectCache {
   const readsById = new Map<string, CachedObjectState>();
   const answersById = graph.createInputTable<LiveLookupResult>(isSameAnswer);
   /** When each object was last known to be current. */
   const readTimesById = graph.createInputTable<number | "watched">();
   let loadedCluster: Cluster | undefined;
-
-  async function loadCluster(): Promise<Cluster | undefined> {
-    loadedCluster ??= await cluster();
-    return loadedCluster;
-  }
 
   function recordAnswer(read: CachedObjectState, answer: LiveLookupResult): void {
     const backoffLimitMs = maxBackoffMsByState.get(answer.state);
@@ -120,8 +102,8 @@ export function createLiveObjectCache(
   function storeAnswer(read: CachedObjectState, answer: LiveLookupResult): void {
     read.answer = answer;
     if (!isCached(read)) return;
-    answersById.set(read.address.id, answer);
-    if (answer.state === "live") readTimesById.set(read.address.id, read.watch?.isHealthy === true ? "watched" : answer.readAt);
+    answersById.set(read.id, answer);
+    if (answer.state === "live") readTimesById.set(read.id, read.watch?.isHealthy === true ? "watched" : answer.readAt);
   }
 
   /** Call before a watch ends or fails, to record that its last event was current until now. */
@@ -131,31 +113,44 @@ export function createLiveObjectCache(
     read.answer = markAnswerUpToDate(read.answer, read.answeredAt);
   }
 
-  const isCached = (read: CachedObjectState): boolean => readsById.get(read.address.id) === read;
+  const isCached = (read: CachedObjectState): boolean => readsById.get(read.id) === read;
 
-  async function readFromCluster({ address, abortController: { signal } }: CachedObjectState): Promise<LiveLookupResult> {
-    const client = await loadCluster();
+  async function readFromCluster(read: CachedObjectState): Promise<LiveLookupResult> {
+    loadedCluster ??= await cluster();
+    const client = loadedCluster;
     if (client === undefined) return { state: "off", message: "No cluster" };
-    const { target, key } = address;
+    const { target, key, abortController } = read;
+    const { signal } = abortController;
     const [clusterAnswer] = await Promise.all([
       client.get(target, key, signal),
       kinds.request(client, target, key.apiVersion, key.kind, signal),
     ]);
-    return readAtOtherApiVersions({ cluster: client, kinds }, address, clusterAnswer, signal);
+    return readAtOtherApiVersions(read, client, clusterAnswer);
+  }
+
+  /** Reads the object and its schema at the other API versions that its managedFields name. */
+  async function readAtOtherApiVersions(read: CachedObjectState, client: Cluster, result: ObjectReadResult): Promise<LiveLookupResult> {
+    const { target, key, abortController } = read;
+    const answer = markIfOwnersNotTracked(decodeClusterAnswer(result), key, kinds.getClusterKind(target, key.apiVersion, key.kind));
+    const otherVersionReads = listOtherApiVersions(answer, key).map(async (apiVersion) => {
+      await kinds.request(client, target, apiVersion, key.kind, abortController.signal);
+      return [apiVersion, decodeClusterAnswer(await client.get(target, { ...key, apiVersion }, abortController.signal))] as const;
+    });
+    return attachOtherApiVersions(answer, await Promise.all(otherVersionReads));
   }
 
   async function onWatchEvent(read: CachedObjectState, client: Cluster, clusterAnswer: ObjectReadResult): Promise<void> {
     const eventNumber = ++read.watchEventCount;
-    const answer = await readAtOtherApiVersions({ cluster: client, kinds }, read.address, clusterAnswer, read.abortController.signal);
+    const answer = await readAtOtherApiVersions(read, client, clusterAnswer);
     if (isCached(read) && read.watchEventCount === eventNumber && !hasOlderResourceVersion(answer, read.answer)) recordAnswer(read, answer);
   }
 
   function startWatch(read: CachedObjectState, client: Cluster): void {
     const onEnded = (): void => (read.watch === thisWatch ? stopWatch(read) : stop());
-    const stop = client.watch(read.address.target, read.address.key, {
+    const stop = client.watch(read.target, read.key, {
       onAnswer: (clusterAnswer) =>
         void onWatchEvent(read, client, clusterAnswer).catch((error: unknown) => {
-          log("error", `${formatObjectKey(read.address.key)} is not watched any more. ${formatStackWithoutMessage(error)}`);
+          log("error", `${formatObjectKey(read.key)} is not watched any more. ${formatStackWithoutMessage(error)}`);
           onEnded();
         }),
       onFreshnessChange(isFresh) {
@@ -179,35 +174,34 @@ export function createLiveObjectCache(
   }
 
   return {
-    answer: answersById.get,
-    readAt(id) {
-      const time = readTimesById.get(id);
+    answer: (target, key) => answersById.get(getClusterObjectId(target, key)),
+    readAt(target, key) {
+      const time = readTimesById.get(getClusterObjectId(target, key));
       return time === "watched" ? clock() : time;
     },
-    needsRead(id, maxAgeMs) {
-      const read = readsById.get(id);
+    needsRead(target, key, maxAgeMs) {
+      const read = readsById.get(getClusterObjectId(target, key));
       if (read === undefined) return true;
       if (read.pendingRead !== undefined) return false;
       // Retry an unreachable object as soon as its backoff ends, regardless of `maxAgeMs`.
       const dueAfterMs = isUnreachable(read.answer) ? read.backoffMs : Math.max(maxAgeMs, read.backoffMs);
       return maxAgeMs === 0 || (read.watch?.isHealthy !== true && now() - read.answeredAt >= dueAfterMs);
     },
-    request(address, isUrgent) {
-      const existingRead = readsById.get(address.id);
-      if (existingRead?.pendingRead !== undefined) {
+    fetch(target, key, isUrgent) {
+      const id = getClusterObjectId(target, key);
+      const read = getOrCompute(readsById, id, () => ({ ...initialObjectState, id, target, key, abortController: new AbortController() }));
+      if (read.pendingRead !== undefined) {
         if (isUrgent)
           void cluster()
-            ?.then((client) => client.prioritize(address.target, address.key))
+            ?.then((client) => client.prioritize(target, key))
             .catch(() => undefined);
-        return existingRead.pendingRead;
+        return read.pendingRead;
       }
-      const read: CachedObjectState = existingRead ?? { ...initialObjectState, address, abortController: new AbortController() };
-      readsById.set(address.id, read);
       storeAnswer(read, read.answer);
       const { watchEventCount } = read;
       read.pendingRead = readFromCluster(read)
         .catch((error: unknown): LiveLookupResult => {
-          log("error", `${formatObjectKey(address.key)} could not be read. ${formatStackWithoutMessage(error)}`);
+          log("error", `${formatObjectKey(key)} could not be read. ${formatStackWithoutMessage(error)}`);
           return { state: "off", message: "The cluster could not be asked: the log says why" };
         })
         .then((answer) => {
@@ -217,9 +211,9 @@ export function createLiveObjectCache(
         });
       return read.pendingRead;
     },
-    getPendingRead: (id) => readsById.get(id)?.pendingRead,
-    watchOnly(addresses) {
-      const wantedIds = new Set(addresses.map(({ id }) => id));
+    getPendingRead: (target, key) => readsById.get(getClusterObjectId(target, key))?.pendingRead,
+    watchOnly(objects) {
+      const wantedIds = new Set(objects.map(({ target, key }) => getClusterObjectId(target, key)));
       for (const [id, read] of readsById) {
         if (!wantedIds.has(id) && read.watch !== undefined) stopWatch(read);
         if (wantedIds.has(id) && loadedCluster !== undefined && read.watch === undefined && isWatchable(read.answer))
@@ -252,19 +246,4 @@ const initialObjectState = {
 /** Only objects whose last read succeeded can be watched. */
 function isWatchable(answer: LiveLookupResult): boolean {
   return answer.state === "absent" || (answer.state === "live" && !isStale(answer));
-}
-
-/** Reads the object and its schema at the other API versions that its managedFields name. */
-async function readAtOtherApiVersions(
-  { cluster, kinds }: { readonly cluster: Cluster; readonly kinds: Pick<KindSchemaResolver, "request" | "getClusterKind"> },
-  { target, key }: LiveObjectAddress,
-  clusterAnswer: ObjectReadResult,
-  signal: AbortSignal,
-): Promise<LiveLookupResult> {
-  const answer = markIfOwnersNotTracked(decodeClusterAnswer(clusterAnswer), key, kinds.getClusterKind(target, key.apiVersion, key.kind));
-  const otherVersionReads = listOtherApiVersions(answer, key).map(async (apiVersion) => {
-    await kinds.request(cluster, target, apiVersion, key.kind, signal);
-    return [apiVersion, decodeClusterAnswer(await cluster.get(target, { ...key, apiVersion }, signal))] as const;
-  });
-  return attachOtherApiVersions(answer, await Promise.all(otherVersionReads));
 }

@@ -5,19 +5,20 @@
 
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
-import type { Cluster, ClusterTarget, Log, ObjectKey } from "../cluster/ports.ts";
-import { type Derived, type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import type { Cluster, ClusterTarget, ObjectKey } from "../cluster/ports.ts";
+import { type Derived, isSameJson } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { getOrCompute } from "../common/maps.ts";
-import { type ClusterObjectKey, getClusterObjectId, type SessionConfig } from "../documents/targets.ts";
-import type { WorkspaceFiles } from "../files/files.ts";
+import { getClusterObjectId } from "../documents/targets.ts";
 import type { SavedLiveObject } from "../files/savedObjects.ts";
 import { connectOffMessage, untrustedMessage } from "./consent.ts";
+import type { SessionEnvironment } from "./environment.ts";
 import type { KindSchemaResolver } from "./kinds.ts";
 import { addNoSavedObjectNote, decodeSavedObject } from "./liveAnswers.ts";
-import { createLiveObjectCache } from "./liveReads.ts";
+import { createLiveObjectCache, type LiveObjectCache } from "./liveReads.ts";
 
-export interface LiveObjectStore {
+/** The methods of the cache read no object that is saved in a file. */
+export interface LiveObjectStore extends LiveObjectCache {
   answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult;
   /** The namespace in which the object was not found; undefined if it exists, its state is unknown, or it is cluster-scoped. */
   findNamespaceOfAbsentObject(target: ClusterTarget, key: ObjectKey): string | undefined;
@@ -32,31 +33,9 @@ export interface LiveObjectStore {
   findSavedObjectKeys(target: ClusterTarget, text: string, predicate: (object: Value) => boolean): readonly ObjectKey[];
   /** Lists the saved objects of a kind that holds no Secret values. */
   listSavedObjects(target: ClusterTarget, kind: "ResourceQuota" | "LimitRange"): readonly Value[];
-  /** When the live object was last known to be current. */
-  readAt(target: ClusterTarget, key: ObjectKey): number | undefined;
-  /** Whether a cluster read could return newer information. */
-  needsRead(target: ClusterTarget, key: ObjectKey, maxAgeMs: number): boolean;
-  /** Reads the object from the cluster, unless it is saved in a file. `isUrgent` means that the user is waiting for it. */
-  fetch(target: ClusterTarget, key: ObjectKey, isUrgent?: boolean): Promise<void>;
-  /** The read in flight, if any. */
-  getPendingRead(target: ClusterTarget, key: ObjectKey): Promise<void> | undefined;
-  /** Watches exactly these objects, where the cluster permits it. */
-  watchOnly(objects: readonly ClusterObjectKey[]): void;
   /** Call after saved objects were reread from disk. */
   onSavedObjectsChanged(): void;
-  /** Evicts all objects except those in `ids` (see `getClusterObjectId`), and cancels their reads. */
-  evictAllExcept(ids: ReadonlySet<string>): void;
   dispose(): void;
-}
-
-export interface LiveObjectStoreOptions {
-  readonly files: WorkspaceFiles;
-  readonly kinds: KindSchemaResolver;
-  readonly loadCluster: (() => Promise<Cluster>) | undefined;
-  readonly getSessionConfig: () => SessionConfig;
-  readonly now: () => number;
-  readonly clock: () => number;
-  readonly log: Log;
 }
 
 export type SavedObjectOrLiveAnswer = SavedLiveObject | LiveLookupResult;
@@ -64,17 +43,12 @@ export type SavedObjectOrLiveAnswer = SavedLiveObject | LiveLookupResult;
 /** The number of decoded saved objects to cache. */
 const maxDecodedObjects = 64;
 
-export function createLiveObjectStore(
-  graph: IncrementalGraph,
-  { files, kinds, loadCluster, now, clock, log, getSessionConfig }: LiveObjectStoreOptions,
-): LiveObjectStore {
+export function createLiveObjectStore(environment: SessionEnvironment, kinds: KindSchemaResolver): LiveObjectStore {
+  const { graph, files, config, clusters } = environment;
   let clusterPromise: Promise<Cluster> | undefined;
-  const liveReads = createLiveObjectCache(graph, { cluster: () => (clusterPromise ??= loadCluster?.()), kinds, now, clock, log });
+  const liveReads = createLiveObjectCache(environment, () => (clusterPromise ??= clusters.loadClient?.()), kinds);
   const diskDependency = graph.createExternalInput();
-  const entriesById = new Map<
-    string,
-    { readonly saved: Derived<SavedLiveObject | undefined>; readonly stored: Derived<SavedObjectOrLiveAnswer> }
-  >();
+  const entriesById = new Map<string, { saved: Derived<SavedLiveObject | undefined>; stored: Derived<SavedObjectOrLiveAnswer> }>();
   const savedObjectsByKind = new Map<string, Derived<readonly Value[]>>();
   const decodedAnswers = createLruCache<SavedLiveObject, LiveLookupResult>(maxDecodedObjects);
 
@@ -92,7 +66,7 @@ export function createLiveObjectStore(
       (before, after) => before?.version === after?.version,
     );
     const stored = graph.derived<SavedObjectOrLiveAnswer>(
-      () => saved.get() ?? noteMissingSavedObject(target, liveReads.answer(id)),
+      () => saved.get() ?? noteMissingSavedObject(target, liveReads.answer(target, key)),
       isSameStoredAnswer,
     );
     entriesById.set(id, { saved, stored });
@@ -105,14 +79,14 @@ export function createLiveObjectStore(
     { insteadOf }: ClusterTarget,
     answer: LiveLookupResult = findClusterAccessRefusal() ?? { state: "pending" },
   ): LiveLookupResult {
-    return insteadOf === undefined ? addNoSavedObjectNote(answer, getSessionConfig().settings) : answer;
+    return insteadOf === undefined ? addNoSavedObjectNote(answer, config.get().settings) : answer;
   }
 
   /** Returns why cluster access is not allowed, if it isn't. */
   function findClusterAccessRefusal(): Extract<LiveLookupResult, { readonly state: "untrusted" | "off" }> | undefined {
-    const { settings, trusted } = getSessionConfig();
+    const { settings, trusted } = config.get();
     if (settings["cluster.connect"] === "off") return { state: "off", message: connectOffMessage };
-    if (loadCluster === undefined) return { state: "off", message: "no cluster is asked here" };
+    if (clusters.loadClient === undefined) return { state: "off", message: "no cluster is asked here" };
     if (!trusted) return { state: "untrusted", message: untrustedMessage };
     return undefined;
   }
@@ -139,21 +113,18 @@ export function createLiveObjectStore(
       };
       return target.insteadOf === undefined ? getOrCompute(savedObjectsByKind, kind, () => graph.derived(list)).get() : [];
     },
-    readAt: (target, key) => findSavedObject(target, key)?.readAt ?? liveReads.readAt(getClusterObjectId(target, key)),
+    readAt: (target, key) => findSavedObject(target, key)?.readAt ?? liveReads.readAt(target, key),
     findNamespaceOfAbsentObject(target, key) {
       if (findSavedObject(target, key) !== undefined) return undefined;
-      const answer = liveReads.answer(getClusterObjectId(target, key));
+      const answer = liveReads.answer(target, key);
       return answer?.state === "absent" && answer.source.from === "cluster" ? answer.source.namespace : undefined;
     },
-    needsRead: (target, key, maxAgeMs) => mayFetch(target, key) && liveReads.needsRead(getClusterObjectId(target, key), maxAgeMs),
-    async fetch(target, key, isUrgent = false) {
-      if (mayFetch(target, key)) await liveReads.request({ id: getClusterObjectId(target, key), target, key }, isUrgent);
+    needsRead: (target, key, maxAgeMs) => mayFetch(target, key) && liveReads.needsRead(target, key, maxAgeMs),
+    async fetch(target, key, isUrgent) {
+      if (mayFetch(target, key)) await liveReads.fetch(target, key, isUrgent);
     },
-    getPendingRead: (target, key) => liveReads.getPendingRead(getClusterObjectId(target, key)),
-    watchOnly(objects) {
-      const fetchableObjects = objects.filter(({ target, key }) => mayFetch(target, key));
-      liveReads.watchOnly(fetchableObjects.map(({ target, key }) => ({ id: getClusterObjectId(target, key), target, key })));
-    },
+    getPendingRead: liveReads.getPendingRead,
+    watchOnly: (objects) => liveReads.watchOnly(objects.filter(({ target, key }) => mayFetch(target, key))),
     onSavedObjectsChanged: diskDependency.markChanged,
     evictAllExcept(ids) {
       liveReads.evictAllExcept(ids);

@@ -3,12 +3,13 @@
  * object proves that its namespace exists. The same reads give the labels of a namespace in which pods start.
  * Invariants: one read per namespace and context, refreshed like live objects; a forbidden or failed read produces no finding.
  */
+
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
-import type { IncrementalGraph } from "../common/graph.ts";
+import type { ClusterTarget } from "../cluster/ports.ts";
 import { type ClusterObjectKey, getClusterObjectId } from "../documents/targets.ts";
-import { createLiveObjectCache, type LiveObjectAddress, type LiveObjectCacheOptions } from "./liveReads.ts";
+import type { SessionEnvironment } from "./environment.ts";
+import { createLiveObjectCache } from "./liveReads.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
 
 export interface NamespaceChecker {
@@ -24,70 +25,66 @@ export interface NamespaceChecker {
   evictAllExcept(objects: readonly ClusterObjectKey[]): void;
 }
 
-export interface NamespaceCheckerOptions extends Omit<LiveObjectCacheOptions, "kinds"> {
-  readonly live: LiveObjectStore;
-  /** Searches the workspace for Namespaces, once. */
-  readonly scanWorkspace: () => Promise<void>;
-}
-
 /** Namespaces that the API server refuses to delete. */
 const undeletableNamespaces: ReadonlySet<string> = new Set(["default", "kube-system", "kube-public"]);
 /** A stub for schema lookups, since reading a Namespace needs no schema. */
 const noopSchemaResolver = { request: async () => undefined, getClusterKind: () => undefined };
 
+/** `scanWorkspace` searches the workspace for Namespaces, once. */
 export function createNamespaceChecker(
-  graph: IncrementalGraph,
-  { live, scanWorkspace, ...options }: NamespaceCheckerOptions,
+  environment: SessionEnvironment,
+  live: LiveObjectStore,
+  scanWorkspace: () => Promise<void>,
 ): NamespaceChecker {
-  const namespaceReads = createLiveObjectCache(graph, { ...options, kinds: noopSchemaResolver });
+  const reads = createLiveObjectCache(environment, environment.clusters.loadAllowed, noopSchemaResolver);
   const idsReadByName = new Set<string>();
+  const getId = ({ target, key }: ClusterObjectKey): string => getClusterObjectId(target, key);
+  const getAnswer = ({ target, key }: ClusterObjectKey): LiveLookupResult => reads.answer(target, key) ?? { state: "pending" };
+  const read = async ({ target, key }: ClusterObjectKey, maxAgeMs: number): Promise<void> =>
+    reads.needsRead(target, key, maxAgeMs) ? reads.fetch(target, key) : reads.getPendingRead(target, key);
 
-  /** The namespace in which the object would be created; undefined if it needs no check. */
-  function findNamespaceAddress({ target, key }: ClusterObjectKey): LiveObjectAddress | undefined {
-    const name = live.findNamespaceOfAbsentObject(target, key);
-    return name === undefined || undeletableNamespaces.has(name) ? undefined : toAddress(target, name);
+  /** The namespaces in which the objects would be created, as far as they need a check. */
+  function listNamespaces(objects: readonly ClusterObjectKey[]): readonly ClusterObjectKey[] {
+    return objects.flatMap(({ target, key }) => {
+      const name = live.findNamespaceOfAbsentObject(target, key);
+      return name === undefined || undeletableNamespaces.has(name) ? [] : toNamespaceKey(target, name);
+    });
   }
-
-  const read = async (address: LiveObjectAddress, maxAgeMs: number): Promise<void> =>
-    namespaceReads.needsRead(address.id, maxAgeMs) ? namespaceReads.request(address, false) : namespaceReads.getPendingRead(address.id);
-
-  function toAddress(target: ClusterTarget, name: string): LiveObjectAddress {
-    const clusterTarget: ClusterTarget = { kubeconfig: target.kubeconfig, context: target.context, namespace: undefined };
-    const namespaceKey: ObjectKey = { apiVersion: "v1", kind: "Namespace", namespace: undefined, name };
-    return { id: getClusterObjectId(clusterTarget, namespaceKey), target: clusterTarget, key: namespaceKey };
-  }
-
-  const listNamespaceAddresses = (objects: readonly ClusterObjectKey[]): readonly LiveObjectAddress[] => [
-    ...new Map(objects.flatMap((object) => findNamespaceAddress(object) ?? []).map((address) => [address.id, address])).values(),
-  ];
 
   return {
     findProblem(object, isCreatedByApply) {
-      const address = findNamespaceAddress(object);
-      const problem = address && findNamespaceProblem(namespaceReads.answer(address.id));
-      return address !== undefined && problem === "missing" && isCreatedByApply(address.key.name) ? undefined : problem;
+      const [namespace] = listNamespaces([object]);
+      const problem = namespace && findNamespaceProblem(getAnswer(namespace));
+      return namespace !== undefined && problem === "missing" && isCreatedByApply(namespace.key.name) ? undefined : problem;
     },
     async fetch(objects, maxAgeMs) {
-      const addresses = listNamespaceAddresses(objects);
-      await Promise.all(addresses.map((address) => read(address, maxAgeMs)));
-      if (addresses.some(({ id }) => findNamespaceProblem(namespaceReads.answer(id)) === "missing")) await scanWorkspace();
+      const namespaces = listNamespaces(objects);
+      await Promise.all(namespaces.map((namespace) => read(namespace, maxAgeMs)));
+      if (namespaces.some((namespace) => getAnswer(namespace).state === "absent")) await scanWorkspace();
     },
-    findByName: (target, name) => getUpToDateLiveObject(namespaceReads.answer(toAddress(target, name).id) ?? { state: "pending" }),
+    findByName: (target, name) => getUpToDateLiveObject(getAnswer(toNamespaceKey(target, name))),
     fetchByName(target, name, maxAgeMs) {
-      const address = toAddress(target, name);
-      idsReadByName.add(address.id);
-      return read(address, maxAgeMs);
+      const namespace = toNamespaceKey(target, name);
+      idsReadByName.add(getId(namespace));
+      return read(namespace, maxAgeMs);
     },
-    watchOnly: (objects) => namespaceReads.watchOnly(listNamespaceAddresses(objects)),
+    watchOnly: (objects) => reads.watchOnly(listNamespaces(objects)),
     evictAllExcept(objects) {
       if (objects.length === 0) idsReadByName.clear();
-      namespaceReads.evictAllExcept(new Set([...idsReadByName, ...listNamespaceAddresses(objects).map(({ id }) => id)]));
+      reads.evictAllExcept(new Set([...idsReadByName, ...listNamespaces(objects).map(getId)]));
     },
   };
 }
 
-function findNamespaceProblem(answer: LiveLookupResult | undefined): Snapshot["namespaceProblem"] {
-  if (answer?.state === "absent") return "missing";
-  if (answer?.state !== "live" || answer.stale !== undefined) return undefined;
+function toNamespaceKey({ kubeconfig, context }: ClusterTarget, name: string): ClusterObjectKey {
+  return {
+    target: { kubeconfig, context, namespace: undefined },
+    key: { apiVersion: "v1", kind: "Namespace", namespace: undefined, name },
+  };
+}
+
+function findNamespaceProblem(answer: LiveLookupResult): Snapshot["namespaceProblem"] {
+  if (answer.state === "absent") return "missing";
+  if (answer.state !== "live" || answer.stale !== undefined) return undefined;
   return stringAt(answer.live.object, "status", "phase") === "Terminating" ? "terminating" : undefined;
 }

@@ -1,13 +1,14 @@
 /**
  * Caches lists of live objects for the editor. The editor never waits: it gets the cached list, and is notified when a newer one arrives.
  */
+
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ClusterTarget, ListableCustomResource, ObjectList } from "../cluster/ports.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { getOrCompute } from "../common/maps.ts";
 import { getTargetId } from "../documents/targets.ts";
-import type { ClusterAccess } from "./clusters.ts";
+import type { SessionEnvironment } from "./environment.ts";
 
 export interface LiveObjectListCache {
   /** Lists the objects in `namespace`, or else in all namespaces, waiting for the response. */
@@ -23,7 +24,7 @@ export interface LiveObjectListCache {
 
 const [maxAgeMs, timeoutMs, maxCachedLists] = [5 * 60_000, 30_000, 8];
 
-export function createLiveObjectListCache(clusters: ClusterAccess, now: () => number, onChange: () => void): LiveObjectListCache {
+export function createLiveObjectListCache({ clusters, now }: SessionEnvironment, onChange: () => void): LiveObjectListCache {
   const listCache = createLruCache<string, { readonly objects: readonly Value[]; readonly readAt: number }>(maxCachedLists);
   const listsOfRun = new Map<string, Promise<readonly Value[]>>();
 

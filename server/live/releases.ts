@@ -10,16 +10,8 @@ import { isSecretOfRelease, readReleaseAnnotations, releaseSecretPrefix, toRelea
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { mayApplyManifests } from "../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import type {
-  Cluster,
-  ClusterTarget,
-  DiscoveredRelease,
-  HelmRelease,
-  ObjectKey,
-  ReleaseRevision,
-  StoredReleaseResult,
-} from "../cluster/ports.ts";
-import { type Derived, type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import type { ClusterTarget, DiscoveredRelease, HelmRelease, ObjectKey, ReleaseRevision, StoredReleaseResult } from "../cluster/ports.ts";
+import { type Derived, isSameJson } from "../common/graph.ts";
 import { getOrCompute } from "../common/maps.ts";
 import { type DeployerConfig, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../deployers/deployer.ts";
 import { helmCliDeployer } from "../deployers/helm/command.ts";
@@ -27,8 +19,8 @@ import { findHelmStorageNamespace } from "../deployers/registry.ts";
 import { maskDocumentSecrets } from "../documents/documentCache.ts";
 import { type ClusterObjectKey, getClusterObjectId, getTargetId } from "../documents/targets.ts";
 import type { HelmReleaseStatus, ReadableHelmRelease } from "../model/plan.ts";
-import type { UpgradeFlags } from "../render/helm/release.ts";
 import { connectOffMessage } from "./consent.ts";
+import type { SessionEnvironment } from "./environment.ts";
 import { type LiveObjectStore, readObjectKey } from "./liveStore.ts";
 
 export interface HelmReleaseStore {
@@ -53,16 +45,6 @@ export interface HelmReleaseStore {
   evictAllExcept(ids: ReadonlySet<string>): void;
 }
 
-export interface HelmReleaseStoreOptions {
-  /** The output of `helm get manifest`. */
-  readonly given: string;
-  readonly upgradeFlags: UpgradeFlags | undefined;
-  readonly live: Pick<LiveObjectStore, "answer" | "findSavedObjectKeys">;
-  readonly cluster: () => Promise<Cluster> | undefined;
-  /** The objects of all open files. */
-  readonly listOpenObjects: () => readonly ClusterObjectKey[];
-}
-
 interface LoadedRelease extends HelmRelease {
   readonly target: ClusterTarget;
   readonly releaseObjectKeys: readonly ClusterObjectKey[];
@@ -70,15 +52,12 @@ interface LoadedRelease extends HelmRelease {
   readonly lastRelease: Derived<LastHelmRelease | undefined>;
 }
 
-export function createHelmReleaseStore(
-  graph: IncrementalGraph,
-  { given, upgradeFlags, live, cluster, listOpenObjects }: HelmReleaseStoreOptions,
-): HelmReleaseStore {
-  const givenRelease = given === "" ? undefined : parseRelease(given, undefined);
+export function createHelmReleaseStore(environment: SessionEnvironment, live: LiveObjectStore): HelmReleaseStore {
+  const { graph, clusters, openFiles, options } = environment;
+  const { released, upgradeFlags } = options;
+  const givenRelease = released ? parseRelease(released, undefined) : undefined;
   const loadedReleases = graph.input<readonly LoadedRelease[]>([]);
   const revisionsByRelease = graph.createInputTable<readonly ReleaseRevision[] | "unavailable">(isSameJson);
-  const getReleaseId = (target: ClusterTarget, { name, namespace }: HelmRelease): string =>
-    [getTargetId(target), namespace, name].join("\n");
 
   function findLiveObject({ target, key }: ClusterObjectKey): LiveObject | undefined {
     const answer = live.answer(target, key);
@@ -105,14 +84,14 @@ export function createHelmReleaseStore(
     },
     async readReleaseSecret(target, { name, namespace, storageNamespace }, knownAnswer) {
       const query = { name, namespace: storageNamespace };
-      const answer = knownAnswer ?? (await (await cluster())?.readStoredRelease(target, query, new AbortController().signal));
+      const answer = knownAnswer ?? (await (await clusters.loadAllowed())?.readStoredRelease(target, query, new AbortController().signal));
       if (answer === undefined) return connectOffMessage;
       if ("problem" in answer) return answer.problem;
       const releaseIdentity = { name, namespace, target };
       const parsedRelease = parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3");
-      const members = listOpenObjects().filter((object) =>
-        isSameReleaseInCluster(releaseIdentity, object.target, readReleaseAnnotations(findLiveObject(object)?.object)),
-      );
+      const members = openFiles
+        .listObjectKeys()
+        .filter((object) => isSameReleaseInCluster(releaseIdentity, object.target, readReleaseAnnotations(findLiveObject(object)?.object)));
       const lastWriteTimes = members.map((member) => findLastWriteTime(findLiveObject(member)));
       const isUpgraded = (): boolean =>
         members.some((member, index) => findLastWriteTime(findLiveObject(member)) > (lastWriteTimes[index] ?? ""));
@@ -131,12 +110,17 @@ export function createHelmReleaseStore(
     },
     isListingUnavailable: (target, release) => revisionsByRelease.get(getReleaseId(target, release)) === "unavailable",
     async fetchRevisions(target, { name, namespace }) {
-      const revisions = await (await cluster())?.listReleaseRevisions(target, { name, namespace }, AbortSignal.timeout(10_000));
+      const revisions = await (await clusters.loadAllowed())?.listReleaseRevisions(
+        target,
+        { name, namespace },
+        AbortSignal.timeout(10_000),
+      );
       // An earlier answer is not kept after a failure, since a pending state may be over within seconds.
       revisionsByRelease.set(getReleaseId(target, { name, namespace }), revisions ?? "unavailable");
     },
     // The timeout is short because a menu is waiting for the list.
-    listClusterReleases: async (target) => (await (await cluster())?.listHelmReleases(target, AbortSignal.timeout(3_000))) ?? [],
+    listClusterReleases: async (target) =>
+      (await (await clusters.loadAllowed())?.listHelmReleases(target, AbortSignal.timeout(3_000))) ?? [],
     evictAllExcept(ids) {
       const keptReleases = loadedReleases
         .get()
@@ -144,6 +128,10 @@ export function createHelmReleaseStore(
       if (keptReleases.length < loadedReleases.get().length) loadedReleases.set(keptReleases);
     },
   };
+}
+
+export function getReleaseId(target: ClusterTarget, { name, namespace }: TrackingOwner): string {
+  return [getTargetId(target), namespace, name].join("\n");
 }
 
 export function describeRelease(name: string, context: string, namespace: string): string {

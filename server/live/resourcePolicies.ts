@@ -1,9 +1,10 @@
 /** Reads the ResourceQuotas and LimitRanges of a namespace. They are optional: a failed list is no gap, and a forbidden one is not repeated. */
+
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import type { Cluster, ClusterTarget, ObjectList } from "../cluster/ports.ts";
-import type { IncrementalGraph } from "../common/graph.ts";
+import type { ClusterTarget, ObjectList } from "../cluster/ports.ts";
 import { getTargetId } from "../documents/targets.ts";
+import type { SessionEnvironment } from "./environment.ts";
 
 export interface ResourcePolicyStore {
   /** Undefined unless the list was read. */
@@ -17,11 +18,7 @@ type ResourcePolicyKind = (typeof resourcePolicyKinds)[number];
 
 const timeoutMs = 10_000;
 
-export function createResourcePolicyStore(
-  graph: IncrementalGraph,
-  loadCluster: () => Promise<Cluster | undefined>,
-  now: () => number,
-): ResourcePolicyStore {
+export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvironment): ResourcePolicyStore {
   const listsById = graph.createInputTable<readonly Value[]>(equalValues);
   const readsById = new Map<string, { readonly done: Promise<void>; startedAt: number }>();
   const getId = (target: ClusterTarget, namespace: string, kind: string): string => `${getTargetId({ ...target, namespace })} ${kind}`;
@@ -31,7 +28,7 @@ export function createResourcePolicyStore(
     const lastRead = readsById.get(id);
     if (lastRead !== undefined && now() - lastRead.startedAt <= maxAgeMs) return lastRead.done;
     const resource = { apiVersion: "v1", kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace };
-    const done = loadCluster()
+    const done = Promise.resolve(clusters.loadAllowed())
       .then((cluster) => cluster?.listObjects(target, resource, namespace, AbortSignal.timeout(timeoutMs)))
       .catch(() => undefined)
       .then((list: ObjectList | undefined) => {

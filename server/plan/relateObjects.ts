@@ -4,7 +4,6 @@ import { groupBy } from "../common/groupBy.ts";
 import { type ApplySequence, createArgoSequence, createHelmSequence } from "../deployers/applySequence.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import { startsNothing } from "../deployers/deployer.ts";
-import type { LiveObjectListCache } from "../live/objectLists.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../model/plan.ts";
 import { findCollisions } from "./collisions.ts";
 import { findEarlyReferences } from "./earlyReferences.ts";
@@ -15,7 +14,7 @@ import { readUnitLinks } from "./unitLinks.ts";
 export async function relateObjects(
   plan: Plan,
   objects: readonly LinkedObject[],
-  { sources: { live, placements }, objectLists }: Pick<PlanContext, "sources"> & { readonly objectLists: LiveObjectListCache },
+  { sources: { live, placements, objectLists } }: Pick<PlanContext, "sources">,
   isUnaffected: boolean,
 ): Promise<PredictedUnit> {
   const build = objects.find((object) => object.build !== undefined)?.build;

@@ -5,15 +5,10 @@ import { containsOffset, rangesTouch } from "../../shared/manifest/ranges.ts";
 import type { DocumentFinding, FileAnalyzer } from "../analysis/analysis.ts";
 import type { ChangeEvents } from "../analysis/changeEvents.ts";
 import { findObjectAt } from "../analysis/fileObjects.ts";
-import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
-import type { OpenFiles } from "../documents/openFiles.ts";
 import { isMalformedInputFinding } from "../documents/unfinished.ts";
-import type { WorkspaceFiles } from "../files/files.ts";
-import type { ClusterAccess } from "../live/clusters.ts";
-import type { LiveObjectListCache } from "../live/objectLists.ts";
-import type { HelmReleaseStore } from "../live/releases.ts";
-import type { UnitBuild, UnitBuilds } from "../units/builds.ts";
+import type { AnalyzedFiles } from "../units/buildAnalysis.ts";
+import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
 import { findRenderedFieldAt, isFileEmbeddedAsValue, type RenderedFieldPosition } from "../units/sourceHover.ts";
 import { listFindingsFromFile } from "../units/sourceLocations.ts";
@@ -21,17 +16,9 @@ import type { DryRuns } from "./verifications.ts";
 
 export const noObjectHereMessage = "There is no Kubernetes object here";
 
-export interface QueriesOptions {
-  readonly openFiles: OpenFiles;
-  readonly analysis: FileAnalyzer;
-  readonly builds: UnitBuilds;
-  readonly sources: SnapshotDependencies;
-  readonly releases: HelmReleaseStore;
+export interface QueriesOptions extends AnalyzedFiles {
   readonly verifications: DryRuns;
-  readonly clusters: ClusterAccess;
-  readonly objectLists: LiveObjectListCache;
-  readonly changeEvents: Pick<ChangeEvents, "markDelivered" | "notify" | "notifyLater">;
-  readonly files: Pick<WorkspaceFiles, "isSaved" | "getRules" | "index">;
+  readonly changeEvents: ChangeEvents;
   /** Resolves when disk reads have finished or timed out. */
   readonly waitUntilReady: () => Promise<void>;
   /**
@@ -39,9 +26,6 @@ export interface QueriesOptions {
    * adjusted to the edits.
    */
   readonly waitUntilReadyWhileTyping: () => Promise<void>;
-  /** The idle time after which typing counts as paused; 0 in non-interactive use. */
-  readonly typingPauseMs: number;
-  readonly updateClock: () => void;
   readonly isVisible: (file: OpenFile) => boolean;
 }
 
@@ -62,8 +46,10 @@ export interface QueryContext extends QueriesOptions {
 type ObjectPosition = RenderedFieldPosition | Pick<RenderedFieldPosition, "object" | "offset">;
 
 export function createQueryContext(options: QueriesOptions): QueryContext {
-  const { openFiles, analysis, builds, changeEvents, waitUntilReady, updateClock, typingPauseMs } = options;
-  const { documentCache } = options.sources;
+  const { analysis, builds, changeEvents, waitUntilReady } = options;
+  const { openFiles, documentCache, updateClock, keepsFresh, debounceMs } = options.sources;
+  /** The idle time after which typing counts as paused. */
+  const typingPauseMs = keepsFresh ? 2 * debounceMs : 0;
 
   async function getUpToDateFile(uri: string, isTypingFinished: boolean): Promise<OpenFile | undefined> {
     await waitUntilReady();

@@ -1,10 +1,8 @@
 /** The findings shown in an open file. */
 
-import { parsePathRules } from "../../shared/manifest/pathRules.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { Plan, UnitFinding } from "../model/plan.ts";
-import type { Session } from "../model/session.ts";
+import type { ShownFinding } from "../model/session.ts";
 import { planRenderProblems } from "../plan/planRenderProblems.ts";
 import { isDecidedByComparison } from "../plan/runUnit.ts";
 import type { UnitBuild } from "../units/builds.ts";
@@ -18,55 +16,40 @@ import { listShownFindings } from "./shownFindings.ts";
 /** A file with more objects than this waits for its whole overlay instead of being analyzed first. */
 const maxObjectsLoadedEarly = 10;
 
-export function createDiagnosticQueries(context: QueryContext): Pick<Session, "getDiagnostics" | "getRulesProblems"> {
-  const { openFiles, analysis, builds, sources, changeEvents, waitUntilReadyWhileTyping, typingPauseMs, isVisible, analyzeWithoutWaiting } =
-    context;
-  const { live } = sources;
+const filesAlreadyQueried = new WeakSet<OpenFile>();
 
-  const filesAlreadyQueried = new WeakSet<OpenFile>();
+export async function listDiagnostics(context: QueryContext, uri: string): Promise<readonly ShownFinding[]> {
+  await context.waitUntilReadyWhileTyping();
+  const file = (await loadFileObjectsEarly(context, uri)) ?? (await context.analyzeWithoutWaiting(uri, false));
+  if (file === undefined) return [];
+  const decidedPlans = outlineDecidedPlans(context, file);
+  return [...listUnitFindingsIn(context, file, decidedPlans), ...listShownFindings(context, file, decidedPlans)];
+}
 
-  /**
-   * Returns a newly opened file as soon as its own objects are loaded, since a large overlay takes much longer. Returns undefined
-   * if the rest of the overlay affects their applier or a new object's prerequisites.
-   */
-  async function loadFileObjectsEarly(uri: string): Promise<OpenFile | undefined> {
-    const file = openFiles.get(uri);
-    const build = file && builds.getBuild(file);
-    if (file === undefined || build === undefined || typingPauseMs === 0 || filesAlreadyQueried.has(file) || !isVisible(file))
-      return undefined;
-    filesAlreadyQueried.add(file);
-    const documentsFromFile = listDocumentsFromFile(build, file);
-    if (documentsFromFile.length > maxObjectsLoadedEarly || documentsFromFile.length === build.file.parts.length) return undefined;
-    const objectsFromFile = documentsFromFile.flatMap((yamlDocument) => analysis.listObjects(build.file, yamlDocument));
-    const pendingObjects = objectsFromFile.filter((object) => analysis.getSnapshot(object)?.live.state === "pending");
-    const liveReads = Promise.all(pendingObjects.map(({ summary }) => live.fetch(build.file.target, summary.key, true)));
-    if (pendingObjects.length > 0) await Promise.race([liveReads, analysis.bringUpToDate(file)]);
-    const hasLiveObjectAndApplier = (snapshot: Snapshot | undefined): boolean =>
-      snapshot?.live.state === "live" && snapshot.applier.decided;
-    if (
-      openFiles.get(uri) !== file ||
-      builds.getBuild(file) !== build ||
-      !objectsFromFile.map(analysis.getSnapshot).every(hasLiveObjectAndApplier)
-    )
-      return undefined;
-    // Make the editor request diagnostics again once the full result is ready.
-    changeEvents.notify(uri);
-    return file;
-  }
-
-  return {
-    async getDiagnostics(uri) {
-      await waitUntilReadyWhileTyping();
-      const file = (await loadFileObjectsEarly(uri)) ?? (await analyzeWithoutWaiting(uri, false));
-      if (file === undefined) return [];
-      const decidedPlans = outlineDecidedPlans(context, file);
-      return [...listUnitFindingsIn(context, file, decidedPlans), ...listShownFindings(context, file, decidedPlans)];
-    },
-    async getRulesProblems(uri) {
-      const file = openFiles.get(uri);
-      return file?.role.kind === "rules" ? parsePathRules(file.text).problems : [];
-    },
-  };
+/**
+ * Returns a newly opened file as soon as its own objects are loaded, since a large overlay takes much longer. Returns undefined
+ * if the rest of the overlay affects their applier or a new object's prerequisites.
+ */
+async function loadFileObjectsEarly(context: QueryContext, uri: string): Promise<OpenFile | undefined> {
+  const { analysis, builds, changeEvents, isVisible } = context;
+  const { openFiles, live, keepsFresh, debounceMs } = context.sources;
+  const file = openFiles.get(uri);
+  const build = file && builds.getBuild(file);
+  const isInteractive = keepsFresh && debounceMs > 0;
+  if (file === undefined || build === undefined || !isInteractive || filesAlreadyQueried.has(file) || !isVisible(file)) return undefined;
+  filesAlreadyQueried.add(file);
+  const documentsFromFile = listDocumentsFromFile(build, file);
+  if (documentsFromFile.length > maxObjectsLoadedEarly || documentsFromFile.length === build.file.parts.length) return undefined;
+  const objectsFromFile = documentsFromFile.flatMap((yamlDocument) => analysis.listObjects(build.file, yamlDocument));
+  const pendingObjects = objectsFromFile.filter((object) => analysis.getSnapshot(object)?.live.state === "pending");
+  const liveReads = Promise.all(pendingObjects.map(({ summary }) => live.fetch(build.file.target, summary.key, true)));
+  if (pendingObjects.length > 0) await Promise.race([liveReads, analysis.bringUpToDate(file)]);
+  if (openFiles.get(uri) !== file || builds.getBuild(file) !== build) return undefined;
+  const snapshots = objectsFromFile.map(analysis.getSnapshot);
+  if (!snapshots.every((snapshot) => snapshot?.live.state === "live" && snapshot.applier.decided)) return undefined;
+  // Make the editor request diagnostics again once the full result is ready.
+  changeEvents.notify(uri);
+  return file;
 }
 
 /** The plans of the file's units whose deployer decides by its comparison, by their build. That decision adds findings, and revises others. */
@@ -85,12 +68,9 @@ function listUnitFindingsIn(
 ): readonly UnitFinding[] {
   return builds
     .listUnits(file)
-    .flatMap(({ build, failed }) =>
-      build
-        ? (decidedPlans.get(build)?.findings ?? listUnitFindings(sources, build))
-        : failed
-          ? planRenderProblems(failed, file).findings
-          : [],
-    )
+    .flatMap(({ build, failed }) => {
+      if (build !== undefined) return decidedPlans.get(build)?.findings ?? listUnitFindings(sources, build);
+      return failed === undefined ? [] : planRenderProblems(failed, file).findings;
+    })
     .filter((finding) => finding.file === file.path);
 }

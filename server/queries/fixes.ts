@@ -49,11 +49,11 @@ function mergeEqualFixes(fixes: readonly LocatedFix[]): readonly LocatedFix[] {
  * Whether a unit's open files match the disk. Returns false without comparing if the unit has no conflict, since only conflict fixes are
  * commands that read the saved files.
  */
-export async function isUnitSaved({ analysis, builds, files }: QueryContext, file: OpenFile): Promise<boolean> {
+export async function isUnitSaved({ analysis, builds, sources }: QueryContext, file: OpenFile): Promise<boolean> {
   const renderedFile = builds.getBuild(file)?.file;
   if (!hasConflict(analysis, renderedFile ?? file)) return false;
   const sourceFiles = renderedFile === undefined ? [file] : builds.listSourceFiles(renderedFile);
-  const savedFlags = await Promise.all(sourceFiles.map(({ path, text }) => path !== undefined && files.isSaved(path, text)));
+  const savedFlags = await Promise.all(sourceFiles.map(({ path, text }) => path !== undefined && sources.files.isSaved(path, text)));
   return savedFlags.every((isSaved) => isSaved);
 }
 

@@ -30,8 +30,8 @@ const hoverWaitMs = 250;
 const maxDryRunDetails = 5;
 
 export async function findHover(context: QueryContext, uri: string, offset: number): Promise<LocatedHover | undefined> {
-  const { openFiles, analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findObjectPositionAt } = context;
-  const { live, documentCache } = sources;
+  const { analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findObjectPositionAt } = context;
+  const { openFiles, live, documentCache } = sources;
   await waitUntilReadyWhileTyping();
   const file = openFiles.get(uri);
   const overlay = file && chooseOverlayForHover(context, file, offset);

@@ -117,13 +117,13 @@ export async function findUnitToEdit({ context, file, build }: FixScope, { live 
 }
 
 /** The texts of the unit's open files that differ from what it was rendered with. */
-export function collectUnrenderedTexts({ openFiles }: QueryContext, { rendering: { files } }: RenderedUnit): TextsByPath {
-  const sourceFiles = openFiles.listAll().filter(({ rendered }) => rendered === undefined);
+export function collectUnrenderedTexts({ sources }: QueryContext, { rendering: { files } }: RenderedUnit): TextsByPath {
+  const sourceFiles = sources.openFiles.listAll().filter(({ rendered }) => rendered === undefined);
   return new Map(sourceFiles.flatMap(({ path = "", text }) => ((files.get(path) ?? text) === text ? [] : [[path, text] as const])));
 }
 
-export function toFileEdits({ openFiles }: QueryContext, path: string, text: string, editedText: string): FileEdits {
-  const uri = openFiles.listAll().find((file) => file.path === path && file.rendered === undefined)?.uri;
+export function toFileEdits({ sources }: QueryContext, path: string, text: string, editedText: string): FileEdits {
+  const uri = sources.openFiles.listAll().find((file) => file.path === path && file.rendered === undefined)?.uri;
   return { path, uri, text, edits: [computeSpanningEdit(text, editedText)] };
 }
 

@@ -7,32 +7,35 @@ import { fieldPathAtOffset } from "../../shared/manifest/locate.ts";
 import type { BeforeAfterPreview, LiveObjectResponse, LiveObjectUnavailable } from "../../shared/messages.ts";
 import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { describeLiveSource } from "../../shared/ownership/words.ts";
+import { listObjects } from "../analysis/fileObjects.ts";
 import { raceAbort } from "../common/orAborted.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
-import type { LocatedObject } from "../documents/openFile.ts";
+import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { LiveObjectWithSchema } from "../features/liveObject.ts";
 import { buildMigrationDiff } from "../features/migration.ts";
 import { usesEmbeddedManagedFields } from "../live/dumps.ts";
 import { type LiveAnswerWithObject, toSavedAnswer } from "../live/liveAnswers.ts";
 import { explainSkippedFileRole, formatNotChecked } from "../plan/skipping.ts";
 import { buildLiveObjectResponse } from "../views/liveObject.ts";
-import type { QueryContext } from "./context.ts";
+import { noObjectHereMessage, type QueryContext } from "./context.ts";
 
 /** After this time an editor command reports a slow cluster instead of appearing to hang. The read continues in the background. */
 const maxLiveReadWaitMs = 3_000;
 
-/**
- * Returns the live object for display, waiting for it to be read if necessary. The field at `offset`, which is relative to the object's
- * YAML document, is shown first.
- */
+/** Returns the live object for display, waiting for it to be read if necessary. The field at the offset is shown first. */
 export async function buildLiveObjectDocument(
   context: QueryContext,
-  locatedObject: LocatedObject,
-  offset = 0,
-  manager?: string,
+  openFile: OpenFile,
+  offsetOrId: number | string,
+  manager: string | undefined,
 ): Promise<LiveObjectResponse> {
+  const { sources, analysis, builds } = context;
+  const position = typeof offsetOrId === "number" ? context.findObjectPositionAt(openFile, offsetOrId) : undefined;
+  const appliedFile = builds.getBuild(openFile)?.file ?? openFile;
+  const locatedObject = position?.object ?? listObjects(analysis, appliedFile).find(({ summary }) => summary.id === offsetOrId);
+  if (locatedObject === undefined) return { problem: noObjectHereMessage };
   const { file, yamlDocument, objectIndex, summary } = locatedObject;
-  const { sources } = context;
+  const offset = position === undefined ? 0 : position.offset - yamlDocument.start;
   const { key, id } = summary;
   const object = sources.documentCache.document(yamlDocument).objects[objectIndex];
   const path = object && fieldPathAtOffset(object, offset, sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind).type)?.path;
@@ -107,10 +110,8 @@ function describeMissingLiveObject(live: Exclude<LiveLookupResult, { readonly li
     case "pending":
       return `${title} is still being read: try again in a moment`;
     case "off":
-      return live.connect === undefined
-        ? `The cluster was not asked for ${title}: ${live.message}`
-        : `You are not connected to ${live.connect.context}: connect to see ${title} there`;
     case "untrusted":
+      if (live.state === "off" && live.connect) return `You are not connected to ${live.connect.context}: connect to see ${title} there`;
       return `The cluster was not asked for ${title}: ${live.message}`;
     default:
       return `${title} can't be read in ${describeLiveSource(live.source)}: ${live.message}`;

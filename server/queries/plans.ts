@@ -6,11 +6,10 @@
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
-import type { SourceLocation } from "../deployers/applyUnit.ts";
+import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import type { DryRunReport, Gap, Plan, PlanOptions, PredictedUnit } from "../model/plan.ts";
-import type { EditorQueries, UnitPlanner } from "../model/session.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { type LinkedObject, linkObjects } from "../plan/linkedObjects.ts";
 import { setAside } from "../plan/otherCluster.ts";
@@ -31,55 +30,56 @@ import { addRenderedFixesToObjects } from "./renderedFixes.ts";
 import { planFileRewrites } from "./rewrites.ts";
 import { createFailedDryRunReport } from "./verifications.ts";
 
-export function createPlanQueries(context: QueryContext): Pick<EditorQueries & UnitPlanner, "getPlans" | "objectKeyAt" | "planUnit"> {
-  const { builds, withFile, withObjectAt, getUpToDateFile } = context;
-  return {
-    getPlans: (uri, options = {}) =>
-      withFile(uri, [], async (file) => {
-        const isSaved = options.fixes === true && (await isUnitSaved(context, file));
-        const plans: Plan[] = [];
-        for (const { plan, build } of planFileUnits(context, file, options, isSaved)) {
-          const objects =
-            options.fixes && (await addRenderedFixesToObjects({ context, file: build?.file ?? file, build }, plan.objects, false));
-          plans.push(objects ? { ...plan, objects } : plan);
-        }
-        return plans;
-      }),
-    objectKeyAt: (uri, offset) => withObjectAt(uri, offset, undefined, ({ summary }) => summary.key),
-    async planUnit(unit, uris, options) {
-      const fragments: PlanFragment[] = [];
-      const linked: LinkedObject[][] = [];
-      let builtFile: OpenFile | undefined;
-      for (const uri of uris) {
-        const file = await getUpToDateFile(uri, true);
-        if (file === undefined) continue;
-        const dryRunsByPosition = await runDryRuns(context, file, options);
-        const planContext = {
-          ...createPlanContext(context),
-          getDryRun: ({ yamlDocument, objectIndex }: LocatedObject) => dryRunsByPosition.get(`${yamlDocument.start}/${objectIndex}`),
-        };
-        const build = builds.getPrerenderedBuild(file);
-        builtFile ??= build?.file;
-        if (options.rewrite !== undefined)
-          fragments.push({ rewrites: await planFileRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite) });
-        for (const fragment of build === undefined
-          ? [planFile(planContext, file, options)]
-          : planBuildWithDeletions(planContext, build, options)) {
-          const scope = { context, file, build };
-          const objects = await addRenderedFixesToObjects(scope, fragment.objects ?? [], options.advisesByRendering === true);
-          fragments.push({ ...fragment, objects });
-          if (options.links) linked.push(linkObjects(planContext, build?.file ?? file, build, objects));
-        }
-      }
-      const assembled = assemblePlan(unit, fragments);
-      const plan = options.links ? await relateObjects(assembled, linked.flat(), context, options.links === "unaffected") : assembled;
-      const wholeUnit = builtFile && (await builds.appliedBy(builtFile, undefined));
-      const sentCount = plan.objects.filter(({ removal }) => removal === undefined).length;
-      const rendering = typeof wholeUnit === "object" ? wholeUnit.rendering : undefined;
-      const hasAllObjects = rendering !== undefined && sentCount >= rendering.objects.length;
-      return placeAndDecide(context, plan, builtFile, { hasAllObjects, assumesHelmEnabled: rendering?.assumesHelmEnabled === true });
-    },
-  };
+/** Like `planOpenFile`, with the details that the options ask for. */
+export async function planWithDetails(context: QueryContext, file: OpenFile, options: PlanOptions): Promise<readonly Plan[]> {
+  const isSaved = options.fixes === true && (await isUnitSaved(context, file));
+  const plans: Plan[] = [];
+  for (const { plan, build } of planFileUnits(context, file, options, isSaved)) {
+    const objects = options.fixes && (await addRenderedFixesToObjects({ context, file: build?.file ?? file, build }, plan.objects, false));
+    plans.push(objects ? { ...plan, objects } : plan);
+  }
+  return plans;
+}
+
+/** See `UnitPlanner.planUnit`. */
+export async function planUnit(
+  context: QueryContext,
+  unit: ApplyUnit,
+  uris: readonly string[],
+  options: PlanOptions,
+): Promise<PredictedUnit> {
+  const { builds } = context;
+  const fragments: PlanFragment[] = [];
+  const linked: LinkedObject[][] = [];
+  let builtFile: OpenFile | undefined;
+  for (const uri of uris) {
+    const file = await context.getUpToDateFile(uri, true);
+    if (file === undefined) continue;
+    const dryRunsByPosition = await runDryRuns(context, file, options);
+    const planContext = {
+      ...createPlanContext(context),
+      getDryRun: ({ yamlDocument, objectIndex }: LocatedObject) => dryRunsByPosition.get(`${yamlDocument.start}/${objectIndex}`),
+    };
+    const build = builds.getPrerenderedBuild(file);
+    builtFile ??= build?.file;
+    if (options.rewrite !== undefined)
+      fragments.push({ rewrites: await planFileRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite) });
+    for (const fragment of build === undefined
+      ? [planFile(planContext, file, options)]
+      : planBuildWithDeletions(planContext, build, options)) {
+      const scope = { context, file, build };
+      const objects = await addRenderedFixesToObjects(scope, fragment.objects ?? [], options.advisesByRendering === true);
+      fragments.push({ ...fragment, objects });
+      if (options.links) linked.push(linkObjects(planContext, build?.file ?? file, build, objects));
+    }
+  }
+  const assembled = assemblePlan(unit, fragments);
+  const plan = options.links ? await relateObjects(assembled, linked.flat(), context, options.links === "unaffected") : assembled;
+  const wholeUnit = builtFile && (await builds.appliedBy(builtFile, undefined));
+  const sentCount = plan.objects.filter(({ removal }) => removal === undefined).length;
+  const rendering = typeof wholeUnit === "object" ? wholeUnit.rendering : undefined;
+  const hasAllObjects = rendering !== undefined && sentCount >= rendering.objects.length;
+  return placeAndDecide(context, plan, builtFile, { hasAllObjects, assumesHelmEnabled: rendering?.assumesHelmEnabled === true });
 }
 
 /** Adds the results of the target and decide stages. `appliedFile` is the build or manifest whose deployer applies the plan's unit. */
@@ -175,7 +175,8 @@ function planBuildWithDeletions(planContext: PlanContext, build: UnitBuild, opti
 
 /** Creates the planning context. `isSaved` means that the open texts match the disk, so a fix may be a command that reads the files. */
 export function createPlanContext(context: QueryContext, isSaved = false): PlanContext {
-  const { analysis, sources, openFiles, verifications } = context;
+  const { analysis, sources, verifications } = context;
+  const { openFiles } = sources;
   return {
     analysis,
     sources,

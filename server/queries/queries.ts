@@ -1,22 +1,29 @@
-/** All queries about open files, one module per feature. Each answer is about the newest text. */
+/** All queries about open files, with the work done in one module per feature. Each answer is about the newest text. */
 
+import { parsePathRules } from "../../shared/manifest/pathRules.ts";
+import { findBundledKindByName } from "../../shared/schema/kindNames.ts";
+import { findHelmReleaseOfObject } from "../live/releases.ts";
 import type { EditorQueries, UnitPlanner } from "../model/session.ts";
-import { createClusterQueries } from "./cluster.ts";
-import { createQueryContext, type QueriesOptions } from "./context.ts";
-import { createDiagnosticQueries } from "./diagnostics.ts";
+import { createQueryContext, noObjectHereMessage, type QueriesOptions } from "./context.ts";
+import { listDiagnostics } from "./diagnostics.ts";
 import { findFixAll, listQuickFixes } from "./fixes.ts";
 import { findHover } from "./hover.ts";
 import { listLenses } from "./lenses.ts";
+import { buildLiveObjectDocument, previewMigration } from "./liveDocuments.ts";
 import { listLineOwners } from "./owners.ts";
-import { createPlanQueries } from "./plans.ts";
+import { planUnit, planWithDetails } from "./plans.ts";
 import { buildStatusMenu } from "./statusMenu.ts";
 import { createGeneratorDeletionQueries } from "./ungenerated.ts";
 import { describeFileStatus } from "./unitStatus.ts";
 import { getUnownedFields } from "./unowned.ts";
+import { createFailedDryRunReport } from "./verifications.ts";
+import { explainUserWriteRequest } from "./writes.ts";
 
 export function createQueries(options: QueriesOptions): EditorQueries & Pick<UnitPlanner, "planUnit" | "planUngenerated" | "readRelease"> {
   const context = createQueryContext(options);
-  const { withFile } = context;
+  const { withFile, withObjectAt, analysis, verifications } = context;
+  const { openFiles, clusters, releases } = context.sources;
+  const noObject = { problem: noObjectHereMessage };
   return {
     getStatus: (uri) => withFile(uri, undefined, (file) => describeFileStatus(context, file)),
     menuAt: (uri, offset) => withFile(uri, undefined, (file) => buildStatusMenu(context, file, offset)),
@@ -27,9 +34,44 @@ export function createQueries(options: QueriesOptions): EditorQueries & Pick<Uni
     getFixAll: (uri, isExplicit) => withFile(uri, undefined, (file) => findFixAll(context, file, isExplicit), true),
     getUnownedFields: (uri, removalOptions) => getUnownedFields(context, uri, removalOptions),
     hoverAt: (uri, offset) => findHover(context, uri, offset),
-    ...createDiagnosticQueries(context),
-    ...createPlanQueries(context),
+    getDiagnostics: (uri) => listDiagnostics(context, uri),
+    async getRulesProblems(uri) {
+      const file = openFiles.get(uri);
+      return file?.role.kind === "rules" ? parsePathRules(file.text).problems : [];
+    },
+    getPlans: (uri, planOptions = {}) => withFile(uri, [], (file) => planWithDetails(context, file, planOptions)),
+    objectKeyAt: (uri, offset) => withObjectAt(uri, offset, undefined, ({ summary }) => summary.key),
+    planUnit: (unit, uris, planOptions) => planUnit(context, unit, uris, planOptions),
     ...createGeneratorDeletionQueries(context),
-    ...createClusterQueries(context),
+    getLiveObject: (uri, offsetOrId, manager) =>
+      withFile(uri, { problem: "Open a manifest first: its live object is the one to show" }, (file) =>
+        buildLiveObjectDocument(context, file, offsetOrId, manager),
+      ),
+    findKind: (uri, type) =>
+      withFile(
+        uri,
+        undefined,
+        async ({ target }) =>
+          findBundledKindByName(type) ?? (await clusters.loadAllowed())?.findKindByName(target, type, new AbortController().signal),
+      ),
+    migrationAt: (uri, offset) => withObjectAt(uri, offset, noObject, (object) => previewMigration(context, object)),
+    listHelmReleases: (uri) => withFile(uri, [], (file) => releases.listClusterReleases(file.target)),
+    readRelease: (uri, release, knownAnswer) =>
+      withFile<string | undefined>(uri, noObjectHereMessage, (file) => releases.readReleaseSecret(file.target, release, knownAnswer)),
+    readReleaseAt: (uri, offset) =>
+      withObjectAt<string | undefined>(uri, offset, noObjectHereMessage, (object) => {
+        const snapshot = analysis.getSnapshot(object);
+        const release = snapshot && findHelmReleaseOfObject(snapshot);
+        return release === undefined ? "Helm doesn't apply this object" : releases.readReleaseSecret(object.file.target, release);
+      }),
+    explainWriteAt: (uri, offset, write) =>
+      withObjectAt(uri, offset, noObject, (object) => explainUserWriteRequest(context, object, write)),
+    verifyPlanAt: (uri, offset) => withObjectAt(uri, offset, noObject, verifications.propose),
+    verifyAt: (uri, offset, confirmedDryRun) =>
+      withObjectAt(uri, offset, createFailedDryRunReport(noObjectHereMessage), (object) => verifications.run(object, confirmedDryRun)),
+    async getTarget(uri) {
+      const file = openFiles.get(uri);
+      return file === undefined ? { problem: "The document is not open" } : clusters.resolveTarget(file.target);
+    },
   };
 }

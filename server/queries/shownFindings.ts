@@ -49,10 +49,10 @@ export function listShownFindings(
 }
 
 /** Lists the findings of all open files and their builds that are applied to the same cluster as `file`. */
-export function listFindingsInSameCluster({ analysis, builds, openFiles }: QueryContext, file: OpenFile): readonly LocatedFinding[] {
+export function listFindingsInSameCluster({ analysis, builds, sources }: QueryContext, file: OpenFile): readonly LocatedFinding[] {
   const identifyCluster = ({ target }: OpenFile): string => JSON.stringify([target.kubeconfig, target.context]);
   const clusters = [file, ...listBuilds(builds.listUnits(file)).map((build) => build.file)].map(identifyCluster);
-  return openFiles
+  return sources.openFiles
     .listAll()
     .filter((other) => clusters.includes(identifyCluster(other)) && builds.getBuild(other) === undefined)
     .flatMap((other) => listObjectFindings(analysis, other));

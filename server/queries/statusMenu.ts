@@ -23,7 +23,7 @@ import { outlineFileUnits, planOpenFile } from "./plans.ts";
 import { describeFileStatus, listUnitStatuses, needsHelmReleaseChoice } from "./unitStatus.ts";
 
 export async function buildStatusMenu(context: QueryContext, file: OpenFile, offset: number): Promise<LocatedStatusMenu> {
-  const { builds, clusters, files } = context;
+  const { builds, sources } = context;
   const [build, plans] = [builds.getBuild(file), planOpenFile(context, file)];
   const [candidate] = listBuilds(builds.listUnits(file), "candidate");
   const appliedFile = build?.file ?? file;
@@ -35,7 +35,7 @@ export async function buildStatusMenu(context: QueryContext, file: OpenFile, off
   );
   const icon = describeFileStatus(context, file)?.icon;
   const { target, path } = appliedFile;
-  const rules = path === undefined ? undefined : files.getRules(path);
+  const rules = path === undefined ? undefined : sources.files.getRules(path);
   const { live } = snapshot ?? {};
   const readableRelease = snapshot && findHelmReleaseOfObject(snapshot);
   const release = readableRelease && { name: readableRelease.name, namespace: readableRelease.namespace, isKnown: readableRelease.isKnown };
@@ -57,7 +57,7 @@ export async function buildStatusMenu(context: QueryContext, file: OpenFile, off
     comparedWith: {
       text: toSanitizedLine(describeComparisonTarget(comparedLive, snapshot !== undefined)),
       ...findKubeContext(comparedLive),
-      contexts: await clusters.listContexts(target),
+      contexts: await sources.clusters.listContexts(target),
       insteadOf: target.insteadOf ?? target.context ?? "",
       isChosen: target.insteadOf !== undefined,
       ...(snapshot && omitsNamespace(snapshot) && { namespace: buildNamespaceRow(snapshot, target, rules) }),

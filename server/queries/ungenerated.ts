@@ -22,7 +22,7 @@ import type { QueryContext } from "./context.ts";
 import { createPlanContext } from "./plans.ts";
 
 export function createGeneratorDeletionQueries(context: QueryContext): Pick<UnitPlanner, "planUngenerated"> {
-  const { live } = context.sources;
+  const { live, objectLists, files } = context.sources;
   const objectListCache = new Map<string, Promise<ObjectList>>();
 
   /**
@@ -41,7 +41,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       (key.namespace === undefined || stringAt(object, "metadata", "namespace") === key.namespace);
     // Kubernetes lets a namespaced object own only objects in its own namespace.
     const list = await getOrCompute(objectListCache, `${getTargetId(target)} ${resource.plural} ${key.namespace ?? ""}`, () =>
-      context.objectLists.listObjects(target, resource, key.namespace),
+      objectLists.listObjects(target, resource, key.namespace),
     );
     const clusterObjects = "problem" in list ? [] : list.objects;
     const savedObjects = live
@@ -89,7 +89,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
         : await generator.findNoLongerGenerated(
             value,
             ownedObjects,
-            await context.files.index.getRepository(file),
+            await files.index.getRepository(file),
             liveSource && getUpToDateLiveObject(live.answer(target, generatorKey)),
             planned.fate?.cause === "sync",
           );

@@ -12,16 +12,14 @@ import type { DecidedApplier, DryRunOutcome, Snapshot } from "../../shared/owner
 import { type DryRunVerification, verifyPrediction } from "../../shared/ownership/verification.ts";
 import { describeLiveSource, describeUnknownApplier, getObjectNameWithoutContext, toSanitizedLine } from "../../shared/ownership/words.ts";
 import { getSentObject } from "../../shared/ownership/writes/sentObject.ts";
-import type { FileAnalyzer } from "../analysis/analysis.ts";
-import type { DryRunFactStore } from "../analysis/dryRunFacts.ts";
-import type { Cluster } from "../cluster/ports.ts";
 import { hasSameElements, isSameJson } from "../common/graph.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { describeDryRunVerification } from "../features/verificationText.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
-import type { LiveObjectStore } from "../live/liveStore.ts";
 import type { DryRunProposal, DryRunReport } from "../model/session.ts";
+import type { AnalyzedFiles } from "../units/buildAnalysis.ts";
 
 export interface DryRuns {
   /** Lists the objects that can get a dry run and a lens. `yamlDocuments` restricts the result to those documents. */
@@ -38,19 +36,6 @@ export interface DryRuns {
   dispose(): void;
 }
 
-export interface DryRunsOptions {
-  readonly analysis: FileAnalyzer;
-  readonly facts: DryRunFactStore;
-  readonly live: LiveObjectStore;
-  /** Returns undefined if cluster access is not allowed. */
-  readonly cluster: () => Promise<Cluster> | undefined;
-  /** Whether a rendered file is outdated because a line of its sources is half typed. See `UnitBuilds.isStaleBuildKeptWhileTyping`. */
-  readonly isHeld: (file: OpenFile) => boolean;
-  /** The maximum number of objects verified per file in one run. */
-  readonly maxDryRunsPerFile: number;
-  readonly onChange: (uri: string) => void;
-}
-
 interface CachedDryRun {
   /** The inputs, besides the text, that the result depends on. */
   readonly dependencies: readonly unknown[];
@@ -59,7 +44,8 @@ interface CachedDryRun {
   readonly reportPromise: Promise<DryRunReport>;
 }
 
-export function createDryRuns({ analysis, facts, live, cluster, isHeld, maxDryRunsPerFile, onChange }: DryRunsOptions): DryRuns {
+export function createDryRuns({ sources, analysis, builds }: AnalyzedFiles, onChange: (uri: string) => void): DryRuns {
+  const { live, dryRunFacts, clusters, objectsPerFile } = sources;
   const dryRunCache = new WeakMap<YamlDocument, Map<number, CachedDryRun>>();
   const abortController = new AbortController();
 
@@ -72,7 +58,7 @@ export function createDryRuns({ analysis, facts, live, cluster, isHeld, maxDryRu
     const objects = yamlDocuments.flatMap((yamlDocument) =>
       yamlDocument.lastValidParse == null ? analysis.listObjects(file, yamlDocument) : [],
     );
-    return objects.filter((object) => isComparedWithLive(object.summary, file.role)).slice(0, maxDryRunsPerFile);
+    return objects.filter((object) => isComparedWithLive(object.summary, file.role)).slice(0, objectsPerFile);
   }
 
   function hasFreshClusterState({ file, summary }: LocatedObject): boolean {
@@ -90,9 +76,9 @@ export function createDryRuns({ analysis, facts, live, cluster, isHeld, maxDryRu
   async function prepareDryRun(object: LocatedObject) {
     const snapshot = analysis.getSnapshot(object);
     // Never send the last valid parse of an unfinished text: it is not what the user would apply.
-    const isFinished = object.yamlDocument.lastValidParse == null && !isHeld(object.file);
+    const isFinished = object.yamlDocument.lastValidParse == null && !builds.isStaleBuildKeptWhileTyping(object.file);
     const { target } = object.file;
-    const client = await cluster();
+    const client = await clusters.loadAllowed();
     if (snapshot === undefined || client === undefined) return { problem: "This object is not compared with a cluster" };
     const problem = isFinished && snapshot.document.kind === "objects" ? explainWhyNoDryRun(snapshot) : "The text does not parse";
     if (problem !== undefined) return { problem };
@@ -120,7 +106,7 @@ export function createDryRuns({ analysis, facts, live, cluster, isHeld, maxDryRu
     }
     const verification = verifyPrediction(snapshot, maskEchoedSecrets(response.outcome, sentObject));
     const { outcome, answer } = verification;
-    facts.set(object, liveAnswer, collectFacts(verification));
+    dryRunFacts.set(object, liveAnswer, collectFacts(verification));
     const accepted = answer.kind === "accepted";
     return { outcome, accepted, ...describeDryRunVerification(verification), ...(accepted && { object: answer.object }) };
   }
@@ -130,8 +116,7 @@ export function createDryRuns({ analysis, facts, live, cluster, isHeld, maxDryRu
     const dependencies = getDependencies(object);
     const cachedDryRun = getCachedDryRun(object);
     if (cachedDryRun !== undefined && cachedDryRun.report === undefined) return cachedDryRun.reportPromise;
-    const dryRunsByObjectIndex = dryRunCache.get(yamlDocument) ?? new Map<number, CachedDryRun>();
-    dryRunCache.set(yamlDocument, dryRunsByObjectIndex);
+    const dryRunsByObjectIndex = getOrCompute(dryRunCache, yamlDocument, () => new Map<number, CachedDryRun>());
     const reportPromise = sendDryRun(object, isConfirmed).then((report) => {
       dryRunsByObjectIndex.set(objectIndex, { dependencies, report, reportPromise });
       onChange(file.uri);
@@ -161,9 +146,7 @@ export function createDryRuns({ analysis, facts, live, cluster, isHeld, maxDryRu
         if (hasFreshClusterState(object) && getCachedDryRun(object) === undefined) await startDryRun(object, () => true);
       }
     },
-    dispose() {
-      abortController.abort();
-    },
+    dispose: () => abortController.abort(),
   };
 }
 

@@ -1,22 +1,21 @@
 /** Keeps a session's cluster data to what its open files need. */
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { getClusterObjectId, getTargetId } from "../documents/targets.ts";
-import type { SessionState } from "./sessionState.ts";
 
 /** Evicts cached objects that no open file refers to. */
-export function evictUnusedObjects({ openFiles, snapshotSources }: SessionState): void {
-  const { live: liveStore, namespaces, releases, pruning } = snapshotSources;
+export function evictUnusedObjects({ openFiles, live, namespaces, releases, pruning }: SnapshotDependencies): void {
   const objects = openFiles.listObjectKeys();
   const usedObjectIds = new Set(
     [...objects, ...openFiles.listAll().flatMap(pruning.listPruneCandidates)].map(({ target, key }) => getClusterObjectId(target, key)),
   );
   namespaces.evictAllExcept(objects);
   releases.evictAllExcept(usedObjectIds);
-  liveStore.evictAllExcept(usedObjectIds);
+  live.evictAllExcept(usedObjectIds);
 }
 
 /** Revalidates the schemas of visible files, since a CRD can change without any object changing. */
-export function revalidateSchemas({ snapshotSources: { kinds } }: SessionState, visibleFiles: readonly OpenFile[]): void {
+export function revalidateSchemas({ kinds }: SnapshotDependencies, visibleFiles: readonly OpenFile[]): void {
   const hasKind = ({ parts }: OpenFile, kind: string): boolean =>
     parts.some(({ summary }) => summary?.objects.some(({ key }) => key.kind === kind));
   kinds.refetchSchemasInUse((target, kind) =>
@@ -24,8 +23,8 @@ export function revalidateSchemas({ snapshotSources: { kinds } }: SessionState, 
   );
 }
 
-export function discardClusterData({ inventories, snapshotSources }: SessionState): void {
-  const { kinds, appliers, namespaces, resourcePolicies, releases, live } = snapshotSources;
+export function discardClusterData(sources: SnapshotDependencies): void {
+  const { kinds, appliers, namespaces, resourcePolicies, releases, inventories, live } = sources;
   kinds.clear();
   appliers.reset();
   namespaces.evictAllExcept([]);

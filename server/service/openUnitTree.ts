@@ -4,12 +4,10 @@ import path from "node:path";
 import { isPodPolicy, toPodPolicyChange } from "../../shared/ownership/admission/model.ts";
 import { getUnitEntryFile } from "../catalog/units.ts";
 import type { Cluster } from "../cluster/ports.ts";
-import { createGraph } from "../common/graph.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { createTargetResolver } from "../documents/targets.ts";
 import type { Revision } from "../files/revision.ts";
 import { createChartTargets } from "../live/chartTargets.ts";
-import { createClusterAccess } from "../live/clusters.ts";
+import { createSessionEnvironment } from "../live/environment.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import type { InputFileText } from "../model/plan.ts";
 import type { SessionOptions } from "../model/session.ts";
@@ -38,11 +36,8 @@ export function openUnitTree(
   let gitOpsScan: Promise<unknown> | undefined;
   let hasIndexed = false;
 
-  const { settings, folders = [], trusted, contexts = {}, flags = false, now: clock, capabilities: givenCapabilities } = options;
-  const sessionConfig = { settings, folders, trusted, contexts: new Map(Object.entries(contexts)) };
-  const targets = createTargetResolver(createGraph(), { getSessionConfig: () => sessionConfig, isFromCliFlags: flags, clock });
-  const clusters = createClusterAccess({ ...options, files });
-  const chartTargets = createChartTargets({ files, targets, clusters, given: givenCapabilities });
+  const environment = createSessionEnvironment({ ...options, files });
+  const chartTargets = createChartTargets(environment);
   catalog.setChartClusterLookup({
     ...chartTargets,
     hasRelease: async (unit, release) => knowsRelease(unit) ?? chartTargets.hasRelease(unit, release),
@@ -71,7 +66,10 @@ export function openUnitTree(
     indexFiles,
     openRevision: (revision) => openUnitTree(options.openRevisionWorkspace(revision), options),
     index: (units) => indexFiles(units.flatMap(listEntryFiles)),
-    getRuleConfig: createRuleConfig(workspace, options),
+    getRuleConfig: (file) => ({
+      levels: environment.targets.resolveSeverities(file, files.getRules(file)),
+      ignores: environment.targets.listActiveIgnores(files.getRules(file)),
+    }),
     render: (unit, context) => catalog.render(unit, { ...context, open: inputTexts }),
     readLastRelease: chartTargets.readLastRelease,
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
@@ -110,19 +108,6 @@ export function openUnitTree(
     },
   };
   return tree;
-}
-
-/** Creates a lookup of the rule severities and ignores for files that are not open in any session. */
-function createRuleConfig(
-  { files }: Workspace,
-  { settings, folders = [], trusted, now }: Pick<SessionOptions, "settings" | "folders" | "trusted" | "now">,
-) {
-  const sessionConfig = { settings, folders, trusted, contexts: new Map<string, string>() };
-  const targets = createTargetResolver(createGraph(), { getSessionConfig: () => sessionConfig, isFromCliFlags: false, clock: now });
-  return (file: string) => ({
-    levels: targets.resolveSeverities(file, files.getRules(file)),
-    ignores: targets.listActiveIgnores(files.getRules(file)),
-  });
 }
 
 /** Lists the files whose paths determine which `.field-ownership.yaml` settings apply to a unit. */

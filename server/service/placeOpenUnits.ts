@@ -2,15 +2,15 @@
  * Asks the service whether an open overlay that fails here is another cluster's, so that the editor decides as the command line does. That
  * plans its rivals, so it happens in the background, once, and only for an overlay that shares its failing objects' files with others.
  */
-import type { FileAnalyzer } from "../analysis/analysis.ts";
-import type { PlacementResolver } from "../analysis/placements.ts";
+
 import type { OtherCluster } from "../deployers/destination.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { getTargetId } from "../documents/targets.ts";
 import { readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import type { OwnershipService } from "../model/plan.ts";
-import type { UnitBuild, UnitBuilds } from "../units/builds.ts";
+import type { AnalyzedFiles } from "../units/buildAnalysis.ts";
+import type { UnitBuild } from "../units/builds.ts";
 
 export interface OpenUnitPlacer {
   /** Call when the live objects of a build have been read. */
@@ -19,16 +19,10 @@ export interface OpenUnitPlacer {
   recheck(): void;
 }
 
-interface OpenUnitPlacerOptions {
-  readonly builds: UnitBuilds;
-  readonly analysis: FileAnalyzer;
-  readonly placements: PlacementResolver;
-  readonly createService: () => OwnershipService;
-}
-
 const maxFileBytes = 10 * 1024 * 1024;
 
-export function createOpenUnitPlacer({ builds, analysis, placements, createService }: OpenUnitPlacerOptions): OpenUnitPlacer {
+export function createOpenUnitPlacer({ sources, builds, analysis }: AnalyzedFiles, createService: () => OwnershipService): OpenUnitPlacer {
+  const { placements } = sources;
   const questions = new WeakMap<OpenFile, { readonly targetId: string; readonly diskState: object; readonly done: Promise<void> }>();
   let diskState = {};
 

@@ -4,111 +4,44 @@
  * state is dropped.
  */
 
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { createFileAnalyzer } from "../analysis/analysis.ts";
 import { createChangeEvents } from "../analysis/changeEvents.ts";
-import { listObjectsAtRisk } from "../analysis/reinstalls.ts";
-import { listClassesOfGrowingClaims } from "../analysis/storageClasses.ts";
-import { createGraph, isSameJson } from "../common/graph.ts";
+import { createSnapshotDependencies } from "../analysis/snapshots.ts";
+import { isSameJson } from "../common/graph.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
-import type { OpenFile } from "../documents/openFile.ts";
 import type { SessionConfig } from "../documents/targets.ts";
-import { createLiveObjectListCache } from "../live/objectLists.ts";
+import { createChartTargets } from "../live/chartTargets.ts";
+import { createSessionSources } from "../live/sources.ts";
 import type { Session, SessionOptions, UnitPlanner } from "../model/session.ts";
 import { fetchOnce } from "../plan/unitLinks.ts";
 import { createQueries } from "../queries/queries.ts";
 import { createDryRuns } from "../queries/verifications.ts";
-import { createBuilds, extendAnalysisWithBuilds } from "../units/builds.ts";
-import { listChartCrds } from "../units/chartCrds.ts";
-import { fetchReleaseRevisions, listReleaseReads } from "../units/preflight.ts";
-import { listUnitFindings } from "../units/unitFindings.ts";
-import { discardClusterData, evictUnusedObjects, revalidateSchemas } from "./clusterData.ts";
+import { type AnalyzedFiles, extendAnalysisWithBuilds } from "../units/buildAnalysis.ts";
+import { createBuilds } from "../units/builds.ts";
+import { discardClusterData, evictUnusedObjects } from "./clusterData.ts";
 import { createOpenUnitPlacer } from "./placeOpenUnits.ts";
-import { fetchPodPolicies } from "./podPolicyReads.ts";
-import { createPollScheduler } from "./pollScheduler.ts";
-import { createSessionState } from "./sessionState.ts";
-
-/** The interval at which the schemas of visible kinds are revalidated. */
-const schemaRevalidateIntervalMs = 30_000;
-/** The clock's granularity. It can be coarse because ages are shown in minutes. */
-const clockResolutionMs = 15_000;
-/** The age in ms above which a live object is reread on edit, on becoming visible, and on save. */
-const maxLiveAgeMs = { edit: 30_000, view: 5_000, save: 0 };
+import { createPollScheduler, maxLiveAgeMs } from "./pollScheduler.ts";
 
 export function createSession(options: SessionOptions): Session & UnitPlanner {
-  const {
-    files: disk,
-    now,
-    applySetMode,
-    debounceMs = 300,
-    diskTimeoutMs = 1_000,
-    objectsPerFile = 50,
-    keepsFresh = false,
-    isBatch = false,
-    log = () => undefined,
-  } = options;
-  let visibleUris: ReadonlySet<string> | undefined;
+  const { files: disk, diskTimeoutMs = 1_000 } = options;
   let renderDebounceTimer: ReturnType<typeof setTimeout> | undefined;
 
-  const graph = createGraph();
-  const timeInput = graph.input(now(), (before, after) => Math.abs(after - before) < clockResolutionMs);
-  const advanceClock = (): void => timeInput.set(now());
-  const clock = (): number => timeInput.get();
-
-  const configInput = graph.input<SessionConfig>({
-    settings: options.settings,
-    folders: options.folders ?? [],
-    trusted: options.trusted,
-    contexts: new Map(Object.entries(options.contexts ?? {})),
-  });
-  const getConfig = (): SessionConfig => configInput.get();
-
-  const state = createSessionState(graph, options, {
-    getConfig,
-    clock,
-    scanDisk: () => diskScanner.scan([]),
+  const sessionSources = createSessionSources(options, {
+    onGitOpsChange: () => diskScanner.scan([]),
+    // A kind that was missing may have been installed.
     onSchemaChange: () => scheduleAllLiveReads(maxLiveAgeMs.view),
-    renderUnit: (file, deployer) => builds.appliedBy(file, deployer),
+    onObjectListChange: () => diskScanner.scan(),
   });
-  const { snapshotSources, targets, openFiles, clusters, inventories } = state;
-  const {
-    live: liveStore,
-    kinds,
-    documentCache,
-    appliers: applierResolver,
-    placements,
-    namespaces,
-    pruning,
-    crds,
-    releases,
-  } = snapshotSources;
-  // Memoized, because thousands of files may filter the same list.
-  const withoutPartialBuilds = memoize((files: readonly OpenFile[]) => files.filter((file) => !builds.isPartial(file)));
-  const analysis = createFileAnalyzer(graph, {
-    ...snapshotSources,
-    listFilesCheckedWith: (file) =>
-      applySetMode === undefined || builds.isPartial(file) ? [file] : withoutPartialBuilds(openFiles.listInSameCluster(file)),
-    areFilesAppliedTogether: applySetMode === "applied",
-    keepsSnapshots: options.keepsSnapshots === true,
-    debounceMs,
-    log,
-  });
-  const builds = createBuilds(graph, openFiles, {
-    renderings: options.renderings,
-    onBuildUpdated: (file) => scheduler.scheduleLiveReads(file, maxLiveAgeMs.view),
-    onBuildRemoved: applierResolver.removeApplierVote,
-    getLiveAnswers: ({ parts, target }) =>
-      parts.flatMap((part) => documentCache.summary(part).objects.map(({ key }) => liveStore.answer(target, key))),
-    deploysToOtherCluster: (file) => placements.findOtherCluster(file) !== undefined,
-  });
-  const isVisibleInEditor = ({ uri }: OpenFile): boolean => visibleUris?.has(uri) ?? true;
-  const isVisible = (file: OpenFile): boolean =>
-    openFiles.get(file.uri) === file && (isVisibleInEditor(file) || builds.listSourceFiles(file).some(isVisibleInEditor));
+  const sources = createSnapshotDependencies(sessionSources, (file, deployer) => builds.appliedBy(file, deployer));
+  const { config, targets, openFiles, documentCache, clusters, live, kinds, crds, inventories, objectLists, appliers, pruning } = sources;
+  options.renderings?.setChartClusterLookup?.(createChartTargets(sources));
+  const builds = createBuilds(sources, (file) => scheduler.scheduleLiveReads(file, maxLiveAgeMs.view));
+  const analyzedFiles: AnalyzedFiles = { sources, builds, analysis: createFileAnalyzer(sources, builds.isPartial) };
+  const analysis = extendAnalysisWithBuilds(analyzedFiles);
   const refreshFilesFromDisk = async (): Promise<void> => {
-    if (await disk.refresh(openFiles.listAll().flatMap(({ path = [] }) => path))) liveStore.onSavedObjectsChanged();
+    if (await disk.refresh(openFiles.listAll().flatMap(({ path = [] }) => path))) live.onSavedObjectsChanged();
     openFiles.onFilesChanged();
   };
-  const objectLists = createLiveObjectListCache(clusters, now, () => diskScanner.scan());
   const discoverUnits = (): Promise<boolean> | undefined =>
     options.renderings?.discover?.({
       open: new Map(
@@ -134,53 +67,12 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     if (pruning.invalidate()) scheduleAllLiveReads(maxLiveAgeMs.edit);
   });
   const waitForDiskScan = (): Promise<void> => diskScanner.whenIdleOrTimeout(diskTimeoutMs);
-  const analysisWithBuilds = extendAnalysisWithBuilds(graph, analysis, builds, (build) => [
-    ...listChartCrds(snapshotSources, build).map(({ key }) => liveStore.answer(build.file.target, key).state),
-    ...listUnitFindings(snapshotSources, build).map(({ message }) => message),
-  ]);
-  const changeEvents = createChangeEvents(graph, {
-    analysis: analysisWithBuilds,
-    listFiles: openFiles.listAll,
-    waitForDiskReads: waitForDiskScan,
-  });
+  const changeEvents = createChangeEvents(sources, analysis, waitForDiskScan);
   const unitPlacer =
-    isBatch || options.openService === undefined
-      ? undefined
-      : createOpenUnitPlacer({ builds, analysis, placements, createService: () => session.createService() });
-  const scheduler = createPollScheduler({
-    live: liveStore,
-    namespaces,
-    pruning,
-    matchContext: placements.matchContext,
-    placeUnit: (file) => unitPlacer?.place(file),
-    fetchReleaseRevisions: (file) => fetchReleaseRevisions(snapshotSources, builds, file),
-    fetchPodPolicies: (file, maxAgeMs) => fetchPodPolicies(snapshotSources, analysis, file, maxAgeMs),
-    listRelatedObjects: (file) => [
-      ...listReleaseReads(snapshotSources, builds, file),
-      ...listObjectsAtRisk(liveStore, documentCache, file),
-      ...listClassesOfGrowingClaims(snapshotSources, file),
-    ],
-    documentCache,
-    analysis,
-    waitUntilReady: diskScanner.whenIdle,
-    listOpenFiles: openFiles.listAll,
-    isVisible,
-    listDocumentsByPriority: builds.listDocumentsByPriority,
-    advanceClock,
-    keepsFresh,
-    isBatch,
-    debounceMs,
-    objectsPerFile,
-  });
-  const verifications = createDryRuns({
-    facts: snapshotSources.dryRunFacts,
-    analysis,
-    live: liveStore,
-    cluster: clusters.loadAllowed,
-    isHeld: builds.isStaleBuildKeptWhileTyping,
-    maxDryRunsPerFile: objectsPerFile,
-    onChange: changeEvents.notify,
-  });
+    sources.isBatch || options.openService === undefined ? undefined : createOpenUnitPlacer(analyzedFiles, () => session.createService());
+  const scheduler = createPollScheduler(analyzedFiles, diskScanner.whenIdle, unitPlacer);
+  const { scheduleAllLiveReads } = scheduler;
+  const verifications = createDryRuns(analyzedFiles, changeEvents.notify);
 
   /** Renders once typing has paused. */
   function scheduleRender(): void {
@@ -189,7 +81,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     renderDebounceTimer = setTimeout(() => {
       renderDebounceTimer = undefined;
       diskScanner.scanInBackground();
-    }, debounceMs / 2);
+    }, sources.debounceMs / 2);
   }
 
   function renderNow(): void {
@@ -198,14 +90,10 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     diskScanner.scan([]);
   }
 
-  function scheduleAllLiveReads(ageMs: number): void {
-    for (const file of openFiles.listAll()) scheduler.scheduleLiveReads(file, ageMs);
-  }
-
   /** Handles a settings or file change that points an open file at another cluster. */
   function handleClusterTargetChange(): void {
     if (!openFiles.haveTargetsChanged()) return;
-    evictUnusedObjects(state);
+    evictUnusedObjects(sources);
     scheduleChartRender();
     scheduleAllLiveReads(maxLiveAgeMs.view);
   }
@@ -216,9 +104,6 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     if (openFiles.listAll().some(({ unit }) => unit?.source.kind === "chart")) scheduleRender();
   }
 
-  const revalidateVisibleSchemas = (): void => revalidateSchemas(state, openFiles.listAll().filter(isVisible));
-  const revalidateTimer = keepsFresh ? setInterval(revalidateVisibleSchemas, schemaRevalidateIntervalMs) : undefined;
-
   /** Allows an immediate retry of failed clusters, since the user may have signed in. */
   async function resetClusterBackoff(): Promise<void> {
     (await clusters.getClientIfLoaded()?.catch(() => undefined))?.refresh();
@@ -226,11 +111,11 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
 
   /** Discards all cluster data after the target changed or access was revoked. */
   function resetClusterData(): void {
-    discardClusterData(state);
+    discardClusterData(sources);
     scheduleChartRender();
     scheduleAllLiveReads(maxLiveAgeMs.save);
   }
-  const stopWatchingClusters = keepsFresh
+  const stopWatchingClusters = sources.keepsFresh
     ? clusters.watchKubeconfigChanges(() => openFiles.listAll().map(({ target }) => target), resetClusterData)
     : undefined;
 
@@ -239,21 +124,14 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
 
   const session: Session & UnitPlanner = {
     ...createQueries({
-      openFiles,
-      analysis: analysisWithBuilds,
+      sources,
+      analysis,
       builds,
-      sources: snapshotSources,
-      releases,
       verifications,
-      clusters,
-      objectLists,
       changeEvents,
-      files: disk,
       waitUntilReady: waitForDiskScan,
       waitUntilReadyWhileTyping: async () => (diskScanner.isInBackground() ? undefined : waitForDiskScan()),
-      updateClock: advanceClock,
-      isVisible,
-      typingPauseMs: keepsFresh ? 2 * debounceMs : 0,
+      isVisible: scheduler.isVisible,
     }),
     open(source) {
       const file = openFiles.add(source);
@@ -276,14 +154,14 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
       if (file === undefined) return;
       documentCache.onSave(file);
       file.save();
-      applierResolver.forgetRemovedObjects(file);
+      appliers.forgetRemovedObjects(file);
       if (file.role.kind === "rules") this.filesChanged([]);
       // For a source file, the rendered output is what gets applied.
       const appliedFile = builds.getBuild(file)?.file ?? file;
       if (appliedFile !== file) appliedFile.save();
       if (builds.isBuildSource(file)) renderNow();
       scheduler.scheduleLiveReads(appliedFile, maxLiveAgeMs.save);
-      if (getConfig().settings["verify.onSave"])
+      if (config.get().settings["verify.onSave"])
         void scheduler.flushReads(appliedFile).then(() => (openFiles.get(uri) === file ? verifications.sendAll(appliedFile) : undefined));
     },
     close(uri) {
@@ -293,25 +171,21 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
       if (builds.isBuildSource(file) || !file.isSaved) scheduleRender();
       scheduler.cancel(file);
       openFiles.remove(uri);
-      applierResolver.onFileClosed(file, openFiles.listAll());
+      appliers.onFileClosed(file, openFiles.listAll());
       analysis.onFileClosed();
-      evictUnusedObjects(state);
+      evictUnusedObjects(sources);
     },
-    setVisible(uris) {
-      visibleUris = new Set(uris);
-      scheduleAllLiveReads(maxLiveAgeMs.view);
-    },
-    settings: () => getConfig().settings,
+    setVisible: scheduler.setVisible,
+    settings: () => config.get().settings,
     configure(settings, folders = []) {
-      const oldConfig = getConfig();
+      const oldConfig = config.get();
       const newConfig = { ...oldConfig, settings, folders };
       if (isSameJson(oldConfig, newConfig)) return;
-      configInput.set(newConfig);
+      config.set(newConfig);
       const hasSameReadSettings = isSameJson(selectClusterReadSettings(oldConfig), selectClusterReadSettings(newConfig));
       handleClusterTargetChange();
       if (hasSameReadSettings) return;
       disk.configure({ liveGlobs: settings["live.files"] });
-      clusters.configure(settings, folders);
       resetClusterData();
       this.filesChanged();
     },
@@ -326,13 +200,12 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
       resetClusterData();
     },
     setContextOverrides(contexts) {
-      configInput.set({ ...getConfig(), contexts: new Map(Object.entries(contexts)) });
+      config.set({ ...config.get(), contexts });
       handleClusterTargetChange();
     },
     markWorkspaceTrusted() {
       disk.configure({ trusted: true });
-      clusters.markWorkspaceTrusted();
-      configInput.set({ ...getConfig(), trusted: true });
+      config.set({ ...config.get(), trusted: true });
       handleClusterTargetChange();
       inventories.expireSearches();
       this.filesChanged();
@@ -349,7 +222,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
       return uri;
     },
     listLiveObjects: (file, resource) => objectLists.listAccessibleObjects(targets.resolve(file, disk.getRules(file)), resource),
-    fetchLiveObject: (file, key) => fetchOnce(liveStore, targets.resolve(file, disk.getRules(file)), key),
+    fetchLiveObject: (file, key) => fetchOnce(live, targets.resolve(file, disk.getRules(file)), key),
     createService() {
       if (options.openService === undefined) throw new Error("Only a session from openSession can create a service");
       return options.openService(session.getServiceOptions());
@@ -367,7 +240,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
     },
     holdsLiveObjects: (file) => disk.getRole(file).kind === "savedLive",
     getServiceOptions() {
-      const { settings, contexts, ...remainingConfig } = getConfig();
+      const { settings, ...remainingConfig } = config.get();
       const { connected: _, cluster: __, renderings: ___, openService: ____, ...inheritedOptions } = options;
       const { loadClient } = clusters;
       return {
@@ -375,7 +248,6 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
         ...remainingConfig,
         // This session enforces consent: the child session only gets the consent-gated cluster client.
         settings: { ...settings, "cluster.connect": settings["cluster.connect"] === "off" ? "off" : "auto" },
-        contexts: Object.fromEntries(contexts),
         ...(loadClient && { cluster: async () => ({ ...(await loadClient()), dispose: () => undefined }) }),
         applySetMode: "found",
       };
@@ -392,25 +264,24 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
       for (const build of file === undefined ? [] : builds.listAllBuilds(file)) await scheduler.flushReads(build.file);
       await kinds.whenRequestsFinish();
       await crds.whenScansFinish();
-      if (file !== undefined) await analysisWithBuilds.bringUpToDate(file);
+      if (file !== undefined) await analysis.bringUpToDate(file);
     },
     refresh() {
-      void resetClusterBackoff().then(revalidateVisibleSchemas);
+      void resetClusterBackoff().then(scheduler.revalidateVisibleSchemas);
       this.filesChanged();
       scheduleAllLiveReads(maxLiveAgeMs.save);
     },
     onRefresh: changeEvents.listen,
     dispose() {
       inventories.clear();
-      clearInterval(revalidateTimer);
       clearTimeout(renderDebounceTimer);
       stopWatchingClusters?.();
       kinds.clear();
       scheduler.dispose();
       verifications.dispose();
       changeEvents.dispose();
-      namespaces.evictAllExcept([]);
-      liveStore.dispose();
+      sources.namespaces.evictAllExcept([]);
+      live.dispose();
       openFiles.clear();
     },
   };

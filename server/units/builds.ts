@@ -2,21 +2,30 @@
 
 import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
-import type { FileAnalyzer } from "../analysis/analysis.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectInCluster } from "../catalog/innerUnits.ts";
-import type { RenderedUnit, UnitLookup } from "../catalog/renderings.ts";
-import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import type { RenderedUnit } from "../catalog/renderings.ts";
+import { isSameJson } from "../common/graph.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
-import type { OpenFiles } from "../documents/openFiles.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
-import type { SessionOptions } from "../model/session.ts";
-import { hasFieldSetInFile, type RenderedObject, type Rendering } from "../render/model.ts";
+import { hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
 import { applyEditToRendering } from "../render/typing.ts";
 import { buildUriPrefix, createBuildFiles, isBuildFile, partialBuildUriPrefix, showRendering } from "./buildFiles.ts";
 import { chooseOverlayByCluster } from "./clusterEvidence.ts";
-import { areSameUnits, createSingleFileUnit, type FileUnit, isOwnUnit, listBuilds, type UnitBuild } from "./fileUnits.ts";
+import {
+  areIdenticalUnits,
+  areSameUnits,
+  type BuildOpener,
+  type FileUnit,
+  isOwnUnit,
+  keepObjects,
+  listBuilds,
+  toCandidates,
+  toConfiguredUnits,
+  toOwnUnits,
+  type UnitBuild,
+} from "./fileUnits.ts";
 
 export type { UnitBuild };
 
@@ -53,23 +62,10 @@ export interface UnitBuilds {
   listDocumentsByPriority(file: OpenFile): readonly YamlDocument[];
 }
 
-export interface UnitBuildsOptions {
-  readonly renderings: SessionOptions["renderings"];
-  /** Called when a build is added or changes. */
-  readonly onBuildUpdated: (file: OpenFile) => void;
-  /** Called when a build is removed. */
-  readonly onBuildRemoved: (file: OpenFile) => void;
-  /** Returns the cached live state of a file's objects. */
-  readonly getLiveAnswers: (file: OpenFile) => readonly LiveLookupResult[];
-  /** Whether the file's deployer targets a cluster other than the one that the file is compared with. */
-  readonly deploysToOtherCluster: (file: OpenFile) => boolean;
-}
-
-export function createBuilds(
-  graph: IncrementalGraph,
-  openFiles: OpenFiles,
-  { renderings, onBuildUpdated, onBuildRemoved, getLiveAnswers, deploysToOtherCluster }: UnitBuildsOptions,
-): UnitBuilds {
+/** `onBuildUpdated` is called when a build is added or changes. */
+export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (file: OpenFile) => void): UnitBuilds {
+  const { graph, openFiles, documentCache, live, placements, appliers } = sources;
+  const { renderings } = sources.options;
   const buildFiles = createBuildFiles(graph, openFiles, onBuildUpdated);
   const renderedUnitsByPath = graph.createInputTable<readonly FileUnit[]>(areSameUnits);
   const overlayPathsByPath = graph.createInputTable<readonly string[]>(isSameJson);
@@ -84,7 +80,8 @@ export function createBuilds(
   const isUnitInput = (file: OpenFile): boolean => isSourceFile(file) && renderings?.isUnitInput(file.path ?? "", file.role.kind) === true;
   const listOpenSourceFiles = (): readonly OpenFile[] => openFiles.listAll().filter(isSourceFile);
   /** Queries with the same map share their renderings. */
-  const getOpenTexts = (): ReadonlyMap<string, string> => (openTextsByPath ??= collectTextsByPath(listOpenSourceFiles()));
+  const getOpenTexts = (): ReadonlyMap<string, string> =>
+    (openTextsByPath ??= new Map(listOpenSourceFiles().map(({ path = "", text }) => [path, text])));
   const findOpenFileUri = (path: string): string | undefined => listOpenSourceFiles().find((file) => file.path === path)?.uri;
 
   function listRenderedUnits(file: OpenFile): readonly FileUnit[] {
@@ -97,7 +94,9 @@ export function createBuilds(
     isBuildFile(buildFile) ? openFiles.listAll().filter((file) => listAllBuilds(file).some((build) => build.file === buildFile)) : [];
 
   const listObjectsInCluster = ({ file, rendering }: UnitBuild): readonly ObjectInCluster[] =>
-    getLiveAnswers(file).map((live, index) => ({ live, value: rendering.objects[index]?.value ?? null }));
+    documentCache
+      .listSummaries(file.parts)
+      .map(({ key }, index) => ({ live: live.answer(file.target, key), value: rendering.objects[index]?.value ?? null }));
 
   /** The file's own units, as far as the live objects tell: they confirm included overlays, and may single out one candidate. */
   const deriveOwnUnits = memoize((file: OpenFile) =>
@@ -111,7 +110,7 @@ export function createBuilds(
         candidates.map((build) => ({
           deployer: build.deployer,
           objects: listObjectsInCluster(build),
-          isOtherCluster: deploysToOtherCluster(build.file),
+          isOtherCluster: placements.findOtherCluster(build.file) !== undefined,
         })),
       );
       const build = candidates[chosenIndex ?? -1];
@@ -155,7 +154,10 @@ export function createBuilds(
     const openBuild: BuildOpener = (renderedUnit, partOfPath) => {
       const { release, unit } = renderedUnit;
       const uri = partOfPath === undefined ? `${buildUriPrefix}${unit.id}` : `${partialBuildUriPrefix}${unit.id}#${partOfPath}`;
-      const rendering = currentBuildsByUri.get(uri)?.rendering ?? applyPendingEdits(renderedUnit.rendering, openSources);
+      // The user may have typed while the unit was rendered.
+      const rendering =
+        currentBuildsByUri.get(uri)?.rendering ??
+        openSources.reduce((edited, { path = "", text }) => applyEditToRendering(edited, path, text), renderedUnit.rendering);
       const file = currentBuildsByUri.get(uri)?.file ?? buildFiles.open(uri, { ...renderedUnit, rendering });
       currentBuildsByUri.set(uri, { rendering, file });
       const configPath = release?.remote && release.rules?.file;
@@ -192,7 +194,7 @@ export function createBuilds(
     for (const file of openFiles.listAll()) {
       if (!isBuildFile(file) || currentBuildsByUri.has(file.uri) || staleBuildFiles.has(file)) continue;
       buildFiles.remove(file);
-      onBuildRemoved(file);
+      appliers.removeApplierVote(file);
     }
     return openFiles.listAll().some((file) => isBuildFile(file) && !previouslyOpenFiles.has(file));
   }
@@ -206,10 +208,7 @@ export function createBuilds(
     listSourceFiles,
     refresh,
     openPrerenderedBuild(completeUnit, isWanted) {
-      const filteredUnit = {
-        ...completeUnit,
-        rendering: { ...completeUnit.rendering, objects: completeUnit.rendering.objects.filter(isWanted) },
-      };
+      const filteredUnit = keepObjects(completeUnit, isWanted);
       const file = buildFiles.open(`${buildUriPrefix}${completeUnit.unit.id}`, filteredUnit);
       prerenderedBuild = { complete: completeUnit, build: { ...filteredUnit, file, findOpenFileUri } };
       return file;
@@ -254,55 +253,6 @@ export function createBuilds(
 
 const noPaths: readonly string[] = [];
 
-/** Opens the build of a rendered unit. With `partOfPath`, the build holds only what concerns that file. */
-type BuildOpener = (renderedUnit: RenderedUnit, partOfPath?: string) => UnitBuild;
-
-function toOwnUnits(lookup: UnitLookup, path: string, openBuild: BuildOpener): readonly FileUnit[] {
-  const innerUnits = (lookup.innerUnits ?? []).map((inner): FileUnit => {
-    const { unit, isAppliedAlone } = inner;
-    return { relation: "candidate", unit, isAppliedAlone, build: openBuild(keepObjectsSetInFile(inner, path), path) };
-  });
-  if (!("problem" in lookup)) return [{ relation: "applies", unit: lookup.unit, build: openBuild(lookup) }, ...innerUnits];
-  const { problem, candidates = [] } = lookup;
-  const relation = candidates.length > 1 ? "candidate" : "applies";
-  const units = candidates.map((candidate): FileUnit => {
-    const { unit, rendering, release } = candidate;
-    if (rendering.refusal !== undefined) return { relation, unit, problem, failed: candidate };
-    return { relation, unit, problem, build: openBuild(release === undefined ? keepObjectsSetInFile(candidate, path) : candidate, path) };
-  });
-  return [...(units.length > 0 ? units : [{ relation, unit: createSingleFileUnit(path), problem } as const]), ...innerUnits];
-}
-
-function toConfiguredUnits(renderedUnits: readonly RenderedUnit[], path: string, openBuild: BuildOpener): readonly FileUnit[] {
-  return renderedUnits.flatMap((renderedUnit): FileUnit | readonly never[] => {
-    const { unit, rendering } = renderedUnit;
-    if (needsBuild(renderedUnit)) return { relation: "configures", unit, build: openBuild(renderedUnit, path) };
-    return (rendering.refusal ?? rendering.leftOut) === undefined ? [] : { relation: "configures", unit, failed: renderedUnit };
-  });
-}
-
-function toCandidates(units: readonly FileUnit[]): readonly FileUnit[] {
-  const names = listBuilds(units).map(({ name }) => name);
-  return units.map((unit) => ({ ...unit, relation: "candidate", problem: `it is part of ${names.join(", ")}` }));
-}
-
-/** Lists the parts of a unit whose identity changes whenever the unit does. */
-function listUnitParts({ unit, relation, problem, build, failed }: FileUnit): readonly unknown[] {
-  return [relation, problem, build ?? failed ?? unit];
-}
-
-function areIdenticalUnits(before: readonly FileUnit[], after: readonly FileUnit[]): boolean {
-  return hasSameElements(before.flatMap(listUnitParts), after.flatMap(listUnitParts));
-}
-
-/** A chart without objects needs a build too: its upgrade deletes the objects of the last release. So do cluster reads. */
-function needsBuild({ rendering, release, deployerFindings = [] }: RenderedUnit): boolean {
-  return (
-    rendering.refusal === undefined &&
-    (rendering.objects.length > 0 || release !== undefined || deployerFindings.length > 0 || "requiredObjects" in rendering)
-  );
-}
-
 /** Whether a rendering has all objects that its deployer applies, apart from omissions that are limited to known kinds. */
 function isRenderingComplete({ rendering: { leftOut = [], mayBeIncomplete } }: RenderedUnit): boolean {
   return leftOut.every(({ kinds }) => kinds !== undefined) && mayBeIncomplete !== true;
@@ -315,50 +265,4 @@ function isRenderingComplete({ rendering: { leftOut = [], mayBeIncomplete } }: R
 function mayBeHalfTyped(file: OpenFile): boolean {
   const isBroken = ({ isEdited, text }: YamlDocument): boolean => isEdited && parseDocumentTrees(text).error !== undefined;
   return (file.role.kind === "template" || file.parts.some(isBroken)) && !file.isSaved;
-}
-
-function collectTextsByPath(files: readonly OpenFile[]): ReadonlyMap<string, string> {
-  return new Map(files.map(({ path = "", text }) => [path, text]));
-}
-
-/** Restricts a unit to the objects that a file declares or contributes to. */
-function keepObjectsSetInFile(renderedUnit: RenderedUnit, file: string): RenderedUnit {
-  return {
-    ...renderedUnit,
-    rendering: { ...renderedUnit.rendering, objects: renderedUnit.rendering.objects.filter((object) => hasFieldSetInFile(object, file)) },
-  };
-}
-
-/** Applies the edits made while rendering was in progress. */
-function applyPendingEdits(rendering: Rendering, files: readonly OpenFile[]): Rendering {
-  return files.reduce((updatedRendering, { path = "", text }) => applyEditToRendering(updatedRendering, path, text), rendering);
-}
-
-/** Extends an analysis so that a file's dependencies include its units, and the what their CRDs and unit findings read from the cluster. */
-export function extendAnalysisWithBuilds(
-  graph: IncrementalGraph,
-  analysis: FileAnalyzer,
-  builds: UnitBuilds,
-  listLiveStates: (build: UnitBuild) => readonly string[],
-): FileAnalyzer {
-  const deriveDependencies = memoize((file: OpenFile) =>
-    graph.derived<readonly unknown[]>(() => {
-      const units = builds.listUnits(file);
-      return [
-        analysis.dependencies(file),
-        builds.listOverlayPaths(file),
-        ...[file.levels, file.ignores, file.outOfScope],
-        ...units.flatMap(listUnitParts),
-        ...listBuilds(units).flatMap((build) => [analysis.dependencies(build.file), ...listLiveStates(build)]),
-      ];
-    }, hasSameElements),
-  );
-  return {
-    ...analysis,
-    dependencies: (file) => deriveDependencies(file).get(),
-    async bringUpToDate(file) {
-      await analysis.bringUpToDate(file);
-      for (const build of listBuilds(builds.listUnits(file))) await analysis.bringUpToDate(build.file);
-    },
-  };
 }

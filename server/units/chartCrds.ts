@@ -23,13 +23,11 @@ export interface ChartCrd {
   readonly dependents: readonly ObjectKey[];
 }
 
-type ChartCrdDependencies = Pick<SnapshotDependencies, "live" | "documentCache" | "pruning">;
-
 /**
  * Lists the chart's CRDs that the apply may create or change. Unless Flux starts an upgrade, lists only those whose kinds the release needs
  * and the cluster lacks, so that checking an installed release normally reads and parses no CRDs.
  */
-export function listChartCrds(sources: ChartCrdDependencies, build: UnitBuild): readonly ChartCrd[] {
+export function listChartCrds(sources: SnapshotDependencies, build: UnitBuild): readonly ChartCrd[] {
   const { file, release, rendering, omittedObjectCount } = build;
   if (release === undefined || rendering.crds === undefined || omittedObjectCount) return [];
   const liveAnswers = listLiveAnswers(sources, file);
@@ -56,21 +54,21 @@ export function listChartCrds(sources: ChartCrdDependencies, build: UnitBuild): 
 }
 
 /** Lists the CRDs that an upgrade by the helm command leaves out, unless the user has chosen to skip them. */
-export function listSkippedChartCrds(sources: ChartCrdDependencies, build: UnitBuild): readonly ParsedChartCrd[] {
+export function listSkippedChartCrds(sources: SnapshotDependencies, build: UnitBuild): readonly ParsedChartCrd[] {
   const { file, release, rendering, omittedObjectCount } = build;
   if (release === undefined || rendering.crds === undefined || omittedObjectCount) return [];
   return release.deployer === undefined && installsCrds(release) && isReleaseInstalled(sources, file) ? parseChartCrds(rendering.crds) : [];
 }
 
 /** Hooks are left out, since they outlive their release. */
-function listLiveAnswers({ live, documentCache }: ChartCrdDependencies, file: OpenFile) {
-  return file.parts
-    .flatMap((document) => documentCache.summary(document).objects)
+function listLiveAnswers({ live, documentCache }: SnapshotDependencies, file: OpenFile) {
+  return documentCache
+    .listSummaries(file.parts)
     .filter((object) => isComparedWithLive(object, file.role) && object.hook?.isForHelm !== true)
     .map(({ key }) => ({ key, answer: live.answer(file.target, key) }));
 }
 
-function isReleaseInstalled(sources: ChartCrdDependencies, file: OpenFile): boolean {
+function isReleaseInstalled(sources: SnapshotDependencies, file: OpenFile): boolean {
   return (
     listLiveAnswers(sources, file).some(({ answer }) => "live" in answer) || (sources.pruning.getRemovals(file)?.objects.length ?? 0) > 0
   );

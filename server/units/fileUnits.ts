@@ -1,9 +1,10 @@
 /** The units of an open file: those that apply it, and those that it configures or declares. */
 
-import type { RenderedInnerUnit, RenderedUnit } from "../catalog/renderings.ts";
-import { isSameJson } from "../common/graph.ts";
+import type { RenderedInnerUnit, RenderedUnit, UnitLookup } from "../catalog/renderings.ts";
+import { hasSameElements, isSameJson } from "../common/graph.ts";
 import { type ApplyUnit, createFilesUnit } from "../deployers/applyUnit.ts";
 import type { OpenFile } from "../documents/openFile.ts";
+import { hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
 import { serializeRendering } from "./buildFiles.ts";
 
 export interface UnitBuild extends RenderedUnit {
@@ -83,4 +84,58 @@ function isSameBuild(before: UnitBuild | undefined, after: UnitBuild | undefined
     [...oldFiles].every(([file, text]) => newFiles.get(file) === text) &&
     serializeRendering(before.rendering) === serializeRendering(after.rendering)
   );
+}
+
+/** Opens the build of a rendered unit. With `partOfPath`, the build holds only what concerns that file. */
+export type BuildOpener = (renderedUnit: RenderedUnit, partOfPath?: string) => UnitBuild;
+
+export function toOwnUnits(lookup: UnitLookup, path: string, openBuild: BuildOpener): readonly FileUnit[] {
+  const isSetInFile = (object: RenderedObject): boolean => hasFieldSetInFile(object, path);
+  const innerUnits = (lookup.innerUnits ?? []).map((inner): FileUnit => {
+    const { unit, isAppliedAlone } = inner;
+    return { relation: "candidate", unit, isAppliedAlone, build: openBuild(keepObjects(inner, isSetInFile), path) };
+  });
+  if (!("problem" in lookup)) return [{ relation: "applies", unit: lookup.unit, build: openBuild(lookup) }, ...innerUnits];
+  const { problem, candidates = [] } = lookup;
+  const relation = candidates.length > 1 ? "candidate" : "applies";
+  const units = candidates.map((candidate): FileUnit => {
+    const { unit, rendering, release } = candidate;
+    if (rendering.refusal !== undefined) return { relation, unit, problem, failed: candidate };
+    return { relation, unit, problem, build: openBuild(release === undefined ? keepObjects(candidate, isSetInFile) : candidate, path) };
+  });
+  return [...(units.length > 0 ? units : [{ relation, unit: createSingleFileUnit(path), problem } as const]), ...innerUnits];
+}
+
+export function toConfiguredUnits(renderedUnits: readonly RenderedUnit[], path: string, openBuild: BuildOpener): readonly FileUnit[] {
+  return renderedUnits.flatMap((renderedUnit): FileUnit | readonly never[] => {
+    const { unit, rendering } = renderedUnit;
+    if (needsBuild(renderedUnit)) return { relation: "configures", unit, build: openBuild(renderedUnit, path) };
+    return (rendering.refusal ?? rendering.leftOut) === undefined ? [] : { relation: "configures", unit, failed: renderedUnit };
+  });
+}
+
+/** A chart without objects needs a build too: its upgrade deletes the objects of the last release. So do cluster reads. */
+function needsBuild({ rendering, release, deployerFindings = [] }: RenderedUnit): boolean {
+  return (
+    rendering.refusal === undefined &&
+    (rendering.objects.length > 0 || release !== undefined || deployerFindings.length > 0 || "requiredObjects" in rendering)
+  );
+}
+
+export function toCandidates(units: readonly FileUnit[]): readonly FileUnit[] {
+  const names = listBuilds(units).map(({ name }) => name);
+  return units.map((unit) => ({ ...unit, relation: "candidate", problem: `it is part of ${names.join(", ")}` }));
+}
+
+/** Lists the parts of a unit whose identity changes whenever the unit does. */
+export function listUnitParts({ unit, relation, problem, build, failed }: FileUnit): readonly unknown[] {
+  return [relation, problem, build ?? failed ?? unit];
+}
+
+export function areIdenticalUnits(before: readonly FileUnit[], after: readonly FileUnit[]): boolean {
+  return hasSameElements(before.flatMap(listUnitParts), after.flatMap(listUnitParts));
+}
+
+export function keepObjects(unit: RenderedUnit, isWanted: (object: RenderedObject) => boolean): RenderedUnit {
+  return { ...unit, rendering: { ...unit.rendering, objects: unit.rendering.objects.filter(isWanted) } };
 }

@@ -13,9 +13,7 @@ import type { UnitBuild, UnitBuilds } from "./builds.ts";
 import { listChartCrds, listSkippedChartCrds } from "./chartCrds.ts";
 import type { UnitFindingDraft } from "./unitFindingDraft.ts";
 
-type PreflightDependencies = Pick<SnapshotDependencies, "live" | "documentCache" | "pruning" | "releases" | "crds">;
-
-export function runPreflight(build: UnitBuild, sources: PreflightDependencies): readonly UnitFindingDraft[] {
+export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): readonly UnitFindingDraft[] {
   const { file, release, rendering, unit } = build;
   const config = readConfig(build, sources);
   const preflight = findDeployer(config)?.preflight;
@@ -45,7 +43,7 @@ export function runPreflight(build: UnitBuild, sources: PreflightDependencies): 
 }
 
 /** A pending release fails every upgrade, and only its Secrets show that. Saved objects are not expected to include them. */
-export function listPreflightGaps(build: UnitBuild, sources: PreflightDependencies): readonly Gap[] {
+export function listPreflightGaps(build: UnitBuild, sources: SnapshotDependencies): readonly Gap[] {
   const { file, release, unit } = build;
   if (release === undefined || !sources.releases.isListingUnavailable(file.target, release)) return [];
   const isReadFromCluster = (key: ObjectKey): boolean => {
@@ -65,23 +63,17 @@ export function listPreflightGaps(build: UnitBuild, sources: PreflightDependenci
 }
 
 /** Lists the live objects that the plan of a rendered unit needs, apart from the rendered ones. */
-export function listReleaseReads(
-  sources: PreflightDependencies,
-  builds: UnitBuilds,
-  file: OpenFile,
-): readonly { readonly key: ObjectKey }[] {
+export function listReleaseReads(sources: SnapshotDependencies, builds: UnitBuilds, file: OpenFile): readonly ObjectKey[] {
   const build = findBuildOfFile(builds, file);
   if (build === undefined) return [];
   const hasPreflight = findDeployer(readConfig(build, sources))?.preflight !== undefined;
-  return [
-    ...listChartCrds(sources, build),
-    ...(build.rendering.requiredObjects ?? []),
-    ...(hasPreflight ? [...listFormerKinds(build, sources).map((key) => ({ key })), ...listSkippedChartCrds(sources, build)] : []),
-  ];
+  const crds = [...listChartCrds(sources, build), ...(hasPreflight ? listSkippedChartCrds(sources, build) : [])];
+  const objects = [...crds, ...(build.rendering.requiredObjects ?? [])];
+  return [...objects.map(({ key }) => key), ...(hasPreflight ? listFormerKinds(build, sources) : [])];
 }
 
 /** Lists the revisions of a release that the helm command upgrades, and starts the search for a CRD that its `lookup` lacks. */
-export async function fetchReleaseRevisions(sources: PreflightDependencies, builds: UnitBuilds, file: OpenFile): Promise<void> {
+export async function fetchReleaseRevisions(sources: SnapshotDependencies, builds: UnitBuilds, file: OpenFile): Promise<void> {
   const build = findBuildOfFile(builds, file);
   for (const { failure } of build?.rendering.leftOut ?? [])
     if (failure?.missingKind) sources.crds.hasCrdForKind(failure.missingKind.apiVersion, failure.missingKind.kind);
@@ -94,16 +86,16 @@ function findBuildOfFile(builds: UnitBuilds, file: OpenFile): UnitBuild | undefi
   return [builds.getPrerenderedBuild(file), ...sourceFileBuilds].find((candidate) => candidate?.file === file);
 }
 
-function readConfig({ file, deployer }: UnitBuild, { live }: PreflightDependencies): DeployerConfig {
+function readConfig({ file, deployer }: UnitBuild, { live }: SnapshotDependencies): DeployerConfig {
   return readDeployerConfig(live, file, deployer);
 }
 
-function listRenderedKeys({ file }: UnitBuild, { documentCache }: PreflightDependencies): readonly ObjectKey[] {
-  return file.parts.flatMap((document) => documentCache.summary(document).objects.map(({ key }) => key));
+function listRenderedKeys({ file }: UnitBuild, { documentCache }: SnapshotDependencies): readonly ObjectKey[] {
+  return documentCache.listSummaries(file.parts).map(({ key }) => key);
 }
 
 /** Lists one object of the last release for each API version and kind that the chart no longer renders. */
-function listFormerKinds(build: UnitBuild, sources: PreflightDependencies): readonly ObjectKey[] {
+function listFormerKinds(build: UnitBuild, sources: SnapshotDependencies): readonly ObjectKey[] {
   const lastRelease = sources.releases.findLast(build.file.target, build.release);
   if (lastRelease === undefined) return [];
   const getKindId = ({ apiVersion, kind }: ObjectKey): string => `${apiVersion} ${kind}`;

@@ -1,18 +1,17 @@
 /** Predicts the hooks of a rendered release through `Deployer.hooks`. */
+
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { isHook } from "../analysis/hooks.ts";
-import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import { startsNothing } from "../deployers/deployer.ts";
 import { findLastHelmApplyMethod } from "../deployers/helm/command.ts";
 import type { HookRun } from "../deployers/preflight.ts";
 import { findDeployer } from "../deployers/registry.ts";
+import type { SessionSources } from "../live/sources.ts";
 import type { UnitBuild } from "./builds.ts";
 import { locateObjectSource } from "./sourceLocations.ts";
 import type { UnitFindingDraft } from "./unitFindingDraft.ts";
-
-type HookDependencies = Pick<SnapshotDependencies, "live" | "documentCache" | "releases">;
 
 export interface PredictedHook extends HookRun {
   readonly key: ObjectKey;
@@ -20,7 +19,8 @@ export interface PredictedHook extends HookRun {
   readonly index: number;
 }
 
-export function predictReleaseHooks(build: UnitBuild, { live, documentCache, releases }: HookDependencies): readonly PredictedHook[] {
+export function predictReleaseHooks(build: UnitBuild, sources: SessionSources): readonly PredictedHook[] {
+  const { live, documentCache, releases } = sources;
   const { file, rendering } = build;
   const unitConfig = readDeployerConfig(live, file, build.deployer);
   const deployer = findDeployer(unitConfig);
@@ -34,7 +34,7 @@ export function predictReleaseHooks(build: UnitBuild, { live, documentCache, rel
   });
   return summaries.flatMap((summary, index) => {
     const { value: manifest, unknownInputs = [] } = rendering.objects[index] ?? {};
-    if (summary === undefined || manifest === undefined || !isHook({ live, documentCache }, file, summary)) return [];
+    if (summary === undefined || manifest === undefined || !isHook(sources, file, summary)) return [];
     const { key } = summary;
     const config = releases.complete(unitConfig, { target: file.target, key });
     const { method } = deployer.chooseApply({ ...config, manifest, live: undefined }, releaseMethod);
@@ -45,7 +45,7 @@ export function predictReleaseHooks(build: UnitBuild, { live, documentCache, rel
   });
 }
 
-export function listHookFindings(build: UnitBuild, sources: HookDependencies): readonly UnitFindingDraft[] {
+export function listHookFindings(build: UnitBuild, sources: SessionSources): readonly UnitFindingDraft[] {
   return predictReleaseHooks(build, sources).flatMap(({ finding, index }) =>
     finding === undefined ? [] : { ...locateObjectSource(build, index), unitName: build.name, ...finding },
   );

@@ -1,7 +1,8 @@
 import { expect, test, vi } from "vitest";
 import type { ClusterKind, ClusterTarget } from "../../../server/cluster/ports.ts";
 import { createGraph } from "../../../server/common/graph.ts";
-import { createKindSchemaResolver, type KindSchemaResolverOptions } from "../../../server/live/kinds.ts";
+import type { CrdLookup } from "../../../server/live/crds.ts";
+import { createKindSchemaResolver } from "../../../server/live/kinds.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
@@ -34,12 +35,16 @@ function gate(): { readonly open: Promise<void>; readonly answer: () => void } {
 /** The kinds of a cluster that, once `open` resolves, describes them from `describes`, keyed by "apiVersion Kind". */
 function start(
   describes: Map<string, ClusterKind> = new Map(),
-  custom: KindSchemaResolverOptions["findWorkspaceCrdKind"] = () => undefined,
+  custom: CrdLookup["findCustomKind"] = () => undefined,
   open: Promise<void> = Promise.resolve(),
 ) {
   const asked: string[] = [];
   const onChange = vi.fn();
-  const kinds = createKindSchemaResolver(createGraph(), { findWorkspaceCrdKind: custom, onSchemaChange: onChange, log: () => undefined });
+  const kinds = createKindSchemaResolver(
+    { graph: createGraph(), log: () => undefined, isBatch: false },
+    { findCustomKind: custom, findKindAppliedEarlier: () => undefined },
+    onChange,
+  );
   const cluster = {
     ...createFakeCluster().cluster,
     kind: async (_target: ClusterTarget, apiVersion: string, kind: string) => {
