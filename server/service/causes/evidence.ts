@@ -50,7 +50,7 @@ export function weighForDeletion(edit: Edit, deletion: Deletion): number {
 
 /** A failure is tied to an edit below its field, or by the names and values that it quotes. */
 export function createFailureWeigher(
-  { object, path: field, detail }: PlanFinding,
+  { object, path: field, detail, advice = "" }: PlanFinding,
   canReach: (edit: Edit) => boolean,
 ): (edit: Edit) => number {
   const words = new Set(detail.toLowerCase().match(/[\w@-]+(?:[.:][\w@-]+)*/g));
@@ -62,6 +62,9 @@ export function createFailureWeigher(
     const isOwnDocument = object !== undefined && isDocumentOf(edit, object);
     // What the unit needs, such as a Namespace, may come from any other.
     if (!isOwnDocument && dropsDocument(edit) && isQuoted(stringAt(edit.document, "kind")) && isQuoted(getDocumentName(edit))) return 2;
+    // The advice on a project's refusal names the list that decides.
+    if (isProjectEdit(edit) && `${detail} `.includes(`AppProject ${getDocumentName(edit)} `))
+      return advice.includes(` ${edit.keys[1]} `) || (edit.keys[1] === "syncWindows" && isWord("window")) ? 0.5 : 0;
     if (!canReach(edit)) return 0;
     if (isOwnDocument && fieldKeys.length > 1 && fieldKeys.every((key, index) => key === edit.keys[index])) return 4;
     if (isQuoted(edit.before) && isQuoted(edit.after)) return 3;
@@ -87,6 +90,11 @@ export function dropsPath({ file, keys, before }: Edit, target: string, reposito
 
 function isSourcePath(keys: readonly string[]): boolean {
   return /^spec\.(?:.*\.)?(?:path|sources)$/.test(keys.join("."));
+}
+
+/** A project decides what its Applications may sync, although it is none of their inputs. */
+export function isProjectEdit({ document }: Edit): boolean {
+  return stringAt(document, "kind") === "AppProject";
 }
 
 export function dropsDocument({ keys, before }: Edit): boolean {

@@ -22,6 +22,7 @@ import {
   findHeaviest,
   getDocumentName,
   isDocumentOf,
+  isProjectEdit,
   weighForDeletion,
 } from "./evidence.ts";
 
@@ -49,7 +50,7 @@ export async function createCauseFinder(
   const former = change && run.objects.some(({ removal }) => removal) ? await renderFormerUnit(change, run.unit) : undefined;
   const declarations = listUnitAndAncestors(run.unit).map(({ declaredAt }) => declaredAt);
   const inputFiles = new Set([...run.texts.files, ...(former?.files ?? []), ...declarations.map(({ file }) => file)]);
-  const edits = allEdits.filter((edit) => inputFiles.has(edit.file) || dropsDocument(edit));
+  const edits = allEdits.filter((edit) => inputFiles.has(edit.file) || dropsDocument(edit) || isProjectEdit(edit));
   const causesById = new Map<ObjectId, Cause | undefined>();
   const isDeleted = (file: string): boolean => !texts.has(file) && !run.texts.files.includes(file);
   const repositoryRoot = change?.revision.root;

@@ -52,6 +52,8 @@ interface UnitPair {
 
 interface Comparison {
   readonly isAffected: boolean;
+  /** Such a unit fails whatever its project allows. */
+  readonly failsToBuild: boolean;
   readonly children: readonly UnitPair[];
   /** The changed objects that other units may refer to. */
   readonly changedObjects: readonly Value[];
@@ -152,7 +154,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     const unreadableInput = await findUnreadableInput(unit, former ?? unit, is?.rendering.files);
     if (unreadableInput !== undefined) unreadableInputsById.set(unit.id, unreadableInput);
     const isAffected = isKnownToDiffer || unreadableInput !== undefined || (await differs(former ?? unit));
-    return { isAffected, children, changedObjects, changedVariables };
+    return { isAffected, failsToBuild: is?.rendering.refusal?.failure !== undefined, children, changedObjects, changedVariables };
   }
 
   const comparisonsById = new Map<string, Promise<Comparison>>();
@@ -162,7 +164,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     const { isAffected, children, changedVariables, ...comparison } = await getOrCompute(comparisonsById, pair.unit.id, () =>
       compare(pair),
     );
-    if (isAffected || hasChangedProject(pair.unit)) affectedIds.add(pair.unit.id);
+    if (isAffected || (hasChangedProject(pair.unit) && !comparison.failsToBuild)) affectedIds.add(pair.unit.id);
     for (const { unit, isNewChild } of children)
       if (isNewChild || usesVariable(unit.declaration?.value ?? null, changedVariables)) affectedIds.add(unit.id);
     changedObjects.push(...comparison.changedObjects);

@@ -4,6 +4,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import { checkWorkspaceRequest, unitProblemsRequest } from "../../../shared/protocol/units.ts";
+import { config, createApplication, print } from "../../support/argoCommit.ts";
 import { cli } from "../../support/cli.ts";
 import { pathWithHelm } from "../../support/helm.ts";
 import { repositoryWith } from "../../support/repository.ts";
@@ -39,6 +40,34 @@ async function listBlamedLines(tree: Tree, change: Change, flags = againstBase):
 const newNamespace: Change = { "apps/wiki.yaml": ["namespace: wiki", "namespace: docs"] };
 const newName: Change = { "apps/wiki.yaml": ["name: wiki", "name: handbook"] };
 const newImage: Change = { "wiki/deployment.yaml": ["wiki:5", "wiki:6"] };
+
+describe("a project that refuses its Application", () => {
+  const project = `apiVersion: argoproj.io/v1alpha1
+kind: AppProject
+metadata: {name: default, namespace: argocd}
+spec:
+  description: all teams
+  sourceRepos: ["*"]
+  destinations:
+  - {server: "*", namespace: shop}
+  - {server: "*", namespace: argocd}
+`;
+  const from = (folder: string) => ({ source: { repoURL: "https://git.example.com/acme/gitops.git", path: folder } });
+  const tree = {
+    "root.yaml": print(createApplication({ ...from("argo"), destination: { name: "in-cluster", namespace: "argocd" } }, "root")),
+    "argo/project.yaml": project,
+    "argo/apps.yaml": print(createApplication(from("app")), createApplication(from("gone"), "broken")),
+    "app/config.yaml": print(config("a")),
+  };
+
+  test.each([
+    ["a destination", project.replace("namespace: shop", "namespace: store"), 8],
+    ["a new list", `${project}  namespaceResourceBlacklist: [{group: "", kind: ConfigMap}]\n`, 10],
+  ])("is blamed at %s, and not for a build that failed before", async (_name, text, line) => {
+    const change = { "argo/project.yaml": text.replace("all teams", "some teams") };
+    expect(await listBlamedLines(tree, change)).toEqual([`argo/project.yaml:${line}`]);
+  });
+});
 
 describe("an ignore comment at the blamed line", () => {
   const ignore = (code: string): string => `# field-ownership-ignore: ${code} it is meant`;
