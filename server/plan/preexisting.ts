@@ -1,10 +1,12 @@
 /** The warnings and notes that the base of a change has too. Errors and data loss always count, and so does what the apply changes. */
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Plan, PlanFinding } from "../model/plan.ts";
+import { unusedFile } from "../rules/deployment/unusedFile.ts";
 import { listFindings } from "./summary.ts";
 
-export function mayBePreexisting({ severity, dataLoss, verdict }: PlanFinding): boolean {
-  return (severity === "warning" || severity === "information") && dataLoss !== true && verdict !== "fails";
+/** The note on an unused file is never old, since it tells why the edit of that file will not arrive. */
+export function mayBePreexisting({ code, severity, dataLoss, verdict }: PlanFinding): boolean {
+  return (severity === "warning" || severity === "information") && dataLoss !== true && verdict !== "fails" && code !== unusedFile.code;
 }
 
 /** `basePlan` applies the base to itself. */

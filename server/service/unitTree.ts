@@ -39,8 +39,8 @@ export function getOrAddSelection({ selections }: UnitTree, unit: ApplyUnit): Un
 
 /** Renders a unit without planning it, and adds its children to the tree. */
 export async function buildUnit(tree: UnitTree, selection: UnitSelection): Promise<BuiltUnit> {
-  const { unit, inputs, isWhole } = selection;
-  if (unit.source.kind === "unavailable") return { selection, rendered: undefined, children: [] };
+  const { unit, inputs, isWhole, isUnused } = selection;
+  if (unit.source.kind === "unavailable" || isUnused) return { selection, rendered: undefined, children: [] };
   // A child needs its parent's fields traced, which can then run beside the plain build.
   const isParent = [...tree.selections.values()].some((other) => other.unit.parent?.id === unit.id);
   const rendered = unit.source.kind === "files" ? undefined : await tree.render(unit, { trace: isParent ? "fields" : "objects" });

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { cli } from "../../support/cli.ts";
 import { checkEnvironments, claim, clusterWith, fluxKustomization, toYaml } from "../../support/environments.ts";
 import { folderWith } from "../../support/folder.ts";
 import { repositoryWith } from "../../support/repository.ts";
@@ -51,6 +52,19 @@ test("a commented-out folder or Flux object deploys nothing", async () => {
   const { code, units } = await checkEnvironments(root, "-R -f .", {});
   expect([code, units]).toEqual([0, ["apps: create"]]);
   expect((await checkEnvironments(root, "-f apps/paused", {})).code).toBe(1);
+});
+
+test("an edit below a commented-out Flux object is told that it will not arrive", async () => {
+  const { root, write } = repositoryWith({
+    "apps/kustomization.yaml": "resources:\n- data.yaml\n# - ./old/ks.yaml\n",
+    "apps/data.yaml": toYaml(claim("a")),
+    "apps/old/ks.yaml": toYaml(fluxKustomization("old", "./apps/old/app")),
+    "apps/old/app/data.yaml": toYaml(claim("b")),
+  });
+  write("apps/old/app/data.yaml", toYaml(claim("b", "renamed")));
+  const { findings, units } = JSON.parse((await cli("check -R -f . --base HEAD --changed-since HEAD -o json", { cwd: root })).stdout);
+  expect(units).toMatchObject([{ objects: [] }]);
+  expect(findings).toMatchObject([{ code: "unused-file", file: "apps/old/app/data.yaml" }]);
 });
 
 test("sources that are never rendered are named with their pipe, and vendor/ is skipped", async () => {
