@@ -10,10 +10,8 @@ import type { ApiServerConnection } from "./connection.ts";
 import { listObjects } from "./listObjects.ts";
 import type { ListableKind } from "./schemas/discovery.ts";
 
-export interface BoundRoleReader {
-  /** Whether a bound role allows the list. Undefined if the bindings cannot be read. */
-  allowsList(kind: ListableKind, namespace: string | undefined): Promise<boolean | undefined>;
-}
+/** Whether a bound role allows the list. Undefined if the bindings cannot be read. */
+export type BoundRoleReader = (kind: ListableKind, namespace: string | undefined) => Promise<boolean | undefined>;
 
 const rbacApiVersion = "rbac.authorization.k8s.io/v1";
 const maxRolesPerScope = 20;
@@ -57,13 +55,11 @@ export function createBoundRoleReader(connection: Pick<ApiServerConnection, "get
     return getOrCompute(rulesByNamespace, namespace, () => readRules(namespace));
   }
 
-  return {
-    async allowsList(kind, namespace) {
-      const isAllowedBy = (rules: readonly Value[] | undefined): boolean => rules?.some((rule) => ruleAllowsList(rule, kind)) === true;
-      const clusterRules = await getRules(undefined);
-      if (clusterRules === undefined) return undefined;
-      return isAllowedBy(clusterRules) || (namespace !== undefined && isAllowedBy(await getRules(namespace)));
-    },
+  return async (kind, namespace) => {
+    const isAllowedBy = (rules: readonly Value[] | undefined): boolean => rules?.some((rule) => ruleAllowsList(rule, kind)) === true;
+    const clusterRules = await getRules(undefined);
+    if (clusterRules === undefined) return undefined;
+    return isAllowedBy(clusterRules) || (namespace !== undefined && isAllowedBy(await getRules(namespace)));
   };
 }
 

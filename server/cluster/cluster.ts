@@ -6,7 +6,7 @@ import { createSemaphore, type Semaphore } from "../common/semaphore.ts";
 import { createCapabilityReader } from "./capabilities.ts";
 import { createKubeconfigResolver, type KubeconfigEnvironment, type PinnedClusterTarget } from "./config/kubeconfig.ts";
 import { type ApiServerConnection, createApiServerConnection } from "./connection.ts";
-import { createDryRunClient, type DryRunClient } from "./dryRun.ts";
+import { createDryRunSender, type DryRunSender } from "./dryRun.ts";
 import { listObjects } from "./listObjects.ts";
 import { createLiveObjectReader, type LiveObjectReader } from "./liveObjects.ts";
 import { defaultLimits, type RequestLimits, type ValueOrErrorMessage } from "./model.ts";
@@ -29,8 +29,8 @@ interface ClusterClient {
   readonly readCapabilities: ReturnType<typeof createCapabilityReader>;
   readonly openApi: OpenApiClient;
   readonly liveObjectReader: LiveObjectReader;
-  readonly watcher: Watcher;
-  readonly dryRunClient: DryRunClient;
+  readonly watch: Watcher;
+  readonly sendDryRun: DryRunSender;
   readonly releaseObjectFinder: ReleaseObjectFinder;
   readonly releaseExistence: ReleaseExistenceReader;
 }
@@ -122,7 +122,7 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       watchControllers.add(watchController);
       void locateObject(target, key, watchController.signal).then((locateResult) => {
         if (watchController.signal.aborted) return;
-        if ("location" in locateResult) locateResult.client.watcher.watch(locateResult.location, listener, watchController.signal);
+        if ("location" in locateResult) locateResult.client.watch(locateResult.location, listener, watchController.signal);
         else listener.onEnded();
       });
       return () => {
@@ -135,7 +135,7 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     getCapabilities: async (target, signal) => (await withClient(target, toUnknown, (client) => client.readCapabilities(signal))) ?? {},
     async dryRun(target, key, request, signal) {
       const locateResult = await locateObject(target, key, signal);
-      if ("location" in locateResult) return locateResult.client.dryRunClient.run(locateResult.location, request, signal);
+      if ("location" in locateResult) return locateResult.client.sendDryRun(locateResult.location, request, signal);
       return "message" in locateResult.answer
         ? locateResult.answer
         : { state: "unreachable", message: "The kind of the object is not known" };
@@ -204,10 +204,10 @@ function createClient(
     readCapabilities: createCapabilityReader(connection, discovery),
     openApi,
     liveObjectReader: liveObjects,
-    watcher: createWatcher(connection, liveObjects, watchSlots, log),
+    watch: createWatcher(connection, liveObjects, watchSlots, log),
     releaseObjectFinder: releaseObjects,
     releaseExistence: createReleaseExistenceReader(connection, releaseObjects),
-    dryRunClient: createDryRunClient(connection, openApi),
+    sendDryRun: createDryRunSender(connection, openApi),
   };
 }
 

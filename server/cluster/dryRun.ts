@@ -15,15 +15,13 @@ import { getObjectPath, type RestLocation } from "./restLocation.ts";
 import type { OpenApiClient } from "./schemas/openapi.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
 
-export interface DryRunClient {
-  run(location: RestLocation, request: DryRunRequest, signal: AbortSignal): Promise<DryRunAnswer>;
-}
+export type DryRunSender = (location: RestLocation, request: DryRunRequest, signal: AbortSignal) => Promise<DryRunAnswer>;
 
 /** How long a successful SelfSubjectAccessReview is cached. Permissions seldom change, and file saves come in bursts. */
 const accessTtlMs = 60_000;
 const maxCachedAccessReviews = 100;
 
-export function createDryRunClient(connection: ApiServerConnection, openApi: Pick<OpenApiClient, "supportsDryRun">): DryRunClient {
+export function createDryRunSender(connection: ApiServerConnection, openApi: Pick<OpenApiClient, "supportsDryRun">): DryRunSender {
   const accessCache: SingleFlightCache<"allowed" | ApiAnswer> = createSingleFlightCache(
     (result) => (result === "allowed" ? accessTtlMs : 0),
     maxCachedAccessReviews,
@@ -58,16 +56,14 @@ export function createDryRunClient(connection: ApiServerConnection, openApi: Pic
     return undefined;
   }
 
-  return {
-    async run(location, request, signal) {
-      const refusal = await findReasonNotToSend(location, request, signal);
-      if (refusal !== undefined) return refusal;
-      const { manager, force, object } = request;
-      const query = new URLSearchParams({ dryRun: "All", fieldManager: manager, force: String(force), fieldValidation: "Strict" });
-      const path = `${getObjectPath(location)}?${query}`;
-      const patch = { body: printJson(object), contentType: "application/apply-patch+yaml" };
-      return toDryRunAnswer(await connection.send({ method: "PATCH", path, ...patch, answers: "object" }, signal));
-    },
+  return async (location, request, signal) => {
+    const refusal = await findReasonNotToSend(location, request, signal);
+    if (refusal !== undefined) return refusal;
+    const { manager, force, object } = request;
+    const query = new URLSearchParams({ dryRun: "All", fieldManager: manager, force: String(force), fieldValidation: "Strict" });
+    const path = `${getObjectPath(location)}?${query}`;
+    const patch = { body: printJson(object), contentType: "application/apply-patch+yaml" };
+    return toDryRunAnswer(await connection.send({ method: "PATCH", path, ...patch, answers: "object" }, signal));
   };
 }
 

@@ -24,26 +24,26 @@ const maxRefusalsPerScope = 3;
 export function createListGate(connection: Pick<ApiServerConnection, "get">): ListGate {
   const limitsByNamespace = new Map<string | undefined, RefusalLimit>();
   const allowedLists: { readonly kind: ListableKind; readonly namespace: string | undefined }[] = [];
-  let roles: BoundRoleReader | undefined;
+  let rolesAllowList: BoundRoleReader | undefined;
   let areRolesComplete: Promise<boolean> | undefined;
 
   /** Roles that do not explain the lists that were allowed are only a part of the user's permissions. */
-  async function explainsAllowedLists({ allowsList }: BoundRoleReader): Promise<boolean> {
+  async function explainsAllowedLists(allowsList: BoundRoleReader): Promise<boolean> {
     const answers = await Promise.all(allowedLists.map(({ kind, namespace }) => allowsList(kind, namespace)));
     return answers.length > 0 && answers.every((isAllowed) => isAllowed === true);
   }
 
   return {
-    hasRefusal: () => roles !== undefined,
+    hasRefusal: () => rolesAllowList !== undefined,
     async pass(kind, namespace, send) {
-      if (roles !== undefined) {
-        if (await roles.allowsList(kind, namespace)) return send();
-        areRolesComplete ??= explainsAllowedLists(roles);
+      if (rolesAllowList !== undefined) {
+        if (await rolesAllowList(kind, namespace)) return send();
+        areRolesComplete ??= explainsAllowedLists(rolesAllowList);
         if (await areRolesComplete) return undefined;
       }
       const limit = getOrCompute(limitsByNamespace, namespace, createRefusalLimit);
       const answer = await limit(send);
-      if (answer?.state === "denied") roles ??= createBoundRoleReader(connection, answer.message);
+      if (answer?.state === "denied") rolesAllowList ??= createBoundRoleReader(connection, answer.message);
       if (answer?.state === "ok") allowedLists.push({ kind, namespace });
       return answer;
     },

@@ -11,10 +11,8 @@ import type { Log, WatchListener } from "./ports.ts";
 import { groupByCollection, type RestLocation, toLiveAnswer } from "./restLocation.ts";
 import { cachedStateVersion, keepWatching, type WatchStream } from "./transport/watchStream.ts";
 
-export interface Watcher {
-  /** Watches an object until `signal` aborts. */
-  watch(location: RestLocation, listener: WatchListener, signal: AbortSignal): void;
-}
+/** Watches an object until `signal` aborts. */
+export type Watcher = (location: RestLocation, listener: WatchListener, signal: AbortSignal) => void;
 
 interface WatchRequest {
   readonly location: RestLocation;
@@ -162,10 +160,8 @@ export function createWatcher(connection: ApiServerConnection, liveObjects: Live
     releaseSlot();
   }
 
-  return {
-    watch(location, listener, signal) {
-      if (queuedWatches.push({ location, listener, signal }) === 1) setImmediate(startQueuedWatches);
-    },
+  return (location, listener, signal) => {
+    if (queuedWatches.push({ location, listener, signal }) === 1) setImmediate(startQueuedWatches);
   };
 }
 

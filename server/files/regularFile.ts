@@ -94,15 +94,15 @@ async function listDiskFolder(folder: string): Promise<readonly Dirent[]> {
 /** Returns the stats of a file or folder, following symlinks. */
 export async function statPath(file: string): Promise<FileStats> {
   const { entry, diskPath = file } = resolveInMount(file) ?? {};
-  if (entry === undefined) return statDiskPath(diskPath);
+  if (entry === undefined) return (await statDiskPath(diskPath)) ?? Promise.reject(createErrorWithCode("ENOENT"));
   const isFile = entry.kind === "file";
   return { size: isFile ? entry.content.length : 0, mtimeMs: 0, isFile: () => isFile, isDirectory: () => !isFile, isFIFO: () => false };
 }
 
-async function statDiskPath(file: string): Promise<Stats> {
+/** Undefined if the path is missing. */
+async function statDiskPath(file: string): Promise<Stats | undefined> {
   const stats = statWithoutWaiting(file);
-  if (stats === undefined) throw createErrorWithCode("ENOENT");
-  return stats === "unknown" ? withDiskTimeout(() => stat(file)) : stats;
+  return stats === "unknown" ? withDiskTimeout(() => stat(file)).catch(ignoreMissing) : stats;
 }
 
 /** Like `statPath`, but undefined for any path that cannot be reached. A missing file, the usual case, costs no exception. */
@@ -151,14 +151,7 @@ export function pathExistsSync(file: string): boolean {
 export async function statRegularFile(file: string): Promise<FileStats | undefined> {
   const mounted = findMountedPath(file);
   if (typeof mounted === "string") return ignoreMissing(createErrorWithCode(mounted));
-  if (mounted?.entry === undefined) return statDiskFile(mounted?.diskPath ?? file);
-  if (mounted.entry.kind === "folder") throw createErrorWithCode("ENOTFILE");
-  return statPath(file);
-}
-
-async function statDiskFile(file: string): Promise<Stats | undefined> {
-  const knownStats = statWithoutWaiting(file);
-  const stats = knownStats === "unknown" ? await withDiskTimeout(() => stat(file)).catch(ignoreMissing) : knownStats;
+  const stats = await (mounted?.entry === undefined ? statDiskPath(mounted?.diskPath ?? file) : statPath(file));
   if (stats?.isFile() === false) throw createErrorWithCode("ENOTFILE");
   return stats;
 }

@@ -4,12 +4,12 @@
  * Counterpart in Go: UnmarshalJSON of resource.Quantity, meta/v1 Time and MicroTime, intstr.IntOrString.
  */
 import { printJsonNumber } from "../fieldpath/json.ts";
-import { type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
+import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../fieldpath/printPath.ts";
-import { isList, isMap, type Value } from "../fieldpath/value.ts";
-import type { SchemaType, TypeRef } from "../schema/model.ts";
-import { findValueTypeForKey, resolveTypeRef } from "../schema/resolve.ts";
-import { listItemPathElements } from "../typed/listItem.ts";
+import type { Value } from "../fieldpath/value.ts";
+import type { SchemaType } from "../schema/model.ts";
+import { resolveSchemaType } from "../schema/resolve.ts";
+import { listValueChildren } from "../typed/atPath.ts";
 
 /** An unparsable value and Go's error message. */
 export interface UnparsableValue {
@@ -18,38 +18,19 @@ export interface UnparsableValue {
 }
 
 /** Finds the manifest values that fail when the server converts the merged object to its Go type. */
-export function findUnparsableValues(config: Value, { schema, type }: SchemaType): readonly UnparsableValue[] {
-  const unparsableValues: UnparsableValue[] = [];
-  const currentPath: PathElement[] = [];
-  const visitChild = (element: PathElement, value: Value, ref: TypeRef): void => {
-    currentPath.push(element);
-    visitValue(value, ref);
-    currentPath.pop();
-  };
-  const visitValue = (value: Value, ref: TypeRef): void => {
-    if (value === null) return;
-    const validator = ref.named === undefined ? undefined : validatorsByTypeName.get(ref.named);
-    if (validator !== undefined) {
-      // Schema validation has already reported a map or list of the wrong type.
-      const isValidationError = typeof value === "object" && resolveTypeRef(schema, ref)?.map === undefined;
-      const reason = isValidationError ? undefined : validator(value);
-      if (reason !== undefined) unparsableValues.push({ path: [...currentPath], reason });
-      return;
-    }
-    const atom = resolveTypeRef(schema, ref);
-    if (atom === undefined || atom.scalar !== undefined) return;
-    if (isMap(value) && atom.map !== undefined) {
-      for (const [key, child] of value) {
-        const childType = findValueTypeForKey(atom.map, key);
-        if (childType !== undefined) visitChild(field(key), child, childType);
-      }
-    } else if (isList(value) && atom.list !== undefined) {
-      const elements = listItemPathElements(value, { schema, type: ref });
-      for (const [index, item] of value.entries()) visitChild(elements[index] as PathElement, item, atom.list.element);
-    }
-  };
-  visitValue(config, type);
-  return unparsableValues;
+export function findUnparsableValues(value: Value, type: SchemaType, path: FieldPath = []): readonly UnparsableValue[] {
+  const validator = validatorsByTypeName.get(type.type.named ?? "");
+  if (value === null || (validator === undefined && typeof value !== "object")) return [];
+  const atom = resolveSchemaType(type);
+  if (validator !== undefined) {
+    // Schema validation has already reported a map or list of the wrong type.
+    const reason = typeof value === "object" && atom?.map === undefined ? undefined : validator(value);
+    return reason === undefined ? [] : [{ path, reason }];
+  }
+  if (atom?.scalar !== undefined) return [];
+  return listValueChildren(value, type).flatMap((child) =>
+    child.type === undefined ? [] : findUnparsableValues(child.value, child.type, [...path, child.element]),
+  );
 }
 
 function validateQuantity(value: Value): string | undefined {

@@ -27,11 +27,8 @@ export interface FieldRemoval {
 
 /** The edits that take the fields at these paths out of the object's text. */
 export function dropFields(object: ManifestObject, paths: readonly FieldPath[], type: SchemaType): FieldRemovalResult {
-  return computeRemovalEdits(
-    object,
-    paths.map((path) => ({ path })),
-    type,
-  );
+  const removals = paths.map((path) => ({ path }));
+  return computeRemovalEdits(object, removals, type);
 }
 
 /** Computes the edits for all removals together, including parents that they jointly empty. */
@@ -126,12 +123,8 @@ function removeOccurrence(occurrence: FieldOccurrence, removedEntries: RemovedEn
     if (currentOccurrence.parent === undefined) throw new RemovalRefusedError("nothing of the object would be left");
     currentOccurrence = currentOccurrence.parent;
     const { container, entry } = currentOccurrence;
-    const keyEntries = container.kind === "map" ? findKeyEntries(container, entry.name ?? "") : [{ entry }];
-    removeEntries(
-      currentOccurrence,
-      keyEntries.map((keyEntry) => keyEntry.entry),
-      removedEntries,
-    );
+    const entries = container.kind === "map" ? findKeyEntries(container, entry.name ?? "").map((match) => match.entry) : [entry];
+    removeEntries(currentOccurrence, entries, removedEntries);
   }
 }
 

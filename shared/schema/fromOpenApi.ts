@@ -43,12 +43,8 @@ export function schemaFromDefinitions(definitions: Value, preservesUnknownFields
       problems.push({ definitionName: name, message: `${formatSchemaPath([name, ...steps])}: ${message}` });
     const isMalformed = reportMalformedKeywords(definition, report);
     if (isReference(definition)) continue;
-    types.set(
-      name,
-      isMalformed
-        ? { scalar: "untyped" }
-        : (atomOverridesByName.get(name) ?? new OpenApiDefinitionConverter(report).convertAtom(definition, preservesUnknownFields)),
-    );
+    if (isMalformed) types.set(name, { scalar: "untyped" });
+    else types.set(name, atomOverridesByName.get(name) ?? convertDefinition(definition, preservesUnknownFields, report));
     for (const kind of listKindKeys(definition))
       typesByKindKey.set(kind, { schema, type: { named: name, ...readImmutabilityRules(definition), ...detectCelRules(definition) } });
   }
@@ -68,30 +64,26 @@ const atomOverridesByName: ReadonlyMap<string, Atom> = new Map([
 ]);
 
 /** Converts a definition whose keywords are well formed. */
-class OpenApiDefinitionConverter {
-  readonly #reportProblemAt: ProblemReporter;
+function convertDefinition(root: Value, rootPreservesUnknownFields: boolean, report: ProblemReporter): Atom {
   /** The path from the definition to the schema that is being converted. */
-  readonly #schemaPath: string[] = [];
-
-  constructor(reportAt: ProblemReporter) {
-    this.#reportProblemAt = reportAt;
-  }
+  const schemaPath: string[] = [];
+  const reportProblem = (message: string): void => report(schemaPath, message);
 
   /** Converts one schema. Inline schemas inherit `x-kubernetes-preserve-unknown-fields` from their parent; referenced types do not. */
-  convertAtom(definition: Value, inheritsPreserveUnknown: boolean): Atom {
+  function convertAtom(definition: Value, inheritsPreserveUnknown: boolean): Atom {
     const preservesUnknownFields = inheritsPreserveUnknown || valueAt(definition, "x-kubernetes-preserve-unknown-fields") === true;
     const type = readTypeKeyword(definition);
     switch (type) {
       case undefined:
         return {
           scalar: "untyped",
-          list: this.#convertListType(definition, preservesUnknownFields, false),
-          map: this.#convertMapType(definition, preservesUnknownFields),
+          list: convertListType(definition, preservesUnknownFields, false),
+          map: convertMapType(definition, preservesUnknownFields),
         };
       case "object":
-        return { map: this.#convertMapType(definition, preservesUnknownFields) };
+        return { map: convertMapType(definition, preservesUnknownFields) };
       case "array":
-        return { list: this.#convertListType(definition, preservesUnknownFields, true) };
+        return { list: convertListType(definition, preservesUnknownFields, true) };
       case "integer":
       case "number":
         return { scalar: "numeric" };
@@ -100,19 +92,19 @@ class OpenApiDefinitionConverter {
       case "string":
         return { scalar: isPlainStringFormat(stringAt(definition, "format")) ? "string" : "untyped" };
       default:
-        this.#reportProblem(`unrecognized type ${JSON.stringify(type)}`);
+        reportProblem(`unrecognized type ${JSON.stringify(type)}`);
         return { scalar: "untyped" };
     }
   }
 
-  #convertChildTypeRef(step: string, definition: Value, preservesUnknownFields: boolean): TypeRef {
-    this.#schemaPath.push(step);
-    const ref = this.#convertTypeRef(definition, preservesUnknownFields);
-    this.#schemaPath.pop();
+  function convertChildTypeRef(step: string, definition: Value, preservesUnknownFields: boolean): TypeRef {
+    schemaPath.push(step);
+    const ref = convertTypeRef(definition, preservesUnknownFields);
+    schemaPath.pop();
     return ref;
   }
 
-  #convertTypeRef(definition: Value, preservesUnknownFields: boolean): TypeRef {
+  function convertTypeRef(definition: Value, preservesUnknownFields: boolean): TypeRef {
     const named = findReferencedTypeName(definition);
     const bounds = new Map([...(isMap(definition) ? definition : [])].filter(([keyword]) => constraintKeywords.has(keyword)));
     const constraints = {
@@ -120,19 +112,19 @@ class OpenApiDefinitionConverter {
       ...(bounds.size > 0 && { bounds }),
       ...readImmutabilityRules(definition),
     };
-    if (named === undefined) return { inlined: this.convertAtom(definition, preservesUnknownFields), ...constraints };
-    const relationship = readMapRelationship(definition, this.#reportProblem);
+    if (named === undefined) return { inlined: convertAtom(definition, preservesUnknownFields), ...constraints };
+    const relationship = readMapRelationship(definition, reportProblem);
     return { named, ...(relationship !== undefined && { relationship }), ...constraints };
   }
 
-  #convertMapType(definition: Value, preservesUnknownFields: boolean): MapType {
+  function convertMapType(definition: Value, preservesUnknownFields: boolean): MapType {
     const fields = new Map<string, StructField>();
     const properties = valueAt(definition, "properties") ?? null;
     const requiredNames = new Set(listAt(definition, "required"));
     for (const [name, property] of isMap(properties) ? properties : []) {
       const defaultValue = valueAt(property, "default");
       const hasDefault = defaultValue !== undefined && defaultValue !== null;
-      const type = this.#convertChildTypeRef(`properties.${name}`, property, preservesUnknownFields);
+      const type = convertChildTypeRef(`properties.${name}`, property, preservesUnknownFields);
       const patch = readPatchMeta(property);
       fields.set(name, {
         name,
@@ -142,39 +134,41 @@ class OpenApiDefinitionConverter {
         ...(patch !== undefined && { patch }),
       });
     }
-    const element = this.#convertAdditionalProperties(definition, preservesUnknownFields || fields.size === 0, preservesUnknownFields);
+    const element = convertAdditionalProperties(definition, preservesUnknownFields || fields.size === 0, preservesUnknownFields);
     return {
       fields,
       ...(element !== undefined && { element }),
-      relationship: readMapRelationship(definition, this.#reportProblem) ?? "separable",
+      relationship: readMapRelationship(definition, reportProblem) ?? "separable",
     };
   }
 
-  #convertAdditionalProperties(definition: Value, allowsUndeclaredKeys: boolean, preservesUnknownFields: boolean): TypeRef | undefined {
+  function convertAdditionalProperties(
+    definition: Value,
+    allowsUndeclaredKeys: boolean,
+    preservesUnknownFields: boolean,
+  ): TypeRef | undefined {
     const additionalProperties = valueAt(definition, "additionalProperties");
-    if (isMap(additionalProperties)) return this.#convertChildTypeRef("additionalProperties", additionalProperties, preservesUnknownFields);
+    if (isMap(additionalProperties)) return convertChildTypeRef("additionalProperties", additionalProperties, preservesUnknownFields);
     if (typeof additionalProperties === "boolean") return additionalProperties ? deducedTypeRef : undefined;
     return allowsUndeclaredKeys ? deducedTypeRef : undefined;
   }
 
-  #convertListType(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): ListType {
+  function convertListType(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): ListType {
     return {
-      element: this.#convertItemType(definition, preservesUnknownFields, itemsRequired),
-      ...readListRelationship(definition, this.#reportProblem),
+      element: convertItemType(definition, preservesUnknownFields, itemsRequired),
+      ...readListRelationship(definition, reportProblem),
     };
   }
 
-  #convertItemType(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): TypeRef {
+  function convertItemType(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): TypeRef {
     const items = valueAt(definition, "items") ?? null;
-    if (isMap(items)) return this.#convertChildTypeRef("items", items, preservesUnknownFields);
-    if (items !== null) this.#reportProblem("arrays must have exactly one type of item");
-    else if (itemsRequired) this.#reportProblem("`items` must be specified on arrays");
+    if (isMap(items)) return convertChildTypeRef("items", items, preservesUnknownFields);
+    if (items !== null) reportProblem("arrays must have exactly one type of item");
+    else if (itemsRequired) reportProblem("`items` must be specified on arrays");
     return items === null ? untypedAtomicTypeRef : deducedTypeRef;
   }
 
-  readonly #reportProblem = (message: string): void => {
-    this.#reportProblemAt(this.#schemaPath, message);
-  };
+  return convertAtom(root, rootPreservesUnknownFields);
 }
 
 /** Prints a schema path, eliding the middle of a long one. */

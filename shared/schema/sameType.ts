@@ -4,7 +4,7 @@
  * Counterpart in Go: schema `Schema.Equals`, which compares names too.
  */
 import { equalValues } from "../fieldpath/compare.ts";
-import type { Atom, CelImmutabilityRule, ListType, MapType, PatchMeta, SchemaType, StructField, TypeRef } from "./model.ts";
+import type { Atom, ListType, MapType, SchemaType, StructField, TypeRef } from "./model.ts";
 
 /** Whether the types are equal, with all that they refer to. */
 export function equalTypes(a: SchemaType, b: SchemaType): boolean {
@@ -13,7 +13,7 @@ export function equalTypes(a: SchemaType, b: SchemaType): boolean {
 
   function equalRefs(x: TypeRef, y: TypeRef): boolean {
     if (x.relationship !== y.relationship || (x.nullable ?? false) !== (y.nullable ?? false) || x.ruled !== y.ruled) return false;
-    if (!equalOptionals(x.frozen, y.frozen, equalImmutableRules) || !equalOptionals(x.bounds, y.bounds, equalValues)) return false;
+    if (JSON.stringify(x.frozen) !== JSON.stringify(y.frozen) || !equalOptionals(x.bounds, y.bounds, equalValues)) return false;
     if (x.named !== undefined && y.named !== undefined) {
       const pair = `${x.named} ${y.named}`;
       if (comparedNamePairs.has(pair)) return true;
@@ -39,19 +39,16 @@ export function equalTypes(a: SchemaType, b: SchemaType): boolean {
   }
 
   function equalStructFields(x: StructField, y: StructField): boolean {
-    if ((x.required ?? false) !== (y.required ?? false) || !equalOptionals(x.patch, y.patch, equalPatchMeta)) return false;
+    if (
+      (x.required ?? false) !== (y.required ?? false) ||
+      x.patch?.strategy !== y.patch?.strategy ||
+      x.patch?.mergeKey !== y.patch?.mergeKey
+    )
+      return false;
     return equalOptionals(x.default, y.default, equalValues) && equalRefs(x.type, y.type);
   }
 
   return equalRefs(a.type, b.type);
-}
-
-function equalPatchMeta(x: PatchMeta, y: PatchMeta): boolean {
-  return x.strategy === y.strategy && x.mergeKey === y.mergeKey;
-}
-
-function equalImmutableRules(x: readonly CelImmutabilityRule[], y: readonly CelImmutabilityRule[]): boolean {
-  return JSON.stringify(x) === JSON.stringify(y);
 }
 
 function findAtom({ schema }: SchemaType, { named, inlined }: TypeRef): Atom | undefined {

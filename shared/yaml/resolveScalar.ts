@@ -136,33 +136,12 @@ export function decodeBase64Bytes(text: string): readonly number[] | undefined {
   return bytes;
 }
 
+/** A well-formed UTF-8 sequence as percent escapes, by table 3-7 of the Unicode standard, or else one byte. */
+const utf8SequencePattern =
+  /(%[0-7].|%(?:c[2-9a-f]|d.)%[89ab].|%(?:e0%[ab]|ed%[89]|e[^0d]%[89ab]).%[89ab].|%(?:f0%[9ab]|f[123]%[89ab]|f4%8).(?:%[89ab].){2})|%../g;
+
 /** Decodes UTF-8. Each invalid byte becomes U+FFFD, as in Go's JSON output. */
 function decodeUtf8(bytes: readonly number[]): string {
-  let text = "";
-  for (let offset = 0; offset < bytes.length; ) {
-    const leadByte = bytes[offset] ?? 0;
-    const length =
-      leadByte < 0x80
-        ? 1
-        : leadByte >= 0xc2 && leadByte < 0xe0
-          ? 2
-          : leadByte >= 0xe0 && leadByte < 0xf0
-            ? 3
-            : leadByte >= 0xf0 && leadByte < 0xf5
-              ? 4
-              : 0;
-    const continuationBytes = bytes.slice(offset + 1, offset + Math.max(length, 1));
-    const code = continuationBytes.reduce((sum, byte) => sum * 64 + (byte & 0x3f), leadByte & (length === 1 ? 0x7f : 0x7f >> length));
-    const minCodePoint = [0, 0, 0x80, 0x800, 0x10000][length] ?? 0;
-    const isValid =
-      length > 0 &&
-      continuationBytes.length === length - 1 &&
-      continuationBytes.every((byte) => byte >> 6 === 2) &&
-      code >= minCodePoint &&
-      code <= 0x10ffff &&
-      (code < 0xd800 || code > 0xdfff);
-    text += isValid ? String.fromCodePoint(code) : "\ufffd";
-    offset += isValid ? length : 1;
-  }
-  return text;
+  const escapes = bytes.map((byte) => `%${byte.toString(16).padStart(2, "0")}`).join("");
+  return escapes.replace(utf8SequencePattern, (_, sequence?: string) => (sequence === undefined ? "\ufffd" : decodeURIComponent(sequence)));
 }

@@ -6,8 +6,9 @@
 
 import { type BigIntStats, readFileSync, statSync } from "node:fs";
 import { stat } from "node:fs/promises";
-import { allowsBlocking, createErrorWithCode, readRegularFile } from "../../files/regularFile.ts";
+import { allowsBlocking, getErrorCode, readRegularFile } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
+import type { ValueOrErrorMessage } from "../model.ts";
 
 export interface CachedFileReader {
   /** Returns a file's text, cached until the file changes. Rejects with Node's error if the file is unreadable. */
@@ -38,12 +39,16 @@ export function createCachedFileReader(): CachedFileReader {
   };
 }
 
-/** Reads a kubeconfig or similar file synchronously. Throws Node's errors. */
-export function readTextSync(file: string): string {
-  const stats = statSync(file);
-  if (!stats.isFile() && !stats.isDirectory()) throw createErrorWithCode("ENOTFILE");
-  if (stats.size > maxBytes) throw createErrorWithCode("EFBIG");
-  return decodeText(readFileSync(file));
+/** Reads a kubeconfig or similar file synchronously. The value is undefined if it is missing, and a problem is an error code. */
+export function readTextSync(file: string): ValueOrErrorMessage<string | undefined> {
+  try {
+    const stats = statSync(file);
+    if (!stats.isFile() && !stats.isDirectory()) return { problem: "ENOTFILE" };
+    return stats.size > maxBytes ? { problem: "EFBIG" } : { value: decodeText(readFileSync(file)) };
+  } catch (error) {
+    const code = getErrorCode(error);
+    return code === "ENOENT" || code === "ENOTDIR" ? { value: undefined } : { problem: code };
+  }
 }
 
 /** A fingerprint that changes when the file does. */

@@ -274,9 +274,6 @@ function isFile(file: string): boolean {
 
 /** As in client-go, an unreadable namespace file means no namespace. */
 function readPodNamespace(file: string): string {
-  try {
-    return readTextSync(file).trim();
-  } catch {
-    return "";
-  }
+  const text = readTextSync(file);
+  return ("value" in text && text.value?.trim()) || "";
 }

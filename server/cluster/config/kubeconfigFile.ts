@@ -79,14 +79,10 @@ export interface ContextEntry {
 
 /** Returns undefined for a missing file. An error is phrased to follow the file name and never quotes the content. */
 export function readKubeconfigFile(file: string): ValueOrErrorMessage<KubeconfigFile | undefined> {
-  let text: string;
-  try {
-    text = readTextSync(file);
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    return code === "ENOENT" || code === "ENOTDIR" ? { value: undefined } : { problem: `cannot be read (${code ?? "error"})` };
-  }
-  const config = parseFirstDocument(text);
+  const text = readTextSync(file);
+  if ("problem" in text) return { problem: `cannot be read (${text.problem})` };
+  if (text.value === undefined) return { value: undefined };
+  const config = parseFirstDocument(text.value);
   return "problem" in config ? config : parseEntries(config.value, path.resolve(file));
 }
 

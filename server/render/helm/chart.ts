@@ -112,10 +112,7 @@ export async function loadChart(
     dependencies: readonly ChartDependency[],
   ): readonly ChartDependency[] {
     const vendoredCharts = findSubcharts(chartFiles, "").flatMap((subchartFolder) => readChartMetadata(chartFiles, subchartFolder) ?? []);
-    const lock = readChartLock(
-      chartFiles,
-      dependencies.map(({ rawEntry }) => rawEntry),
-    );
+    const lock = readChartLock(chartFiles, dependencies);
     // Nobody updates the dependencies of a published chart before installing it.
     const isEditable = remoteDeclaration === undefined && chartFiles.get("Chart.yaml")?.isPacked !== true;
     const missingDependencies = new Map<string, ChartDependency>();

@@ -3,6 +3,7 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { sha256 } from "../../sources/fetcher.ts";
 import type { ChartFiles } from "./chartFiles.ts";
+import type { ChartDependency } from "./dependencies.ts";
 import { parseChartYamlFile } from "./yaml.ts";
 
 export interface ChartLock {
@@ -12,13 +13,14 @@ export interface ChartLock {
 }
 
 /**
- * Reads a chart's lock file and checks its digest against the declared dependencies. Counterpart in Go: `Manager.UnitBuild` of Helm's
+ * Reads a chart's lock file and checks its digest against the declared dependencies. Counterpart in Go: `Manager.Build` of Helm's
  * downloader.
  */
-export function readChartLock(files: ChartFiles, declaredDependencies: readonly Value[]): ChartLock | undefined {
+export function readChartLock(files: ChartFiles, dependencies: readonly ChartDependency[]): ChartLock | undefined {
   const name = files.has("requirements.lock") ? "requirements.lock" : "Chart.lock";
   const file = files.get(name);
   if (file === undefined) return undefined;
+  const declaredDependencies = dependencies.map(({ rawEntry }) => rawEntry);
   const lock = parseChartYamlFile(file)[0]?.value;
   const lockedDependencies = listAt(lock, "dependencies");
   // Helm hashes the URL that a repository alias resolves to. The lock file records that URL, so take it from there.

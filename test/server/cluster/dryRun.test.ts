@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
-import { createDryRunClient } from "../../../server/cluster/dryRun.ts";
+import { createDryRunSender } from "../../../server/cluster/dryRun.ts";
 import type { ApiAnswer, ApiRequest } from "../../../server/cluster/model.ts";
 import type { DryRunAnswer } from "../../../server/cluster/ports.ts";
 import type { RestLocation } from "../../../server/cluster/restLocation.ts";
@@ -54,7 +54,7 @@ async function run(
 ): Promise<{ asks: ApiRequest[]; answer: DryRunAnswer }> {
   const { asks, connection } = played(reviews, patched);
   const request = { object, manager: "team cd", force: true, createsObject: creates };
-  return { asks, answer: await createDryRunClient(connection, declares(true)).run(place, request, signal) };
+  return { asks, answer: await createDryRunSender(connection, declares(true))(place, request, signal) };
 }
 
 test("an apply is sent as a dry run, with its field manager and options", async () => {
@@ -120,8 +120,8 @@ test.each<{ name: string; got: ApiAnswer; answer: object }>([
 
 test("access reviews are cached", async () => {
   const { asks, connection } = played([allowed], { state: "ok", body: object });
-  const runs = createDryRunClient(connection, declares(true));
-  for (let i = 0; i < 3; i++) await runs.run(place, { object, manager: "ci", force: false, createsObject: false }, signal);
+  const send = createDryRunSender(connection, declares(true));
+  for (let i = 0; i < 3; i++) await send(place, { object, manager: "ci", force: false, createsObject: false }, signal);
   expect(asks.map(({ method }) => method)).toEqual(["POST", "PATCH", "PATCH", "PATCH"]);
 });
 
@@ -140,6 +140,6 @@ test.each<[string, Awaited<ReturnType<OpenApiClient["supportsDryRun"]>>, object]
 ])("a server that %s is sent nothing: it could store the object", async (_, told, expected) => {
   const { asks, connection } = played([allowed], { state: "ok", body: object });
   const request = { object, manager: "ci", force: false, createsObject: false };
-  expect(await createDryRunClient(connection, declares(told)).run(place, request, signal)).toEqual(expected);
+  expect(await createDryRunSender(connection, declares(told))(place, request, signal)).toEqual(expected);
   expect(asks).toEqual([]);
 });

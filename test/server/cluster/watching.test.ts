@@ -21,7 +21,7 @@ async function start(
 ) {
   const objects = createLiveObjectReader(collection.connection);
   const logged: string[] = [];
-  const watching = createWatcher(collection.connection, objects, createSemaphore(slots), (_, text) => logged.push(text));
+  const watchObject = createWatcher(collection.connection, objects, createSemaphore(slots), (_, text) => logged.push(text));
   const never = new AbortController().signal;
   const read = Promise.all(names.map((name) => objects.get(collection.place(name), never)));
   await soon(10);
@@ -32,7 +32,7 @@ async function start(
   const watch = (name: string): void => {
     const stop = new AbortController();
     stops.set(name, stop);
-    watching.watch(
+    watchObject(
       collection.place(name),
       {
         onAnswer: (answer) => told.push(`${name} ${answer.state === "live" ? stringAt(answer.object, "data", "is") || "-" : answer.state}`),
