@@ -1,7 +1,8 @@
-import type { Disposable, TextDocument } from "vscode";
+import type { TextDocument } from "vscode";
 import { isSyncedWithServer } from "./documents.ts";
+import type { FeatureHost } from "./feature.ts";
 
-export interface DebouncedTask extends Disposable {
+export interface DebouncedTask {
   schedule(): void;
   /** Schedules the work if the language server knows the document. */
   scheduleFor(document: TextDocument): void;
@@ -11,23 +12,19 @@ export interface DebouncedTask extends Disposable {
  * Runs `work` once `schedule` has not been called for `delayMs`. `isCurrent` turns false when a newer run is scheduled, so that `work` can
  * discard a stale result.
  */
-export function debounce(
-  delayMs: number,
-  work: (isCurrent: () => boolean) => Promise<void>,
-  onError: (error: unknown) => void,
-): DebouncedTask {
+export function debounce(host: FeatureHost, delayMs: number, work: (isCurrent: () => boolean) => Promise<void>): DebouncedTask {
   let timer: ReturnType<typeof setTimeout> | undefined;
   function schedule(): void {
     clearTimeout(timer);
-    const scheduledTimer = setTimeout(() => work(() => timer === scheduledTimer).catch(onError), delayMs);
+    const scheduledTimer = setTimeout(() => work(() => timer === scheduledTimer).catch(host.logError), delayMs);
     timer = scheduledTimer;
   }
-  return {
+  return host.register({
     schedule,
     scheduleFor: (document) => (isSyncedWithServer(document) ? schedule() : undefined),
     dispose() {
       clearTimeout(timer);
       timer = undefined;
     },
-  };
+  });
 }

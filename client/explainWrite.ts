@@ -2,11 +2,13 @@
  * "Explain a Write": predicts what a request from a controller or command would do to the live object at the cursor, and shows a
  * diff with field owners. Nothing is sent.
  */
+
 import * as vscode from "vscode";
 import { type DocumentPositionParams, type ExplainWriteParams, explainWriteRequest } from "../shared/messages.ts";
-import type { BeforeAfterView } from "./comparison.ts";
-import { promptToOpenManifest } from "./plainText.ts";
-import type { LanguageServerProxy } from "./server.ts";
+import { showBeforeAndAfter } from "./comparison.ts";
+import type { FeatureHost } from "./feature.ts";
+import type { DiffView } from "./preview/diffView.ts";
+import { pickYamlFile } from "./quickPick.ts";
 
 /** A kind of write offered in the quick pick. */
 interface WriteKindItem extends vscode.QuickPickItem, Pick<ExplainWriteParams, "how"> {
@@ -49,13 +51,7 @@ const writeKinds: readonly WriteKindItem[] = [
   },
 ];
 
-/** `location` is the object's position; undefined if there is no editor. */
-export async function explainWrite(
-  server: LanguageServerProxy | undefined,
-  location: DocumentPositionParams | undefined,
-  comparison: BeforeAfterView,
-): Promise<void> {
-  if (location === undefined || server === undefined) return void promptToOpenManifest();
+export async function explainWrite(host: FeatureHost, location: DocumentPositionParams, diffView: DiffView): Promise<void> {
   const writeKind = await vscode.window.showQuickPick(writeKinds, {
     title: "What is written to the live object?",
     matchOnDescription: true,
@@ -65,23 +61,12 @@ export async function explainWrite(
   const manager = await vscode.window.showInputBox({ title: "Who writes it? The name of the field manager", value: writeKind.manager });
   if (manager === undefined) return;
   const { how, subresource = "", force = false } = writeKind;
-  const answer = await server.request(explainWriteRequest, {
-    ...location,
-    how,
-    subresource,
-    force,
-    manager,
-    ...(requestBody !== undefined && { text: requestBody }),
-  });
-  await comparison.show(location, answer, "the write");
+  const params = { ...location, how, subresource, force, manager, ...(requestBody !== undefined && { text: requestBody }) };
+  await showBeforeAndAfter(diffView, location, await host.request(explainWriteRequest, params), "the write");
 }
 
 async function askForPatchFileText(): Promise<string | undefined> {
-  const files = await vscode.window.showOpenDialog({
-    title: "Choose the patch file",
-    filters: { "YAML and JSON": ["yaml", "yml", "json"] },
-  });
-  const [file] = files ?? [];
+  const file = await pickYamlFile({ title: "Choose the patch file" });
   return file && (await vscode.workspace.openTextDocument(file)).getText();
 }
 

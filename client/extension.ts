@@ -4,8 +4,6 @@
  */
 
 import * as vscode from "vscode";
-import { liveObjectRequest } from "../shared/messages.ts";
-import { treeNodeLiveObjectRequest, type WorkspaceCheckProgress } from "../shared/protocol/units.ts";
 import { registerCommands } from "./commands.ts";
 import { openConnectionStore } from "./connections.ts";
 import { holdsManifest, isManifest, mayBeHelmValues } from "./documents.ts";
@@ -15,11 +13,12 @@ import type { FeatureHost } from "./feature.ts";
 import { registerFetchConsent } from "./fetchConsent.ts";
 import { registerFixCommands } from "./fixes/removeUnowned.ts";
 import { createLiveObjectViewer } from "./liveObjects.ts";
+import { registerMigrationPreviews } from "./migration.ts";
 import { createManagerColors } from "./owners/colors.ts";
 import { registerOwnerDecorations } from "./owners/decorations.ts";
 import { registerConflictChoices } from "./preview/choices.ts";
 import { createDiffView } from "./preview/diffView.ts";
-import { isPreviewVisible, registerApplyPreviews } from "./preview/previews.ts";
+import { registerApplyPreviews } from "./preview/previews.ts";
 import { registerSample } from "./sample.ts";
 import type { LanguageServerProxy } from "./server.ts";
 import { registerChangesView } from "./units/changesView.ts";
@@ -27,67 +26,46 @@ import { registerUnitView } from "./units/view.ts";
 
 export function activate(context: vscode.ExtensionContext): void {
   const log = vscode.window.createOutputChannel("Field Ownership", { log: true });
-  const connections = openConnectionStore(context.globalState, context.workspaceState);
+  const register: FeatureHost["register"] = (disposable, ...others) => {
+    context.subscriptions.push(disposable, ...others);
+    return disposable;
+  };
   let server: LanguageServerProxy | undefined;
-  const liveObjects = createLiveObjectViewer((params) =>
-    "id" in params || "position" in params
-      ? server?.request(liveObjectRequest, params)
-      : server?.request(treeNodeLiveObjectRequest, params),
-  );
-  const diffView = createDiffView();
-  const fetchConsent = registerFetchConsent(context.workspaceState);
-  const commands = registerCommands({ log, connections, fetchConsent, liveObjects, diffView, getServer: () => server });
-  context.subscriptions.push(log, fetchConsent, connections, liveObjects, diffView, commands, registerSample(context));
-
-  const answersChangedEmitter = new vscode.EventEmitter<void>();
-  const checkProgressEmitter = new vscode.EventEmitter<WorkspaceCheckProgress>();
+  let serverPromise: Promise<LanguageServerProxy> | undefined;
   const loadServer = async (): Promise<LanguageServerProxy> => {
     await new Promise((resolve) => setImmediate(resolve));
     const { startServer } = await import("./server.ts");
-    server = startServer({
-      serverModulePath: context.asAbsolutePath("dist/server.cjs"),
-      ruleDocs: vscode.Uri.joinPath(context.extensionUri, "docs/rules"),
-      log,
-      connections,
-      onHostNeeded: fetchConsent.onHostNeeded,
-      liveObjects,
-      onServerResultsChanged: () => answersChangedEmitter.fire(),
-      onCheckProgress: (progress) => checkProgressEmitter.fire(progress),
-      listPreviewedFiles: () =>
-        previews
-          .list()
-          .filter(isPreviewVisible)
-          .map(({ target }) => vscode.Uri.parse(target.uri)),
-    });
-    context.subscriptions.push(server);
+    server = register(startServer(context, host, liveObjects, previews.listVisibleSources));
     return server;
   };
-  let serverPromise: Promise<LanguageServerProxy> | undefined;
-  const ensureServer = (): Promise<LanguageServerProxy> => {
-    serverPromise ??= loadServer();
-    return serverPromise;
-  };
+  const ensureServer = (): Promise<LanguageServerProxy> => (serverPromise ??= loadServer());
   const host: FeatureHost = {
+    log: register(log),
+    connections: register(openConnectionStore(context.globalState, context.workspaceState)),
+    fetchConsent: register(registerFetchConsent(context.workspaceState)),
     isServerStarted: () => server !== undefined,
     request: async (type, params, token) => (await ensureServer()).request(type, params, token),
-    onDidChangeServerResults: answersChangedEmitter.event,
-    onCheckProgress: checkProgressEmitter.event,
+    refreshServer: () => server?.refresh(),
+    serverResults: register(new vscode.EventEmitter()),
+    checkProgress: register(new vscode.EventEmitter()),
+    register,
     logError: (error) => log.warn("A view could not be updated.", String(error)),
   };
+
+  const liveObjects = createLiveObjectViewer(host);
+  const diffView = createDiffView(host);
   const colors = createManagerColors(context.workspaceState);
   const previews = registerApplyPreviews(host, diffView);
-  context.subscriptions.push(
-    answersChangedEmitter,
-    checkProgressEmitter,
-    previews,
-    registerConflictChoices(host, previews),
-    registerExplainError(host),
-    registerLiveObjectCommands(host, liveObjects),
-    registerUnitView(host, { getManagerColor: colors, previews, liveObjects, connections }),
-    registerChangesView(host),
-    registerFixCommands(host),
-    registerOwnerDecorations(host, colors),
-  );
+  register(registerSample(context));
+  registerCommands(host, liveObjects, diffView);
+  registerMigrationPreviews(host, diffView);
+  registerConflictChoices(host, previews);
+  registerExplainError(host);
+  registerLiveObjectCommands(host, liveObjects);
+  registerUnitView(host, colors, previews, liveObjects);
+  registerChangesView(host);
+  registerFixCommands(host);
+  registerOwnerDecorations(host, colors);
 
   const startInBackground = (): void =>
     void ensureServer().catch((error: unknown) => log.error("The language server did not start.", String(error)));
@@ -102,7 +80,7 @@ export function activate(context: vscode.ExtensionContext): void {
   const startIfHoldsManifest = async (uris: readonly vscode.Uri[]): Promise<void> => {
     if (serverPromise === undefined && (await holdsManifest(uris))) startInBackground();
   };
-  context.subscriptions.push(
+  register(
     vscode.workspace.onDidOpenTextDocument(onDocumentOpened),
     vscode.workspace.onWillDeleteFiles((event) => event.waitUntil(startIfHoldsManifest(event.files))),
     vscode.workspace.onWillRenameFiles((event) => event.waitUntil(startIfHoldsManifest(event.files.map(({ oldUri }) => oldUri)))),

@@ -1,15 +1,38 @@
 /** What an editor feature gets from the extension. The language server starts lazily, so features are registered before it exists. */
+
 import type * as vscode from "vscode";
-import type { RequestType } from "../shared/messages.ts";
+import type { DocumentPositionParams, RequestType } from "../shared/messages.ts";
 import type { WorkspaceCheckProgress } from "../shared/protocol/units.ts";
+import type { ConnectionStore } from "./connections.ts";
+import { getParamsAtCursor } from "./documents.ts";
+import type { FetchConsent } from "./fetchConsent.ts";
+import { promptToOpenManifest } from "./plainText.ts";
 
 export interface FeatureHost {
+  readonly log: vscode.LogOutputChannel;
+  readonly connections: ConnectionStore;
+  readonly fetchConsent: FetchConsent;
+  /** The server starts when the first manifest is opened. */
   isServerStarted(): boolean;
   /** Sends a request to the language server, starting the server first if needed. */
   request<Params, Result>(type: RequestType<Params, Result>, params: Params, token?: vscode.CancellationToken): Promise<Result>;
+  /** Makes a running server reload live objects, schemas and files. */
+  refreshServer(): void;
   /** Fires when the language server has started, and when its results change without a document edit. */
-  readonly onDidChangeServerResults: vscode.Event<void>;
-  readonly onCheckProgress: vscode.Event<WorkspaceCheckProgress>;
+  readonly serverResults: vscode.EventEmitter<void>;
+  readonly checkProgress: vscode.EventEmitter<WorkspaceCheckProgress>;
+  /** Disposes of these with the extension, and returns the first. */
+  register<T extends vscode.Disposable>(disposable: T, ...others: readonly vscode.Disposable[]): T;
   /** Logs a failure of background work. */
   logError(error: unknown): void;
+}
+
+/** Runs a command for the object of a link or a lens, or else for the one at the cursor. */
+export async function runAtObject(
+  host: FeatureHost,
+  link: DocumentPositionParams | undefined,
+  run: (location: DocumentPositionParams) => Promise<void>,
+): Promise<void> {
+  const location = link ?? getParamsAtCursor();
+  return location === undefined || !host.isServerStarted() ? void promptToOpenManifest() : run(location);
 }

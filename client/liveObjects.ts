@@ -1,4 +1,5 @@
 /** "Open Live Object": shows the live object with its field owners in a read-only document that updates with the cluster. */
+
 import * as vscode from "vscode";
 import {
   connectCommand,
@@ -6,8 +7,10 @@ import {
   type LiveObjectParams,
   type LiveObjectResponse,
   type LiveObjectUnavailable,
+  liveObjectRequest,
 } from "../shared/messages.ts";
-import type { TreeNodeLiveObjectParams } from "../shared/protocol/units.ts";
+import { type TreeNodeLiveObjectParams, treeNodeLiveObjectRequest } from "../shared/protocol/units.ts";
+import type { FeatureHost } from "./feature.ts";
 import { notify } from "./plainText.ts";
 import { createReadOnlyTextProvider } from "./readOnlyTexts.ts";
 
@@ -16,7 +19,7 @@ export const openByNameCommand = "fieldOwnership.openLiveObjectByName";
 const scheme = "field-ownership";
 const liveObjectLanguageId = "kubernetes-live-object";
 
-export interface LiveObjectViewer extends vscode.Disposable {
+export interface LiveObjectViewer {
   /** Refreshes the open live-object documents of these manifests. */
   refresh(manifests: readonly vscode.Uri[]): Promise<void>;
   /** Opens the live object for a manifest position and reveals that field. `location` is undefined if there is no editor. */
@@ -27,20 +30,26 @@ export interface LiveObjectViewer extends vscode.Disposable {
    * Re-reads the live object that a live-object document shows. With `manager`, returns only that manager's fields as a manifest. Undefined
    * for other documents.
    */
-  read(document: vscode.Uri, manager?: string): ReturnType<LiveObjectRequester>;
+  read(document: vscode.Uri, manager?: string): Promise<LiveObjectResponse> | undefined;
 }
 
-/** Requests a live object from the language server, if it is running. */
-type LiveObjectRequester = (params: LiveObjectParams | TreeNodeLiveObjectParams) => Promise<LiveObjectResponse> | undefined;
+/** Identifies a live object. The URI of its document holds this, so that it can be refreshed. */
+type LiveObjectQuery = LiveObjectParams | TreeNodeLiveObjectParams;
 
-export function createLiveObjectViewer(requestLiveObject: LiveObjectRequester): LiveObjectViewer {
-  const contentProvider = createReadOnlyTextProvider(scheme);
+export function createLiveObjectViewer(host: FeatureHost): LiveObjectViewer {
+  const contentProvider = createReadOnlyTextProvider(host, scheme);
+  function requestLiveObject(query: LiveObjectQuery): Promise<LiveObjectResponse> | undefined {
+    if (!host.isServerStarted()) return undefined;
+    return "id" in query || "position" in query ? host.request(liveObjectRequest, query) : host.request(treeNodeLiveObjectRequest, query);
+  }
+  const read: LiveObjectViewer["read"] = (document, manager) =>
+    findManifestOfLiveObject(document) && requestLiveObject({ ...JSON.parse(document.query), manager });
   const listOpenDocuments = (manifest: vscode.Uri): readonly vscode.Uri[] =>
     vscode.workspace.textDocuments.map(({ uri }) => uri).filter((uri) => findManifestOfLiveObject(uri)?.toString() === manifest.toString());
 
   async function refresh(manifests: readonly vscode.Uri[]): Promise<void> {
     for (const documentUri of manifests.flatMap(listOpenDocuments)) {
-      const answer = await requestLiveObject(JSON.parse(documentUri.query) as Parameters<LiveObjectRequester>[0]);
+      const answer = await read(documentUri);
       if (answer !== undefined) contentProvider.setText(documentUri, "problem" in answer ? `# ${answer.problem}\n` : answer.text);
     }
   }
@@ -52,13 +61,10 @@ export function createLiveObjectViewer(requestLiveObject: LiveObjectRequester): 
       () => undefined, // The file is gone: what is shown stays.
     );
   });
+  host.register(closeListener);
 
-  /** Opens the read-only document for a live object. `params` are stored in its URI, so that it can be refreshed. */
-  async function showDocument(
-    answer: Exclude<LiveObjectResponse, LiveObjectUnavailable>,
-    params: Parameters<LiveObjectRequester>[0],
-  ): Promise<void> {
-    const uri = vscode.Uri.from({ scheme, path: `/${answer.title} (live)`, query: JSON.stringify(params) });
+  async function showDocument(answer: Exclude<LiveObjectResponse, LiveObjectUnavailable>, query: LiveObjectQuery): Promise<void> {
+    const uri = vscode.Uri.from({ scheme, path: `/${answer.title} (live)`, query: JSON.stringify(query) });
     contentProvider.setText(uri, answer.text);
     const document = await vscode.languages.setTextDocumentLanguage(await vscode.workspace.openTextDocument(uri), liveObjectLanguageId);
     const editor = await vscode.window.showTextDocument(document);
@@ -70,24 +76,17 @@ export function createLiveObjectViewer(requestLiveObject: LiveObjectRequester): 
 
   return {
     refresh,
-    read: (document, manager) =>
-      findManifestOfLiveObject(document) &&
-      requestLiveObject({
-        ...(JSON.parse(document.query) as Parameters<LiveObjectRequester>[0]),
-        ...(manager !== undefined && { manager }),
-      }),
+    read,
     async open(location) {
       const answer = location && (await requestLiveObject(location));
       if (location === undefined || answer === undefined) return vscode.commands.executeCommand(openByNameCommand);
       if ("problem" in answer) return offerNextStep(answer, location);
-      const params: LiveObjectParams = { uri: location.uri, id: answer.id };
-      await showDocument(answer, params);
+      await showDocument(answer, { uri: location.uri, id: answer.id });
     },
     async openFromPlan({ path = [], ...target }) {
       const answer = await requestLiveObject({ ...target, path });
       if (answer !== undefined) await ("problem" in answer ? notify(`${answer.problem}.`) : showDocument(answer, target));
     },
-    dispose: () => vscode.Disposable.from(contentProvider, closeListener).dispose(),
   };
 }
 

@@ -2,14 +2,16 @@
  * The status bar item's menu: errors, which tool applies the file, what the file is compared with, and further actions. The user picks
  * where each choice is saved, except for the kubeconfig context, which is stored on this machine.
  */
+
 import path from "node:path";
 import * as vscode from "vscode";
 import {
+  type ApplierChoice,
   type ApplierMenuRow,
-  type ClusterMenuRow,
   connectCommand,
   type DocumentPositionParams,
   dryRunCommand,
+  type NamespaceMenuRow,
   type OverlayChoice,
   openLiveObjectCommand,
   previewMigrationCommand,
@@ -21,31 +23,32 @@ import {
   type TextPosition,
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
-import type { ConnectionStore } from "./connections.ts";
 import { revealSource } from "./documents.ts";
-import { allowFetchingCommand, type FetchConsent } from "./fetchConsent.ts";
+import type { FeatureHost } from "./feature.ts";
+import { allowFetchingCommand } from "./fetchConsent.ts";
 import { openByNameCommand } from "./liveObjects.ts";
 import { escapeUiText, notify, promptToOpenManifest } from "./plainText.ts";
-import { saveInProjectConfig } from "./projectConfig.ts";
-import { createSeparator, pickAndRun, type QuickPickRow } from "./quickPick.ts";
+import { locateProjectConfig, saveInProjectConfig, toProjectConfigPath } from "./projectConfig.ts";
+import { createCommandRow, createSeparator, pickAndRun, pickYamlFile, type QuickPickRow } from "./quickPick.ts";
 import { createHelmReleasePicker } from "./releases.ts";
-import type { LanguageServerProxy } from "./server.ts";
 
-export interface StatusMenuOptions {
-  readonly server: LanguageServerProxy;
-  readonly connections: ConnectionStore;
-  readonly fetchConsent: FetchConsent;
-  /** The document, and the cursor or the object that the menu was opened for. */
+/** A menu, with the cursor or the object that it was opened for. */
+interface OpenMenu extends StatusMenu {
+  readonly host: FeatureHost;
   readonly location: DocumentPositionParams;
 }
 
 /** Shows the menu, preselecting the row that the status item asks about. */
-export async function showStatusMenu(options: StatusMenuOptions): Promise<void> {
-  const menu = await options.server.request(statusMenuRequest, options.location);
-  if (menu === null) return void promptToOpenManifest();
-  const releaseSetup = await createHelmReleasePicker(options.server, options.location, menu.ruleFile, menu.opensAt === "release");
+export async function showStatusMenu(host: FeatureHost, location: DocumentPositionParams): Promise<void> {
+  const content = await host.request(statusMenuRequest, location);
+  if (content === null) return void promptToOpenManifest();
+  const menu: OpenMenu = { ...content, host, location };
+  const releaseSetup = await createHelmReleasePicker(host, location, menu.ruleFile, menu.opensAt === "release");
   const onlyReleaseRow = menu.opensAt === "release" ? await releaseSetup?.offerOnlyRelease() : undefined;
-  const fetchRow = createFetchRow(options.fetchConsent.listPendingHosts());
+  // Repeat the question about downloads, whose notification is easy to miss.
+  const hosts = host.fetchConsent.listPendingHosts();
+  const fetchNote = escapeUiText(`charts and bases from ${hosts.join(", ")} are not checked until then`);
+  const fetchRow = hosts.length === 0 ? undefined : createCommandRow("Allow fetching…", allowFetchingCommand, fetchNote);
   const { appliedBy, comparedWith } = menu;
   const errorRows = menu.errors.map(({ message, uri, position }): QuickPickRow => {
     const description = escapeUiText(`${path.posix.basename(vscode.Uri.parse(uri).path)}:${position.line + 1}`);
@@ -54,24 +57,19 @@ export async function showStatusMenu(options: StatusMenuOptions): Promise<void> 
   const applierRow: QuickPickRow | undefined = appliedBy && {
     label: "Applied by",
     description: escapeUiText(`${appliedBy.text} (${appliedBy.evidence})`),
-    run: () => chooseApplyTool(options, menu, appliedBy),
+    run: () => chooseApplyTool(menu, appliedBy),
   };
   const clusterRow: QuickPickRow = {
     label: "Compared with",
     description: escapeUiText(comparedWith.text),
-    run: () => chooseCluster(options, menu),
+    run: () => chooseCluster(menu),
   };
-  const connectRow: QuickPickRow | undefined = menu.canConnect
-    ? {
-        label: "Connect…",
-        description: "shows what will be read and run before connecting",
-        run: () => vscode.commands.executeCommand(connectCommand, options.location),
-      }
-    : undefined;
+  const connectNote = "shows what will be read and run before connecting";
+  const connectRow = menu.canConnect ? createCommandRow("Connect…", connectCommand, connectNote, location) : undefined;
   const overlayRow: QuickPickRow | undefined = menu.overlays && {
     label: "Part of",
     description: escapeUiText(toRelativePath(menu.overlays.find(({ isNow }) => isNow)?.path) ?? "several overlays: choose one"),
-    run: () => chooseOverlay(options, menu, menu.overlays ?? []),
+    run: () => chooseOverlay(menu, menu.overlays ?? []),
   };
   const chartRow: QuickPickRow | undefined = releaseSetup && {
     label: "Release",
@@ -82,7 +80,7 @@ export async function showStatusMenu(options: StatusMenuOptions): Promise<void> 
   const lastReleaseRow: QuickPickRow | undefined = menu.release && {
     label: "Helm's last release",
     description: escapeUiText(`${menu.release.name} · ${menu.release.isKnown ? "read" : "read its Secret to know all that Helm removes"}`),
-    run: () => readHelmRelease(options, menu.release?.name ?? ""),
+    run: () => readHelmRelease(menu, menu.release?.name ?? ""),
   };
   const rowsByTopic = {
     appliedBy: applierRow,
@@ -97,7 +95,7 @@ export async function showStatusMenu(options: StatusMenuOptions): Promise<void> 
       (row) => row !== undefined,
     ),
     createSeparator("Actions"),
-    ...listActionRows(options, menu),
+    ...listActionRows(menu),
   ];
   await pickAndRun(
     errorRows.length === 0 ? "Field Ownership" : "Field Ownership: apply will fail",
@@ -106,79 +104,72 @@ export async function showStatusMenu(options: StatusMenuOptions): Promise<void> 
   );
 }
 
-/** Repeats the question about downloads, whose notification is easy to miss. */
-function createFetchRow(hosts: readonly string[]): QuickPickRow | undefined {
-  if (hosts.length === 0) return undefined;
-  return {
-    label: "Allow fetching…",
-    description: escapeUiText(`charts and bases from ${hosts.join(", ")} are not checked until then`),
-    run: () => vscode.commands.executeCommand(allowFetchingCommand),
-  };
-}
-
-function listActionRows(
-  { location, connections }: StatusMenuOptions,
-  { canCheck, canMove, hasLive, ruleFile }: StatusMenu,
-): readonly QuickPickRow[] {
-  const { executeCommand } = vscode.commands;
-  const createRow = (label: string, command: string, description = "", ...args: unknown[]): QuickPickRow => ({
-    label,
-    description,
-    run: () => executeCommand(command, ...args),
-  });
+function listActionRows({ host, location, canCheck, canMove, hasLive, ruleFile }: OpenMenu): readonly QuickPickRow[] {
+  const { isTrusted } = vscode.workspace;
   return [
-    ...(vscode.workspace.isTrusted
-      ? []
-      : [createRow("Trust this workspace…", "workbench.trust.manage", "required before any cluster is read")]),
-    createRow("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: location.uri }),
-    ...(canCheck ? [createRow("Try a dry run", dryRunCommand, "the cluster's own answer; changes nothing", location)] : []),
-    ...(hasLive ? [createRow("Open the live object", openLiveObjectCommand, "with the manager of each field", location)] : []),
-    createRow("Open a live object by name…", openByNameCommand, "such as deployment/web"),
-    ...(hasLive ? [createRow("Explain a write…", "fieldOwnership.explainWrite", "what a patch or a controller would do to it")] : []),
-    ...(canMove
-      ? [createRow("Preview the migration to server-side apply…", previewMigrationCommand, "which fields would be removed", location)]
+    ...(isTrusted ? [] : [createCommandRow("Trust this workspace…", "workbench.trust.manage", "required before any cluster is read")]),
+    createCommandRow("Preview apply", previewApplyCommand, "what would change in the cluster", { uri: location.uri }),
+    ...(canCheck ? [createCommandRow("Try a dry run", dryRunCommand, "the cluster's own answer; changes nothing", location)] : []),
+    ...(hasLive ? [createCommandRow("Open the live object", openLiveObjectCommand, "with the manager of each field", location)] : []),
+    createCommandRow("Open a live object by name…", openByNameCommand, "such as deployment/web"),
+    ...(hasLive
+      ? [createCommandRow("Explain a write…", "fieldOwnership.explainWrite", "what a patch or a controller would do to it")]
       : []),
-    createRow("Check workspace", "fieldOwnership.checkWorkspace", "all manifests, overlays and charts"),
-    createRow("Refresh", refreshCommand),
-    ...(ruleFile === undefined ? [] : [createRow("Open .field-ownership.yaml", "vscode.open", "", vscode.Uri.file(ruleFile))]),
-    ...(connections.list().length === 0 ? [] : [createRow("Disconnect…", "fieldOwnership.disconnect")]),
-    createRow("Settings", "workbench.action.openSettings", "", "fieldOwnership"),
-    createRow("Show log", "fieldOwnership.showLog"),
+    ...(canMove
+      ? [
+          createCommandRow(
+            "Preview the migration to server-side apply…",
+            previewMigrationCommand,
+            "which fields would be removed",
+            location,
+          ),
+        ]
+      : []),
+    createCommandRow("Check workspace", "fieldOwnership.checkWorkspace", "all manifests, overlays and charts"),
+    createCommandRow("Refresh", refreshCommand),
+    ...(ruleFile === undefined ? [] : [createCommandRow("Open .field-ownership.yaml", "vscode.open", "", vscode.Uri.file(ruleFile))]),
+    ...(host.connections.list().length === 0 ? [] : [createCommandRow("Disconnect…", "fieldOwnership.disconnect")]),
+    createCommandRow("Settings", "workbench.action.openSettings", "", "fieldOwnership"),
+    createCommandRow("Show log", "fieldOwnership.showLog"),
   ];
 }
 
 /** Reads the Helm release. The server then refreshes the file's results itself. */
-async function readHelmRelease({ server, location }: StatusMenuOptions, name: string): Promise<void> {
-  const problem = await server.request(readReleaseRequest, location);
+async function readHelmRelease({ host, location }: OpenMenu, name: string): Promise<void> {
+  const problem = await host.request(readReleaseRequest, location);
   if (problem !== null) return void notify(`Release ${name} can't be read: ${problem}.`);
   vscode.window.setStatusBarMessage(escapeUiText(`Read what Helm sent last with ${name}`), 10_000);
 }
 
-async function chooseApplyTool(options: StatusMenuOptions, { ruleFile, partOf }: StatusMenu, appliedBy: ApplierMenuRow): Promise<void> {
+async function chooseApplyTool(menu: OpenMenu, appliedBy: ApplierMenuRow): Promise<void> {
   const { comment, choices, isSetByProjectConfig } = appliedBy;
-  const saveApplier = ({ manager, applyWith }: FieldManagerChoice): Promise<void> =>
-    saveChoice(options, { manager, applyWith }, { projectConfigPath: ruleFile, isSetByProjectConfig, partOf });
+  const saveApplier = (manager: string, applyWith: ApplierChoice["applyWith"]): Promise<void> =>
+    saveChoice(menu, { manager, applyWith }, isSetByProjectConfig);
   // A directive comment in the manifest overrides any other choice of field manager, so jump to the comment instead of offering choices.
-  if (comment !== undefined) return jumpTo(options.location.uri, comment);
+  if (comment !== undefined) return jumpTo(menu.location.uri, comment);
   const rows = choices.map((choice): QuickPickRow => {
     const description = escapeUiText(choice.text === appliedBy.text ? `${choice.detail} · current` : choice.detail);
-    return { label: escapeUiText(choice.text), description, run: () => saveApplier(choice) };
+    return { label: escapeUiText(choice.text), description, run: () => saveApplier(choice.manager, choice.applyWith) };
   });
-  const customNameRow: QuickPickRow = {
-    label: "Another name…",
-    description: "the --field-manager of your apply",
-    run: () => askForManagerName(saveApplier),
-  };
-  await pickAndRun("Which tool applies this file?", [...rows, customNameRow]);
+  const title = "Which tool applies this file?";
+  async function askForName(): Promise<void> {
+    const manager = await vscode.window.showInputBox({
+      title,
+      prompt: "The name that your apply sends as --field-manager",
+      validateInput: (name) => (/^[!-~]{1,128}$/.test(name.trim()) ? undefined : "Enter a name without spaces"),
+    });
+    if (manager !== undefined) await saveApplier(manager.trim(), "server-side");
+  }
+  await pickAndRun(title, [...rows, { label: "Another name…", description: "the --field-manager of your apply", run: askForName }]);
 }
 
 /** Lets the user choose which of several overlays a file is checked with. */
-async function chooseOverlay(options: StatusMenuOptions, { ruleFile }: StatusMenu, overlays: readonly OverlayChoice[]): Promise<void> {
+async function chooseOverlay(menu: OpenMenu, overlays: readonly OverlayChoice[]): Promise<void> {
   const rows = overlays.map(
     ({ path: overlay, isNow, would = "" }): QuickPickRow => ({
       label: escapeUiText(toRelativePath(overlay) ?? ""),
       description: isNow ? "current" : escapeUiText(would),
-      run: () => saveChoice(options, { overlay }, { projectConfigPath: ruleFile, isSetByProjectConfig: true, partOf: undefined }),
+      run: () => saveChoice(menu, { overlay }, true),
     }),
   );
   await pickAndRun("Check this file with which overlay?", rows);
@@ -188,40 +179,17 @@ function toRelativePath(file: string | undefined): string | undefined {
   return file === undefined ? undefined : vscode.workspace.asRelativePath(file, false);
 }
 
-async function askForManagerName(saveApplier: (applier: FieldManagerChoice) => Promise<void>): Promise<void> {
-  const manager = await vscode.window.showInputBox({
-    title: "Which tool applies this file?",
-    prompt: "The name that your apply sends as --field-manager",
-    validateInput: (name) => (/^[!-~]{1,128}$/.test(name.trim()) ? undefined : "Enter a name without spaces"),
-  });
-  if (manager !== undefined) await saveApplier({ manager: manager.trim(), applyWith: "server-side" });
-}
-
-type FieldManagerChoice = Extract<StatusMenuChoice, { readonly manager: string }>;
-
-/** Where a choice can be saved. `isSetByProjectConfig`: `.field-ownership.yaml` already sets it, so a setting would have no effect. */
-interface ChoiceSaveTargets {
-  readonly projectConfigPath: string | undefined;
-  readonly isSetByProjectConfig: boolean;
-  readonly partOf: string | undefined;
-}
-
-/** Asks where to save the choice, and saves it. */
-async function saveChoice(
-  { server, location }: StatusMenuOptions,
-  choice: StatusMenuChoice,
-  { projectConfigPath, isSetByProjectConfig, partOf }: ChoiceSaveTargets,
-): Promise<void> {
-  const uri = partOf === undefined ? vscode.Uri.parse(location.uri) : vscode.Uri.file(partOf);
+/** Asks where to save the choice, and saves it. A setting is not offered if `.field-ownership.yaml` would override it. */
+async function saveChoice(menu: OpenMenu, choice: StatusMenuChoice, isSetByProjectConfig: boolean): Promise<void> {
+  const { host, location, ruleFile, partOf } = menu;
+  const uri = partOf === undefined || "overlay" in choice ? vscode.Uri.parse(location.uri) : vscode.Uri.file(partOf);
   const folder = vscode.workspace.getWorkspaceFolder(uri);
   if (folder === undefined) return saveInSettings(uri, choice, vscode.ConfigurationTarget.Global);
-  const configFile =
-    projectConfigPath === undefined ? vscode.Uri.joinPath(folder.uri, ".field-ownership.yaml") : vscode.Uri.file(projectConfigPath);
-  const relativePath = path.relative(path.dirname(configFile.fsPath), uri.fsPath).replaceAll("\\", "/");
+  const configFile = locateProjectConfig(folder, ruleFile);
+  const relativePath = toProjectConfigPath(configFile, uri.fsPath);
   const parentFolder = path.posix.dirname(relativePath);
-  const choiceToSave =
-    "overlay" in choice ? { overlay: path.relative(path.dirname(configFile.fsPath), choice.overlay).replaceAll("\\", "/") || "." } : choice;
-  const createSaveAction = (pattern: string) => () => saveInProjectConfig(server, configFile, pattern, choiceToSave);
+  const choiceToSave = "overlay" in choice ? { overlay: toProjectConfigPath(configFile, choice.overlay) } : choice;
+  const createSaveAction = (pattern: string) => () => saveInProjectConfig(host, configFile, pattern, choiceToSave);
   const description = "saved in .field-ownership.yaml";
   const rows: QuickPickRow[] = [
     { label: `Only ${escapeUiText(path.posix.basename(relativePath))}`, description, run: createSaveAction(relativePath) },
@@ -248,12 +216,12 @@ async function saveInSettings(uri: vscode.Uri, choice: StatusMenuChoice, target:
   await settings.update("apply.with", choice.applyWith, target);
 }
 
-async function chooseCluster(options: StatusMenuOptions, { comparedWith, ruleFile, partOf }: StatusMenu): Promise<void> {
-  const { connections, server, location } = options;
-  const { contexts, context: currentContext, insteadOf, isChosen, namespace } = comparedWith;
+async function chooseCluster(menu: OpenMenu): Promise<void> {
+  const { host, location } = menu;
+  const { contexts, context: currentContext, insteadOf, isChosen, namespace } = menu.comparedWith;
   const switchContext = async (context: string | undefined): Promise<void> => {
-    await connections.chooseContext(insteadOf, context);
-    const target = await server.getTarget(vscode.Uri.parse(location.uri));
+    await host.connections.chooseContext(insteadOf, context);
+    const target = await host.request(targetClusterRequest, { uri: location.uri });
     if (!("problem" in target) && !target.connected) await vscode.commands.executeCommand(connectCommand, location);
   };
   const rows: QuickPickRow[] = [
@@ -264,9 +232,7 @@ async function chooseCluster(options: StatusMenuOptions, { comparedWith, ruleFil
       description: context === currentContext ? "current" : "",
       run: () => switchContext(context),
     })),
-    ...(namespace === undefined
-      ? []
-      : [createSeparator("Namespace"), createNamespaceRow(options, namespace, { projectConfigPath: ruleFile, partOf })]),
+    ...(namespace === undefined ? [] : [createSeparator("Namespace"), createNamespaceRow(menu, namespace)]),
     createSeparator("Without a cluster"),
     {
       label: "A saved live object…",
@@ -277,11 +243,7 @@ async function chooseCluster(options: StatusMenuOptions, { comparedWith, ruleFil
   await pickAndRun("What is this file compared with?", rows);
 }
 
-function createNamespaceRow(
-  options: StatusMenuOptions,
-  { name: value, text, isSetByProjectConfig }: NamespaceChoice,
-  saveTargets: Omit<ChoiceSaveTargets, "isSetByProjectConfig">,
-): QuickPickRow {
+function createNamespaceRow(menu: OpenMenu, { name: value, text, isSetByProjectConfig }: NamespaceMenuRow): QuickPickRow {
   const promptForNamespace = async (): Promise<void> => {
     const namespace = await vscode.window.showInputBox({
       title: "Namespace of this file",
@@ -289,22 +251,15 @@ function createNamespaceRow(
       value,
       validateInput: (name) => (/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name) ? undefined : "Use lowercase letters, digits and dashes"),
     });
-    if (namespace !== undefined) await saveChoice(options, { namespace }, { ...saveTargets, isSetByProjectConfig });
+    if (namespace !== undefined) await saveChoice(menu, { namespace }, isSetByProjectConfig);
   };
   return { label: "Another namespace…", description: text === "" ? "" : `currently ${escapeUiText(text)}`, run: promptForNamespace };
 }
 
-type NamespaceChoice = NonNullable<ClusterMenuRow["namespace"]>;
-
 /** Lets the user pick saved live objects and stores their workspace-relative path in the settings. */
 async function chooseSavedObjectsFile({ uri }: DocumentPositionParams): Promise<void> {
   const folder = vscode.workspace.getWorkspaceFolder(vscode.Uri.parse(uri));
-  const pickedFiles = await vscode.window.showOpenDialog({
-    title: "A live object, saved with its managed fields",
-    filters: { "YAML and JSON": ["yaml", "yml", "json"] },
-    ...(folder && { defaultUri: folder.uri }),
-  });
-  const [file] = pickedFiles ?? [];
+  const file = await pickYamlFile({ title: "A live object, saved with its managed fields", ...(folder && { defaultUri: folder.uri }) });
   if (file === undefined) return;
   const settingPath = folder === undefined ? file.fsPath : path.relative(folder.uri.fsPath, file.fsPath).replaceAll("\\", "/");
   const settings = vscode.workspace.getConfiguration("fieldOwnership");

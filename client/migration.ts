@@ -2,29 +2,25 @@
  * "Preview Migration to Server-Side Apply": shows what the first server-side apply removes for an object, file, folder or workspace.
  * It opens a diff and offers commands for the user's terminal. Nothing is run.
  */
+
 import path from "node:path";
 import * as vscode from "vscode";
-import { type DocumentPositionParams, migrateFilesRequest, migrationRequest } from "../shared/messages.ts";
-import type { BeforeAfterView } from "./comparison.ts";
+import { type DocumentPositionParams, migrateFilesRequest, migrationRequest, previewMigrationCommand } from "../shared/messages.ts";
+import { showBeforeAndAfter } from "./comparison.ts";
+import { type FeatureHost, runAtObject } from "./feature.ts";
 import { offerNextStep } from "./liveObjects.ts";
 import { escapeUiText, notify, promptToOpenManifest } from "./plainText.ts";
-import type { LanguageServerProxy } from "./server.ts";
-
-export interface MigrationPreviews extends vscode.Disposable {
-  /** Asks for the scope and previews it. `location` is the cursor position, if there is an editor. */
-  preview(server: LanguageServerProxy, location: DocumentPositionParams | undefined): Promise<void>;
-  /** Previews all manifests in these files and folders. */
-  previewAll(server: LanguageServerProxy, selectedUris: readonly vscode.Uri[]): Promise<void>;
-}
-
-interface MigrationScopeItem extends vscode.QuickPickItem {
-  readonly show: () => Promise<void>;
-}
+import type { DiffView } from "./preview/diffView.ts";
+import { pickAndRun, type QuickPickRow } from "./quickPick.ts";
+import { createReadOnlyTextProvider } from "./readOnlyTexts.ts";
 
 /** A cap on previewed files. Repositories of charts and fixtures can hold far more than a user would review. */
 const maxFiles = 2_000;
 
-export function createMigrationPreviews(comparison: BeforeAfterView): MigrationPreviews {
+const scriptUri = vscode.Uri.from({ scheme: "field-ownership-script", path: "/move-to-server-side-apply.sh" });
+
+export function registerMigrationPreviews(host: FeatureHost, diffView: DiffView): void {
+  const scriptProvider = createReadOnlyTextProvider(host, scriptUri.scheme);
   /** The most recent preview and its migration commands. */
   let lastPreview: { readonly title: string; readonly showCommands: () => Promise<void> } | undefined;
   /**
@@ -37,13 +33,9 @@ export function createMigrationPreviews(comparison: BeforeAfterView): MigrationP
     void vscode.commands.executeCommand("setContext", "fieldOwnership.showsMove", isPreviewActive);
   };
 
-  const subscriptions = vscode.Disposable.from(
-    vscode.window.tabGroups.onDidChangeTabs(updateContextKey),
-    vscode.window.tabGroups.onDidChangeTabGroups(updateContextKey),
-    vscode.commands.registerCommand("fieldOwnership.showMoveCommands", () => lastPreview?.showCommands()),
-  );
-
-  async function previewAll(server: LanguageServerProxy, selectedUris: readonly vscode.Uri[]): Promise<void> {
+  /** Previews all manifests in these files and folders. */
+  async function previewAll(selectedUris: readonly vscode.Uri[]): Promise<void> {
+    if (!host.isServerStarted()) return void promptToOpenManifest();
     const uris = (await Promise.all(selectedUris.map(findManifests))).flat();
     const [firstUri] = uris;
     const selectionLabel = selectedUris.map((uri) => vscode.workspace.asRelativePath(uri)).join(", ");
@@ -55,15 +47,17 @@ export function createMigrationPreviews(comparison: BeforeAfterView): MigrationP
       vscode.window.withProgress(
         { location: vscode.ProgressLocation.Notification, title: escapeUiText(progressTitle), cancellable: true },
         async (_, token) => {
-          const answer = await server.request(migrateFilesRequest, { uris: uris.map(String), folder, writesCommands }, token);
+          const answer = await host.request(migrateFilesRequest, { uris: uris.map(String), folder, writesCommands }, token);
           return token.isCancellationRequested ? undefined : answer;
         },
       );
     const showCommands = async (): Promise<void> => {
       const answer = await requestMigration("Writing the undo script", true);
       if (answer === undefined) return;
-      if ("problem" in answer) void notify(`${answer.problem}.`);
-      else if (answer.script !== undefined) await comparison.showScript(answer.script, "move-to-server-side-apply.sh");
+      if ("problem" in answer) return void notify(`${answer.problem}.`);
+      if (answer.script === undefined) return;
+      scriptProvider.setText(scriptUri, answer.script);
+      await vscode.window.showTextDocument(scriptUri, { preview: false });
     };
 
     const preview = await requestMigration(`Reading the live objects of ${selectionLabel}`, false);
@@ -75,58 +69,47 @@ export function createMigrationPreviews(comparison: BeforeAfterView): MigrationP
     }
     const title = escapeUiText(`${selectionLabel}: before and after ${operationName}`);
     lastPreview = preview.hasCommands ? { title, showCommands } : undefined;
-    if (preview.states.length > 0) await comparison.showAll(preview.states, title);
+    const diffs = preview.states.map((states, index) => ({ ...states, id: String(index), title: `${states.file}/${states.title}` }));
+    if (diffs.length > 0) await diffView.open({ id: title, title, diffs });
     updateContextKey();
     const notifyOptions = preview.hasCommands ? { button: "Show Commands" } : {};
     // Don't await the notification, or the command would run until it is dismissed.
     void notify(`${preview.summary}.`, notifyOptions).then((wasClicked) => (wasClicked ? showCommands() : undefined));
   }
 
-  return {
-    previewAll,
-    async preview(server, location) {
-      if (location === undefined) return promptToOpenManifest();
-      const uri = vscode.Uri.parse(location.uri);
-      const previewObject = async (): Promise<void> =>
-        comparison.show(location, await server.request(migrationRequest, location), operationName);
-      if (uri.scheme !== "file") return previewObject();
-      const scopes: readonly MigrationScopeItem[] = [
-        { label: "The object at the cursor", show: previewObject },
-        ...listMigrationScopes(uri).map(({ scopeUri, ...item }) => ({ ...item, show: () => previewAll(server, [scopeUri]) })),
-      ];
-      const pickedScope = await vscode.window.showQuickPick(scopes, {
-        title: "What do you want to migrate to server-side apply?",
-        matchOnDescription: true,
-      });
-      await pickedScope?.show();
-    },
-    dispose: () => subscriptions.dispose(),
-  };
+  /** Asks for the scope and previews it. */
+  async function chooseScope(location: DocumentPositionParams): Promise<void> {
+    const file = vscode.Uri.parse(location.uri);
+    const previewObject = async (): Promise<void> =>
+      showBeforeAndAfter(diffView, location, await host.request(migrationRequest, location), operationName);
+    if (file.scheme !== "file") return previewObject();
+    const [folder, workspace] = [vscode.Uri.joinPath(file, ".."), vscode.workspace.getWorkspaceFolder(file)];
+    const createRow = (label: string, description: string, scope: vscode.Uri): QuickPickRow => ({
+      label: escapeUiText(label),
+      description,
+      run: () => previewAll([scope]),
+    });
+    const isWorkspaceRoot = workspace?.uri.fsPath === folder.fsPath;
+    await pickAndRun("What do you want to migrate to server-side apply?", [
+      { label: "The object at the cursor", run: previewObject },
+      createRow(path.basename(file.fsPath), "all objects of this file", file),
+      ...(isWorkspaceRoot ? [] : [createRow(vscode.workspace.asRelativePath(folder, false), "this folder and its subfolders", folder)]),
+      ...(workspace === undefined ? [] : [createRow(workspace.name, "the whole workspace", workspace.uri)]),
+    ]);
+  }
+
+  host.register(
+    vscode.window.tabGroups.onDidChangeTabs(updateContextKey),
+    vscode.window.tabGroups.onDidChangeTabGroups(updateContextKey),
+    vscode.commands.registerCommand("fieldOwnership.showMoveCommands", () => lastPreview?.showCommands()),
+    // The Explorer passes the clicked item and its selection.
+    vscode.commands.registerCommand(previewMigrationCommand, (origin?: DocumentPositionParams | vscode.Uri, selected: vscode.Uri[] = []) =>
+      origin instanceof vscode.Uri ? previewAll(selected.length > 0 ? selected : [origin]) : runAtObject(host, origin, chooseScope),
+    ),
+  );
 }
 
 const operationName = "the migration to server-side apply";
-
-/** Lists the selectable scopes: the file, its folder and the workspace. */
-function listMigrationScopes(file: vscode.Uri): readonly (vscode.QuickPickItem & { readonly scopeUri: vscode.Uri })[] {
-  const folder = vscode.Uri.joinPath(file, "..");
-  const workspace = vscode.workspace.getWorkspaceFolder(file);
-  const isWorkspaceRoot = workspace?.uri.fsPath === folder.fsPath;
-  return [
-    { label: escapeUiText(path.basename(file.fsPath)), description: "all objects of this file", scopeUri: file },
-    ...(isWorkspaceRoot
-      ? []
-      : [
-          {
-            label: escapeUiText(vscode.workspace.asRelativePath(folder, false)),
-            description: "this folder and its subfolders",
-            scopeUri: folder,
-          },
-        ]),
-    ...(workspace === undefined
-      ? []
-      : [{ label: escapeUiText(workspace.name), description: "the whole workspace", scopeUri: workspace.uri }]),
-  ];
-}
 
 async function findManifests(uri: vscode.Uri): Promise<readonly vscode.Uri[]> {
   const { type } = await vscode.workspace.fs.stat(uri);

@@ -1,13 +1,15 @@
 /** Saves a choice in `.field-ownership.yaml`. */
+
+import path from "node:path";
 import * as vscode from "vscode";
 import { projectConfigEditsRequest, type StatusMenuChoice } from "../shared/messages.ts";
 import { toRange } from "./documents.ts";
+import type { FeatureHost } from "./feature.ts";
 import { notify } from "./plainText.ts";
-import type { LanguageServerProxy } from "./server.ts";
 
 /** Edits the project config, opens it in an editor beside the manifest, and saves it, since only the saved file takes effect. */
 export async function saveInProjectConfig(
-  server: LanguageServerProxy,
+  host: FeatureHost,
   configFile: vscode.Uri,
   pattern: string,
   choice: StatusMenuChoice,
@@ -16,11 +18,8 @@ export async function saveInProjectConfig(
   const existingDocument = await vscode.workspace.fs
     .stat(configFile)
     .then(() => vscode.workspace.openTextDocument(configFile))
-    .then(
-      (document) => document,
-      () => undefined,
-    );
-  const edits = await server.request(projectConfigEditsRequest, { text: existingDocument?.getText() ?? "", path: pattern, chosen: choice });
+    .then(undefined, () => undefined);
+  const edits = await host.request(projectConfigEditsRequest, { text: existingDocument?.getText() ?? "", path: pattern, chosen: choice });
   const besideOptions = { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true };
   if (edits === null) {
     void notify(".field-ownership.yaml can't be read: fix it first.");
@@ -36,4 +35,13 @@ export async function saveInProjectConfig(
   const selection = firstEdit && toRange({ start: firstEdit.start, end: firstEdit.start });
   await vscode.window.showTextDocument(document, { ...besideOptions, ...(selection && { selection }) });
   await document.save();
+}
+
+/** `existingPath` is that of the project config that applies, if there is one. */
+export function locateProjectConfig(folder: vscode.WorkspaceFolder, existingPath: string | undefined): vscode.Uri {
+  return existingPath === undefined ? vscode.Uri.joinPath(folder.uri, ".field-ownership.yaml") : vscode.Uri.file(existingPath);
+}
+
+export function toProjectConfigPath(configFile: vscode.Uri, file: string): string {
+  return path.relative(path.dirname(configFile.fsPath), file).replaceAll("\\", "/") || ".";
 }

@@ -25,3 +25,12 @@ export async function pickAndRun(title: string, rows: readonly QuickPickRow[], a
   quickPick.dispose();
   await pickedRow?.run?.();
 }
+
+export async function pickYamlFile(options: vscode.OpenDialogOptions): Promise<vscode.Uri | undefined> {
+  return (await vscode.window.showOpenDialog({ ...options, filters: { "YAML and JSON": ["yaml", "yml", "json"] } }))?.[0];
+}
+
+/** A row that runs a command. */
+export function createCommandRow(label: string, command: string, description = "", ...args: unknown[]): QuickPickRow {
+  return { label, description, run: () => vscode.commands.executeCommand(command, ...args) };
+}

@@ -1,4 +1,5 @@
 /** Chooses the Helm release of a chart or a values file, and saves it in `.field-ownership.yaml`. */
+
 import path from "node:path";
 import * as vscode from "vscode";
 import {
@@ -9,10 +10,10 @@ import {
   type StatusMenuChoice,
 } from "../shared/messages.ts";
 import { listEnclosingFolders, readTextIfExists } from "./documents.ts";
+import type { FeatureHost } from "./feature.ts";
 import { escapeUiText } from "./plainText.ts";
-import { saveInProjectConfig } from "./projectConfig.ts";
+import { locateProjectConfig, saveInProjectConfig, toProjectConfigPath } from "./projectConfig.ts";
 import { pickAndRun, type QuickPickRow } from "./quickPick.ts";
-import type { LanguageServerProxy } from "./server.ts";
 
 export interface HelmReleasePicker {
   /** If the cluster has exactly one release of the chart, returns a menu row that saves it in the project config. */
@@ -33,7 +34,7 @@ const releasePromptTitle = `Which Helm release is this? (${savedNote})`;
 
 /** Prepares the release picker. Returns undefined unless the file is in a chart or is a values file. */
 export async function createHelmReleasePicker(
-  server: LanguageServerProxy,
+  host: FeatureHost,
   location: DocumentPositionParams,
   projectConfigPath: string | undefined,
   isValuesFile: boolean,
@@ -42,15 +43,13 @@ export async function createHelmReleasePicker(
   const workspace = vscode.workspace.getWorkspaceFolder(file);
   const chart = await findEnclosingChart(file);
   if (workspace === undefined || (chart === undefined && !isValuesFile)) return undefined;
-  const configUri =
-    projectConfigPath === undefined ? vscode.Uri.joinPath(workspace.uri, ".field-ownership.yaml") : vscode.Uri.file(projectConfigPath);
-  const relativeToConfig = (uri: vscode.Uri): string =>
-    path.relative(path.dirname(configUri.fsPath), uri.fsPath).replaceAll("\\", "/") || ".";
+  const configUri = locateProjectConfig(workspace, projectConfigPath);
+  const relativeToConfig = (uri: vscode.Uri): string => toProjectConfigPath(configUri, uri.fsPath);
   const pathInChart = chart && path.posix.relative(chart.folder.path, file.path);
   const isValuesOverride = pathInChart !== undefined && !/^(?:values\.yaml$|Chart\.|templates\/|charts\/|crds\/)/.test(pathInChart);
 
   function saveLocalChartRelease({ folder }: LocalChart, choice: ReleaseChoice, valuesFile: vscode.Uri | undefined): Promise<void> {
-    return saveInProjectConfig(server, configUri, `${relativeToConfig(folder)}/**`, {
+    return saveInProjectConfig(host, configUri, `${relativeToConfig(folder)}/**`, {
       ...choice,
       ...(valuesFile && { values: relativeToConfig(valuesFile) }),
     });
@@ -59,7 +58,7 @@ export async function createHelmReleasePicker(
   const completeReleaseChoice = async (choice: ReleaseChoice, chartLabel?: string): Promise<void> => {
     if (chart === undefined) {
       const source = await askForChartSource(chartLabel);
-      return source && saveInProjectConfig(server, configUri, relativeToConfig(file), { ...choice, ...source });
+      return source && saveInProjectConfig(host, configUri, relativeToConfig(file), { ...choice, ...source });
     }
     if (isValuesOverride) return saveLocalChartRelease(chart, choice, file);
     const rows = (await findValuesFiles(workspace, chart)).map(
@@ -86,7 +85,7 @@ export async function createHelmReleasePicker(
 
   async function listReleases(): Promise<Record<"all" | "chartReleases", readonly ClusterHelmRelease[]>> {
     // A release is listed once for each of its subcharts.
-    const all = await server.request(helmReleasesRequest, { uri: location.uri });
+    const all = await host.request(helmReleasesRequest, { uri: location.uri });
     const chartReleases = all.filter((release) => chart !== undefined && parseChartLabel(release.chart).name === chart.name);
     return { all, chartReleases: [...new Map(chartReleases.map((release) => [`${release.namespace}/${release.name}`, release])).values()] };
   }
@@ -100,7 +99,7 @@ export async function createHelmReleasePicker(
         run: () => completeReleaseChoice({ release: name, namespace }, label),
       }),
     );
-    const target = await server.getTarget(file);
+    const target = await host.request(targetClusterRequest, { uri: location.uri });
     if (!("problem" in target) && !target.connected)
       rows.push({
         label: "Connect…",

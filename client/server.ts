@@ -26,13 +26,10 @@ import {
   refreshCommand,
   refreshNotification,
   serverNodeFlags,
-  type TargetClusterResponse,
-  targetClusterRequest,
   visibleDocumentsNotification,
   workspaceTrustedNotification,
 } from "../shared/messages.ts";
-import { checkProgressNotification, type WorkspaceCheckProgress } from "../shared/protocol/units.ts";
-import type { ConnectionStore } from "./connections.ts";
+import { checkProgressNotification } from "../shared/protocol/units.ts";
 import { supportedLanguageIds } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
 import { findManifestOfLiveObject, type LiveObjectViewer } from "./liveObjects.ts";
@@ -41,41 +38,20 @@ import { registerStatusBarItem } from "./statusBar.ts";
 import { createServerHangMonitor } from "./watchServer.ts";
 
 export interface LanguageServerProxy extends vscode.Disposable, Pick<FeatureHost, "request"> {
-  /** The cluster that a document is compared with. */
-  getTarget(uri: vscode.Uri): Promise<TargetClusterResponse>;
   /** Reloads cached live objects, schemas and files. */
   refresh(): void;
 }
 
-export interface ServerOptions {
-  /** The path of the language server's bundled script. */
-  readonly serverModulePath: string;
-  /** The folder with a page for each rule. */
-  readonly ruleDocs: vscode.Uri;
-  readonly log: vscode.LogOutputChannel;
-  readonly onHostNeeded: (host: string) => void;
-  readonly connections: ConnectionStore;
-  readonly liveObjects: LiveObjectViewer;
-  readonly onServerResultsChanged: () => void;
-  readonly onCheckProgress: (progress: WorkspaceCheckProgress) => void;
-  /** Returns the source files of the visible previews. The server tracks their live objects as it does for visible files. */
-  readonly listPreviewedFiles: () => readonly vscode.Uri[];
-}
-
 const settingsSection = "fieldOwnership";
 
-/** Starts the language server, and stops it when disposed. */
-export function startServer({
-  serverModulePath,
-  ruleDocs,
-  log,
-  connections,
-  liveObjects,
-  onServerResultsChanged,
-  onHostNeeded,
-  onCheckProgress,
-  listPreviewedFiles,
-}: ServerOptions): LanguageServerProxy {
+/** Starts the language server, and stops it when disposed. It tracks the live objects of previewed files as it does for visible ones. */
+export function startServer(
+  context: vscode.ExtensionContext,
+  { log, connections, fetchConsent, serverResults, checkProgress }: FeatureHost,
+  liveObjects: LiveObjectViewer,
+  listPreviewedFiles: () => readonly vscode.Uri[],
+): LanguageServerProxy {
+  const serverModulePath = context.asAbsolutePath("dist/server.cjs");
   const serverWatch = createServerHangMonitor(log);
   const listClusterIdentities = (): readonly string[] => connections.list().map(({ identity }) => identity);
   // Evaluated on every start, since the state may have changed before a crashed server restarts.
@@ -84,7 +60,7 @@ export function startServer({
     connected: listClusterIdentities(),
     contexts: connections.getContextOverrides(),
     settings: markWorkspaceClusterOverride(vscode.workspace.getConfiguration(settingsSection), undefined),
-    ruleDocs: ruleDocs.toString(),
+    ruleDocs: vscode.Uri.joinPath(context.extensionUri, "docs/rules").toString(),
     leftAlone: serverWatch.listSkippedUris(),
   });
   const client: LanguageClient = new LanguageClient(
@@ -140,13 +116,13 @@ export function startServer({
   const subscriptions = vscode.Disposable.from(
     registerStatusBarItem(client),
     serverWatch.start(client),
-    client.onNotification(checkProgressNotification, onCheckProgress),
+    onNotification(checkProgressNotification, (progress) => checkProgress.fire(progress)),
     vscode.window.tabGroups.onDidChangeTabs(() => {
       if (listPreviewedFiles().length > 0) sendVisibleFiles();
     }),
-    onNotification(fetchHostNotAllowedNotification, ({ host }) => onHostNeeded(host)),
+    onNotification(fetchHostNotAllowedNotification, ({ host }) => fetchConsent.onHostNeeded(host)),
     onNotification(liveObjectsStaleNotification, ({ uris }) => {
-      onServerResultsChanged();
+      serverResults.fire();
       return liveObjects.refresh(uris.map((uri) => client.protocol2CodeConverter.asUri(uri)));
     }),
     connections.onChange(() => sendNotification(approvedClustersNotification, { identities: listClusterIdentities() })),
@@ -156,14 +132,13 @@ export function startServer({
     client.onDidChangeState(({ newState }) => {
       if (newState !== State.Running) return;
       sendVisibleFiles();
-      onServerResultsChanged();
+      serverResults.fire();
     }),
   );
   client.start().catch((error: unknown) => log.error("The language server did not start.", String(error)));
 
   return {
     request: (method, params, token) => (token ? client.sendRequest(method, params, token) : client.sendRequest(method, params)),
-    getTarget: (uri) => client.sendRequest(targetClusterRequest, { uri: client.code2ProtocolConverter.asUri(uri) }),
     refresh: () => sendNotification(refreshNotification),
     dispose() {
       subscriptions.dispose();

@@ -114,18 +114,20 @@ export interface ClusterMenuRow {
   readonly insteadOf: string;
   readonly isChosen: boolean;
   /** Absent if the file sets its own namespace or the kind is cluster-scoped. */
-  readonly namespace?: {
-    readonly name: string;
-    /** The namespace with its origin, such as "shop (from context prod-eu)"; empty if unknown. */
-    readonly text: string;
-    /** Whether `.field-ownership.yaml` sets the namespace, overriding editor settings. */
-    readonly isSetByProjectConfig: boolean;
-  };
+  readonly namespace?: NamespaceMenuRow;
+}
+export interface NamespaceMenuRow {
+  readonly name: string;
+  /** The namespace with its origin, such as "shop (from context prod-eu)"; empty if unknown. */
+  readonly text: string;
+  /** Whether `.field-ownership.yaml` sets the namespace, overriding editor settings. */
+  readonly isSetByProjectConfig: boolean;
 }
 export interface TextPosition {
   readonly line: number;
   readonly character: number;
 }
+export type TextRange = Readonly<Record<"start" | "end", TextPosition>>;
 
 /** A choice that the user made in a file's menu. */
 export type StatusMenuChoice =
@@ -141,9 +143,7 @@ export interface ProjectConfigEditsParams {
   readonly path: string;
   readonly chosen: StatusMenuChoice;
 }
-export type ProjectConfigEditsResponse =
-  | readonly { readonly start: TextPosition; readonly end: TextPosition; readonly newText: string }[]
-  | null;
+export type ProjectConfigEditsResponse = readonly (TextRange & { readonly newText: string })[] | null;
 
 /** Client to server: the user's local context overrides, keyed by the context that each replaces ("" for the current one). */
 export const chosenContextsNotification: NotificationType<{ readonly contexts: ContextOverrides }> = "fieldOwnership/chosenContexts";
@@ -312,10 +312,7 @@ export interface ExplainWriteParams extends DocumentPositionParams {
   readonly force: boolean;
 }
 /** Server to client: the live objects previously sent for these documents may be out of date. */
-export const liveObjectsStaleNotification: NotificationType<LiveObjectsStaleParams> = "fieldOwnership/liveObjects";
-export interface LiveObjectsStaleParams {
-  readonly uris: readonly string[];
-}
+export const liveObjectsStaleNotification: NotificationType<{ readonly uris: readonly string[] }> = "fieldOwnership/liveObjects";
 
 /** Commands of links in hovers. */
 export const refreshCommand = "fieldOwnership.refresh";
@@ -348,13 +345,12 @@ export interface PreviewFixesParams {
   /** The document version that the edits apply to. */
   readonly version: number;
   /** The edits to preview, in text order and without overlaps. */
-  readonly edits: readonly { readonly range: PreviewRange; readonly newText: string }[];
+  readonly edits: readonly { readonly range: TextRange; readonly newText: string }[];
   /** The edits of other files, which are written in the same undo step. `text` is what they apply to. */
   readonly furtherFiles?: readonly (Pick<PreviewFixesParams, "uri" | "edits"> & { readonly text: string })[];
   /** The command to copy once the edits are written. */
   readonly copies?: string;
 }
-type PreviewRange = Readonly<Record<"start" | "end", DocumentPositionParams["position"]>>;
 
 export interface InitializationOptions {
   readonly trusted: boolean;

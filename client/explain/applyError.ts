@@ -14,7 +14,7 @@ interface ErrorRow extends vscode.QuickPickItem {
   readonly source?: ApplyErrorSourceLocation;
 }
 
-export function registerExplainError(host: FeatureHost): vscode.Disposable {
+export function registerExplainError(host: FeatureHost): void {
   const requestExplanation = (text: string) =>
     vscode.window.withProgress(
       { location: vscode.ProgressLocation.Notification, title: "Looking for the source lines", cancellable: true },
@@ -27,7 +27,7 @@ export function registerExplainError(host: FeatureHost): vscode.Disposable {
       },
     );
 
-  return vscode.commands.registerCommand("fieldOwnership.explainError", async () => {
+  async function explainError(): Promise<void> {
     const editor = vscode.window.activeTextEditor;
     const selectedText = editor?.document.getText(editor.selection).trim();
     const selectionAnswer = selectedText ? await requestExplanation(selectedText) : undefined;
@@ -42,7 +42,8 @@ export function registerExplainError(host: FeatureHost): vscode.Disposable {
     if (pickedRow.source !== undefined) await revealSource(pickedRow.source);
     // A button makes VS Code show the whole text instead of its first line.
     void notify(`${pickedRow.error.summary}. ${pickedRow.error.advice}.`, { button: "Close" });
-  });
+  }
+  host.register(vscode.commands.registerCommand("fieldOwnership.explainError", explainError));
 }
 
 /**

@@ -8,7 +8,7 @@ import { escapeUiText, notify } from "../plainText.ts";
 
 const objectReferencePattern = /^([\w.-]+)[/ ]([^\s/]+)(?: (?:-n|--namespace)[ =]([\w-]+))?$/;
 
-export function registerLiveObjectCommands(host: FeatureHost, liveObjects: LiveObjectViewer): vscode.Disposable {
+export function registerLiveObjectCommands(host: FeatureHost, liveObjects: LiveObjectViewer): void {
   async function openLiveObjectByName(): Promise<void> {
     const reference = await vscode.window.showInputBox({
       title: "Open Live Object",
@@ -45,7 +45,7 @@ export function registerLiveObjectCommands(host: FeatureHost, liveObjects: LiveO
     await vscode.window.showTextDocument(await vscode.workspace.openTextDocument({ language: "yaml", content: manifest.text }));
   }
 
-  return vscode.Disposable.from(
+  host.register(
     vscode.commands.registerCommand(openByNameCommand, openLiveObjectByName),
     vscode.commands.registerCommand("fieldOwnership.extractFields", extractManagerFields),
   );

@@ -5,6 +5,7 @@ import * as vscode from "vscode";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { type CopyToClipboardParams, copyToClipboardCommand, type PreviewFixesParams, previewFixesCommand } from "../../shared/messages.ts";
 import { toRange } from "../documents.ts";
+import type { FeatureHost } from "../feature.ts";
 import { notify } from "../plainText.ts";
 import { createReadOnlyTextProvider } from "../readOnlyTexts.ts";
 
@@ -22,13 +23,11 @@ export interface FixPreview {
   close(): Promise<void>;
 }
 
-interface FixPreviews extends vscode.Disposable {
-  /** Opens the diff; undefined if the file has changed since the edits were computed. */
-  open(params: PreviewFixesParams, onClose?: () => void): Promise<FixPreview | undefined>;
-}
+/** Opens the diff; undefined if the file has changed since the edits were computed. */
+type OpenFixPreview = (params: PreviewFixesParams, onClose?: () => void) => Promise<FixPreview | undefined>;
 
-export function createFixPreviews(): FixPreviews {
-  const fixedTextProvider = createReadOnlyTextProvider(scheme);
+export function registerFixPreviews(host: FeatureHost): OpenFixPreview {
+  const fixedTextProvider = createReadOnlyTextProvider(host, scheme);
   /** The open diffs, by the URI of the fixed text. */
   const openPreviews = new Map<string, FixPreview>();
 
@@ -81,15 +80,14 @@ export function createFixPreviews(): FixPreviews {
     if (fixedUri !== undefined) await openPreviews.get(fixedUri.toString())?.write();
   }
 
-  const subscriptions = vscode.Disposable.from(
-    fixedTextProvider,
+  host.register(
     vscode.commands.registerCommand(previewFixesCommand, async (params: PreviewFixesParams) => void (await open(params))),
     vscode.commands.registerCommand("fieldOwnership.writeFixes", writePreviewedFixes),
     vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
       for (const [key, preview] of openPreviews) if (closed.length > 0 && findDiffTabs(key).length === 0) void preview.close();
     }),
   );
-  return { open, dispose: () => subscriptions.dispose() };
+  return open;
 }
 
 function listEditedFiles(params: PreviewFixesParams): readonly Pick<PreviewFixesParams, "uri" | "edits">[] {

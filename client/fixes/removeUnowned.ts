@@ -13,7 +13,7 @@ import {
 import { getParamsAtCursor } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { escapeUiText, notify, promptToOpenManifest } from "../plainText.ts";
-import { createFixPreviews, type FixPreview } from "./fixPreview.ts";
+import { type FixPreview, registerFixPreviews } from "./fixPreview.ts";
 import { buildFieldItems, type UnownedFieldItem } from "./unownedTree.ts";
 
 const viewId = "fieldOwnership.unownedFields";
@@ -26,9 +26,9 @@ interface FieldRemovalSelection {
   readonly preview: FixPreview;
 }
 
-export function registerFixCommands(host: FeatureHost): vscode.Disposable {
-  const previews = createFixPreviews();
-  const treeChangeEmitter = new vscode.EventEmitter<void>();
+export function registerFixCommands(host: FeatureHost): void {
+  const openPreview = registerFixPreviews(host);
+  const treeChangeEmitter = host.register(new vscode.EventEmitter<void>());
   let items: readonly UnownedFieldItem[] = [];
   let selection: FieldRemovalSelection | undefined;
   const view = vscode.window.createTreeView<UnownedFieldItem>(viewId, {
@@ -52,7 +52,7 @@ export function registerFixCommands(host: FeatureHost): vscode.Disposable {
     const answer = await vscode.window.withProgress(progressOptions, () => host.request(unownedFieldsRequest, scope));
     if ("problem" in answer) return void notify(`${answer.problem}.`);
     await selection?.preview.close();
-    const preview = await previews.open(answer, endFieldSelection);
+    const preview = await openPreview(answer, endFieldSelection);
     if (preview === undefined) return;
     selection = { scope, preview, checkedFieldIds: new Set(answer.fields.flatMap(({ id, state }) => (state === "ticked" ? [id] : []))) };
     showFields(answer);
@@ -82,9 +82,7 @@ export function registerFixCommands(host: FeatureHost): vscode.Disposable {
     preview.update(refresh).catch(host.logError);
   }
 
-  return vscode.Disposable.from(
-    previews,
-    treeChangeEmitter,
+  host.register(
     view,
     view.onDidChangeCheckboxState(onCheckboxChange),
     // An editor's context menu passes the URI of its file.

@@ -13,12 +13,12 @@ const debounceMs = 150;
 /** Lines decorated above and below the viewport, so that scrolling does not shift the text. */
 const marginLines = 200;
 
-export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerColorLookup): vscode.Disposable {
+export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerColorLookup): void {
   const { createTextEditorDecorationType } = vscode.window;
   const noteDecoration = createTextEditorDecorationType({
     after: { color: new vscode.ThemeColor("editorCodeLens.foreground"), margin: "0 0 0 3ch", fontStyle: "italic" },
   });
-  const columnDecoration = createTextEditorDecorationType({});
+  const columnDecoration = host.register(createTextEditorDecorationType({}));
   const highlightDecoration = createTextEditorDecorationType({
     isWholeLine: true,
     backgroundColor: new vscode.ThemeColor("editor.wordHighlightBackground"),
@@ -70,14 +70,12 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
     if (isColumnVisible && !hasOwners) void notify("No owners to show yet. They appear once a manifest is compared with its live object.");
   }
 
-  const debouncedUpdate = debounce(debounceMs, async (isCurrent) => void (await decorateVisibleEditors(isCurrent)), host.logError);
-  return vscode.Disposable.from(
+  const debouncedUpdate = debounce(host, debounceMs, async (isCurrent) => void (await decorateVisibleEditors(isCurrent)));
+  host.register(
     noteDecoration,
-    columnDecoration,
     highlightDecoration,
-    debouncedUpdate,
     vscode.commands.registerCommand("fieldOwnership.toggleOwners", toggleOwnerColumn),
-    host.onDidChangeServerResults(debouncedUpdate.schedule),
+    host.serverResults.event(debouncedUpdate.schedule),
     vscode.window.onDidChangeVisibleTextEditors(debouncedUpdate.schedule),
     vscode.window.onDidChangeTextEditorSelection(({ textEditor }) => debouncedUpdate.scheduleFor(textEditor.document)),
     vscode.window.onDidChangeTextEditorVisibleRanges(({ textEditor }) => debouncedUpdate.scheduleFor(textEditor.document)),

@@ -18,7 +18,7 @@ interface PreviewConflict {
   readonly problem: PreviewProblem;
 }
 
-export function registerConflictChoices(host: FeatureHost, previews: ApplyPreviews): vscode.Disposable {
+export function registerConflictChoices(host: FeatureHost, previews: ApplyPreviews): void {
   /** The URIs of the files edited by conflict resolutions, keyed by preview ID. */
   const editedUrisByPreview = new Map<string, readonly string[]>();
   let lastConflictKey: string | undefined;
@@ -86,7 +86,7 @@ export function registerConflictChoices(host: FeatureHost, previews: ApplyPrevie
 
   const updateContextKey = (): void =>
     void vscode.commands.executeCommand("setContext", "fieldOwnership.showsPreview", previews.list().some(isPreviewFocused));
-  return vscode.Disposable.from(
+  host.register(
     vscode.languages.registerCodeLensProvider({ scheme: diffScheme }, { provideCodeLenses, onDidChangeCodeLenses: previews.onDidChange }),
     vscode.commands.registerCommand(chooseResolutionCommand, (conflict: PreviewConflict, title?: string) =>
       title === undefined ? offerResolutions(conflict) : applyResolution(conflict, title),

@@ -1,6 +1,8 @@
 /** VS Code's diff editor for objects before and after a write. Previews, dry runs, migrations and explained writes all use it. */
+
 import * as vscode from "vscode";
 import type { ObjectDiff } from "../../shared/protocol/preview.ts";
+import type { FeatureHost } from "../feature.ts";
 import { escapeUiText } from "../plainText.ts";
 
 export const diffScheme = "field-ownership-after";
@@ -14,16 +16,16 @@ export interface DiffTab {
   readonly diffs: readonly ObjectDiff[];
 }
 
-export interface DiffView extends vscode.Disposable {
+export interface DiffView {
   /** Opens a diff editor, or the multi-file diff for several objects. */
   open(tab: DiffTab): Promise<void>;
   /** Replaces the texts of a tab that is open. */
   update(tab: DiffTab): void;
 }
 
-export function createDiffView(): DiffView {
+export function createDiffView(host: FeatureHost): DiffView {
   const tabsById = new Map<string, DiffTab>();
-  const contentChangeEmitter = new vscode.EventEmitter<vscode.Uri>();
+  const contentChangeEmitter = host.register(new vscode.EventEmitter<vscode.Uri>());
 
   function provideTextDocumentContent(uri: vscode.Uri): string {
     const diffSide = parseDiffUri(uri);
@@ -36,8 +38,7 @@ export function createDiffView(): DiffView {
     for (const diff of tab.diffs) for (const uri of toDiffUris(tab, diff)) contentChangeEmitter.fire(uri);
   }
 
-  const subscriptions = vscode.Disposable.from(
-    contentChangeEmitter,
+  host.register(
     vscode.workspace.registerTextDocumentContentProvider(diffScheme, {
       onDidChange: contentChangeEmitter.event,
       provideTextDocumentContent,
@@ -59,16 +60,11 @@ export function createDiffView(): DiffView {
       const title = escapeUiText(tab.title);
       // Select the first line. Otherwise VS Code scrolls to the first change, which can hide the verdict at the top.
       const options = { preview: false, selection: new vscode.Range(0, 0, 0, 0) };
+      const resources = uriPairs.map(([before, after]) => [after, before, after]);
       if (uriPairs.length === 1) await vscode.commands.executeCommand("vscode.diff", ...uriPairs.flat(), title, options);
-      else
-        await vscode.commands.executeCommand(
-          "vscode.changes",
-          title,
-          uriPairs.map(([before, after]) => [after, before, after]),
-        );
+      else await vscode.commands.executeCommand("vscode.changes", title, resources);
       await vscode.commands.executeCommand("workbench.action.keepEditor");
     },
-    dispose: () => subscriptions.dispose(),
   };
 }
 

@@ -20,9 +20,11 @@ export interface OpenPreview extends DiffTab {
   readonly target: PreviewTarget;
 }
 
-export interface ApplyPreviews extends vscode.Disposable {
+export interface ApplyPreviews {
   /** Returns the previews that are still open in an editor tab. */
   list(): readonly OpenPreview[];
+  /** The source files of the previews that are on screen. */
+  listVisibleSources(): readonly vscode.Uri[];
   find(id: string): OpenPreview | undefined;
   /** Updates the visible previews and their lenses now. */
   refresh(): Promise<void>;
@@ -34,7 +36,7 @@ const debounceMs = 150;
 export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyPreviews {
   const previewsById = new Map<string, OpenPreview>();
   const shownStateByTarget = new WeakMap<PreviewTarget, string>();
-  const changeEmitter = new vscode.EventEmitter<void>();
+  const changeEmitter = host.register(new vscode.EventEmitter<void>());
   const list = (): readonly OpenPreview[] => [...previewsById.values()].filter((preview) => findEditorTabs(preview).length > 0);
 
   async function fetchPreview(params: PreviewApplyParams): Promise<ApplyPreview | LiveObjectUnavailable> {
@@ -95,12 +97,10 @@ export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyP
     for (const preview of list().filter(isPreviewVisible)) await refreshPreview(preview, isCurrent);
   }
 
-  const debouncedRefresh = debounce(debounceMs, refresh, host.logError);
-  const subscriptions = vscode.Disposable.from(
-    changeEmitter,
-    debouncedRefresh,
+  const debouncedRefresh = debounce(host, debounceMs, refresh);
+  host.register(
     vscode.commands.registerCommand(previewApplyCommand, openPreview),
-    host.onDidChangeServerResults(debouncedRefresh.schedule),
+    host.serverResults.event(debouncedRefresh.schedule),
     vscode.window.tabGroups.onDidChangeTabs(debouncedRefresh.schedule),
     vscode.window.tabGroups.onDidChangeTabGroups(debouncedRefresh.schedule),
     vscode.workspace.onDidChangeTextDocument(({ document }) => debouncedRefresh.scheduleFor(document)),
@@ -109,17 +109,17 @@ export function registerApplyPreviews(host: FeatureHost, view: DiffView): ApplyP
   );
   return {
     list,
+    listVisibleSources: () => list().flatMap((preview) => (isPreviewVisible(preview) ? vscode.Uri.parse(preview.target.uri) : [])),
     find: (id) => previewsById.get(id),
     refresh() {
       for (const { target } of previewsById.values()) shownStateByTarget.delete(target);
       return refresh();
     },
     onDidChange: changeEmitter.event,
-    dispose: () => subscriptions.dispose(),
   };
 }
 
-export function isPreviewVisible(preview: OpenPreview): boolean {
+function isPreviewVisible(preview: OpenPreview): boolean {
   return findEditorTabs(preview).some(({ isActive }) => isActive);
 }
 

@@ -12,8 +12,8 @@ import { prefixIdsWithParent } from "./treeModel.ts";
 const viewId = "fieldOwnership.changes";
 const debounceMs = 50;
 
-export function registerChangesView(host: FeatureHost): vscode.Disposable {
-  const changeEmitter = new vscode.EventEmitter<undefined>();
+export function registerChangesView(host: FeatureHost): void {
+  const changeEmitter = host.register(new vscode.EventEmitter<undefined>());
   let tree: ChangesTree | null = null;
   const view = vscode.window.createTreeView<OwnershipTreeNode>(viewId, {
     treeDataProvider: {
@@ -33,7 +33,7 @@ export function registerChangesView(host: FeatureHost): vscode.Disposable {
     view.badge = tree?.harmCount ? { value: tree.harmCount, tooltip: `Failures and data losses: ${tree.harmCount}` } : undefined;
     changeEmitter.fire(undefined);
   }
-  const debouncedRefresh = debounce(debounceMs, refresh, host.logError);
+  const debouncedRefresh = debounce(host, debounceMs, refresh);
 
   async function showChanges(): Promise<void> {
     await refresh(() => true);
@@ -41,13 +41,11 @@ export function registerChangesView(host: FeatureHost): vscode.Disposable {
     else void vscode.window.showInformationMessage("Changes are shown for a trusted workspace in a Git repository with a commit.");
   }
 
-  return vscode.Disposable.from(
-    changeEmitter,
+  host.register(
     view,
-    debouncedRefresh,
     vscode.commands.registerCommand(showChangesCommand, showChanges),
     vscode.commands.registerCommand(runNodeCommand, runNode),
-    host.onDidChangeServerResults(debouncedRefresh.schedule),
+    host.serverResults.event(debouncedRefresh.schedule),
   );
 }
 

@@ -21,7 +21,7 @@ export async function checkWorkspace(host: FeatureHost, onPlanned: () => void): 
   const options = { location: vscode.ProgressLocation.Notification, title: "Checking the workspace", cancellable: true };
   return vscode.window.withProgress(options, async (progress, token) => {
     let reportedPercent = 0;
-    const subscription = host.onCheckProgress(({ done, total }) => {
+    const subscription = host.checkProgress.event(({ done, total }) => {
       const increment = Math.max(0, (100 * done) / total - reportedPercent);
       reportedPercent += increment;
       progress.report({ increment, message: `${done} of ${total} units` });

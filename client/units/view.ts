@@ -2,7 +2,6 @@
 import * as vscode from "vscode";
 import { previewApplyCommand } from "../../shared/protocol/preview.ts";
 import { checkWorkspaceRequest, type OpenFilesParams, type OwnershipTreeNode, unitProblemsRequest } from "../../shared/protocol/units.ts";
-import type { ConnectionStore } from "../connections.ts";
 import { debounce } from "../debounce.ts";
 import { isSyncedWithServer, revealSource } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
@@ -17,19 +16,14 @@ import { createTreeModel } from "./treeModel.ts";
 const viewId = "fieldOwnership.units";
 const debounceMs = 300;
 
-export interface UnitViewOptions {
-  readonly getManagerColor: ManagerColorLookup;
-  readonly previews: ApplyPreviews;
-  readonly liveObjects: LiveObjectViewer;
-  readonly connections: ConnectionStore;
-}
-
 export function registerUnitView(
   host: FeatureHost,
-  { getManagerColor, previews, liveObjects, connections }: UnitViewOptions,
-): vscode.Disposable {
-  const treeChangeEmitter = new vscode.EventEmitter<undefined>();
-  const diagnosticCollection = vscode.languages.createDiagnosticCollection("field-ownership-units");
+  getManagerColor: ManagerColorLookup,
+  previews: ApplyPreviews,
+  liveObjects: LiveObjectViewer,
+): void {
+  const treeChangeEmitter = host.register(new vscode.EventEmitter<undefined>());
+  const diagnosticCollection = host.register(vscode.languages.createDiagnosticCollection("field-ownership-units"));
   const listOpenFiles = (): OpenFilesParams => ({ tabs: listTabUris(), previewed: previews.list().map(({ target }) => target.uri) });
   /** Identifies the check whose results are shown or awaited. */
   let workspaceCheck: { isRunning: boolean } | undefined;
@@ -55,7 +49,7 @@ export function registerUnitView(
     if (isCurrent()) showProblems(diagnosticCollection, unitProblems);
     await refreshTree();
   }
-  const debouncedRefresh = debounce(debounceMs, refresh, host.logError);
+  const debouncedRefresh = debounce(host, debounceMs, refresh);
 
   async function runWorkspaceCheck(): Promise<void> {
     if (workspaceCheck?.isRunning) return;
@@ -91,11 +85,8 @@ export function registerUnitView(
   }
 
   const { registerCommand } = vscode.commands;
-  return vscode.Disposable.from(
-    treeChangeEmitter,
-    diagnosticCollection,
+  host.register(
     view,
-    debouncedRefresh,
     registerCommand("fieldOwnership.checkWorkspace", runWorkspaceCheck),
     registerCommand("fieldOwnership.clearWorkspaceCheck", clearWorkspaceCheck),
     registerCommand(
@@ -104,9 +95,9 @@ export function registerUnitView(
     ),
     registerCommand(revealNodeCommand, revealNode),
     view.onDidChangeVisibility(() => refreshTree().catch(host.logError)),
-    host.onDidChangeServerResults(debouncedRefresh.schedule),
-    connections.onChange(clearWorkspaceCheck),
-    connections.onContextChange(clearWorkspaceCheck),
+    host.serverResults.event(debouncedRefresh.schedule),
+    host.connections.onChange(clearWorkspaceCheck),
+    host.connections.onContextChange(clearWorkspaceCheck),
     vscode.workspace.onDidChangeConfiguration((event) => event.affectsConfiguration("fieldOwnership") && clearWorkspaceCheck()),
     vscode.window.tabGroups.onDidChangeTabs(({ opened, closed }) => opened.length + closed.length > 0 && debouncedRefresh.schedule()),
     vscode.workspace.onDidOpenTextDocument(debouncedRefresh.scheduleFor),

@@ -12,29 +12,17 @@ export interface ClientAbilities {
   /** The client supports code lens refresh. */
   readonly supportsCodeLensRefresh: boolean;
   readonly supportsInlayHintRefresh: boolean;
-  /** The workspace was trusted from the start. */
-  readonly trusted: boolean;
-  /** The URIs of documents on which a previous server process hung. They are skipped until edited. */
-  readonly skippedUris: readonly string[];
-  /** The client implements our copy-to-clipboard command. */
-  readonly supportsCopyCommand: boolean;
+  readonly options: Partial<InitializationOptions>;
+  /** The client is this project's VS Code extension. Other clients implement none of its commands. */
+  readonly isOwnExtension: boolean;
   /** Returns a rule's documentation URL; undefined if the client can't show it. */
   readonly getRuleDocsUrl: (code: string) => string | undefined;
 }
 
-/**
- * Whether the client is this project's VS Code extension, recognized by the `connected` initialization option. Other clients implement none
- * of its commands.
- */
-export function isOwnVsCodeExtension(initializationOptions: unknown): boolean {
-  return (initializationOptions as Partial<InitializationOptions> | undefined)?.connected !== undefined;
-}
-
-export function readClientAbilities({
-  capabilities: { textDocument, workspace },
-  initializationOptions,
-}: InitializeParams): ClientAbilities {
-  const { ruleDocs, trusted, leftAlone = [] } = (initializationOptions ?? {}) as Partial<InitializationOptions>;
+export function readClientAbilities({ capabilities, initializationOptions }: InitializeParams): ClientAbilities {
+  const { textDocument, workspace } = capabilities;
+  const options: Partial<InitializationOptions> = initializationOptions ?? {};
+  const isOwnExtension = options.connected !== undefined;
   const supportsDocLinks =
     textDocument?.publishDiagnostics?.codeDescriptionSupport === true || textDocument?.diagnostic?.codeDescriptionSupport === true;
   return {
@@ -43,11 +31,10 @@ export function readClientAbilities({
     supportsVersionedEdits: workspace?.workspaceEdit?.documentChanges === true,
     supportsConfiguration: workspace?.configuration === true,
     watchesFiles: workspace?.didChangeWatchedFiles?.dynamicRegistration === true,
-    trusted: trusted === true,
-    skippedUris: leftAlone,
-    supportsCopyCommand: isOwnVsCodeExtension(initializationOptions),
+    options,
+    isOwnExtension,
     supportsCodeLensRefresh: workspace?.codeLens?.refreshSupport === true,
-    supportsInlayHintRefresh: !isOwnVsCodeExtension(initializationOptions) && workspace?.inlayHint?.refreshSupport === true,
-    getRuleDocsUrl: (code) => (supportsDocLinks && ruleDocs !== undefined ? `${ruleDocs}/${code}.md` : undefined),
+    supportsInlayHintRefresh: !isOwnExtension && workspace?.inlayHint?.refreshSupport === true,
+    getRuleDocsUrl: (code) => (supportsDocLinks && options.ruleDocs !== undefined ? `${options.ruleDocs}/${code}.md` : undefined),
   };
 }

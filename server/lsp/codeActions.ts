@@ -1,6 +1,6 @@
 /** Handles quick fixes, source actions, and the request that previews "Remove Fields I Don't Own" as a diff. */
 import { basename } from "node:path";
-import { type CodeAction, CodeActionKind, type CodeActionParams } from "vscode-languageserver";
+import { type CodeAction, CodeActionKind, type CodeActionParams, CodeActionTriggerKind } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { rangesTouch } from "../../shared/manifest/ranges.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../shared/ownership/words.ts";
@@ -17,7 +17,6 @@ import { maxExportLength } from "../queries/exportFix.ts";
 import { handleRequest, type LspHandlerContext } from "./feature.ts";
 import {
   fromProtocolRange,
-  isExplicitlyInvoked,
   readRequestedActionKinds,
   removeUnownedActionKind,
   toCodeAction,
@@ -29,7 +28,7 @@ import {
 
 export function handleCodeActions(context: LspHandlerContext): void {
   const { connection, clientAbilities, documents, answer } = context;
-  const skipsCommands = !clientAbilities.supportsCopyCommand;
+  const skipsCommands = !clientAbilities.isOwnExtension;
 
   /**
    * Builds the action that removes unowned fields. In the VS Code extension it opens a diff; other editors get an edit that removes the
@@ -43,11 +42,11 @@ export function handleCodeActions(context: LspHandlerContext): void {
   ): CodeAction[] {
     if (removal === undefined || !hasRemovableField(removal)) return [];
     const title = getRemoveUnownedTitle(removal);
-    if (clientAbilities.supportsCopyCommand)
+    if (clientAbilities.isOwnExtension)
       return [{ title: `${title}…`, kind, command: { title, command: removeUnownedFieldsCommand, arguments: [scope] } }];
     const tickedCount = removal.fields.filter(({ state }) => state === "ticked").length;
     if (tickedCount === 0) return [];
-    const edit = toCodeActionEdit(document, removal, clientAbilities.supportsVersionedEdits);
+    const edit = toCodeActionEdit(document, removal, clientAbilities);
     return [{ title: `${title} (${formatCount(tickedCount, "field")})`, kind, ...edit }];
   }
 
@@ -55,8 +54,8 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const { uri } = document;
     const range = fromProtocolRange(document, params.range);
     const fixes = (await session.fixesAt(uri, range))
-      .filter(({ copies, refusal }) => (copies ?? refusal) === undefined || clientAbilities.supportsCopyCommand)
-      .map((fix) => toCodeAction(document, fix, params.context.diagnostics, clientAbilities.supportsVersionedEdits));
+      .filter(({ copies, refusal }) => (copies ?? refusal) === undefined || clientAbilities.isOwnExtension)
+      .map((fix) => toCodeAction(document, fix, params.context.diagnostics, clientAbilities));
     const removal = await session.getUnownedFields(uri, { offset: range.start, skipsRendering: true, skipsCommands });
     const fieldsInRange = removal?.fields.filter((field) => field.state !== "locked" && rangesTouch(field.range, range)) ?? [];
     if (!removal?.isExportedLiveObject && fieldsInRange.length === 0) return fixes;
@@ -70,30 +69,24 @@ export function handleCodeActions(context: LspHandlerContext): void {
       : [...fixes, ...fileActions];
   }
 
-  async function findSourceActions(session: Session, document: TextDocument, params: CodeActionParams): Promise<CodeAction[]> {
-    const { uri } = document;
-    const [requestedKinds, isExplicit] = [readRequestedActionKinds(params.context.only), isExplicitlyInvoked(params.context)];
+  async function findActions(session: Session, params: CodeActionParams): Promise<CodeAction[]> {
+    const { uri } = params.textDocument;
+    const document = documents.get(uri);
+    if (document === undefined) return [];
+    const requestedKinds = readRequestedActionKinds(params.context.only);
+    // A request without a trigger kind may be an automatic one on save.
+    const isExplicit = params.context.triggerKind === CodeActionTriggerKind.Invoked;
     const combinedFix = requestedKinds.fixAll ? await session.getFixAll(uri, isExplicit) : undefined;
     // Never remove unowned fields on save: the user must first review what the file will lose.
     const removal = requestedKinds.removeUnowned && isExplicit ? await session.getUnownedFields(uri, { skipsCommands }) : undefined;
-    const showsPreview = clientAbilities.supportsCopyCommand && isExplicit;
-    return [
-      ...(combinedFix === undefined ? [] : [toFixAllAction(document, combinedFix, clientAbilities.supportsVersionedEdits, showsPreview)]),
+    const sourceActions = [
+      ...(combinedFix === undefined ? [] : [toFixAllAction(document, combinedFix, clientAbilities, isExplicit)]),
       ...toRemoveUnownedActions(document, removal, removeUnownedActionKind, { uri }),
     ];
+    return [...(requestedKinds.quickFix ? await findQuickFixes(session, document, params) : []), ...sourceActions];
   }
 
-  connection.onCodeAction((params, token) =>
-    answer<CodeAction[]>(token, [], async (session) => {
-      const document = documents.get(params.textDocument.uri);
-      if (document === undefined) return [];
-      const sourceActions = await findSourceActions(session, document, params);
-      return [
-        ...(readRequestedActionKinds(params.context.only).quickFix ? await findQuickFixes(session, document, params) : []),
-        ...sourceActions,
-      ];
-    }),
-  );
+  connection.onCodeAction((params, token) => answer(token, [], (session) => findActions(session, params)));
 
   handleRequest(context, unownedFieldsRequest, { problem: "The fields could not be listed. See the log" }, async (session, params) => {
     const { uri, position, ticked } = params;

@@ -40,7 +40,7 @@ export function createEditorResultPublisher(
   client: ClientAbilities,
   documents: ReadonlyMap<string, TextDocument>,
 ): EditorResultPublisher {
-  const statusJsonByUri = new Map<string, string>();
+  const statusJsonByUri = new Map<string, string | undefined>();
   const lastReportsByUri = new Map<string, { readonly resultId: string; readonly text: string }>();
   const lensJsonByUri = new Map<string, string>();
   let lastResultId = 0;
@@ -66,7 +66,7 @@ export function createEditorResultPublisher(
     return [
       ...foldFindingsPerObject(findings)
         // An editor without the copy action gets the command in the message.
-        .map((finding) => (client.supportsCopyCommand ? finding : { ...finding, message: composeMessageWithCommand(finding) }))
+        .map((finding) => (client.isOwnExtension ? finding : { ...finding, message: composeMessageWithCommand(finding) }))
         .map((finding) => toDiagnostic(document, finding, client.getRuleDocsUrl(finding.code), documents)),
       ...problems.map((problem) => toRulesFileDiagnostic(document, problem)),
     ];
@@ -91,11 +91,10 @@ export function createEditorResultPublisher(
       .getStatus(uri)
       .catch((error: unknown): StatusBarState => ({ icon: "information", text: "not checked", tooltip: reportCrash(error) }));
     if (!documents.has(uri)) return;
-    const params: StatusBarParams = status === undefined ? { uri } : { uri, status };
-    const statusJson = JSON.stringify(params);
-    if ((statusJsonByUri.get(uri) ?? JSON.stringify({ uri })) === statusJson) return;
+    const statusJson = status && JSON.stringify(status);
+    if (statusJsonByUri.get(uri) === statusJson) return;
     statusJsonByUri.set(uri, statusJson);
-    await connection.sendNotification(statusNotification, params);
+    await connection.sendNotification(statusNotification, { uri, ...(status && { status }) } satisfies StatusBarParams);
   }
 
   return {

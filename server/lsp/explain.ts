@@ -19,7 +19,7 @@ export function handleExplanations(context: LspHandlerContext, getStore: (sessio
     const uris = changedUris.filter((uri) => stubUris.has(uri));
     if (uris.length > 0) notifyClient(context, liveObjectsStaleNotification, { uris });
   };
-  void context.answer(undefined, undefined, async (session) => void session.onRefresh(announceStaleObjects));
+  context.enqueue((session) => session.onRefresh(announceStaleObjects));
 
   function openStubManifest(session: Session, uri: string, text: string): void {
     for (const staleUri of [uri, ...[...stubUris].slice(0, -maxObjectsOpenedByName)])

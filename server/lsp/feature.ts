@@ -12,6 +12,8 @@ export interface LspHandlerContext {
   readonly documents: ReadonlyMap<string, TextDocument>;
   /** Runs `work` once the session has started. Returns `fallback` if the request is cancelled or fails; failures are logged. */
   answer<T>(token: CancellationToken | undefined, fallback: T, work: (session: Session) => Promise<T>): Promise<T>;
+  /** Like `answer`, for work that nobody waits for. It starts in the order of the calls, and so of the notifications. */
+  enqueue(work: (session: Session) => unknown): void;
   /** Subscribes the client to notifications for this document, sent when its live data changes without an edit. */
   subscribeToLiveChanges(uri: string): void;
 }
@@ -29,7 +31,7 @@ export function handleRequest<Params, Result>(
 
 /** A failure to send is logged. */
 export function notifyClient<Params>(context: LspHandlerContext, type: NotificationType<Params>, params: NoInfer<Params>): void {
-  void context.answer(undefined, undefined, () => context.connection.sendNotification(type, params));
+  context.enqueue(() => context.connection.sendNotification(type, params));
 }
 
 export function toAbortSignal(token: CancellationToken): AbortSignal {

@@ -48,7 +48,14 @@ import type { Session } from "../model/session.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { handleCodeActions } from "./codeActions.ts";
 import { createEditorResultPublisher } from "./display.ts";
-import { listWorkspaceRoots, readSettings, requestSettings, shareSettingsAcrossFolders, toFilePath } from "./editorSettings.ts";
+import {
+  listWorkspaceRoots,
+  readSettings,
+  requestSettings,
+  shareSettingsAcrossFolders,
+  toFilePath,
+  toFilePaths,
+} from "./editorSettings.ts";
 import { handleExplanations } from "./explain.ts";
 import { handleRequest, type LspHandlerContext, notifyClient, requestFailed, toAbortSignal } from "./feature.ts";
 import { formatHoverLinks } from "./hoverLinks.ts";
@@ -81,7 +88,7 @@ export function registerHandlers(
   initialFolders: readonly WorkspaceFolder[],
 ): void {
   let folders = initialFolders;
-  let { trusted } = client;
+  let trusted = client.options.trusted === true;
   const documents = new Map<string, TextDocument>();
   const display = createEditorResultPublisher(connection, client, documents);
   const log = createConnectionLog(connection);
@@ -97,9 +104,7 @@ export function registerHandlers(
     }
   }
 
-  /** Queues work on the session, so that notifications are processed in the order in which they arrived. */
-  const enqueue = (work: (session: Session) => void | Promise<void>): void =>
-    void runWithFallback(undefined, undefined, async (session) => work(session));
+  const enqueue: LspHandlerContext["enqueue"] = (work) => void runWithFallback(undefined, undefined, async (session) => work(session));
   const publishResults = (uris: readonly string[]): void => {
     for (const uri of uris) enqueue((session) => display.show(session, uri));
   };
@@ -127,13 +132,14 @@ export function registerHandlers(
     });
   });
 
-  const follow = (uri: string): void => void (documents.has(uri) && liveViewUris.add(uri));
+  const subscribeToLiveChanges = (uri: string): void => void (documents.has(uri) && liveViewUris.add(uri));
   const context: LspHandlerContext = {
     connection,
     clientAbilities: client,
     documents,
     answer: runWithFallback,
-    subscribeToLiveChanges: follow,
+    enqueue,
+    subscribeToLiveChanges,
   };
   handleCodeActions(context);
   handleNavigation(context, () => listWorkspaceRoots(folders));
@@ -144,7 +150,7 @@ export function registerHandlers(
   handleExplanations(context, getPlanStore);
 
   // Document synchronization.
-  const skippedUris = new Set(client.skippedUris);
+  const skippedUris = new Set(client.options.leftAlone);
   connection.onDidOpenTextDocument(({ textDocument: { uri, languageId, version, text } }) => {
     const document = TextDocument.create(uri, languageId, version, text);
     documents.set(uri, document);
@@ -179,7 +185,7 @@ export function registerHandlers(
       const document = documents.get(uri);
       if (hover === undefined || document === undefined) return null;
       const links = trusted
-        ? formatHoverLinks(hover, { uri, position: document.positionAt(hover.fixLinksOffset) }, client.supportsCopyCommand)
+        ? formatHoverLinks(hover, { uri, position: document.positionAt(hover.fixLinksOffset) }, client.isOwnExtension)
         : undefined;
       const value = [hover.markdown, links ?? ""].filter((part) => part !== "").join("  \n");
       if (value === "") return null;
@@ -206,7 +212,7 @@ export function registerHandlers(
     toDryRunResponse(await session.verifyAt(params.uri, getOffset(params), params.agreed)),
   );
   handleRequest(context, liveObjectRequest, requestFailed, (session, params) => {
-    follow(params.uri);
+    subscribeToLiveChanges(params.uri);
     return session.getLiveObject(params.uri, "id" in params ? params.id : getOffset(params), params.manager);
   });
   handleRequest(context, migrationRequest, requestFailed, (session, params) => session.migrationAt(params.uri, getOffset(params)));
@@ -236,7 +242,7 @@ export function registerHandlers(
     const document = documents.get(uri);
     if (fix === undefined || document === undefined) return fixOutdatedMessage;
     if (fix.refusal !== undefined) return toSanitizedLine(fix.refusal);
-    const { edit = {} } = toCodeAction(document, fix, [], client.supportsVersionedEdits);
+    const { edit = {} } = toCodeAction(document, fix, [], client);
     const { applied, failureReason } = await connection.workspace.applyEdit({ label: title, edit });
     if (!applied) return failureReason ?? fixOutdatedMessage;
     // A link cannot copy a command.
@@ -256,29 +262,29 @@ export function registerHandlers(
   // Workspace and configuration changes.
   connection.onDidChangeWatchedFiles(({ changes }) =>
     enqueue((session) => {
-      const files = changes.flatMap((change) => toFilePath(change.uri) ?? []);
+      const files = toFilePaths(changes.map(({ uri }) => uri));
       const mayBeFolder = ({ type, uri }: FileEvent): boolean =>
         type === FileChangeType.Deleted && !/\.\w+$|\/(?:\.git|node_modules)\//.test(uri);
       session.filesChanged(changes.some(mayBeFolder) ? undefined : files);
       if (getPlanStore(session).invalidate(files)) notifyClient(context, liveObjectsStaleNotification, { uris: [] });
     }),
   );
+  const pullSettings = async () => (client.supportsConfiguration ? requestSettings(connection, folders, log) : undefined);
   connection.onDidChangeConfiguration(({ settings }) =>
     enqueue(async (session) => {
       const pushedSettings = (settings as { readonly fieldOwnership?: unknown } | null)?.fieldOwnership;
-      const pulledSettings = client.supportsConfiguration ? await requestSettings(connection, folders, log) : undefined;
-      if (pulledSettings !== undefined) session.configure(pulledSettings.settings, pulledSettings.folders);
       // Use pushed settings only if the client can't be queried, since they don't reveal which values the workspace chose.
-      else if (pushedSettings !== undefined && !client.supportsConfiguration) {
-        const shared = shareSettingsAcrossFolders(readSettings(pushedSettings), listWorkspaceRoots(folders));
-        session.configure(shared.settings, shared.folders);
-      }
+      const usesPushed = pushedSettings !== undefined && !client.supportsConfiguration;
+      const next = usesPushed
+        ? shareSettingsAcrossFolders(readSettings(pushedSettings), listWorkspaceRoots(folders))
+        : await pullSettings();
+      if (next !== undefined) session.configure(next.settings, next.folders);
     }),
   );
   connection.onNotification(DidChangeWorkspaceFoldersNotification.type, ({ event: { added, removed } }) => {
     folders = [...folders.filter(({ uri }) => !removed.some((removedFolder) => removedFolder.uri === uri)), ...added];
     enqueue(async (session) => {
-      const pulledSettings = client.supportsConfiguration ? await requestSettings(connection, folders, log) : undefined;
+      const pulledSettings = await pullSettings();
       session.setRoots(listWorkspaceRoots(folders));
       if (pulledSettings !== undefined) session.configure(pulledSettings.settings, pulledSettings.folders);
     });

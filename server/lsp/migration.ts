@@ -97,12 +97,8 @@ async function readManifests(
 /** Returns the before and after states if the migration changes more than managedFields. */
 function toMigrationDiffs(file: string, snapshot: Snapshot): readonly MigrationDiff[] {
   const migration = predictMigration(snapshot);
-  if (
-    migration === undefined ||
-    "problem" in migration ||
-    migration.removedFields.length + migration.changedPaths.length + migration.conflicts.length === 0
-  )
-    return [];
+  if (migration === undefined || "problem" in migration) return [];
+  if (migration.removedFields.length + migration.changedPaths.length + migration.conflicts.length === 0) return [];
   const documents = buildMigrationDiff(snapshot);
   return "problem" in documents ? [] : [{ file, title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents }];
 }

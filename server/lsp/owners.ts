@@ -45,7 +45,6 @@ export function registerFieldOwnerHandlers(context: LspHandlerContext): void {
     }),
   );
 
-  if (!clientAbilities.supportsInlayHintRefresh) return;
-  const refreshHints = (): void => void answer(undefined, undefined, () => connection.languages.inlayHint.refresh());
-  void answer(undefined, undefined, async (session) => void session.onRefresh(refreshHints));
+  const refreshHints = (): void => context.enqueue(() => connection.languages.inlayHint.refresh());
+  if (clientAbilities.supportsInlayHintRefresh) context.enqueue((session) => session.onRefresh(refreshHints));
 }

@@ -3,9 +3,7 @@
 import { pathToFileURL } from "node:url";
 import {
   type CodeAction,
-  type CodeActionContext,
   CodeActionKind,
-  CodeActionTriggerKind,
   type CodeLens,
   type Diagnostic,
   DiagnosticSeverity,
@@ -44,6 +42,7 @@ import type {
   ShownFinding,
 } from "../model/session.ts";
 import { getViewObjectId, toLineRange } from "../views/identity.ts";
+import type { ClientAbilities } from "./abilities.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {
   return { start: document.positionAt(start), end: document.positionAt(end) };
@@ -106,11 +105,6 @@ export const removeUnownedActionKind = "source.removeUnowned.fieldOwnership";
 
 export const codeActionKinds: readonly string[] = [CodeActionKind.QuickFix, fixAllActionKind, removeUnownedActionKind];
 
-/** Whether the user invoked the action. A request without a trigger kind may be an automatic one on save. */
-export function isExplicitlyInvoked({ triggerKind }: CodeActionContext): boolean {
-  return triggerKind === CodeActionTriggerKind.Invoked;
-}
-
 /** Determines the requested code action kinds; a kind includes its sub-kinds. Without a filter, source actions are excluded. */
 export function readRequestedActionKinds(
   only: readonly string[] | undefined,
@@ -129,19 +123,19 @@ export function toCodeAction(
   document: TextDocument,
   fix: LocatedFix,
   diagnostics: readonly Diagnostic[],
-  supportsVersionedEdits: boolean,
+  client: ClientAbilities,
 ): CodeAction {
+  const { title, copies, refusal } = fix;
+  const copyParams: Partial<CopyToClipboardParams> = fix.edits.length > 0 ? { runsBeforeApply: true } : {};
   const resolvedDiagnosticKeys = new Set(fix.findings.map((finding) => getDiagnosticKey(toDiagnostic(document, finding))));
   return {
     title: toSanitizedLine(fix.title),
     kind: CodeActionKind.QuickFix,
     diagnostics: diagnostics.filter((diagnostic) => resolvedDiagnosticKeys.has(getDiagnosticKey(diagnostic))),
     isPreferred: fix.preferred,
-    ...(fix.edits.length > 0 && toCodeActionEdit(document, fix, supportsVersionedEdits)),
-    ...(fix.copies !== undefined && toCopyCommand(fix.title, { text: fix.copies, ...(fix.edits.length > 0 && { runsBeforeApply: true }) })),
-    ...(fix.refusal !== undefined && {
-      command: { title: fix.title, command: explainRefusalCommand, arguments: [toSanitizedLine(fix.refusal)] },
-    }),
+    ...(fix.edits.length > 0 && toCodeActionEdit(document, fix, client)),
+    ...(copies !== undefined && { command: { title, command: copyToClipboardCommand, arguments: [{ text: copies, ...copyParams }] } }),
+    ...(refusal !== undefined && { command: { title, command: explainRefusalCommand, arguments: [toSanitizedLine(refusal)] } }),
   };
 }
 
@@ -150,16 +144,11 @@ function getDiagnosticKey({ code, range }: Diagnostic): string {
   return JSON.stringify([code, range.start.line, range.start.character]);
 }
 
-/** Builds the fix-all action. With `showsPreview`, it opens a preview first if more than one field changes. */
-export function toFixAllAction(
-  document: TextDocument,
-  fix: LocatedFix,
-  supportsVersionedEdits: boolean,
-  showsPreview: boolean,
-): CodeAction {
+/** Builds the fix-all action. If the user asked for it in our extension, it opens a preview first if more than one field changes. */
+export function toFixAllAction(document: TextDocument, fix: LocatedFix, client: ClientAbilities, isExplicit: boolean): CodeAction {
   const { title, version } = fix;
-  if (!showsPreview || fix.findings.length < 2)
-    return { title, kind: fixAllActionKind, ...toCodeActionEdit(document, fix, supportsVersionedEdits) };
+  if (!client.isOwnExtension || !isExplicit || fix.findings.length < 2)
+    return { title, kind: fixAllActionKind, ...toCodeActionEdit(document, fix, client) };
   const params: PreviewFixesParams = { uri: document.uri, version, title, edits: toProtocolEdits(document, fix) };
   return { title, kind: fixAllActionKind, command: { title, command: previewFixesCommand, arguments: [params] } };
 }
@@ -171,7 +160,7 @@ export function toProtocolEdits(document: TextDocument, { edits }: Pick<LocatedF
 export function toCodeActionEdit(
   document: TextDocument,
   fix: Pick<LocatedFix, "edits" | "version" | "otherFile" | "furtherFiles">,
-  supportsVersionedEdits: boolean,
+  client: ClientAbilities,
 ): Pick<CodeAction, "edit"> {
   const { otherFile, furtherFiles = [] } = fix;
   const documentChanges = [
@@ -182,17 +171,12 @@ export function toCodeActionEdit(
     edits: toProtocolEdits(editedDocument, { edits }),
   }));
   const changes = Object.fromEntries(documentChanges.map(({ textDocument, edits }) => [textDocument.uri, edits]));
-  return { edit: supportsVersionedEdits ? { documentChanges } : { changes } };
+  return { edit: client.supportsVersionedEdits ? { documentChanges } : { changes } };
 }
 
 /** The document of a file that a fix edits, with the text that the edits apply to. */
 export function toEditedDocument({ uri, path, text }: NonNullable<LocatedFix["otherFile"]>): TextDocument {
   return TextDocument.create(uri ?? pathToFileURL(path).href, "yaml", 0, text);
-}
-
-/** Builds a copy-to-clipboard command, which our extension implements. */
-function toCopyCommand(title: string, params: CopyToClipboardParams): Pick<CodeAction, "command"> {
-  return { command: { title, command: copyToClipboardCommand, arguments: [params] } };
 }
 
 /** Places a lens on the object's first line, with a command that our extension implements. */

@@ -6,16 +6,16 @@
 import {
   type Connection,
   DidChangeWatchedFilesNotification,
-  type InitializeParams,
   type InitializeResult,
   TextDocumentSyncKind,
   WatchKind,
+  type WorkspaceFolder,
 } from "vscode-languageserver";
-import { fetchHostNotAllowedNotification, type InitializationOptions } from "../../shared/messages.ts";
+import { fetchHostNotAllowedNotification } from "../../shared/messages.ts";
 import type { Cluster, Log } from "../cluster/ports.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Session, SessionOptions } from "../model/session.ts";
-import { isOwnVsCodeExtension, readClientAbilities } from "./abilities.ts";
+import { type ClientAbilities, readClientAbilities } from "./abilities.ts";
 import {
   listWorkspaceRoots,
   readSettings,
@@ -46,16 +46,7 @@ export function runLanguageServer(connection: Connection, ports: ServerDependenc
         resolve();
       });
     });
-    const settingsPromise = whenInitialized.then(() =>
-      client.supportsConfiguration ? requestInitialSettings(connection, params, log) : undefined,
-    );
-    const onHostApprovalNeeded = (host: string): void => {
-      if (!isOwnVsCodeExtension(params.initializationOptions)) return;
-      connection
-        .sendNotification(fetchHostNotAllowedNotification, { host })
-        .catch((error: unknown) => log("warn", formatStackWithoutMessage(error)));
-    };
-    const sessionPromise = startSession(params, ports, settingsPromise, log, onHostApprovalNeeded);
+    const sessionPromise = startSession(connection, client, params.workspaceFolders ?? [], ports, whenInitialized);
     registerHandlers(connection, client, sessionPromise, params.workspaceFolders ?? []);
     connection.onShutdown(async () => (await sessionPromise).dispose());
     return {
@@ -66,7 +57,7 @@ export function runLanguageServer(connection: Connection, ports: ServerDependenc
         definitionProvider: true,
         referencesProvider: true,
         // Code lenses need the VS Code extension's commands. The extension draws owner notes itself, so only other editors get inlay hints.
-        ...(isOwnVsCodeExtension(params.initializationOptions) ? { codeLensProvider: {} } : { inlayHintProvider: true }),
+        ...(client.isOwnExtension ? { codeLensProvider: {} } : { inlayHintProvider: true }),
         codeActionProvider: { codeActionKinds: [...codeActionKinds] },
         workspace: { workspaceFolders: { supported: true, changeNotifications: true } },
         ...(client.pullsDiagnostics ? { diagnosticProvider: { interFileDependencies: false, workspaceDiagnostics: false } } : {}),
@@ -77,29 +68,24 @@ export function runLanguageServer(connection: Connection, ports: ServerDependenc
 
 /** Loads the session after the response to `initialize` has been dispatched. */
 async function startSession(
-  params: InitializeParams,
+  connection: Connection,
+  client: ClientAbilities,
+  workspaceFolders: readonly WorkspaceFolder[],
   ports: ServerDependencies,
-  settingsPromise: Promise<WindowAndFolderSettings | undefined>,
-  log: Log,
-  onHostApprovalNeeded: (host: string) => void,
+  whenInitialized: Promise<void>,
 ): Promise<Session> {
+  const log = createConnectionLog(connection);
+  const settingsPromise = whenInitialized.then(() =>
+    client.supportsConfiguration ? requestInitialSettings(connection, workspaceFolders, log) : undefined,
+  );
   await new Promise((resolve) => setImmediate(resolve));
   const { openSession } = await import("../service/factory.ts");
-  const {
-    trusted = false,
-    connected,
-    contexts,
-    settings: initialSettings,
-  } = (params.initializationOptions ?? {}) as Partial<InitializationOptions>;
+  const { trusted = false, connected, contexts, settings: initialSettings } = client.options;
   // Load folder settings before any cluster request, since a folder may target a different cluster than the window.
-  const roots = listWorkspaceRoots(params.workspaceFolders);
+  const roots = listWorkspaceRoots(workspaceFolders);
   const { settings, folders } = (await settingsPromise) ?? shareSettingsAcrossFolders(readSettings(initialSettings), roots);
   return openSession({
-    disk: {
-      roots,
-      liveGlobs: settings["live.files"],
-      onUnread: (file, code) => log("info", `${file} cannot be read (${code})`),
-    },
+    disk: { roots, liveGlobs: settings["live.files"], onUnread: (file, code) => log("info", `${file} cannot be read (${code})`) },
     settings,
     folders,
     trusted,
@@ -114,7 +100,10 @@ async function startSession(
     now: ports.now,
     keepsFresh: true,
     followsChanges: true,
-    onHostNeeded: onHostApprovalNeeded,
+    onHostNeeded(host) {
+      const logFailure = (error: unknown): void => log("warn", formatStackWithoutMessage(error));
+      if (client.isOwnExtension) connection.sendNotification(fetchHostNotAllowedNotification, { host }).catch(logFailure);
+    },
     ...ports.timing,
   });
 }
@@ -122,10 +111,10 @@ async function startSession(
 /** Requests the settings with a timeout, after which those sent at initialization are used. */
 function requestInitialSettings(
   connection: Connection,
-  { workspaceFolders }: InitializeParams,
+  workspaceFolders: readonly WorkspaceFolder[],
   log: Log,
 ): Promise<WindowAndFolderSettings | undefined> {
-  const settingsPromise = requestSettings(connection, workspaceFolders ?? [], log);
+  const settingsPromise = requestSettings(connection, workspaceFolders, log);
   const timeout = new Promise<undefined>((resolve) => {
     const onTimeout = (): void => {
       log("warn", `The editor did not send its settings within ${settingsTimeoutMs / 1000} s: the initial ones are used`);

@@ -15,7 +15,6 @@ import {
   type OwnershipTreeNode,
   treeNodeLiveObjectRequest,
   unitProblemsRequest,
-  type WorkspaceCheckProgress,
 } from "../../shared/protocol/units.ts";
 import { printBeforeAndAfter } from "../features/stateDiff.ts";
 import type { Changes } from "../model/changes.ts";
@@ -40,23 +39,17 @@ export function handleUnitViews(context: LspHandlerContext, getStore: (session: 
   const { connection, clientAbilities } = context;
 
   /** Makes the extension's views ask again, and sends the status of all changes. */
-  function announceChanges(changes: Changes): Promise<void> {
-    return context.answer(undefined, undefined, async () => {
-      if (!clientAbilities.supportsCopyCommand) return;
-      const status = describeHarmfulChanges(changes);
-      notifyClient(context, statusNotification, { uri: changesStatusUri, ...(status && { status }) });
-      notifyClient(context, liveObjectsStaleNotification, { uris: [] });
-    });
+  function announceChanges(changes: Changes): void {
+    const status = describeHarmfulChanges(changes);
+    notifyClient(context, statusNotification, { uri: changesStatusUri, ...(status && { status }) });
+    notifyClient(context, liveObjectsStaleNotification, { uris: [] });
   }
-  void context.answer(undefined, undefined, async ({ changes }) => changes?.onChange(() => void announceChanges(changes.get())));
+  if (clientAbilities.isOwnExtension)
+    context.enqueue(({ changes }) => changes?.onChange(() => context.enqueue(() => announceChanges(changes.get()))));
 
   async function planObject(session: Session, target: PreviewTarget): Promise<PreviewedObject | undefined> {
-    const plans = await getStore(session).planTargetCached(target, {
-      ...createDetailedPlanOptions([target.object ?? ""]),
-      fixes: false,
-      locations: true,
-    });
-    return selectPreviewObjects(plans, target)[0];
+    const options = { ...createDetailedPlanOptions([target.object ?? ""]), fixes: false, locations: true };
+    return selectPreviewObjects(await getStore(session).planTargetCached(target, options), target)[0];
   }
 
   handleRequest(context, changesTreeRequest, null, async ({ changes }) => (changes && buildChangesTree(changes.get())) ?? null);
@@ -115,9 +108,7 @@ export function handleUnitViews(context: LspHandlerContext, getStore: (session: 
     const abortController = new AbortController();
     token.onCancellationRequested(() => abortController.abort());
     const onProgress = (done: number, total: number): void =>
-      void connection
-        .sendNotification(checkProgressNotification, { done, total } satisfies WorkspaceCheckProgress)
-        .catch(() => abortController.abort());
+      void connection.sendNotification(checkProgressNotification, { done, total }).catch(() => abortController.abort());
     const plans = await getStore(session).planAndStoreFiles(toFilePaths(uris), { signal: abortController.signal, onProgress });
     if (token.isCancellationRequested) return `cancelled after ${formatCount(plans.length, "unit")}, so the results are incomplete`;
     return formatActionCounts(countActions(plans)) || "no Kubernetes objects found";

@@ -1,5 +1,5 @@
 /** The menu of the status bar item. */
-import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow } from "../../shared/messages.ts";
+import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow, NamespaceMenuRow } from "../../shared/messages.ts";
 import { composeShortHeadline } from "../../shared/ownership/finding.ts";
 import { getApplyMethod, mayApplyManifests } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
@@ -135,11 +135,7 @@ function omitsNamespace({ object, kind }: Snapshot): boolean {
   return kind.namespaced && object.namespace === undefined;
 }
 
-function buildNamespaceRow(
-  { live }: Snapshot,
-  { namespace }: ClusterTarget,
-  rules: ResolvedProjectConfig | undefined,
-): NonNullable<ClusterMenuRow["namespace"]> {
+function buildNamespaceRow({ live }: Snapshot, { namespace }: ClusterTarget, rules: ResolvedProjectConfig | undefined): NamespaceMenuRow {
   const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
   const text = source?.namespace === undefined ? (namespace ?? "") : `${source.namespace} (${describeNamespaceOrigin(source)})`;
   return { name: source?.namespace ?? namespace ?? "", text: toSanitizedLine(text), isSetByProjectConfig: rules?.namespace !== undefined };

@@ -1,5 +1,5 @@
 /** Messages for the Preview Apply command, which shows diffs between live objects and their predicted state after the apply. */
-import type { LiveObjectUnavailable, RequestType, TextPosition } from "../messages.ts";
+import type { LiveObjectUnavailable, RequestType, TextPosition, TextRange } from "../messages.ts";
 
 /** The Preview Apply command. Its optional argument is a `PreviewTarget`; the default is the apply unit of the active editor. */
 export const previewApplyCommand = "fieldOwnership.previewApply";
@@ -53,7 +53,7 @@ export interface PreviewProblem {
 
 export interface FileLocation {
   readonly uri: string;
-  readonly range: Readonly<Record<"start" | "end", TextPosition>>;
+  readonly range: TextRange;
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Messages for the Field Ownership view, Check Workspace, and findings in closed files. */
-import type { LiveObjectResponse, RequestType } from "../messages.ts";
+import type { LiveObjectResponse, NotificationType, RequestType } from "../messages.ts";
 import type { FileLocation, PreviewTarget } from "./preview.ts";
 
 export interface OpenFilesParams {
@@ -72,7 +72,7 @@ export interface ApplyUnitDiagnostic extends FileLocation {
 /** Plans all units that these files belong to, replacing the last check. Returns a summary. */
 export const checkWorkspaceRequest: RequestType<{ readonly uris: readonly string[] }, string> = "fieldOwnership/checkWorkspace";
 
-export const checkProgressNotification = "fieldOwnership/checkProgress";
+export const checkProgressNotification: NotificationType<WorkspaceCheckProgress> = "fieldOwnership/checkProgress";
 
 export interface WorkspaceCheckProgress {
   readonly done: number;

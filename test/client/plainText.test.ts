@@ -1,11 +1,12 @@
 /** VS Code renders icons and links in messages, and a link in a notification can run any command: untrusted names must become neither. */
+
 import { expect, test, vi } from "vitest";
 import type * as vscode from "vscode";
 import { registerCommands } from "../../client/commands.ts";
 import { createLiveObjectViewer } from "../../client/liveObjects.ts";
 import { createRedactedTraceChannel } from "../../client/plainText.ts";
 import { registerStatusBarItem } from "../../client/statusBar.ts";
-import { applyFixRequest, dryRunPlanRequest, dryRunRequest } from "../../shared/messages.ts";
+import { applyFixRequest, dryRunPlanRequest, dryRunRequest, liveObjectRequest, targetClusterRequest } from "../../shared/messages.ts";
 
 const { shown, commands } = vi.hoisted(() => ({ shown: [] as unknown[], commands: new Map<string, (params: object) => Promise<void>>() }));
 
@@ -60,11 +61,12 @@ test("names are shown as plain text in the status, prompts, pick lists and notif
     [dryRunPlanRequest, () => plans.shift()],
     [dryRunRequest, () => ({ summary: name, details: [name], severity: "warning" })],
     [applyFixRequest, () => name],
+    [targetClusterRequest, () => answers.shift()],
+    [liveObjectRequest, () => ({ problem: name })],
   ]);
-  const server = { getTarget: async () => answers.shift(), request: async (method: string) => responses.get(method)?.() } as never;
-  const log = { info: () => undefined, show: () => undefined } as never;
-  const liveObjects = createLiveObjectViewer(async () => ({ problem: name }));
-  registerCommands({ log, connections, fetchConsent: {} as never, liveObjects, diffView: {} as never, getServer: () => server });
+  const request = async (method: string) => responses.get(method)?.();
+  const host = { connections, request, isServerStarted: () => true, register: (first: unknown) => first } as never;
+  registerCommands(host, createLiveObjectViewer(host), {} as never);
   for (const _ of [...answers]) await commands.get("fieldOwnership.connect")?.(params);
   await commands.get("fieldOwnership.disconnect")?.(params);
   for (const _ of [...plans]) await commands.get("fieldOwnership.verify")?.(params);
