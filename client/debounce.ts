@@ -21,7 +21,7 @@ export function debounce(host: FeatureHost, delayMs: number, work: (isCurrent: (
   }
   return host.register({
     schedule,
-    scheduleFor: (document) => (isSyncedWithServer(document) ? schedule() : undefined),
+    scheduleFor: (document: TextDocument) => (isSyncedWithServer(document) ? schedule() : undefined),
     dispose() {
       clearTimeout(timer);
       timer = undefined;

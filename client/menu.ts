@@ -21,6 +21,7 @@ import {
   type StatusMenuChoice,
   statusMenuRequest,
   type TextPosition,
+  targetClusterRequest,
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import { revealSource } from "./documents.ts";

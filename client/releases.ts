@@ -8,6 +8,7 @@ import {
   type DocumentPositionParams,
   helmReleasesRequest,
   type StatusMenuChoice,
+  targetClusterRequest,
 } from "../shared/messages.ts";
 import { listEnclosingFolders, readTextIfExists } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";

@@ -79,12 +79,6 @@ interface DerivedDocument {
   readonly analysis: Derived<DocumentAnalysis>;
 }
 
-/** The derived values of one file: its analyses per document and combined. */
-interface DerivedFile {
-  readonly documentAnalyses: Derived<readonly Derived<DocumentAnalysis>[]>;
-  readonly allAnalyses: Derived<readonly DocumentAnalysis[]>;
-}
-
 /** The apply set shared by all files of one command. */
 interface SharedApplySet {
   readonly computedApplySet: Derived<ApplySet>;
@@ -113,21 +107,17 @@ export function createFileAnalyzer(sources: SnapshotDependencies, isPartial: (fi
 
   function listObjects(file: OpenFile, document: YamlDocument): readonly LocatedObject[] {
     const { objects, objectRanges } = documentCache.summary(document);
-    return objects.map((summary, objectIndex) => ({
-      file,
-      yamlDocument: document,
-      objectIndex,
-      summary,
-      range: objectRanges[objectIndex] ?? { start: 0, end: 0 },
-    }));
+    return objects.map((summary, objectIndex) => {
+      const range = objectRanges[objectIndex] ?? { start: 0, end: 0 };
+      return { file, yamlDocument: document, objectIndex, summary, range };
+    });
   }
 
-  const deriveFile = memoize((file: OpenFile): DerivedFile => {
-    const perDocument = graph.derived(() => file.parts.map((document) => getDerivedDocument(file, document).analysis), hasSameElements);
-    return {
-      documentAnalyses: perDocument,
-      allAnalyses: graph.derived(() => perDocument.get().map((analysis) => analysis.get()), hasSameElements),
-    };
+  /** The derived values of one file: its analyses per document and combined. */
+  const deriveFile = memoize((file: OpenFile) => {
+    const documentAnalyses = graph.derived(() => file.parts.map((part) => getDerivedDocument(file, part).analysis), hasSameElements);
+    const allAnalyses = graph.derived(() => documentAnalyses.get().map((analysis) => analysis.get()), hasSameElements);
+    return { documentAnalyses, allAnalyses };
   });
 
   const deriveChangeToken = memoize((file: OpenFile) =>

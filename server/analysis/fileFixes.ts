@@ -2,6 +2,7 @@
 
 import type { Range } from "../../shared/manifest/model.ts";
 import { rangesTouch } from "../../shared/manifest/ranges.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
@@ -40,16 +41,13 @@ export function listFixesInRange(
 ): readonly LocatedFix[] {
   const fixesByKey = new Map<string, LocatedFix>();
   const documentAnalyses = analysis.getFileAnalysis(file);
-  let savedFileCache: { readonly saved: SavedFile | undefined } | undefined;
-  const getSavedFile = (): SavedFile | undefined => {
-    savedFileCache ??= { saved: describeFileForCommand(analysis, file, savedSource) };
-    return savedFileCache.saved;
-  };
+  const getSavedFile = memoize((_: OpenFile) => describeFileForCommand(analysis, file, savedSource));
   const listConflictSnapshots = (): readonly Snapshot[] =>
     file.parts
       .filter((_, index) => documentAnalyses[index]?.outcomes.some((outcome) => outcome?.verdict === "conflict"))
       .slice(0, maxFindingsPerMenu)
       .flatMap((document) => analysis.getSnapshots(file, document).filter((snapshot) => snapshot !== undefined));
+  const context = { file: () => getSavedFile(file), listConflictingSnapshots: listConflictSnapshots, simulate: simulateEditsCached };
   for (const [index, document] of file.parts.entries()) {
     if (!rangesTouch({ start: document.start, end: document.start + document.text.length }, range)) continue;
     const documentFindings = locateDocumentFindings(documentAnalyses[index], document, index);
@@ -57,12 +55,7 @@ export function listFixesInRange(
     const maxFindings = Math.min(maxFindingsPerMenu, Math.ceil(maxSimulatedChars / document.text.length));
     const findingsInRange = documentFindings.filter((finding) => rangesTouch(finding.range, range)).slice(0, maxFindings);
     for (const target of findingsInRange.length === 0 ? [] : listFixTargets(analysis, file, document, findingsInRange)) {
-      for (const offer of listFixOffers({
-        ...target,
-        file: getSavedFile,
-        listConflictingSnapshots: listConflictSnapshots,
-        simulate: simulateEditsCached,
-      })) {
+      for (const offer of listFixOffers({ ...target, ...context })) {
         const fix = locateFix(file, document, offer, findingsByKey);
         fixesByKey.set(JSON.stringify([fix.title, fix.edits, fix.copies]), fix);
       }
@@ -89,15 +82,9 @@ export function findSafeFix(
   isExplicit: boolean,
 ): LocatedFix | undefined {
   const yamlDocument = file.parts[documentIndex];
-  const combinedFix =
-    yamlDocument === undefined || findings.length === 0
-      ? undefined
-      : fixAll(listFixTargets(analysis, file, yamlDocument, findings), isExplicit);
-  return (
-    yamlDocument &&
-    combinedFix &&
-    locateFix(file, yamlDocument, { ...combinedFix, id: "fix-all", title: "", preferred: true }, indexFindings(findings))
-  );
+  if (yamlDocument === undefined || findings.length === 0) return undefined;
+  const fix = fixAll(listFixTargets(analysis, file, yamlDocument, findings), isExplicit);
+  return fix && locateFix(file, yamlDocument, { ...fix, id: "fix-all", title: "", preferred: true }, indexFindings(findings));
 }
 
 /** Merges fixes into one; undefined if there are none. */

@@ -156,19 +156,11 @@ function toLiveStatus(answer: LiveLookupResult): LiveStatus {
 }
 
 function choosePlanAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"]): PlanAction {
-  switch (verdict) {
-    case "conflict":
-    case "refused":
-      return "fail";
-    case "creates":
-      return "create";
-    case "changes":
-      return isRecreatedByDeployer(snapshot) ? "replace" : "update";
-    case "unchanged":
-      return isRecreatedByDeployer(snapshot) ? "replace" : "unchanged";
-    default:
-      return "notChecked";
-  }
+  if (verdict === "conflict" || verdict === "refused") return "fail";
+  if (verdict === "creates") return "create";
+  if (verdict !== "changes" && verdict !== "unchanged") return "notChecked";
+  if (isRecreatedByDeployer(snapshot)) return "replace";
+  return verdict === "changes" ? "update" : "unchanged";
 }
 
 function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string[]): NotCheckedReason {

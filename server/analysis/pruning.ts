@@ -116,18 +116,11 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
       if (objects === undefined) return { missing: [], incompleteReason: "not all of the unit's objects are known" };
       // Skip the kinds that were rendered incompletely: the plan already reports them as not checked.
       const comparableKeys = appliedObjectKeys.filter(({ kind }) => !unitSummaries.get(id)?.partlyRenderedKinds.includes(kind));
-      return diffInventory(
-        comparableKeys,
-        objects,
-        subject.unit?.source.kind === "chart" ? "chart" : unitSummaries.get(id)?.isSourceAssumed === false ? "folder" : "assumed folder",
-      );
+      const folderKind = unitSummaries.get(id)?.isSourceAssumed === false ? "folder" : "assumed folder";
+      return diffInventory(comparableKeys, objects, subject.unit?.source.kind === "chart" ? "chart" : folderKind);
     }, isSameJson);
-    return {
-      ...subject,
-      inventory,
-      diff,
-      removals: graph.derived(() => findRemovals(subject, inventory.get(), diff.get()), areSameRemovals),
-    };
+    const removals = graph.derived(() => findRemovals(subject, inventory.get(), diff.get()), areSameRemovals);
+    return { ...subject, inventory, diff, removals };
   }
 
   function findRemovals(subject: UnitInCluster, inventory: Inventory, { missing, incompleteReason }: InventoryDiff): Removals {
@@ -150,13 +143,8 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
       const cause = summary.findDisablingHelmValue?.(key);
       const location = { ...(cause ?? locateUntracedRemoval(summary, object)), successor: cause === undefined ? successor : undefined };
       const asRendered = successor && summary.objects.find(({ kind, name }) => kind === successor.kind && name === successor.name);
-      return resolvePrunedObjects(config, [object], asRendered).map((pruned) => ({
-        ...pruned,
-        ...location,
-        ...(isRehashed && { isRehashed }),
-        key,
-        source: answer.source,
-      }));
+      const removal = { ...location, ...(isRehashed && { isRehashed }), key, source: answer.source };
+      return resolvePrunedObjects(config, [object], asRendered).map((pruned) => ({ ...pruned, ...removal }));
     });
     const isPruningEnabled = deployer.getPrunePolicy(config, null).notPrunedReason === undefined;
     // All gaps are listed, so that putting one out of scope hides no other.

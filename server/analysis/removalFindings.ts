@@ -3,6 +3,7 @@
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { readHookEvents } from "../../shared/manifest/helmMetadata.ts";
 import type { Range } from "../../shared/manifest/model.ts";
+import { containsOffset } from "../../shared/manifest/ranges.ts";
 import type { PrunedObject } from "../../shared/ownership/applyPolicy.ts";
 import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
@@ -129,16 +130,11 @@ export function createRemovalFindings(
         .filter((removal) => removal.file === originPath && removal.successor === undefined && !mayBeRemovedByEditIn(file, removal))
         .flatMap((removal) => createRemovalFinding(file, removal) ?? []),
     hoverAt(file, appliedFile, offset) {
-      const finding = listFindingsIn(file, appliedFile).find(({ range }) => range.start <= offset && offset <= range.end);
+      const finding = listFindingsIn(file, appliedFile).find(({ range }) => containsOffset(range, offset));
       const removal = getRemovals(appliedFile).find(({ key }) => key === finding?.object);
       if (finding === undefined || removal === undefined) return undefined;
-      return {
-        markdown: explainPrunedObject(removal).map(escapeMarkdown).join("  \n"),
-        range: finding.range,
-        actions: [],
-        fixes: [],
-        fixLinksOffset: offset,
-      };
+      const markdown = explainPrunedObject(removal).map(escapeMarkdown).join("  \n");
+      return { markdown, range: finding.range, actions: [], fixes: [], fixLinksOffset: offset };
     },
     describeDeletions(appliedFile) {
       const deletions = getRemovals(appliedFile).filter(({ notPrunedReason }) => notPrunedReason === undefined);

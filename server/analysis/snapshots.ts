@@ -101,12 +101,13 @@ export function resolveObjectApplier(sources: SnapshotDependencies, object: Loca
 }
 
 function findHookApplier(
-  { live, documentCache }: SnapshotDependencies,
+  sources: SessionSources,
   { file, yamlDocument, objectIndex }: LocatedObject,
   undecided: Applier,
 ): Applier | undefined {
-  const manifest = documentCache.document(yamlDocument).objects[objectIndex]?.value ?? null;
-  return findUnitApplier({ ...readDeployerConfig(live, file, file.deployers[0]), manifest, live: undefined }, undecided, () => undefined);
+  const manifest = sources.documentCache.document(yamlDocument).objects[objectIndex]?.value ?? null;
+  const config = readDeployerConfig(sources.live, file, file.deployers[0]);
+  return findUnitApplier({ ...config, manifest, live: undefined }, undecided, () => undefined);
 }
 
 /** Returns the deletion timestamp and, for an object that cannot be refreshed, the time it was read. */
@@ -128,16 +129,10 @@ export function collectSnapshotFacts(
   const uncomparedReason = sources.placements.findOtherCluster(file)?.reason ?? explainUncompared(sources, file, summary);
   const podPolicies = collectPodPolicies(sources, file, summary, declaredPolicies);
   // A hook, or an object that is for another cluster or whose name is not yet known, can be validated but has no live object to compare with.
-  if (uncomparedReason !== undefined && !applier.decided)
-    return {
-      applier,
-      config: {},
-      storedLiveAnswer: { state: "off", message: uncomparedReason },
-      duplicate: undefined,
-      now,
-      formattedAges: "",
-      podPolicies,
-    };
+  if (uncomparedReason !== undefined && !applier.decided) {
+    const storedLiveAnswer = { state: "off", message: uncomparedReason } as const;
+    return { applier, config: {}, storedLiveAnswer, duplicate: undefined, now, formattedAges: "", podPolicies };
+  }
   const storedAnswer = live.stored(file.target, key);
   const replacedObjects = pruning.listLiveObjectsReplacedBy(file, key);
   const liveState = "state" in storedAnswer ? storedAnswer.state : "live";

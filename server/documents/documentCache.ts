@@ -178,13 +178,9 @@ export function createDocumentCache(graph: IncrementalGraph, recoversFromSyntaxE
     },
     holdLastValidParse(file, heldDocuments) {
       replaceLastValidParses(file, (yamlDocument) => {
-        if (
-          !heldDocuments.includes(yamlDocument) ||
-          yamlDocument.previousVersion === undefined ||
-          !isFullyParsed(yamlDocument.previousVersion)
-        )
-          return undefined;
-        return { ...updateLastValidParse(yamlDocument.previousVersion, yamlDocument, holdsObjects), isHeld: true };
+        const { previousVersion } = yamlDocument;
+        if (!heldDocuments.includes(yamlDocument) || previousVersion === undefined || !isFullyParsed(previousVersion)) return undefined;
+        return { ...updateLastValidParse(previousVersion, yamlDocument, holdsObjects), isHeld: true };
       });
     },
     onTypingPaused: (file) => replaceLastValidParses(file, ({ lastValidParse }) => (lastValidParse?.isHeld === true ? null : undefined)),
@@ -240,11 +236,10 @@ function summarizeDocument(document: ManifestDocument): DocumentSummary {
 }
 
 function summarizeObject(object: ManifestObject): ObjectSummary {
-  const { apiVersion, kind, name, generateName, directives, value } = object;
+  const { apiVersion, kind, name, directives, value } = object;
   // Cluster-scoped kinds ignore the namespace, so it is not part of their identity.
   const namespace = findBundledKind(apiVersion, kind)?.namespaced === false ? undefined : object.namespace;
   const key = { apiVersion, kind, namespace, name: name ?? "" };
-  const placeholder = [apiVersion, kind, namespace ?? "", name ?? ""].find(nameContainsPlaceholder);
   const hookDescription = describeHelmOrArgoHook(value);
   const helmEvents = readHookEvents(value);
   const isNeverDeployed =
@@ -253,7 +248,7 @@ function summarizeObject(object: ManifestObject): ObjectSummary {
     key,
     id: getVersionedId(key),
     directives,
-    namelessReason: explainMissingName(placeholder, name, generateName),
+    namelessReason: explainMissingName(object, key),
     ...(hookDescription !== undefined && { hook: { description: hookDescription, isForHelm: helmEvents !== undefined, isNeverDeployed } }),
     definedNamespaceAndKindIds: listDefinedNamespaceAndKindIds(key, value),
     hasUid: stringAt(value, "metadata", "uid") !== undefined,
@@ -277,11 +272,8 @@ function listDefinedNamespaceAndKindIds({ apiVersion, kind, name }: ObjectKey, v
   return readCrdKindNames(value).map((definedKind) => toKindId(definedKind.apiVersion, definedKind.kind));
 }
 
-function explainMissingName(
-  placeholder: string | undefined,
-  name: string | undefined,
-  generateName: string | undefined,
-): string | undefined {
+function explainMissingName({ name, generateName }: ManifestObject, key: ObjectKey): string | undefined {
+  const placeholder = [key.apiVersion, key.kind, key.namespace ?? "", key.name].find(nameContainsPlaceholder);
   if (placeholder !== undefined) return `"${placeholder}" is filled in before the file is applied`;
   if (name !== undefined) return undefined;
   return generateName === undefined ? "the object has no name" : "the server generates its name (generateName)";

@@ -80,27 +80,18 @@ export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, t
         if (role === undefined) return internConfig(baseConfig);
         const { deployer, namespace, rendered, renderFacts, unit } = { ...getAppliedAs?.() };
         const target = namespace === undefined ? baseConfig.target : { ...baseConfig.target, namespace };
-        return internConfig({
-          ...baseConfig,
-          role,
-          target,
-          rendered,
-          renderFacts,
-          unit,
-          deployers: deployer === undefined ? [] : [deployer],
-        });
+        const deployers = deployer === undefined ? [] : [deployer];
+        return internConfig({ ...baseConfig, role, target, rendered, renderFacts, unit, deployers });
       }, isSameFileConfig);
       const file = new OpenFile(graph, source, config);
       filesByUri.set(source.uri, file);
       notifyListChanged();
       return file;
     },
-    createDetached: (path, text) =>
-      new OpenFile(
-        graph,
-        { uri: path, path, text, version: 0 },
-        graph.derived(() => readConfig(path)),
-      ),
+    createDetached(path, text) {
+      const config = graph.derived(() => readConfig(path));
+      return new OpenFile(graph, { uri: path, path, text, version: 0 }, config);
+    },
     remove(uri) {
       const file = filesByUri.get(uri);
       if (file === undefined) return;
@@ -127,9 +118,9 @@ export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, t
     },
     listInSameCluster: (file) => derivedFilesByCluster.get().get(getClusterId(file)) ?? [],
     listObjectKeys: () =>
-      [...filesByUri.values()].flatMap(({ target, parts, deployers, unit }) => [
-        ...parts.flatMap(({ summary }) => summary?.objects.map(({ key }) => ({ target, key })) ?? []),
-        ...listDeployerObjects({ target, deployers, unit }),
+      [...filesByUri.values()].flatMap((file) => [
+        ...file.parts.flatMap(({ summary }) => summary?.objects.map(({ key }) => ({ target: file.target, key })) ?? []),
+        ...listDeployerObjects(file),
       ]),
   };
 }
@@ -141,11 +132,7 @@ const maxDeployerObjectsPerFile = 10;
  * Lists the deployer objects to read for a file. Only their live state shows which one is in charge, what it last applied, and
  * whether it is suspended.
  */
-export function listDeployerObjects({
-  target,
-  deployers,
-  unit,
-}: Pick<OpenFile, "target" | "deployers" | "unit">): readonly ClusterObjectKey[] {
+export function listDeployerObjects({ target, deployers, unit }: OpenFile): readonly ClusterObjectKey[] {
   const keys = deployers
     .slice(0, maxDeployerObjectsPerFile)
     .flatMap((deployer) => [getControllerKey(deployer), ...Object.values(getSettingsObjectKeys(deployer))]);

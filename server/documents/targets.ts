@@ -38,17 +38,12 @@ export interface SessionConfig {
   readonly contexts: Readonly<Record<string, string>>;
 }
 
-export interface TargetResolverOptions {
-  readonly getSessionConfig: () => SessionConfig;
-  /** True if the settings come from CLI flags, which override config files. */
-  readonly isFromCliFlags: boolean;
-  /** Returns the approximate current time in milliseconds since the epoch. */
-  readonly clock: () => number;
-}
-
+/** `isFromCliFlags`: the settings come from CLI flags, which override config files. */
 export function createTargetResolver(
   graph: IncrementalGraph,
-  { getSessionConfig, isFromCliFlags, clock }: TargetResolverOptions,
+  getSessionConfig: () => SessionConfig,
+  clock: () => number,
+  isFromCliFlags: boolean,
 ): TargetResolver {
   const today = graph.derived(() => new Date(clock()).toISOString().slice(0, 10));
 
@@ -61,18 +56,10 @@ export function createTargetResolver(
   const getSettings = (path: string | undefined): Settings => findFolder(path)?.settings ?? getSessionConfig().settings;
 
   /** Returns the origin of the kubeconfig or context if the user did not choose it. */
-  function findClusterChoiceOrigin(
-    path: string | undefined,
-    settings: Settings,
-    context: string | undefined,
-    rules: ResolvedProjectConfig | undefined,
-  ) {
+  function findClusterChoiceOrigin(path: string | undefined, context: string | undefined, rules: ResolvedProjectConfig | undefined) {
+    const [settings, { folders }] = [getSettings(path), getSessionConfig()];
     const chosenSetting = settings["cluster.chosenByWorkspace"];
-    const origin =
-      findFolder(path)?.path ??
-      getSessionConfig()
-        .folders.map((folder) => folder.path)
-        .join(", ");
+    const origin = findFolder(path)?.path ?? folders.map((folder) => folder.path).join(", ");
     if (chosenSetting === "kubeconfig") return { chosenBy: { origin, of: chosenSetting } };
     if (context === undefined) return {};
     if (context !== settings["cluster.context"]) return { chosenBy: { origin: rules?.file ?? origin, of: "context" as const } };
@@ -90,30 +77,24 @@ export function createTargetResolver(
       const namespaceOrigin = namespace !== undefined && namespace !== settingsNamespace ? { namespaceFrom: "path" as const } : {};
       if (!getSessionConfig().trusted) return { kubeconfig: undefined, context: undefined, namespace, ...namespaceOrigin };
       const context = pickByPrecedence(settings["cluster.context"] || undefined, rules?.context);
-      const contextOverride = Object.entries(getSessionConfig().contexts).find(([replaced]) => replaced === (context ?? ""))?.[1];
-      if (contextOverride !== undefined) {
-        // The override was picked from the user's own kubeconfig, so ignore the workspace's.
-        const kubeconfig = settings["cluster.chosenByWorkspace"] === "kubeconfig" ? undefined : settings["cluster.kubeconfig"] || undefined;
-        return { kubeconfig, context: contextOverride, namespace, ...namespaceOrigin, insteadOf: context ?? "" };
-      }
-      return {
-        kubeconfig: settings["cluster.kubeconfig"] || undefined,
-        context,
-        namespace,
-        ...namespaceOrigin,
-        ...findClusterChoiceOrigin(path, settings, context, rules),
-      };
+      const kubeconfig = settings["cluster.kubeconfig"] || undefined;
+      const target = { kubeconfig, context, namespace, ...namespaceOrigin };
+      const [insteadOf, override] = Object.entries(getSessionConfig().contexts).find(([replaced]) => replaced === (context ?? "")) ?? [];
+      if (insteadOf === undefined) return { ...target, ...findClusterChoiceOrigin(path, context, rules) };
+      // The override was picked from the user's own kubeconfig, so ignore the workspace's.
+      const isWorkspaceKubeconfig = settings["cluster.chosenByWorkspace"] === "kubeconfig";
+      return { ...target, kubeconfig: isWorkspaceKubeconfig ? undefined : kubeconfig, context: override, insteadOf };
     },
     resolveApplier(path, rules) {
-      const fromSettings = toConfiguredApplier(getSettings(path));
-      const fromProjectConfig: ConfiguredApplier = {
-        manager: rules?.manager,
-        with: rules?.applyWith,
-        force: rules?.force,
+      const { "apply.manager": manager, "apply.with": method, "apply.force": force } = getSettings(path);
+      const isManagerFromRules = isFromCliFlags ? manager === "auto" : rules?.manager !== undefined;
+      return {
+        manager: pickByPrecedence(manager === "auto" ? undefined : manager, rules?.manager),
+        with: pickByPrecedence(method === "auto" ? undefined : method, rules?.applyWith),
+        force: pickByPrecedence(force === "auto" ? undefined : force === "on", rules?.force),
         partial: rules?.partial,
-        configSourceText: `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}`,
+        configSourceText: isManagerFromRules ? `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}` : "as configured",
       };
-      return isFromCliFlags ? mergeApplierConfigs(fromSettings, fromProjectConfig) : mergeApplierConfigs(fromProjectConfig, fromSettings);
     },
     resolveSeverities(path, rules) {
       const severityEntries = Object.entries(getSettings(path)["rules.severities"]).filter(([, level]) => isSeverityOrOff(level));
@@ -144,26 +125,4 @@ export function getClusterObjectId(target: ClusterTarget, key: ObjectKey): strin
 /** Identifies an object in one API version. Its fields differ between versions, so what is read or cached has this ID. */
 export function getVersionedId({ apiVersion, kind, namespace, name }: ObjectKey): string {
   return [apiVersion, kind, namespace ?? "", name].join("\n");
-}
-
-function toConfiguredApplier(settings: Settings): ConfiguredApplier {
-  const { "apply.manager": manager, "apply.with": method, "apply.force": force } = settings;
-  return {
-    manager: manager === "auto" ? undefined : manager,
-    with: method === "auto" ? undefined : method,
-    force: force === "auto" ? undefined : force === "on",
-    partial: undefined,
-    configSourceText: "as configured",
-  };
-}
-
-/** Merges two applier configurations; `primary` takes precedence. */
-function mergeApplierConfigs(primary: ConfiguredApplier, fallback: ConfiguredApplier): ConfiguredApplier {
-  return {
-    manager: primary.manager ?? fallback.manager,
-    with: primary.with ?? fallback.with,
-    force: primary.force ?? fallback.force,
-    partial: primary.partial ?? fallback.partial,
-    configSourceText: primary.manager === undefined ? fallback.configSourceText : primary.configSourceText,
-  };
 }

@@ -132,10 +132,8 @@ export function describeChangedFields({ names }: Pick<Snapshot, "names">, fields
       );
       return isNameAmbiguous ? `"${owner.manager}"` : name;
     };
-    const [namesAfter, namesBefore] = [ownersAfter, ownersBefore].map((owners) => formatList([...new Set(owners.map(nameOwner))])) as [
-      string,
-      string,
-    ];
+    const formatNames = (owners: readonly ManagedFieldsEntry[]): string => formatList([...new Set(owners.map(nameOwner))]);
+    const [namesAfter, namesBefore] = [formatNames(ownersAfter), formatNames(ownersBefore)];
     return `${namesAfter === "" ? "" : `, set by ${namesAfter}`}${namesBefore === "" || namesBefore === namesAfter ? "" : ` (before: ${namesBefore})`}`;
   };
   const unchangedByOwnerText = groupByKey(fields.filter(isValueUnchanged), describeOwners);
@@ -256,11 +254,9 @@ function describeNextApplies(
     if (nextApply.verdict !== "conflict") return [];
     const relatedConflicts = nextApply.conflicts.filter(({ path }) => changedFields.some((field) => pathsOverlap(path, field.path)));
     const conflictingManagers = [...new Set(relatedConflicts.map((conflict) => getManagerDisplayName(conflict.manager, names)))];
-    return relatedConflicts.length === 0
-      ? []
-      : [
-          `The next apply by ${name} will fail: ${formatList(conflictingManagers)} ${pluralize(conflictingManagers.length, "sets", "set")} ${formatFieldPaths(relatedConflicts)}`,
-        ];
+    if (relatedConflicts.length === 0) return [];
+    const subject = `${formatList(conflictingManagers)} ${pluralize(conflictingManagers.length, "sets", "set")}`;
+    return [`The next apply by ${name} will fail: ${subject} ${formatFieldPaths(relatedConflicts)}`];
   });
 }
 
@@ -288,10 +284,7 @@ function describeRevertsByUpdaters(
     });
     const name = getManagerDisplayName(entry, names);
     if (reclaimedFields.length === 0) return [];
-    return [
-      isClientSide
-        ? `The next ${name} will undo it: ${formatFieldPaths(reclaimedFields)}`
-        : `${capitalize(name)} will write ${formatFieldPaths(reclaimedFields)} again`,
-    ];
+    const paths = formatFieldPaths(reclaimedFields);
+    return isClientSide ? `The next ${name} will undo it: ${paths}` : `${capitalize(name)} will write ${paths} again`;
   });
 }

@@ -80,12 +80,8 @@ function selectFields({ value, type }: Pick<MapFieldOrListItem, "value" | "type"
     const childFields = childAt(fields, element);
     if (childFields === undefined && !has(fields, [element])) return [];
     const keys = includesListItemKeys && element.kind === "key" ? element.keys.map(({ name }) => fieldPath(name)) : [];
-    return [
-      [
-        element.kind === "field" ? element.name : "",
-        selectFields(child, union(childFields ?? emptySet, createFieldSet(...keys)), includesListItemKeys),
-      ],
-    ];
+    const selected = selectFields(child, union(childFields ?? emptySet, createFieldSet(...keys)), includesListItemKeys);
+    return [[element.kind === "field" ? element.name : "", selected]];
   });
   return isMap(value) ? new Map(selectedEntries) : selectedEntries.map(([, item]) => item);
 }

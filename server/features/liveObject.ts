@@ -2,6 +2,7 @@
  * Prints a live object as YAML with field owners in trailing comments.
  * Invariant: a comment covers its line and all nested lines without their own, so every value's owners are shown.
  */
+
 import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { stripMeta } from "../../shared/apply/stripMeta.ts";
@@ -13,7 +14,7 @@ import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { printYaml, type YamlLayout } from "../../shared/manifest/printYaml.ts";
 import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
 import { describeMergeStrategy, findFieldOwners } from "../../shared/ownership/owners.ts";
-import { describeMaskTokens, renameStringDataToData } from "../../shared/ownership/secrets.ts";
+import { describeMaskTokens } from "../../shared/ownership/secrets.ts";
 import type { KindInfo, LiveLookupResult, LiveObject, ManagerNameSettings, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { describeLiveSource, describeWriteMethod, formatCount, formatList, toSanitizedLine } from "../../shared/ownership/words.ts";
 import { type FieldDefault, findServerDefault } from "../../shared/ownership/writes/defaults.ts";
@@ -21,6 +22,7 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren } from "../../shared/typed/atPath.ts";
 import type { YamlNode } from "../../shared/yaml/node.ts";
 import { parseYaml } from "../../shared/yaml/parseYaml.ts";
+import { toStoredEntries } from "./fieldOwners.ts";
 
 export interface PrintedLiveObject {
   readonly text: string;
@@ -159,9 +161,7 @@ function formatTime(time: number): string {
 
 /** Creates the function that describes a value's owners. Untracked fields get no comment. */
 function createOwnerDescriber({ live: { live }, object, kind, names }: LiveObjectWithSchema, isBlame: boolean) {
-  // The owner of a `stringData` key also owns the resulting `data` key.
-  const isSecret = object.kind === "Secret";
-  const managedFields = live.managedFields.map((entry) => (isSecret ? { ...entry, fields: renameStringDataToData(entry.fields) } : entry));
+  const managedFields = toStoredEntries(object.kind, live.managedFields);
   const liveWithDataOwners = { ...live, managedFields };
   return (path: FieldPath, value: Value, siblings: ValueMap): string => {
     if (managedFields.length === 0 || isEmpty(stripMeta(createFieldSet(path)))) return "";

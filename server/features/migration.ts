@@ -13,27 +13,16 @@ import { composeDiff } from "./diffDocuments.ts";
 export function describeMigrationEffects(snapshot: Snapshot, migration: ServerSideMigration): readonly string[] {
   const { applier, conflicts, removedFields, changedPaths } = migration;
   const hasOnlySelfConflicts = applier.force !== true && conflictsOnlyWithMigratedEntries(migration);
-  const conflictTexts = hasOnlySelfConflicts
-    ? []
-    : conflicts.slice(0, maxListedConflicts).map((conflict) => describeConflict(snapshot, conflict));
-  const omittedCount = hasOnlySelfConflicts ? 0 : conflicts.length - conflictTexts.length;
+  const [selfConflicts, otherConflicts] = hasOnlySelfConflicts ? [conflicts, []] : [[], conflicts];
+  const selfConflictText = `${formatList(selfConflicts.map(({ path }) => formatShortFieldPath(path)))} ${pluralize(selfConflicts.length, "conflicts", "conflict")}`;
+  const omittedCount = otherConflicts.length - maxListedConflicts;
   const conflictPrefix = applier.force === true ? "will overwrite" : "will fail unless forced:";
-  const removals = describeRemovals({ ...snapshot, applier }, removedFields);
-  const otherChanges = changedPaths.filter(
-    (path) => hasOnlySelfConflicts || !conflicts.some((conflict) => equalPaths(conflict.path, path)),
-  );
+  const otherChanges = changedPaths.filter((path) => !otherConflicts.some((conflict) => equalPaths(conflict.path, path)));
   const effectTexts = [
-    ...(hasOnlySelfConflicts
-      ? [
-          `needs --force-conflicts: ${formatList(
-            conflicts.map(({ path }) => formatShortFieldPath(path)),
-            3,
-          )} ${pluralize(conflicts.length, "conflicts", "conflict")} only with your own earlier applies`,
-        ]
-      : []),
-    ...conflictTexts.map((text) => `${conflictPrefix} ${text}`),
+    ...(hasOnlySelfConflicts ? [`needs --force-conflicts: ${selfConflictText} only with your own earlier applies`] : []),
+    ...otherConflicts.slice(0, maxListedConflicts).map((conflict) => `${conflictPrefix} ${describeConflict(snapshot, conflict)}`),
     ...(omittedCount > 0 ? [`${conflictPrefix} ${formatCount(omittedCount, "more field")}`] : []),
-    ...removals.map((text) => `will ${text}`),
+    ...describeRemovals({ ...snapshot, applier }, removedFields).map((text) => `will ${text}`),
     ...(otherChanges.length > 0 ? [`will change ${formatCount(otherChanges.length, "field")} to what the file says`] : []),
   ];
   return effectTexts.length > 0 ? effectTexts : ["will change nothing but managedFields"];

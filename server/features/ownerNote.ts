@@ -46,10 +46,7 @@ function appendLiveValue(ownerPhrase: string, value: Value | undefined): string 
   const prefix = `${ownerPhrase} · live `;
   const [text, remainingLength] = [toSanitizedLine(formatShortValue(value, 200)), maxNoteLength - prefix.length];
   if (text.length <= remainingLength) return prefix + text;
-  return remainingLength < 10 || text.length >= 200
-    ? ownerPhrase
-    : `${prefix}…${text
-        .replace(/"$/, "")
-        .slice(1 - remainingLength)
-        .replace(/^.*\//, "/")}`;
+  if (remainingLength < 10 || text.length >= 200) return ownerPhrase;
+  const end = text.replace(/"$/, "").slice(1 - remainingLength);
+  return `${prefix}…${end.replace(/^.*\//, "/")}`;
 }

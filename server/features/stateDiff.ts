@@ -90,14 +90,10 @@ function redact(
   isUnknown: (path: FieldPath) => boolean,
 ): Value {
   if (isMap(value) || isList(value)) {
-    const children = listValueChildren(value, type).map((child) =>
-      redact(
-        child,
-        [...path, child.element],
-        previousValue === undefined ? undefined : getChildValue(previousValue, child.element, type),
-        isUnknown,
-      ),
-    );
+    const children = listValueChildren(value, type).map((child) => {
+      const previousChild = previousValue === undefined ? undefined : getChildValue(previousValue, child.element, type);
+      return redact(child, [...path, child.element], previousChild, isUnknown);
+    });
     return isList(value) ? children : new Map([...value.keys()].map((key, index) => [key, children[index] ?? null]));
   }
   // The base of a change has the variables too, and the text around them shows the edit.

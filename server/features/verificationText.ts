@@ -7,30 +7,24 @@ import {
 } from "../../shared/ownership/verification.ts";
 import { capitalize, formatCount } from "../../shared/ownership/words.ts";
 
-export interface DryRunVerificationText {
-  /** The result of the dry run in one line, such as "As expected, the cluster would accept it". */
-  readonly summary: string;
-  /** One complete sentence per difference. */
-  readonly details: readonly string[];
-}
-
 /** The maximum number of differences listed individually. */
 const maxDifferences = 20;
 
-export function describeDryRunVerification({ outcome, answer, differences }: DryRunVerification): DryRunVerificationText {
+/** `summary` is one line, such as "As expected, the cluster would accept it". `details` has one complete sentence per difference. */
+export function describeDryRunVerification({ outcome, answer, differences }: DryRunVerification): {
+  summary: string;
+  details: readonly string[];
+} {
   const differenceLines = differences.slice(0, maxDifferences).map(describeDryRunDifference);
   const details =
     differences.length > maxDifferences ? [...differenceLines, `and ${differences.length - maxDifferences} more`] : differenceLines;
+  const answerText = answer.kind === "refused" ? `the cluster would refuse it: ${answer.message}` : "the cluster would accept it";
   const warningCount = (answer.kind === "accepted" && answer.warnings?.length) || 0;
   const warningText = warningCount === 0 ? "" : `, with ${formatCount(warningCount, "warning")}`;
   return {
-    summary: summarizeVerification(outcome, describeDryRunResponse(answer), differences) + warningText,
+    summary: summarizeVerification(outcome, answerText, differences) + warningText,
     details: outcome === "decided" && answer.kind === "refused" ? [] : details,
   };
-}
-
-function describeDryRunResponse(answer: DryRunVerification["answer"]): string {
-  return answer.kind === "refused" ? `the cluster would refuse it: ${answer.message}` : "the cluster would accept it";
 }
 
 function summarizeVerification(

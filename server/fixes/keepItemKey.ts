@@ -1,5 +1,5 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { equalPaths, type FieldPath, field, type PathElement } from "../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, field } from "../../shared/fieldpath/pathElement.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../shared/manifest/writeValues.ts";
 import { findRekeyedItems } from "../../shared/ownership/fields/droppedFields.ts";
@@ -20,9 +20,7 @@ export const restoreMergeKey: Fix = {
     if (liveItemPath === undefined || valueAtPath(snapshot.object.value, liveItemPath, snapshot.kind.type) !== undefined) return [];
     const writes = listMergeKeyWrites(target, liveItemPath);
     if (writes.length === 0) return [];
-    const keysText = formatList(
-      writes.map(({ path: keyPath, value }) => `${getFieldName(keyPath.at(-1))}: ${formatShortValue(value, 30)}`),
-    );
+    const keysText = formatList(writes.map(({ name, value }) => `${name}: ${formatShortValue(value, 30)}`));
     const isMoved = code === "moved-item";
     const title = fitTextIntoTitle(keysText, (text) => (isMoved ? `Use the live ${text}` : `Add the live ${text} to the file`));
     return { title, link: fitTextIntoTitle(keysText, (text) => `${isMoved ? "Change to" : "Add"} ${text}`), writes };
@@ -36,7 +34,7 @@ function findLiveItemPath({ snapshot, code, path }: FindingToFix): FieldPath | u
 }
 
 /** Lists the writes for the merge keys that differ. Empty if the file's item has a key that the live item lacks. */
-function listMergeKeyWrites({ snapshot, path }: FindingToFix, liveItemPath: FieldPath): readonly FieldValueWrite[] {
+function listMergeKeyWrites({ snapshot, path }: FindingToFix, liveItemPath: FieldPath): readonly (FieldValueWrite & { name: string })[] {
   const [fileElement, liveElement] = [path.at(-1), liveItemPath.at(-1)];
   if (
     fileElement?.kind !== "key" ||
@@ -48,10 +46,6 @@ function listMergeKeyWrites({ snapshot, path }: FindingToFix, liveItemPath: Fiel
   return liveElement.keys.flatMap(({ name, value }) => {
     const fileValue = fileElement.keys.find((key) => key.name === name)?.value ?? valueAt(item, name);
     if (fileValue !== undefined && equalValues(fileValue, value)) return [];
-    return [{ path: [...path, field(name)], value, readAt: [...liveItemPath, field(name)] }];
+    return [{ name, path: [...path, field(name)], value, readAt: [...liveItemPath, field(name)] }];
   });
-}
-
-function getFieldName(element: PathElement | undefined): string {
-  return element?.kind === "field" ? element.name : "";
 }

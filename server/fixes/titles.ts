@@ -40,14 +40,9 @@ export function fitTextIntoTitle(text: string, composeTitle: (text: string) => s
 export function fitValueIntoTitle(value: Value, otherValue: Value | undefined, composeTitle: (value: string) => string): string {
   const availableLength = maxTitleLength - composeTitle("").length;
   // Reserve two characters for the quotes or ellipses.
-  return composeTitle(
-    truncate(
-      otherValue === undefined
-        ? formatShortValue(value, availableLength)
-        : shortenDifferingValues(value, otherValue, availableLength - 2)[0],
-      availableLength,
-    ),
-  );
+  const text =
+    otherValue === undefined ? formatShortValue(value, availableLength) : shortenDifferingValues(value, otherValue, availableLength - 2)[0];
+  return fitTextIntoTitle(text, composeTitle);
 }
 
 /** Puts a remark in place of a title's own. Takes the first of `titles` that leaves room for it, or else shortens the last. */

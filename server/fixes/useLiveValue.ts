@@ -36,15 +36,9 @@ export const useLiveValue: Fix = {
     const preferred = isEquivalent && !notationCauses.includes("numberOrText");
     if (wantsPreferredOnly && !preferred) return [];
     const edits = rewriteValue(snapshot, path, sent, live);
-    return edits === undefined
-      ? []
-      : {
-          title: composeLiveValueTitle(path, live, sent, isEquivalent),
-          shortTitle: useLiveValueName,
-          link: useLiveValueName,
-          preferred,
-          edits,
-        };
+    if (edits === undefined) return [];
+    const title = composeLiveValueTitle(path, live, sent, isEquivalent);
+    return { title, shortTitle: useLiveValueName, link: useLiveValueName, preferred, edits };
   },
 };
 

@@ -71,9 +71,6 @@ async function readList(request: LookupRequest, sources: LookupSources): Promise
   ]);
 }
 
-async function findResource(
-  { apiVersion, kind }: LookupRequest,
-  { cluster, target, signal }: LookupSources,
-): Promise<{ readonly namespaced: boolean; readonly resource: string } | undefined> {
+async function findResource({ apiVersion, kind }: LookupRequest, { cluster, target, signal }: LookupSources) {
   return findBundledKind(apiVersion, kind) ?? cluster?.kind(target, apiVersion, kind, signal);
 }

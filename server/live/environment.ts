@@ -36,7 +36,7 @@ export function createSessionEnvironment(options: SessionOptions): SessionEnviro
   const time = graph.input(now(), (before, after) => Math.abs(after - before) < clockResolutionMs);
   const config = graph.input<SessionConfig>({ settings, folders, trusted, contexts });
   const [getSessionConfig, clock] = [() => config.get(), () => time.get()];
-  const targets = createTargetResolver(graph, { getSessionConfig, isFromCliFlags: flags, clock });
+  const targets = createTargetResolver(graph, getSessionConfig, clock, flags);
   return {
     ...{ files, now, log, debounceMs, objectsPerFile, keepsFresh, isBatch },
     options,

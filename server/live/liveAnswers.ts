@@ -14,32 +14,18 @@ import type { SavedLiveObject } from "../files/savedObjects.ts";
 /** Decodes a cluster response and masks Secret values. */
 export function decodeClusterAnswer(answer: ObjectReadResult): LiveLookupResult {
   if (answer.state !== "live") return answer;
-  return {
-    state: "live",
-    live: decodeLiveObject(answer.isMasked ? answer.object : maskSecret(answer.object, hashWithProcessKey)),
-    source: answer.source,
-    readAt: answer.readAt,
-  };
+  const { object, isMasked, source, readAt } = answer;
+  return { state: "live", live: decodeLiveObject(isMasked ? object : maskSecret(object, hashWithProcessKey)), source, readAt };
 }
 
 /** Flags ownership as unknown if the API server does not track managedFields for the object. `kind`: the cluster's description, if any. */
 export function markIfOwnersNotTracked(answer: LiveLookupResult, key: ObjectKey, kind: ClusterKind | undefined): LiveLookupResult {
   if (answer.state !== "live" || kind === undefined) return answer;
-  const { kind: kindName, apiVersion } = key;
-  if (!kind.verbs.includes("patch")) {
-    return {
-      state: "ownersNotTracked",
-      source: answer.source,
-      message: `The API server of ${apiVersion} does not let anybody patch a ${kindName}`,
-    };
-  }
-  const hasManagedFields = valueAt(answer.live.object, "metadata", "managedFields") !== undefined;
-  if (kind.type !== undefined || hasManagedFields) return answer;
-  return {
-    state: "ownersNotTracked",
-    source: answer.source,
-    message: `The API server of ${apiVersion} publishes no schema and keeps no managed fields of a ${kindName}`,
-  };
+  const untracked = { state: "ownersNotTracked", source: answer.source } as const;
+  const server = `The API server of ${key.apiVersion}`;
+  if (!kind.verbs.includes("patch")) return { ...untracked, message: `${server} does not let anybody patch a ${key.kind}` };
+  if (kind.type !== undefined || valueAt(answer.live.object, "metadata", "managedFields") !== undefined) return answer;
+  return { ...untracked, message: `${server} publishes no schema and keeps no managed fields of a ${key.kind}` };
 }
 
 /**

@@ -45,8 +45,9 @@ export interface HelmReleaseStore {
   evictAllExcept(ids: ReadonlySet<string>): void;
 }
 
-interface LoadedRelease extends HelmRelease {
-  readonly target: ClusterTarget;
+type ReleaseInCluster = HelmRelease & { readonly target: ClusterTarget };
+
+interface LoadedRelease extends ReleaseInCluster {
   readonly releaseObjectKeys: readonly ClusterObjectKey[];
   /** The parsed release. Becomes undefined once Helm writes to one of its `members` again. */
   readonly lastRelease: Derived<LastHelmRelease | undefined>;
@@ -77,10 +78,8 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
         upgradeFlags === undefined ? baseConfig : { ...baseConfig, upgradeFlags: { ...baseConfig.upgradeFlags, ...upgradeFlags } };
       // Return early in the usual case of no known release, to avoid decoding the live object.
       if (givenRelease === undefined && loadedReleases.get().length === 0) return config;
-      return {
-        ...config,
-        lastRelease: findLast(object.target, config.release ?? readReleaseAnnotations(findLiveObject(object)?.object)),
-      };
+      const release = config.release ?? readReleaseAnnotations(findLiveObject(object)?.object);
+      return { ...config, lastRelease: findLast(object.target, release) };
     },
     async readReleaseSecret(target, { name, namespace, storageNamespace }, knownAnswer) {
       const query = { name, namespace: storageNamespace };
@@ -158,11 +157,7 @@ export function findHelmReleaseOfObject({ applier, live, policy, released }: Sna
   };
 }
 
-function isSameReleaseInCluster(
-  loadedRelease: HelmRelease & { readonly target: ClusterTarget },
-  target: ClusterTarget,
-  release: TrackingOwner | undefined,
-): boolean {
+function isSameReleaseInCluster(loadedRelease: ReleaseInCluster, target: ClusterTarget, release: TrackingOwner | undefined): boolean {
   const isSameCluster = loadedRelease.target.kubeconfig === target.kubeconfig && loadedRelease.target.context === target.context;
   return isSameCluster && release !== undefined && isSameTrackingOwner(loadedRelease, release);
 }

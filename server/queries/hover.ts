@@ -7,7 +7,8 @@ import { listFixesInRange } from "../analysis/fileFixes.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { hasUnparsedRanges, mapOffsetToLastParse, mapRangeToCurrentText } from "../documents/unfinished.ts";
-import { buildHover, buildLiveObjectHover, type Hover, type HoverRequest } from "../features/hover.ts";
+import { buildHover, buildLiveObjectHover, type Hover } from "../features/hover.ts";
+import type { HoverRequest } from "../features/hoverLines.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
 import { exportFixLink } from "../fixes/cleanExport.ts";
 import { listHoverLinkFixes } from "../fixes/fixes.ts";
@@ -31,14 +32,14 @@ const maxDryRunDetails = 5;
 
 export async function findHover(context: QueryContext, uri: string, offset: number): Promise<LocatedHover | undefined> {
   const { analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findObjectPositionAt } = context;
-  const { openFiles, live, documentCache } = sources;
+  const { openFiles, live } = sources;
   await waitUntilReadyWhileTyping();
   const file = openFiles.get(uri);
   const overlay = file && chooseOverlayForHover(context, file, offset);
   const build = overlay ?? (file && findBuildAt(file, offset));
   const removalHover = file && findDeletedObjectsHover(context, file, build, offset);
   if (removalHover !== undefined) return removalHover;
-  const overrideHover = file && build && buildOverriddenValueHover(analysis, documentCache, build, file, offset);
+  const overrideHover = file && build && buildOverriddenValueHover(context, build, file, offset);
   if (overrideHover !== undefined) return overrideHover;
   const position = file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findObjectPositionAt(file, offset));
   if (file === undefined || position === undefined) return undefined;
@@ -84,10 +85,7 @@ function findDeletedObjectsHover(
   build: UnitBuild | undefined,
   offset: number,
 ): LocatedHover | undefined {
-  const appliedFiles = [
-    build?.file ?? file,
-    ...listBuilds(builds.listUnits(file), "configures").map((configuredBuild) => configuredBuild.file),
-  ];
+  const appliedFiles = [build?.file ?? file, ...listBuilds(builds.listUnits(file), "configures").map((configured) => configured.file)];
   const [hover] = appliedFiles.flatMap((appliedFile) => pruning.hoverAt(file, appliedFile, offset) ?? []);
   return hover !== undefined && build !== undefined && hasErrorAt(analysis, build, file, offset) ? undefined : hover;
 }
@@ -134,13 +132,8 @@ function buildObjectHover(
   const parsedObject = document.objects[objectIndex];
   if (parsedObject === undefined) return undefined;
   if (isLiveObjectView) {
-    const hoverContext = {
-      document,
-      object: parsedObject,
-      kind: sources.kinds.getKindInfo(file.target, parsedObject.apiVersion, parsedObject.kind),
-      now: sources.clock(),
-      names: file.names,
-    };
+    const kind = sources.kinds.getKindInfo(file.target, parsedObject.apiVersion, parsedObject.kind);
+    const hoverContext = { document, object: parsedObject, kind, now: sources.clock(), names: file.names };
     return locateHover(yamlDocument, buildLiveObjectHover(hoverContext, decodeLiveObject(parsedObject.value), documentOffset));
   }
   const reason = problem ?? explainSkippedFileRole(file.role) ?? summary.namelessReason;

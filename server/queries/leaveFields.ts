@@ -161,17 +161,10 @@ function listRefusalEntries(searched: SearchedField, reason: string, fixes: read
     `${name} to ${formatShortValue(conflict.sent ?? null, 12)}`,
     (text) => `Copy Helm's force flags (resets ${text})`,
   );
-  return [
-    ...(flags === undefined || fixes.some(({ copies }) => copies === flags)
-      ? []
-      : [{ ...entry, id: "force", title: forceTitle, copies: flags }]),
-    {
-      ...entry,
-      id: leaveFieldId,
-      title: fitTextIntoTitle(name, (text) => `Why ${text} can't be left to its owner`),
-      refusal: `No edit leaves ${name} to ${ownerNames}: ${reason}`,
-    },
-  ];
+  const title = fitTextIntoTitle(name, (text) => `Why ${text} can't be left to its owner`);
+  const refusal = { ...entry, id: leaveFieldId, title, refusal: `No edit leaves ${name} to ${ownerNames}: ${reason}` };
+  if (flags === undefined || fixes.some(({ copies }) => copies === flags)) return [refusal];
+  return [{ ...entry, id: "force", title: forceTitle, copies: flags }, refusal];
 }
 
 /**

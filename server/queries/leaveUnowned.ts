@@ -21,19 +21,13 @@ export interface PendingField {
   readonly isSafeToRemove: boolean;
 }
 
-interface LeftFields {
-  readonly rowsById: ReadonlyMap<string, LocatedUnownedField>;
-  /** All edits, including the earlier ones. */
-  readonly files: readonly FileEdits[];
-}
-
-/** Settles the pending rows one after another, each on the texts that the ticked rows before it produced. */
+/** Settles the pending rows one after another, each on the texts that the ticked rows before it produced. `files` includes the earlier edits. */
 export async function leavePendingFields(
   context: QueryContext,
   pendingFields: readonly PendingField[],
   earlierEdits: readonly FileEdits[],
   { ticked, skipsCommands }: RemoveUnownedFieldsOptions,
-): Promise<LeftFields> {
+): Promise<{ readonly rowsById: ReadonlyMap<string, LocatedUnownedField>; readonly files: readonly FileEdits[] }> {
   const rowsById = new Map<string, LocatedUnownedField>();
   const filesByPath = new Map(earlierEdits.filter(({ edits }) => edits.length > 0).map((file) => [file.path, file]));
   const isKeptWriting = ({ snapshot, field }: PendingField): boolean => keepsWritingField(snapshot, field);
@@ -44,14 +38,11 @@ export async function leavePendingFields(
     const knownReason = isKeptWriting(pending) ? `set by ${formatOwnerNames(snapshot, field.managers)}` : row.reason;
     const unit = index < maxFieldSearches ? await findUnitToEdit({ context, file, build }, snapshot) : undefined;
     const editedTexts = [...filesByPath].map(([path, { text, edits }]) => [path, applyEdits(text, edits)] as const);
+    const reason =
+      index < maxFieldSearches ? "its deployer's files cannot be rendered" : `only ${maxFieldSearches} such fields are tried at a time`;
     const result = unit
       ? await leaveFieldToOwner(unit, snapshot, field, new Map([...collectUnrenderedTexts(context, unit), ...editedTexts]))
-      : {
-          reason:
-            index < maxFieldSearches
-              ? "its deployer's files cannot be rendered"
-              : `only ${maxFieldSearches} such fields are tried at a time`,
-        };
+      : { reason };
     if ("reason" in result) {
       rowsById.set(row.id, { ...row, state: "locked", reason: `${knownReason}; ${result.reason}` });
       continue;

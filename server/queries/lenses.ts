@@ -7,7 +7,7 @@ import { shiftRange } from "../../shared/manifest/ranges.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { startsNothing } from "../deployers/deployer.ts";
-import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
+import { findDocumentAt, type OpenFile } from "../documents/openFile.ts";
 import type { Plan, PlanAction, PlannedObject } from "../model/plan.ts";
 import type { LocatedLens } from "../model/session.ts";
 import { isDeferred } from "../plan/fate.ts";
@@ -78,21 +78,15 @@ function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly P
   if (!isDeclaredHere || !units[0]?.plan.objects.some(hasLiveState)) return undefined;
   const reason = summary.outcome === "notChecked" && plan.objects.length === 0 ? plan.gaps[0] : undefined;
   if (reason?.cause === "other-files") return { ...lens, title: `What ${name} deploys is not checked: run Check Workspace` };
-  return {
-    ...lens,
-    title: `${name}: ${appendVerdict(describeSummary(summary), [plan])}${reason ? ` (${reason.shortReason ?? reason.reason})` : ""}`,
-  };
+  const remark = reason ? ` (${reason.shortReason ?? reason.reason})` : "";
+  return { ...lens, title: `${name}: ${appendVerdict(describeSummary(summary), [plan])}${remark}` };
 }
 
 function createPreviewLens(plan: Plan): LocatedLens | undefined {
   const summary = summarize([plan]);
   if (summary.outcome === "notChecked" && summary.counts.unchanged === 0) return undefined;
-  return {
-    range: { start: 0, end: 0 },
-    title: `Preview ${plan.unit.name}: ${appendVerdict(describeSummary(summary), [plan])}`,
-    opens: "preview",
-    unit: plan.unit.id,
-  };
+  const title = `Preview ${plan.unit.name}: ${appendVerdict(describeSummary(summary), [plan])}`;
+  return { range: { start: 0, end: 0 }, title, opens: "preview", unit: plan.unit.id };
 }
 
 /** Formats the title of a release's lens, such as "Upgrade of shop will fail: 4 conflicts". */
@@ -130,12 +124,10 @@ function listObjectLenses(
   const plans = [plan, ...units.flatMap((unit) => (isOwnUnit(unit) ? [] : unit.plan))];
   const objects = verifications.listComparedObjects(appliedFile, build && listDocumentsFromFile(build, file));
   const objectsByKey = new Map(objects.map((object) => [object.summary.key, object]));
-  const entries = plan.objects
-    .filter((planned) => objectsByKey.has(planned.object) && (planned.action === "fail" || hasLiveState(planned)))
-    .flatMap((planned): ObjectEntry | readonly never[] => {
-      const object = objectsByKey.get(planned.object);
-      return object === undefined ? [] : { object, planned };
-    });
+  const entries = plan.objects.flatMap((planned) => {
+    const object = objectsByKey.get(planned.object);
+    return object !== undefined && (planned.action === "fail" || hasLiveState(planned)) ? { object, planned } : [];
+  });
   const affectedEntries = entries.filter(
     ({ object, planned }) => planned.action !== "unchanged" || verifications.describeResult(object) !== undefined,
   );
@@ -147,7 +139,7 @@ function listObjectLenses(
   const needsNoSummary = hasUnitLens || affectedEntries.length > 0 || keptLenses.some((lenses) => lenses?.length);
   const shownEntries = needsNoSummary ? affectedEntries : entries.slice(0, 1);
 
-  function createVerdict({ object, planned }: ObjectEntry): Verdict {
+  function createVerdict({ object, planned }: (typeof entries)[number]): Verdict {
     return {
       outcome: planned.action,
       range: object.range,
@@ -166,9 +158,4 @@ function listObjectLenses(
     (lensesPerDocument[index] ?? []).map((lens) => ({ ...lens, range: shiftRange(lens.range, start) })),
   );
   return build === undefined ? lenses : mapLensesToSourceFile(sources.documentCache, build, file, lenses);
-}
-
-interface ObjectEntry {
-  readonly object: LocatedObject;
-  readonly planned: PlannedObject;
 }

@@ -1,6 +1,7 @@
 /** "Fix all" and "Remove Fields I Don't Own" for every file of a unit. */
+
 import { applyEdits, computeSpanningEdit } from "../../shared/manifest/applyEdits.ts";
-import { listFixesInRange, listSafeFixes } from "../analysis/fileFixes.ts";
+import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { FileRewrite, RewriteKind } from "../model/plan.ts";
 import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
@@ -25,14 +26,9 @@ export async function planFileRewrites(
   const files = build ? [...build.rendering.files].flatMap(([path, text]) => (isSource(path) ? [fileAt(path, text)] : [])) : [appliedFile];
   if (kind === "unowned") return planUnownedRewrites(context, build, files);
   const rewrites = files.map((file): FileRewrite => {
-    const source = { file: getPlanFileName(file), text: file.text };
     const fixes = build === undefined ? listSafeFixes(analysis, file, true) : listSafeFixesForSourceFile({ analysis, build, file }, true);
-    return {
-      ...source,
-      edits: fixes.flatMap(({ edits }) => edits),
-      fields: [],
-      resolved: [...new Set(fixes.flatMap(({ findings }) => findings))],
-    };
+    const { edits = [], findings = [] } = mergeFixes(fixes) ?? {};
+    return { file: getPlanFileName(file), text: file.text, edits, fields: [], resolved: findings };
   });
   const allRewrites = build === undefined ? rewrites : addOverlayOrValuesRewrites(context, build, files, rewrites);
   return allRewrites.filter(({ edits }) => edits.length > 0);
@@ -44,18 +40,12 @@ async function planUnownedRewrites(
   build: UnitBuild | undefined,
   files: readonly OpenFile[],
 ): Promise<readonly FileRewrite[]> {
-  const removals = files.map((file) => ({
-    ...planLineRemovals({ context, file, build }, {}),
-    path: getPlanFileName(file),
-    uri: undefined,
-    text: file.text,
-  }));
-  const left = await leavePendingFields(
-    context,
-    removals.flatMap(({ pending }) => pending),
-    removals,
-    {},
-  );
+  const removals = files.map((file) => {
+    const source = { path: getPlanFileName(file), uri: undefined, text: file.text };
+    return { ...planLineRemovals({ context, file, build }, {}), ...source };
+  });
+  const pendingFields = removals.flatMap(({ pending }) => pending);
+  const left = await leavePendingFields(context, pendingFields, removals, {});
   const rewritesByFile = new Map<string, FileRewrite>();
   for (const { path, text, fields } of removals)
     rewritesByFile.set(path, { file: path, text, edits: [], fields: fields.map((row) => left.rowsById.get(row.id) ?? row), resolved: [] });

@@ -108,20 +108,9 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
         if (!(isKnown && isCertain) && liveAnswer.state !== "absent") possibleDeletionKeys.push(key);
         if (!isKnown || !(isCertain || noLongerGeneratedObjects.doubt)) return [];
         const cause = isDeleted ? `it goes with ${policy.unit}` : `${policy.unit} no longer generates it`;
-        return [
-          {
-            ...(isDeleted ? { ...policy, preventPruneAdvice: `To keep it, keep ${policy.unit}` } : policy),
-            cause,
-            ...(!isCertain && { race: noLongerGeneratedObjects.doubt ?? "" }),
-            key,
-            live: object,
-            source: liveAnswer.source,
-            successor: undefined,
-            file,
-            range,
-            cascades: hasCascadingDeletion(object),
-          },
-        ];
+        const pruning = isDeleted ? { ...policy, preventPruneAdvice: `To keep it, keep ${policy.unit}` } : policy;
+        const removal = { ...pruning, cause, ...(!isCertain && { race: noLongerGeneratedObjects.doubt ?? "" }), file, range };
+        return [{ ...removal, key, live: object, source: liveAnswer.source, successor: undefined, cascades: hasCascadingDeletion(object) }];
       });
       const findCascadingDeletions = () => findCascadedRemovals(live, target, removals, []);
       await readUntilNoNewObjects(() => findCascadingDeletions().keysToRead, fetchLiveObjects);

@@ -70,13 +70,11 @@ function combineUnitStatuses(context: QueryContext, file: OpenFile, units: reado
   const [ownUnits, otherUnits] = [units.filter(isOwnUnit), units.filter((unit) => !isOwnUnit(unit))];
   const otherStatuses = listUnitStatuses(context, file, otherUnits);
   const affectedUnits = otherStatuses.filter(({ icon }) => icon === "dataLoss" || icon === "fails" || icon === "changes");
+  const unaffectedUnits = otherUnits.filter(({ plan }) => !affectedUnits.some((unit) => unit.plan === plan));
   const ownStatus =
     ownUnits.length > 1
       ? combineOverlayStatuses(context, file, ownUnits, otherStatuses)
-      : describeOwnUnit(context, file, [
-          ...ownUnits,
-          ...otherUnits.filter(({ plan }) => !affectedUnits.some((unit) => unit.plan === plan)),
-        ]);
+      : describeOwnUnit(context, file, [...ownUnits, ...unaffectedUnits]);
   // What a HelmRelease or Application does to its unit matters more than the change to the resource itself.
   const [urgentUnit, ...furtherUnits] = affectedUnits;
   const isOwnFirst = ownStatus !== undefined && ownStatus.icon !== "changes" && rankIcon(ownStatus) <= rankIcon(urgentUnit ?? ownStatus);
@@ -143,14 +141,10 @@ function explainSkippedFile({ sources: { documentCache, live }, builds }: QueryC
     if (needsOverlayChoice && skippedDocument !== undefined)
       return { icon: "question", text: "choose an overlay", tooltip: toSanitizedLine(formatNotChecked(skippedDocument.reason)) };
     if (skippedDocument === undefined || !yamlDocument.text.includes("apiVersion")) continue;
-    const isConfigBroken = file.role.kind === "misconfigured";
-    const isChartTemplate = file.role.kind === "template";
-    const text = isConfigBroken
-      ? ".field-ownership.yaml is broken"
-      : kind === "objects" || isChartTemplate
-        ? "not checked"
-        : labelByDocumentKind[kind];
-    return { icon: isConfigBroken ? "fails" : "information", text, tooltip: toSanitizedLine(formatNotChecked(skippedDocument.reason)) };
+    const tooltip = toSanitizedLine(formatNotChecked(skippedDocument.reason));
+    if (file.role.kind === "misconfigured") return { icon: "fails", text: ".field-ownership.yaml is broken", tooltip };
+    const text = kind === "objects" || file.role.kind === "template" ? "not checked" : labelByDocumentKind[kind];
+    return { icon: "information", text, tooltip };
   }
   // A values file contains no objects, so the loop above cannot report why it was not rendered.
   const isUnexplained = problem !== undefined && file.role.kind !== "kustomization";

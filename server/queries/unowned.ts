@@ -10,7 +10,7 @@ import { shiftEdits, shiftRange } from "../../shared/manifest/ranges.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { joinCommandsToRunFirst } from "../analysis/commandFixes.ts";
-import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
+import { findDocumentAt, type LocatedObject, type OpenFile, type YamlDocument } from "../documents/openFile.ts";
 import { keepsWritingField, mayKeepWritingField } from "../fixes/leaveField.ts";
 import { isExportedFromCluster } from "../fixes/unowned/candidates.ts";
 import { findUnownedFields, type UnownedField } from "../fixes/unowned/unownedFields.ts";
@@ -46,24 +46,23 @@ export async function planRemovalInOpenFile(
 ): Promise<UnownedFieldRemoval> {
   const { text, version, uri, path = uri } = file;
   const fileBuilds = options.offset === undefined ? listBuildsOfFile(context, file) : [context.findBuildAt(file, options.offset)];
-  const removals = fileBuilds.map((build, index) =>
-    planLineRemovals({ context, file, build }, { ...options, idPrefix: index > 0 ? `${build?.unit.id} ` : "", isEditor: true }),
+  const removal = mergeLineRemovals(
+    fileBuilds.map((build, index) =>
+      planLineRemovals({ context, file, build }, { ...options, idPrefix: index > 0 ? `${build?.unit.id} ` : "", isEditor: true }),
+    ),
   );
-  const lineEdits = sortEdits(removals.flatMap(({ edits }) => edits));
-  const pendingFields = options.skipsRendering ? [] : removals.flatMap(({ pending }) => pending);
-  const { rowsById, files } = await leavePendingFields(context, pendingFields, [{ path, uri, text, edits: lineEdits }], options);
-  const fields = removals.flatMap((removal) => removal.fields).map((row) => rowsById.get(row.id) ?? row);
+  const pendingFields = options.skipsRendering ? [] : removal.pending;
+  const { rowsById, files } = await leavePendingFields(context, pendingFields, [{ path, uri, text, edits: removal.edits }], options);
+  const fields = removal.fields.map((row) => rowsById.get(row.id) ?? row);
   const commandLines = fields.flatMap(({ state, command }) => (state === "ticked" && command !== undefined ? [command.line] : []));
   return {
     ...(commandLines.length > 0 && { copies: joinCommandsToRunFirst(commandLines, listFindingsInSameCluster(context, file)) }),
-    isExportedLiveObject: removals.some(({ isExportedLiveObject }) => isExportedLiveObject),
+    isExportedLiveObject: removal.isExportedLiveObject,
     fields,
     edits: files.find((edited) => edited.path === path)?.edits ?? [],
     furtherFiles: files.filter((edited) => edited.path !== path),
     // A file may declare a release without setting any of its fields.
-    problems: [...new Set(removals.flatMap(({ problems }) => problems))].filter(
-      (problem) => problem !== noObjectHereMessage || removals.length === 1,
-    ),
+    problems: removal.problems.filter((problem) => problem !== noObjectHereMessage || fileBuilds.length === 1),
     version,
   };
 }
@@ -99,12 +98,8 @@ export function planLineRemovals({ context, file, build }: FixScope, options: Li
   const { offset, isEditor = false } = options;
   const createProblemResult = (problem: string): LineRemoval => ({ ...emptyFieldRemoval, problems: [problem] });
   const yamlDocuments = offset === undefined ? file.parts : [findDocumentAt(file, offset) ?? []].flat();
-  const isBroken =
-    build === undefined &&
-    yamlDocuments.some(
-      (yamlDocument) => yamlDocument.lastValidParse != null || sources.documentCache.summary(yamlDocument).kind === "broken",
-    );
-  if (isBroken || (build !== undefined && builds.isStaleBuildKeptWhileTyping(build.file)))
+  const isBroken = (part: YamlDocument): boolean => part.lastValidParse != null || sources.documentCache.summary(part).kind === "broken";
+  if (build === undefined ? yamlDocuments.some(isBroken) : builds.isStaleBuildKeptWhileTyping(build.file))
     return createProblemResult("The file does not parse. Correct its syntax first");
   const objects =
     offset === undefined
@@ -124,12 +119,16 @@ export function planLineRemovals({ context, file, build }: FixScope, options: Li
     const target = { object, snapshot, file, build, hasDeployer };
     return fieldEditor === undefined ? emptyFieldRemoval : planObjectFieldRemoval(target, fieldEditor, selectedIds, options);
   });
+  return mergeLineRemovals(objectRemovals);
+}
+
+function mergeLineRemovals(removals: readonly LineRemoval[]): LineRemoval {
   return {
-    isExportedLiveObject: objectRemovals.some((removal) => removal.isExportedLiveObject),
-    fields: objectRemovals.flatMap(({ fields }) => fields),
-    edits: sortEdits(objectRemovals.flatMap(({ edits }) => edits)),
-    problems: [...new Set(objectRemovals.flatMap(({ problems }) => problems))],
-    pending: objectRemovals.flatMap(({ pending }) => pending),
+    isExportedLiveObject: removals.some((removal) => removal.isExportedLiveObject),
+    fields: removals.flatMap(({ fields }) => fields),
+    edits: sortEdits(removals.flatMap(({ edits }) => edits)),
+    problems: [...new Set(removals.flatMap(({ problems }) => problems))],
+    pending: removals.flatMap(({ pending }) => pending),
   };
 }
 
@@ -244,13 +243,8 @@ function needsRendering(
   const ownedField = { path: field.path, managers: field.owners };
   if (field.cause !== "otherManager") return false;
   if (isRefused && build !== undefined) return true;
-  if (
-    field.changesLiveValue &&
-    hasDeployer &&
-    snapshot.policy?.advice?.ignoreField !== undefined &&
-    keepsWritingField(snapshot, ownedField)
-  )
-    return true;
+  const canBeIgnored = hasDeployer && snapshot.policy?.advice?.ignoreField !== undefined;
+  if (field.changesLiveValue && canBeIgnored && keepsWritingField(snapshot, ownedField)) return true;
   return (isShared || build?.release !== undefined) && mayKeepWritingField(snapshot, ownedField);
 }
 

@@ -32,12 +32,8 @@ const untrustedWorkspaceResult: SourceLookupResult = {
   nextStep: "Trust the workspace",
 };
 
-export function createEditorRemoteSources({
-  env: baseEnv,
-  getWorkspaceState,
-  onChange,
-  onConsentNeeded,
-}: EditorRemoteSourcesOptions): EditorRemoteSources {
+export function createEditorRemoteSources(options: EditorRemoteSourcesOptions): EditorRemoteSources {
+  const { env: baseEnv, getWorkspaceState, onChange, onConsentNeeded } = options;
   const env = { ...baseEnv };
   let activeFetcher: { readonly resolver: FetchingSourceResolver; readonly controller: AbortController } | undefined;
   let configFingerprint: string | undefined;

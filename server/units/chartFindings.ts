@@ -52,7 +52,7 @@ export function isChartNoise(traced: TracedFinding): boolean {
   // A new chart version drops fields as a matter of course. Within one version, only the user's values can be the cause.
   if (code === removesField.code) return severity === "information" && !keepsChartVersion(snapshot);
   if (severity === "hint") return true;
-  return authoringRuleCodes.has(code) && managers.length === 0 && isHardCodedInChart(traced) && !willFail(snapshot);
+  return authoringRuleCodes.has(code) && managers.length === 0 && isHardCodedInChart(traced) && predict(snapshot).verdict !== "refused";
 }
 
 function keepsChartVersion({ object, live }: Snapshot): boolean {
@@ -60,10 +60,6 @@ function keepsChartVersion({ object, live }: Snapshot): boolean {
     const chartLabel = stringAt(object.value, "metadata", "labels", label);
     return chartLabel !== undefined && "live" in live && stringAt(live.live.object, "metadata", "labels", label) === chartLabel;
   });
-}
-
-function willFail(snapshot: Snapshot): boolean {
-  return predict(snapshot).verdict === "refused";
 }
 
 /** Returns the parts of a finding's statement to replace; none unless its source is the chart's line. */

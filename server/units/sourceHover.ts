@@ -2,21 +2,20 @@
  * Maps a position in a base, overlay or patch to the rendered object, and adapts that object's hover, since other files may
  * override the value.
  */
+
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { isList, isMap, stringAt } from "../../shared/fieldpath/value.ts";
+import { isCollection, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { fieldPathAtOffset, findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { containsOffset, rangesTouch, shiftRange } from "../../shared/manifest/ranges.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
-import type { DocumentCache } from "../documents/documentCache.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
 import type { LocatedHover } from "../model/session.ts";
-import { type FieldSource, findFieldSource, hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
+import { type FieldSource, findFieldSource, hasFieldSetInFile } from "../render/model.ts";
+import type { AnalyzedFiles } from "./buildAnalysis.ts";
 import type { UnitBuild } from "./builds.ts";
 import {
   formatSourceLine,
@@ -50,9 +49,7 @@ export function findRenderedFieldAt(
 ): RenderedFieldPosition | undefined {
   const findingsAtOffset = listFindingsFromFile(analysis, build, file).filter(({ range }) => containsOffset(range, offset));
   const documentsWithFindings = new Set(findingsAtOffset.map(({ document }) => document));
-  let innermostField:
-    | { readonly index: number; readonly pointer: string; readonly source: FieldSource; readonly sourceRange: Range }
-    | undefined;
+  let innermostField: { index: number; pointer: string; source: FieldSource; sourceRange: Range } | undefined;
   let smallestSize = Number.POSITIVE_INFINITY;
   for (const [index, { sources }] of build.rendering.objects.entries()) {
     for (const [pointer, source] of sources) {
@@ -72,29 +69,20 @@ export function findRenderedFieldAt(
   const object = part && analysis.listObjects(build.file, part)[0];
   const snapshot = part && analysis.getSnapshots(build.file, part)[0];
   if (part === undefined || renderedObject === undefined || object === undefined || snapshot === undefined) return undefined;
-  if (innermostField === undefined)
-    return {
-      object,
-      offset: part.start,
-      range: { start: offset, end: offset },
-      isInDeclaringFile: false,
-      needsObjectName: false,
-      hasFinding: false,
-    };
-  const location = findFieldLocations(
-    snapshot.object,
-    jsonPointerToFieldPath(snapshot.object.value, innermostField.pointer, snapshot.kind.type),
-    snapshot.kind.type,
-  )[0];
+  const noField = { isInDeclaringFile: false, needsObjectName: false, hasFinding: false };
+  if (innermostField === undefined) return { object, offset: part.start, range: { start: offset, end: offset }, ...noField };
+  const { pointer, source, sourceRange } = innermostField;
+  const { type } = snapshot.kind;
+  const [location] = findFieldLocations(snapshot.object, jsonPointerToFieldPath(snapshot.object.value, pointer, type), type);
   return {
     object,
     offset: part.start + (location?.key?.start ?? location?.value.start ?? 0),
-    range: innermostField.sourceRange,
-    isInDeclaringFile: isInFileDeclaringObject(renderedObject, innermostField.source),
+    range: sourceRange,
+    isInDeclaringFile: isInFileDeclaringObject(renderedObject, source),
     needsObjectName:
-      (innermostField.source.file === file.path && innermostField.source.isDeclaration === true) ||
-      (file.role.kind === "kustomization" && /^(\/metadata\/name(space)?)?$/.test(innermostField.pointer)),
-    hasFinding: documentsWithFindings.has(innermostField.index),
+      (source.file === file.path && source.isDeclaration === true) ||
+      (file.role.kind === "kustomization" && /^(\/metadata\/name(space)?)?$/.test(pointer)),
+    hasFinding: documentsWithFindings.has(index),
   };
 }
 
@@ -114,24 +102,19 @@ export function adaptHoverToSource(
 ): LocatedHover {
   const { key } = object.summary;
   const objectName = escapeMarkdown(`${key.kind} ${key.name}`);
-  const markdown = `${needsObjectName && !renderedHover.markdown.startsWith(objectName) ? `${objectName}: ` : ""}${renderedHover.markdown}`;
-  return {
-    ...renderedHover,
-    markdown: hasFinding ? markdown : `${markdown} · in ${escapeMarkdown(name)}`,
-    range,
-    fixes,
-    fixLinksOffset: range.start,
-  };
+  const prefix = needsObjectName && !renderedHover.markdown.startsWith(objectName) ? `${objectName}: ` : "";
+  const suffix = hasFinding ? "" : ` · in ${escapeMarkdown(name)}`;
+  return { ...renderedHover, markdown: prefix + renderedHover.markdown + suffix, range, fixes, fixLinksOffset: range.start };
 }
 
 /** Builds a hover that says that the value at an offset in an object's source file is overridden or removed during rendering. */
 export function buildOverriddenValueHover(
-  analysis: FileAnalyzer,
-  documentCache: Pick<DocumentCache, "document">,
+  context: AnalyzedFiles,
   build: UnitBuild,
   file: OpenFile,
   offset: number,
 ): LocatedHover | undefined {
+  const [{ analysis }, { documentCache }] = [context, context.sources];
   const document = findDocumentAt(file, offset);
   const offsetInDocument = offset - (document?.start ?? 0);
   const sourceObject = document && documentCache.document(document).objects.find(({ range }) => containsOffset(range, offsetInDocument));
@@ -149,28 +132,18 @@ export function buildOverriddenValueHover(
   const path = type && fieldPathAtOffset(sourceObject, offsetInDocument, type)?.path;
   if (object === undefined || snapshot === undefined || type === undefined || path === undefined) return undefined;
   const sourceValue = valueAtPath(sourceObject.value, path, type);
-  if (sourceValue === undefined || isMap(sourceValue) || isList(sourceValue)) return undefined;
-  const overrideText = equalValues(sourceValue, valueAtPath(snapshot.object.value, path, type) ?? null)
-    ? undefined
-    : describeValueAfterRendering(snapshot, object, path, build, file);
+  const value = valueAtPath(snapshot.object.value, path, type);
+  if (sourceValue === undefined || isCollection(sourceValue) || equalValues(sourceValue, value ?? null)) return undefined;
+  const overrideText =
+    value === undefined ? `${build.name} leaves it out` : describeOverride(build, file, findFieldSource(object, path, type), value);
   const location = findFieldLocations(sourceObject, path, type)[0];
   if (overrideText === undefined || location === undefined) return undefined;
   const range = shiftRange(location.key ?? location.value, document.start);
   return { markdown: escapeMarkdown(overrideText), actions: [], range, fixes: [], fixLinksOffset: range.start };
 }
 
-/** Describes an override, such as "overlays/prod sets 6 instead (bigger.yaml, line 6)". */
-function describeValueAfterRendering(
-  snapshot: Snapshot,
-  object: RenderedObject,
-  path: FieldPath,
-  build: UnitBuild,
-  file: OpenFile,
-): string | undefined {
-  const { type } = snapshot.kind;
-  const value = valueAtPath(snapshot.object.value, path, type);
-  if (value === undefined) return `${build.name} leaves it out`;
-  const source = findFieldSource(object, path, type);
+/** Describes an override in another file, such as "overlays/prod sets 6 instead (bigger.yaml, line 6)". */
+function describeOverride(build: UnitBuild, file: OpenFile, source: FieldSource | undefined, value: Value): string | undefined {
   const sourceText = source && build.rendering.files.get(source.file);
   if (source === undefined || sourceText === undefined || source.file === file.path) return undefined;
   return `${build.name} sets ${formatShortValue(value, 40)} instead (${formatSourceLine(source, sourceText)})`;

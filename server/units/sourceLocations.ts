@@ -42,11 +42,8 @@ export function pairFindingsWithSources(analysis: FileAnalyzer, build: UnitBuild
     const hasValuesErrors = index === 0 && build.rendering.errors !== undefined;
     const showsObjectFindings = (path: string): boolean =>
       hasFieldSetInFile(object, path) || locateObjectSource(build, index).file === path || isPrintedByTemplate(object, file);
-    if (
-      object === undefined ||
-      !(hasValuesErrors || [file.path ?? [], build.unopenedProjectConfigPath ?? []].flat().some(showsObjectFindings))
-    )
-      return [];
+    const paths = [file.path ?? [], build.unopenedProjectConfigPath ?? []].flat();
+    if (object === undefined || !(hasValuesErrors || paths.some(showsObjectFindings))) return [];
     return locateDocumentFindings(analysis.getDocumentAnalysis(build.file, document), document, index).flatMap((finding) => {
       if (finding.code === namespaceMissing.code && areAllObjectsAbsent(analysis, build)) return [];
       const mappedFinding = mapFindingToSource(analysis, build, finding);
@@ -63,12 +60,8 @@ export function pairFindingsWithSources(analysis: FileAnalyzer, build: UnitBuild
         ...(rangeInFile === undefined ? listChartLineNotes(build) : []),
         ...relatedLines.map((note) => toLocatedNote(build, note)),
       ];
-      return [
-        {
-          renderedFinding: finding,
-          sourceFinding: { ...finding, ...locatedFinding, range: clipToFirstLine(file.text, range), related: notes },
-        },
-      ];
+      const sourceFinding = { ...finding, ...locatedFinding, range: clipToFirstLine(file.text, range), related: notes };
+      return { renderedFinding: finding, sourceFinding };
     });
   });
 }

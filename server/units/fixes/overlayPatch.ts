@@ -45,15 +45,9 @@ export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: TextsByPat
   const changedPath = jsonPointerToFieldPath(isRemoval ? object.value : fixedObject, firstChange.jsonPointer, snapshot.kind.type).filter(
     ({ kind }) => kind !== "index",
   );
-  return (
-    patchedFile && {
-      ...patchedFile,
-      title: fitFieldIntoTitle(
-        changedPath,
-        (name) => `${isRemoval ? "Remove" : "Use the live"} ${name} in ${formatShortOverlayName(build)} only`,
-      ),
-    }
-  );
+  const composeTitle = (name: string): string =>
+    `${isRemoval ? "Remove" : "Use the live"} ${name} in ${formatShortOverlayName(build)} only`;
+  return patchedFile && { ...patchedFile, title: fitFieldIntoTitle(changedPath, composeTitle) };
 }
 
 /** Writes the changes as a patch, without checking whether something that runs later overrides it. */

@@ -38,19 +38,12 @@ export function removeFieldsFromSourceFile(
         otherObject === object ||
         ![...otherObject.sources.values()].some((source) => source.file === file.path && source.value.start === start),
     );
-  const nullEditsPerPath = paths.map((path) => {
+  const nullEdits = paths.map((path) => {
     const source = findFieldSource(object, path, type);
-    return {
-      path,
-      edits: source?.isMerged && source.file === file.path && isForOneObject(source) ? createSetToNullEdit(source) : undefined,
-    };
+    return source?.isMerged && source.file === file.path && isForOneObject(source) ? createSetToNullEdit(source) : undefined;
   });
-  return {
-    edits: nullEditsPerPath.flatMap(({ edits = [] }) => edits),
-    refused: nullEditsPerPath.flatMap(({ path, edits }) =>
-      edits === undefined ? [{ path, reason: "deleting this line does not remove it" }] : [],
-    ),
-  };
+  const refused = paths.flatMap((path, index) => (nullEdits[index] ? [] : { path, reason: "deleting this line does not remove it" }));
+  return { edits: nullEdits.flatMap((edits) => edits ?? []), refused };
 }
 
 /**

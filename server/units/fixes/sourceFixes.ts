@@ -2,12 +2,14 @@
  * Translates the fixes for a rendered unit into edits of the user's files: the file that sets the field, an overlay's patch, or the chart's
  * values.
  */
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { rangesTouch } from "../../../shared/manifest/ranges.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findSafeFix, listFixesInRange } from "../../analysis/fileFixes.ts";
+import { groupBy } from "../../common/groupBy.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
 import { addDrawbackToTitle } from "../../fixes/drawbacks.ts";
 import type { SavedFile } from "../../fixes/fix.ts";
@@ -63,7 +65,7 @@ function translateFixToSource({ analysis, build, file }: BuildSource, finding: L
   const renderedFix = toRenderedObjectFix(analysis, build, finding.document, fix.edits);
   if (renderedFix === undefined) return [];
   const otherUnitNames = listOtherUnitsUsing(build, file);
-  const inPlaceFix = buildSourceFileFix(renderedFix, file, finding, fix);
+  const inPlaceFix = buildSourceFileFix(renderedFix, file, finding.path, fix);
   const isChartDefault = renderedFix.changes.some(
     ({ jsonPointer }) => renderedFix.object.sources.get(jsonPointer)?.chartValue?.isChartDefault,
   );
@@ -72,24 +74,12 @@ function translateFixToSource({ analysis, build, file }: BuildSource, finding: L
   const overrideFixes =
     override === undefined || (inPlaceFix && override.file === file.path) ? [] : [overlayOrValuesEditToFix(build, file, fix, override)];
   if (inPlaceFix === undefined) return overrideFixes;
-  const isPreferred = fix.preferred && otherUnitNames.length + overrideFixes.length === 0;
-  return [
-    ...overrideFixes,
-    {
-      ...inPlaceFix,
-      title: addOtherUnitsToTitle(inPlaceFix, otherUnitNames),
-      preferred: isPreferred,
-      ...(otherUnitNames.length > 0 && { isShared: true }),
-    },
-  ];
+  const title = addOtherUnitsToTitle(inPlaceFix, otherUnitNames);
+  const preferred = fix.preferred && otherUnitNames.length + overrideFixes.length === 0;
+  return [...overrideFixes, { ...inPlaceFix, title, preferred, ...(otherUnitNames.length > 0 && { isShared: true }) }];
 }
 
-function buildSourceFileFix(
-  renderedFix: RenderedObjectFix,
-  file: OpenFile,
-  { path }: LocatedFinding,
-  fix: LocatedFix,
-): LocatedFix | undefined {
+function buildSourceFileFix(renderedFix: RenderedObjectFix, file: OpenFile, path: FieldPath, fix: LocatedFix): LocatedFix | undefined {
   const edits = computeSourceFileEdits(renderedFix, file);
   if (edits === undefined) return undefined;
   const writesNull = renderedFix.changes.some(
@@ -97,15 +87,9 @@ function buildSourceFileFix(
   );
   if (!writesNull) return { ...fix, edits };
   // Only offer a null in a patch for a field that another manager sets on every cluster.
-  return fix.preferred
-    ? {
-        ...fix,
-        edits,
-        link: "Write null",
-        title: fitFieldIntoTitle(path, formatWriteNullTitle, fix.remarks),
-        shortTitle: fitFieldIntoTitle(path, formatWriteNullTitle),
-      }
-    : undefined;
+  if (!fix.preferred) return undefined;
+  const composeTitle = (remarks?: readonly string[]): string => fitFieldIntoTitle(path, (name) => `Write null for ${name}`, remarks);
+  return { ...fix, edits, link: "Write null", title: composeTitle(fix.remarks), shortTitle: composeTitle() };
 }
 
 /**
@@ -152,10 +136,6 @@ function keepWarningInTitle(title: string, { id, drawback, remarks: [remark] = [
   return id === "merge-items" && remark !== undefined ? addRemarkToTitle([title], remark) : title;
 }
 
-function formatWriteNullTitle(name: string): string {
-  return `Write null for ${name}`;
-}
-
 function addOtherUnitsToTitle(
   { title, shortTitle = title }: Pick<LocatedFix, "title" | "shortTitle">,
   otherUnitNames: readonly string[],
@@ -170,15 +150,9 @@ export function listSafeFixesForSourceFile({ analysis, build, file }: BuildSourc
   if (listOtherUnitsUsing(build, file).length > 0) return [];
   const mappedFindings = pairFindingsWithSources(analysis, build, file);
   const seenEdits = new Set<string>();
-  return [...new Set(mappedFindings.map(({ renderedFinding }) => renderedFinding.document))].flatMap((document) => {
-    const documentFindings = mappedFindings.filter(({ renderedFinding }) => renderedFinding.document === document);
-    const fix = findSafeFix(
-      analysis,
-      build.file,
-      document,
-      documentFindings.map(({ renderedFinding }) => renderedFinding),
-      isExplicitRequest,
-    );
+  return [...groupBy(mappedFindings, ({ renderedFinding }) => renderedFinding.document)].flatMap(([document, documentFindings]) => {
+    const renderedFindings = documentFindings.map(({ renderedFinding }) => renderedFinding);
+    const fix = findSafeFix(analysis, build.file, document, renderedFindings, isExplicitRequest);
     const renderedFix = fix && toRenderedObjectFix(analysis, build, document, fix.edits);
     const edits = (renderedFix && computeSourceFileEdits(renderedFix, file))?.filter((edit) => !seenEdits.has(JSON.stringify(edit)));
     if (fix === undefined || edits === undefined) return [];

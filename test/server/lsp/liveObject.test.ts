@@ -9,7 +9,6 @@ import {
   explainWriteRequest,
   type LiveObjectParams,
   type LiveObjectResponse,
-  type LiveObjectsStaleParams,
   liveObjectRequest,
   liveObjectsStaleNotification,
   migrationRequest,
@@ -36,7 +35,7 @@ async function start() {
 
 test("the live object opens at the cursor's field, and follows changes", async () => {
   const { folder, editor, uri, ask } = await start();
-  const told = new Promise<LiveObjectsStaleParams>(
+  const told = new Promise<{ readonly uris: readonly string[] }>(
     (resolve) => void editor.connection.onNotification(liveObjectsStaleNotification, resolve),
   );
   const first = await ask({ uri, position: { line: 6, character: 3 } });

@@ -33,7 +33,7 @@ export interface CandidateEdit {
   /** What `texts` add to the deployer's object. */
   readonly additions?: readonly ListAddition[];
   /** Set if the field is still rendered, and the deployer ignores it. */
-  readonly keepsField?: true;
+  readonly keepsField?: boolean;
   /** Set if a new release still gets the field. */
   readonly isKeptOnInstall?: true;
   /** The chart value that the edit sets, as "KEY: VALUE". */

@@ -25,17 +25,10 @@ export function listValueEdits(field: RenderedField, release: Release): readonly
       const chartValue = `${key}: ${valueText}`;
       const action = value === true ? `set ${key}` : `set ${chartValue}`;
       const candidate = { titles: [...listLeaveTitles(field, action), `Remove ${name}: set a value`], chartValue };
-      if (location === undefined)
-        return unit.deployer === undefined
-          ? [
-              {
-                ...candidate,
-                instruction: `set ${chartValue} in your values`,
-                texts: new Map(),
-                helmFlag: `--set-json=${key}=${valueText}`,
-              },
-            ]
-          : [];
+      if (location === undefined) {
+        const [instruction, helmFlag] = [`set ${chartValue} in your values`, `--set-json=${key}=${valueText}`];
+        return unit.deployer === undefined ? [{ ...candidate, instruction, texts: new Map(), helmFlag }] : [];
+      }
       const texts = setChartValue(field, new Map(), location, keys, value);
       return texts === undefined ? [] : [{ ...candidate, instruction: `set ${chartValue} in ${path.basename(location.file)}`, texts }];
     });
@@ -101,10 +94,7 @@ export function listInstallOnlyEdits(field: RenderedField, release: Release): re
 }
 
 /** The lines that print the field, if they are in a template that the user can edit. */
-function findTemplateEntry(
-  { unit, object, source, name }: RenderedField,
-  release: Release,
-): { readonly file: string; readonly text: string; readonly lines: Range } | undefined {
+function findTemplateEntry({ unit, object, source, name }: RenderedField, release: Release) {
   const line = source?.writtenBy ?? source;
   const text = line && unit.rendering.files.get(line.file);
   if (line?.key === undefined || text === undefined || release.remote !== undefined || object.sources.get("")?.isDeclaration)

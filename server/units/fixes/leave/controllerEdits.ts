@@ -58,10 +58,7 @@ function listControllerFiles({ unit, rendering }: RenderedUnit, editedTexts: Tex
 }
 
 /** Finds the deployer's object in a file. A generated object is written as its generator's template, which is at `keys`. */
-function findWrittenController(
-  fileText: string,
-  { unit, deployer }: RenderedUnit,
-): { start: number; keys: KeyPath; value: Value | undefined } | undefined {
+function findWrittenController(fileText: string, { unit, deployer }: RenderedUnit) {
   const generator = unit.deployer?.generatedBy;
   const declaration = generator ?? deployer?.value;
   const kind = stringAt(declaration, "kind") ?? "";

@@ -90,10 +90,7 @@ function findRenderedField(unit: RenderedUnit, { snapshot, path, ownerNames }: S
 function listCandidates(field: RenderedField, { reasonToKeep }: SearchRequest): readonly CandidateEdit[] {
   const { release } = field.unit;
   const { patch, withRemoval = [], ignore } = findFieldHandover(field);
-  const ignoreEdits = (ignore ? listControllerEdits(field, "an ignore rule", ignore) : []).map((edit) => ({
-    ...edit,
-    keepsField: true as const,
-  }));
+  const ignoreEdits = ignore ? listControllerEdits(field, "an ignore rule", ignore).map((edit) => ({ ...edit, keepsField: true })) : [];
   if (reasonToKeep !== undefined) return ignoreEdits;
   const patchEdits = patch ? listControllerEdits(field, patch.name, patch.additions) : [];
   const installOnlyEdits = release && isWebhookFailurePolicy(field.snapshot, field.path) ? listInstallOnlyEdits(field, release) : [];
