@@ -147,7 +147,7 @@ async function chooseApplyTool(menu: OpenMenu, appliedBy: ApplierMenuRow): Promi
   const saveApplier = (manager: string, applyWith: ApplierChoice["applyWith"]): Promise<void> =>
     saveChoice(menu, { manager, applyWith }, isSetByProjectConfig);
   // A directive comment in the manifest overrides any other choice of field manager, so jump to the comment instead of offering choices.
-  if (comment !== undefined) return jumpTo(menu.location.uri, comment);
+  if (comment !== undefined) return jumpTo(comment.uri, comment.position);
   const rows = choices.map((choice): QuickPickRow => {
     const description = escapeUiText(choice.text === appliedBy.text ? `${choice.detail} · current` : choice.detail);
     return { label: escapeUiText(choice.text), description, run: () => saveApplier(choice.manager, choice.applyWith) };

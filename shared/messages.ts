@@ -90,8 +90,8 @@ export interface ApplierMenuRow {
   readonly evidence: string;
   /** Candidate appliers, most likely first. */
   readonly choices: readonly ApplierChoice[];
-  /** The position of a comment that declares the applier. It overrides all other sources. */
-  readonly comment: TextPosition | undefined;
+  /** Where a comment declares the applier, which may be in a base of the file. It overrides all other sources. */
+  readonly comment: DocumentPositionParams | undefined;
   /** Whether `.field-ownership.yaml` sets the applier, overriding editor settings. */
   readonly isSetByProjectConfig: boolean;
 }

@@ -71,7 +71,6 @@ import {
   toDryRunResponse,
   toProtocolRange,
   toRulesFileEdits,
-  toStatusMenu,
 } from "./protocol.ts";
 import { handleUnitViews } from "./units.ts";
 
@@ -226,11 +225,7 @@ export function registerHandlers(
   handleRequest(context, explainWriteRequest, requestFailed, async (session, params) =>
     toBeforeAfterPreview(await session.explainWriteAt(params.uri, getOffset(params), params)),
   );
-  handleRequest(context, statusMenuRequest, null, async (session, params) => {
-    const menu = await session.menuAt(params.uri, getOffset(params));
-    const document = documents.get(params.uri);
-    return menu === undefined || document === undefined ? null : toStatusMenu(document, menu);
-  });
+  handleRequest(context, statusMenuRequest, null, async (session, params) => (await session.menuAt(params.uri, getOffset(params))) ?? null);
   connection.onRequest(projectConfigEditsRequest, toRulesFileEdits);
   handleRequest(context, targetClusterRequest, requestFailed, (session, { uri }) => session.getTarget(uri));
   handleRequest(context, applyFixRequest, requestFailed.problem, async (session, { uri, position, title }) => {

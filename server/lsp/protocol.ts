@@ -25,22 +25,13 @@ import {
   type ProjectConfigEditsParams,
   type ProjectConfigEditsResponse,
   previewFixesCommand,
-  type StatusMenu,
   showStatusMenuCommand,
 } from "../../shared/messages.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
 import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../shared/protocol/preview.ts";
 import { buildWriteDiff } from "../features/explainWrite.ts";
-import type {
-  DryRunProposal,
-  DryRunReport,
-  ExplainedWrite,
-  LocatedFix,
-  LocatedLens,
-  LocatedStatusMenu,
-  ShownFinding,
-} from "../model/session.ts";
+import type { DryRunProposal, DryRunReport, ExplainedWrite, LocatedFix, LocatedLens, ShownFinding } from "../model/session.ts";
 import { getViewObjectId, toLineRange } from "../views/identity.ts";
 import type { ClientAbilities } from "./abilities.ts";
 
@@ -192,16 +183,6 @@ export function toCodeLens(document: TextDocument, { range, title, opens, unit, 
   return {
     range: { start: position, end: position },
     command: { title: toSanitizedLine(title).replaceAll("$(", () => "$\u200a("), ...lensCommand },
-  };
-}
-
-export function toStatusMenu(document: TextDocument, { appliedBy, ...menu }: LocatedStatusMenu): StatusMenu {
-  const commentOffset = appliedBy?.comment;
-  return {
-    ...menu,
-    ...(appliedBy && {
-      appliedBy: { ...appliedBy, comment: commentOffset === undefined ? undefined : document.positionAt(commentOffset) },
-    }),
   };
 }
 

@@ -5,7 +5,6 @@ import type { Position } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import type { ProjectConfigProblem } from "../../shared/manifest/pathRules.ts";
 import type {
-  ApplierMenuRow,
   BeforeAfterPreview,
   LiveObjectResponse,
   LiveObjectUnavailable,
@@ -301,7 +300,7 @@ export interface EditorQueries {
   /** Returns the status item's content; undefined if the file has no Kubernetes objects. */
   getStatus(uri: string): Promise<StatusBarState | undefined>;
   /** Returns the status bar item's menu for a cursor at `offset`; undefined if the file is not open. */
-  menuAt(uri: string, offset: number): Promise<LocatedStatusMenu | undefined>;
+  menuAt(uri: string, offset: number): Promise<StatusMenu | undefined>;
   /** The cluster that a file is compared with, as its kubeconfig describes it. */
   getTarget(uri: string): Promise<TargetClusterResponse>;
 }
@@ -319,11 +318,6 @@ export interface LocatedLens {
   /** What a click on the lens opens. */
   readonly opens: "preview" | "menu";
 }
-
-/** The status item's menu, with offsets instead of positions. */
-export type LocatedStatusMenu = Omit<StatusMenu, "appliedBy"> & {
-  readonly appliedBy?: Omit<ApplierMenuRow, "comment"> & { readonly comment: number | undefined };
-};
 
 /** A write request that the user wants explained. */
 export interface UserWriteRequest extends Omit<WriteRequest, "body"> {

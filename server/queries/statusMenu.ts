@@ -1,5 +1,7 @@
 /** The menu of the status bar item. */
-import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow, NamespaceMenuRow } from "../../shared/messages.ts";
+
+import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
+import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow, NamespaceMenuRow, StatusMenu } from "../../shared/messages.ts";
 import { composeShortHeadline } from "../../shared/ownership/finding.ts";
 import { getApplyMethod, mayApplyManifests } from "../../shared/ownership/managers.ts";
 import { isAppliedClientSide } from "../../shared/ownership/migration.ts";
@@ -13,26 +15,23 @@ import { describeApplier } from "../features/applierText.ts";
 import type { ResolvedProjectConfig } from "../files/projectConfig.ts";
 import { findHelmReleaseOfObject } from "../live/releases.ts";
 import type { LiveStatus, Plan } from "../model/plan.ts";
-import type { LocatedStatusMenu } from "../model/session.ts";
 import { needsApplierChoice } from "../plan/verdicts.ts";
-import { listBuilds } from "../units/fileUnits.ts";
+import { listBuilds, type UnitBuild } from "../units/fileUnits.ts";
+import { locateObjectSource } from "../units/sourceLocations.ts";
 import { listFindingsForEditor } from "../views/findings.ts";
-import { toFileLocation } from "../views/identity.ts";
+import { toFileLocation, toUri } from "../views/identity.ts";
 import type { QueryContext } from "./context.ts";
 import { outlineFileUnits, planOpenFile } from "./plans.ts";
 import { describeFileStatus, listUnitStatuses, needsHelmReleaseChoice } from "./unitStatus.ts";
 
-export async function buildStatusMenu(context: QueryContext, file: OpenFile, offset: number): Promise<LocatedStatusMenu> {
+export async function buildStatusMenu(context: QueryContext, file: OpenFile, offset: number): Promise<StatusMenu> {
   const { builds, sources } = context;
   const [build, plans] = [builds.getBuild(file), planOpenFile(context, file)];
   const [candidate] = listBuilds(builds.listUnits(file), "candidate");
   const appliedFile = build?.file ?? file;
-  const snapshot = chooseMenuSnapshot(
-    context,
-    appliedFile,
-    plans,
-    candidate ? undefined : context.findObjectPositionAt(file, offset)?.object,
-  );
+  const objectAtCursor = candidate ? undefined : context.findObjectPositionAt(file, offset)?.object;
+  const object = chooseMenuObject(context, appliedFile, plans, objectAtCursor);
+  const snapshot = object && context.analysis.getSnapshot(object);
   const icon = describeFileStatus(context, file)?.icon;
   const { target, path } = appliedFile;
   const rules = path === undefined ? undefined : sources.files.getRules(path);
@@ -41,7 +40,7 @@ export async function buildStatusMenu(context: QueryContext, file: OpenFile, off
   const release = readableRelease && { name: readableRelease.name, namespace: readableRelease.namespace, isKnown: readableRelease.isKnown };
   const isFresh = live?.state === "absent" || (live?.state === "live" && live.stale === undefined);
   // A shared base or a values file may have no object of its own, but its findings still come from a comparison.
-  const liveStates = plans.flatMap(({ objects }) => objects.flatMap((object) => object.live ?? []));
+  const liveStates = plans.flatMap(({ objects }) => objects.flatMap((planned) => planned.live ?? []));
   const comparedLive = live ?? liveStates.find((state) => "source" in state) ?? liveStates[0];
   return {
     ...(icon === "question" && { opensAt: snapshot === undefined ? "overlay" : "appliedBy" }),
@@ -50,7 +49,7 @@ export async function buildStatusMenu(context: QueryContext, file: OpenFile, off
     ...(needsHelmReleaseChoice(context, file) && { opensAt: "release" }),
     ...(rules && { ruleFile: rules.file }),
     ...(build && { partOf: build.path }),
-    ...(snapshot && { appliedBy: buildAppliedByRow(snapshot, appliedFile.text, rules) }),
+    ...(snapshot && { appliedBy: buildAppliedByRow(snapshot, findManagerComment(file, build, object), rules) }),
     ...(release && live?.state === "live" && live.source.from === "cluster" && { release }),
     ...listOverlayChoices(context, file),
     ...listStatusMenuErrors(plans),
@@ -70,19 +69,18 @@ export async function buildStatusMenu(context: QueryContext, file: OpenFile, off
 }
 
 /** Picks the object whose applier the user must choose, else the one at the cursor, else the first. */
-function chooseMenuSnapshot(
+function chooseMenuObject(
   { analysis }: QueryContext,
   file: OpenFile,
   [plan]: readonly Plan[],
   objectAtCursor: LocatedObject | undefined,
-): Snapshot | undefined {
+): LocatedObject | undefined {
   const comparedObjects = listObjects(analysis, file).filter(({ summary }) => isComparedWithLive(summary, file.role));
   const undecidedKey = plan?.objects.find(needsApplierChoice)?.object;
-  const chosenObject = comparedObjects.find(({ summary }) => summary.key === undecidedKey) ?? objectAtCursor ?? comparedObjects[0];
-  return chosenObject && analysis.getSnapshot(chosenObject);
+  return comparedObjects.find(({ summary }) => summary.key === undecidedKey) ?? objectAtCursor ?? comparedObjects[0];
 }
 
-function listOverlayChoices(context: QueryContext, file: OpenFile): Pick<LocatedStatusMenu, "overlays"> {
+function listOverlayChoices(context: QueryContext, file: OpenFile): Pick<StatusMenu, "overlays"> {
   const { builds } = context;
   const candidates = outlineFileUnits(context, file).filter(({ relation }) => relation === "candidate");
   const statuses = listUnitStatuses(context, file, candidates);
@@ -96,7 +94,7 @@ function listOverlayChoices(context: QueryContext, file: OpenFile): Pick<Located
 /** The most errors that the status bar menu lists. The Problems panel shows all of them. */
 const maxMenuErrors = 20;
 
-function listStatusMenuErrors(plans: readonly Plan[]): Pick<LocatedStatusMenu, "errors" | "errorCount"> {
+function listStatusMenuErrors(plans: readonly Plan[]): Pick<StatusMenu, "errors" | "errorCount"> {
   const allErrors = plans.flatMap((plan) =>
     listFindingsForEditor(plan)
       .filter(({ severity }) => severity === "error")
@@ -117,17 +115,25 @@ function describeAppliedBy(applier: Parameters<typeof describeApplier>[0]): stri
 
 function buildAppliedByRow(
   { applier, live }: Snapshot,
-  text: string,
+  comment: ApplierMenuRow["comment"],
   rules: ResolvedProjectConfig | undefined,
-): NonNullable<LocatedStatusMenu["appliedBy"]> {
-  const commentOffset = text.search(/^#[ \t]*field-manager:/m);
+): ApplierMenuRow {
   return {
     text: toSanitizedLine(applier.decided ? describeAppliedBy(applier) : applier.isExempt ? "nobody" : "not known"),
     evidence: toSanitizedLine(applier.evidence),
     choices: listApplierChoices(live),
     isSetByProjectConfig: rules?.manager !== undefined,
-    comment: commentOffset < 0 ? undefined : commentOffset,
+    comment,
   };
+}
+
+/** Finds the comment that names the field manager. That of a rendered object is in the file that declares the object. */
+function findManagerComment(file: OpenFile, build: UnitBuild | undefined, object: LocatedObject): ApplierMenuRow["comment"] {
+  const path = build && locateObjectSource(build, build.file.parts.indexOf(object.yamlDocument)).file;
+  const [uri, text] =
+    path === undefined || path === file.path ? [file.uri, file.text] : [toUri(path), build?.rendering.files.get(path) ?? ""];
+  const offset = text.search(/^#[ \t]*field-manager:/m);
+  return offset < 0 ? undefined : { uri, position: { line: createLineIndex(text).positionAt(offset).line, character: 0 } };
 }
 
 /** Whether a namespaced object omits its namespace, so that the user can choose one. */

@@ -1,6 +1,7 @@
 /** Files that a kustomization transforms are checked as rendered, and findings are located at each value's source. */
 
 import path from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { applied } from "../../support/check.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
@@ -281,6 +282,19 @@ const labelled = (name: string): string =>
     "  namespace: shop\n",
     `  namespace: shop\n  labels: { kustomize.toolkit.fluxcd.io/name: ${name}, kustomize.toolkit.fluxcd.io/namespace: flux-system }\n`,
   );
+
+test("the menu finds a field-manager comment in the source file, not in the rendered text", async () => {
+  const [commented, kustomization] = [`# The shop.\n# field-manager: ci\n${deployment}`, "namespace: shop\nresources: [web.yaml]\n"];
+  const it = startSession({ "app/kustomization.yaml": kustomization, "app/web.yaml": commented });
+  const position = { line: 1, character: 0 };
+  it.open("app/web.yaml", commented);
+  it.open("app/kustomization.yaml", kustomization);
+  await it.session.waitForLiveReads("app/web.yaml");
+  expect((await it.session.menuAt("app/web.yaml", 0))?.appliedBy?.comment).toEqual({ uri: "app/web.yaml", position });
+  const uri = pathToFileURL(path.join(it.root, "app/web.yaml")).href;
+  expect((await it.session.menuAt("app/kustomization.yaml", 0))?.appliedBy?.comment).toEqual({ uri, position });
+  it.session.dispose();
+});
 
 test("the live object's tracking labels select among Flux Kustomizations for a folder", async () => {
   const tree = {

@@ -93,7 +93,7 @@ test("the menu shows errors, the applier with alternatives, and the comparison t
         position: { line: text.split("\n").findIndex((line) => line.includes("b:")) },
       },
     ],
-    appliedBy: { text: "server-side as ci", comment: 0, isSetByProjectConfig: false },
+    appliedBy: { text: "server-side as ci", comment: { uri: "a.yaml", position: { line: 0, character: 0 } }, isSetByProjectConfig: false },
     comparedWith: { text: "test / shop", contexts: ["test", "staging"], insteadOf: "", isChosen: false },
     canCheck: true,
     canConnect: false,
