@@ -2,11 +2,12 @@
  * Reads what a chart's `lookup` asks for, from saved objects or the cluster. A chart can print an answer in any encoding, so it gets only
  * what a report would show unmasked.
  */
+
 import { withoutManagedFields } from "../../shared/apply/liveObject.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
-import type { Cluster, ClusterTarget, HelmCapabilities } from "../cluster/ports.ts";
+import type { Cluster, ClusterKind, ClusterTarget, HelmCapabilities } from "../cluster/ports.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import type { LookupRequest } from "../render/helm/lookups.ts";
 
@@ -71,6 +72,9 @@ async function readList(request: LookupRequest, sources: LookupSources): Promise
   ]);
 }
 
-async function findResource({ apiVersion, kind }: LookupRequest, { cluster, target, signal }: LookupSources) {
+async function findResource(
+  { apiVersion, kind }: LookupRequest,
+  { cluster, target, signal }: LookupSources,
+): Promise<Pick<ClusterKind, "namespaced" | "resource"> | undefined> {
   return findBundledKind(apiVersion, kind) ?? cluster?.kind(target, apiVersion, kind, signal);
 }

@@ -38,7 +38,13 @@ export function createSessionEnvironment(options: SessionOptions): SessionEnviro
   const [getSessionConfig, clock] = [() => config.get(), () => time.get()];
   const targets = createTargetResolver(graph, getSessionConfig, clock, flags);
   return {
-    ...{ files, now, log, debounceMs, objectsPerFile, keepsFresh, isBatch },
+    files,
+    now,
+    log,
+    debounceMs,
+    objectsPerFile,
+    keepsFresh,
+    isBatch,
     options,
     graph,
     config,

@@ -114,7 +114,8 @@ export function buildOverriddenValueHover(
   file: OpenFile,
   offset: number,
 ): LocatedHover | undefined {
-  const [{ analysis }, { documentCache }] = [context, context.sources];
+  const { analysis } = context;
+  const { documentCache } = context.sources;
   const document = findDocumentAt(file, offset);
   const offsetInDocument = offset - (document?.start ?? 0);
   const sourceObject = document && documentCache.document(document).objects.find(({ range }) => containsOffset(range, offsetInDocument));

@@ -94,7 +94,10 @@ export function listInstallOnlyEdits(field: RenderedField, release: Release): re
 }
 
 /** The lines that print the field, if they are in a template that the user can edit. */
-function findTemplateEntry({ unit, object, source, name }: RenderedField, release: Release) {
+function findTemplateEntry(
+  { unit, object, source, name }: RenderedField,
+  release: Release,
+): { readonly file: string; readonly text: string; readonly lines: Range } | undefined {
   const line = source?.writtenBy ?? source;
   const text = line && unit.rendering.files.get(line.file);
   if (line?.key === undefined || text === undefined || release.remote !== undefined || object.sources.get("")?.isDeclaration)

@@ -58,7 +58,10 @@ function listControllerFiles({ unit, rendering }: RenderedUnit, editedTexts: Tex
 }
 
 /** Finds the deployer's object in a file. A generated object is written as its generator's template, which is at `keys`. */
-function findWrittenController(fileText: string, { unit, deployer }: RenderedUnit) {
+function findWrittenController(
+  fileText: string,
+  { unit, deployer }: RenderedUnit,
+): { start: number; keys: KeyPath; value: Value | undefined } | undefined {
   const generator = unit.deployer?.generatedBy;
   const declaration = generator ?? deployer?.value;
   const kind = stringAt(declaration, "kind") ?? "";
