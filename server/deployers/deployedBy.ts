@@ -76,6 +76,7 @@ const liveControllerParts = [
   ["spec"],
   ["metadata", "annotations"],
   ["status", "resources"],
+  ["status", "sync"],
   ["status", "operationState", "phase"],
   ["status", "operationState", "operation"],
 ];

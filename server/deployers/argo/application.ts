@@ -18,6 +18,7 @@ import {
 } from "../deployer.ts";
 import { findArgoCascadingDeletion, listStatusResources } from "./cascade.ts";
 import { getArgoComparison } from "./comparison.ts";
+import { listSkippedPatternWarnings } from "./comparisonErrors.ts";
 import { applicationDiscovery } from "./discovery.ts";
 import { handOverFromApplication } from "./fieldHandover.ts";
 import { adviseOnIgnoring, ignoreDifferences, readIgnoreDifferences } from "./ignoreDifferences.ts";
@@ -140,7 +141,12 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
       ...checkFailOnSharedResource(request),
       ...checkHookType(request.manifest),
     ],
-    unmodelled: [...unmodelled, ...findUnknownSyncOptions(request), ...listSettingsWarnings(request), ...listSyncWindowWarnings(request)],
+    unmodelled: [
+      ...unmodelled,
+      ...[findUnknownSyncOptions, listSettingsWarnings, listSyncWindowWarnings, listSkippedPatternWarnings].flatMap((list) =>
+        list(request),
+      ),
+    ],
   };
 }
 

@@ -1,5 +1,5 @@
 /** Why Argo CD cannot compare an Application that renders here. It then applies nothing of it. */
-import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { applyFails } from "../../rules/deployment/applyFails.ts";
 import { buildFails } from "../../rules/deployment/buildFails.ts";
@@ -9,25 +9,48 @@ import type { ApplyStep, UnitSteps } from "../unitRun.ts";
 import { listStatusResources } from "./cascade.ts";
 import { usesServerSideDiff } from "./comparison.ts";
 import { enablesHelmInCluster } from "./sources/buildSettings.ts";
+import { listSources } from "./sources/source.ts";
+import { isGlob } from "./sources/valueFiles.ts";
 import { readAppSyncOptions } from "./sync/syncOptions.ts";
 import { block, type SyncOutcome } from "./sync/syncOutcome.ts";
+import { isVersionAtLeast } from "./version.ts";
 
 export function findComparisonError(config: DeployerConfig, unit: UnitSteps): SyncOutcome | undefined {
-  return findMissingBuildOption(config, unit) ?? findFailingObject(config, unit.steps) ?? findUnservedVersion(config, unit.steps);
+  const [reason, advice] = findMissingFeature(config, unit) ?? [];
+  if (reason === undefined) return findFailingObject(config, unit.steps) ?? findUnservedVersion(config, unit.steps);
+  return { ...block("comparison-error", reason), findings: [{ rule: buildFails, verdict: "fails", detail: reason, advice }] };
 }
 
-function findMissingBuildOption({ settings, liveController }: DeployerConfig, { assumesHelmEnabled }: UnitSteps): SyncOutcome | undefined {
-  if (!assumesHelmEnabled || settings === undefined || enablesHelmInCluster(settings)) return undefined;
+/** What the rendering here has assumed, and this installation of Argo CD lacks. */
+function findMissingFeature(config: DeployerConfig, unit: UnitSteps): readonly [reason: string, advice: string] | undefined {
+  const { controller, settings, liveController } = config;
   // A plugin that Argo CD selects by discovery has its own flags.
-  if (stringAt(liveController, "status", "sourceType") === "Plugin") return undefined;
-  const reason = "helmCharts needs --enable-helm, which kustomize.buildOptions of argocd-cm lacks";
-  const finding = {
-    rule: buildFails,
-    verdict: "fails",
-    detail: reason,
-    advice: "Add it there first, or deploy the chart as a source",
-  } as const;
-  return { ...block("comparison-error", reason), findings: [finding] };
+  if (settings === undefined || stringAt(liveController, "status", "sourceType") === "Plugin") return undefined;
+  if (unit.assumesHelmEnabled && !enablesHelmInCluster(settings))
+    return [
+      "helmCharts needs --enable-helm, which kustomize.buildOptions of argocd-cm lacks",
+      "Add it there first, or deploy the chart as a source",
+    ];
+  const sources = listSources(controller?.value ?? null);
+  const isRegistered = (version: string): boolean =>
+    /^$|[{$]/.test(version) || ["path", "version"].some((key) => valueAt(settings, "data", `kustomize.${key}.${version}`) !== undefined);
+  if (!sources.every((source) => isRegistered(stringAt(source, "kustomize", "version") ?? "")))
+    return ["argocd-cm does not register its kustomize.version", "Add kustomize.path.VERSION there first, or remove the version"];
+  const needsPattern = (source: Value): boolean => hasValuesPattern(source) && valueAt(source, "helm", "ignoreMissingValueFiles") !== true;
+  if (isVersionAtLeast(config, 3, 4) === false && sources.some(needsPattern))
+    return ["Argo CD before 3.4 takes a pattern in valueFiles for a file name", "List the files"];
+  return undefined;
+}
+
+/** An older Argo CD skips such a pattern as a missing file, so its values are not those that are rendered here. */
+export function listSkippedPatternWarnings(config: DeployerConfig): readonly string[] {
+  const skipsPattern = (source: Value): boolean => hasValuesPattern(source) && valueAt(source, "helm", "ignoreMissingValueFiles") === true;
+  const isSkipped = isVersionAtLeast(config, 3, 4) === false && listSources(config.controller?.value ?? null).some(skipsPattern);
+  return isSkipped ? ["Argo CD before 3.4 skips a pattern in valueFiles"] : [];
+}
+
+function hasValuesPattern(source: Value): boolean {
+  return stringsAt(source, "helm", "valueFiles").some(isGlob);
 }
 
 /** A failed comparison leaves "no difference" in the cache. The next one reuses that, sees only the extra objects, and starts a sync. */

@@ -32,6 +32,18 @@ export function refuseIncompleteSource(source: LocatedValue): void {
   if (pathField && refusal) throwFailureAt(pathField, ...refusal);
 }
 
+/** Counterpart in Go: `GetRefSources`. */
+export function refuseInvalidRefs(sources: readonly LocatedValue[]): void {
+  const names = new Set<string>();
+  for (const field of sources.length > 1 ? sources.flatMap((source) => fieldAt(source, "ref") ?? []) : []) {
+    const name = String(field.value ?? "");
+    if (name === "" || /\{\{|\$\{/.test(name)) continue;
+    if (/[^\w-]/.test(name)) throwFailureAt(field, "Argo CD refuses this ref", "Use only letters, digits, _ and - in it");
+    if (names.has(name)) throwFailureAt(field, "two of its sources have the same ref", "Rename one of them");
+    names.add(name);
+  }
+}
+
 /** Flux would resolve such a path within the repository. Counterpart in Go: `Path` of util/app/path. */
 export function findPathRefusal(text: Value | undefined): readonly [reason: string, nextStep: string] | undefined {
   if (typeof text !== "string") return undefined;

@@ -10,6 +10,7 @@ import { matchesArgoGlob } from "../globs.ts";
 import type { ApplyStep, StepFinding, UnitSteps } from "../unitRun.ts";
 import { hasInClusterDestination } from "./cascade.ts";
 import { listSources } from "./sources/source.ts";
+import { hasOwner } from "./sync/pruneOptions.ts";
 import { findInvalidWindow } from "./sync/syncWindows.ts";
 
 export interface ProjectRefusal {
@@ -18,6 +19,8 @@ export interface ProjectRefusal {
   /** False if the refusal holds only once the repository's AppProject is applied, or if unknown settings may lift it. */
   readonly blocksSync: boolean;
   readonly finding: StepFinding;
+  /** Says why objects may be pruned all the same. */
+  readonly race?: string | undefined;
 }
 
 /** Says what a project does not allow, and names the field that would allow it. */
@@ -29,17 +32,15 @@ export function getProjectName(application: Value | undefined): string {
 
 /** The refusal of the Application itself, for which Argo CD compares nothing. */
 export function findApplicationRefusal(config: DeployerConfig, { isFromChart }: UnitSteps): ProjectRefusal | undefined {
-  const { controller, settings, project } = config;
+  const { controller, liveController, settings, project } = config;
   const application = controller?.value ?? null;
   // Without argocd-cm beside it, the Application may be outside the namespace that holds the projects.
   if (project === null && settings !== undefined && !(controller?.writtenProjects ?? controller?.commit?.projectSpec)) {
     const reason = `AppProject ${getProjectName(application)} does not exist`;
-    return createRefusal(
-      reason,
-      "Create it, or correct spec.project",
-      isFromChart ? "unless the same chart creates it" : undefined,
-      !isFromChart,
-    );
+    const condition = isFromChart ? "unless the same chart creates it" : undefined;
+    const isGenerated = hasOwner(liveController) && getProjectName(liveController) !== getProjectName(application);
+    const race = isGenerated ? "Its ApplicationSet leaves the Application in its old project, where it goes on syncing" : undefined;
+    return { ...createRefusal(reason, "Create it, or correct spec.project", condition, !isFromChart), race };
   }
   const namespace = stringAt(application, "spec", "destination", "namespace") ?? "";
   return (

@@ -13,6 +13,8 @@ test.each([
   ['a\n{{- if not .on }}1{{ else if eq (lower .name) "my_app" -}}\n2{{ else }}3{{ end }}', "a2"],
   ["{{ range $key, $value := .map }}{{ $key }}={{ $value }};{{ end }}", "a=1;b=2;"],
   ["{{ with .map }}{{ .a }}{{ $.on }}{{ end }}", "1true"],
+  ["values:{{ .map | toYaml | nindent 2 }}\n{{ toYaml .list | indent 1 }}", "values:\n  b: 2\n  a: 1\n - a\n - b"],
+  ["{{ indent 999999 .name }}", undefined],
   ["{{ .missing }}", undefined],
   ["{{ .name | sha256sum }}", undefined],
   ["{{ if .on }}", undefined],

@@ -205,7 +205,7 @@ test.each<[string, Json, string]>([
   [".spec.sources[] | .path", {}, "no-sync unchanged"],
   [".spec.sources[].targetRevision", {}, syncs],
   // The list is replaced, and its item then has no path.
-  [".spec.sources[].path", { name: "renamed" }, "undefined undefined"],
+  [".spec.sources[].path", { name: "renamed" }, "blocked comparison-error"],
   ['.spec.sources[] | select(.path | startswith("a"))', {}, "undefined undefined"],
 ])("an ApplicationSet ignores %s in a list whose item gets another path and %j", async (rule, fields, verdict) => {
   const { spec } = createApplication({ source: undefined, sources: [{ ...source, path: "new", ...fields }] });

@@ -1,6 +1,10 @@
 /** The verdict of an Application, and what it means for each object, in the command line and the editor. */
 import { expect, test } from "vitest";
-import { valueAt } from "../../../shared/fieldpath/value.ts";
+import { findComparisonError, listSkippedPatternWarnings } from "../../../server/deployers/argo/comparisonErrors.ts";
+import { runSync } from "../../../server/deployers/argo/sync/syncDecision.ts";
+import { toControllerObject } from "../../../server/deployers/deployer.ts";
+import type { ApplyStep } from "../../../server/deployers/unitRun.ts";
+import { fromPlainJson, valueAt } from "../../../shared/fieldpath/value.ts";
 import {
   brokenConfig,
   type Commit,
@@ -272,6 +276,17 @@ test.each([
 });
 
 const localSource = { repoURL: "https://git.example.com/acme/fleet.git", path: "app" };
+const chartFiles = { "app/Chart.yaml": "name: web\nversion: 1.0.0\n", "prod.yaml": "" };
+const valuesSource = { repoURL: localSource.repoURL, ref: "values" };
+const withSources = (...others: readonly Json[]): Partial<Commit> => ({
+  newSpec: { sources: [{ ...localSource, helm: { ignoreMissingValueFiles: true, valueFiles: ["$values/prod.yaml"] } }, ...others] },
+  files: chartFiles,
+});
+const withKustomize = (kustomize: Json, fields: string): Partial<Commit> => ({
+  newSpec: { source: { ...localSource, kustomize } },
+  files: { "app/kustomization.yaml": `resources: [all.yaml]\n${fields}\n` },
+});
+const team = { team: "core" };
 
 test.each<[Partial<Commit>, string]>([
   [{ newSpec: { destination: { server: "https://kubernetes.default.svc", name: "in-cluster" } } }, "has both a name and a server"],
@@ -285,6 +300,16 @@ test.each<[Partial<Commit>, string]>([
   ],
   [{ newSpec: { source: { repoURL: "https://charts.example.com", chart: "web" } } }, "its chart has no targetRevision"],
   [{ newSpec: { source: { ...localSource, repoURL: "" } } }, "has an empty repoURL"],
+  [{ newSpec: { source: { ...localSource, path: "" } } }, "has no path or chart"],
+  [{ newSpec: { sources: [localSource, { repoURL: localSource.repoURL }] } }, "has no path or chart"],
+  [withSources({ ...valuesSource, ref: "config" }), "none of its sources has this ref"],
+  [withSources(valuesSource, valuesSource), "two of its sources have the same ref"],
+  [withSources({ ...valuesSource, ref: "$values" }), "refuses this ref"],
+  [withSources({ repoURL: "https://charts.example.com", chart: "web", targetRevision: "1.0.0", ref: "values" }), "this ref names a chart"],
+  [withKustomize({ commonLabels: team }, "commonLabels: {team: core}"), "or set forceCommonLabels"],
+  [withKustomize({ commonLabels: team, labelWithoutSelector: true }, "labels: [{pairs: {team: web}}]"), "already sets team"],
+  [withKustomize({ commonLabels: team, labelIncludeTemplates: true }, ""), "needs labelWithoutSelector"],
+  [withKustomize({ commonAnnotations: team }, "commonAnnotations: {team: web}"), "or set forceCommonAnnotations"],
   [{ files: { "app/more.yaml": "kind: ConfigMap\nmetadata: {name: c}\n" } }, "a document without apiVersion"],
   [{ files: { "app/more.yaml": "apiVersion: v1\nkind: ConfigMap\ndata: {}\n" } }, "a document without metadata.name"],
 ])("Argo CD refuses %j", async (change, message) => {
@@ -292,6 +317,64 @@ test.each<[Partial<Commit>, string]>([
   expect(stdout).toContain(message);
   expect(stdout).toContain("Sync is blocked: shop");
   expect(code).toBe(1);
+});
+
+test("values from another revision of the chart's repository are not taken for granted", async () => {
+  const { stdout } = await run({ before: [a], ...withSources({ ...valuesSource, targetRevision: "develop" }) }, "check -R -f . -o json");
+  expect(stdout).toContain("are at the same commit");
+});
+
+const withPattern = (helm: Json = {}): Json => ({ source: { ...localSource, helm: { valueFiles: ["envs/*.yaml"], ...helm } } });
+const withKustomizeVersion = { source: { ...localSource, kustomize: { version: "v5.4.3" } } };
+
+test.each<[Json, string, Json, string | undefined]>([
+  [withKustomizeVersion, "v3.2.11", {}, "argocd-cm does not register its kustomize.version"],
+  [withKustomizeVersion, "v3.2.11", { "kustomize.path.v5.4.3": "/tools/kustomize" }, undefined],
+  [withPattern(), "v3.2.11", {}, "Argo CD before 3.4 takes a pattern in valueFiles for a file name"],
+  [withPattern(), "v3.4.0", {}, undefined],
+  [withPattern({ ignoreMissingValueFiles: true }), "v3.2.11", {}, "Argo CD before 3.4 skips a pattern in valueFiles"],
+  [withPattern({ ignoreMissingValueFiles: true }), "v3.4.0", {}, undefined],
+])("the source of %j in Argo CD %s with %j", (spec, version, data, reason) => {
+  const settings = fromPlainJson({ metadata: { labels: { "app.kubernetes.io/version": version } }, data });
+  const deployerConfig = { controller: toControllerObject(fromPlainJson(createApplication(spec))), settings };
+  const unit = { name: "shop", steps: [], hasAllObjects: true, hasGaps: false, failsToBuild: false, isFromChart: false, now: 0 };
+  expect(findComparisonError(deployerConfig, unit)?.decision?.reason ?? listSkippedPatternWarnings(deployerConfig)[0]).toBe(reason);
+});
+
+test("a generated Application goes on pruning in its old project, if its set names one that does not exist", async () => {
+  const ownerReferences = [{ kind: "ApplicationSet", name: "set" }];
+  const live = toLive(createApplication());
+  const resources = [a, claim()].map(({ kind, metadata }) => ({ version: "v1", kind, namespace: "shop", name: metadata.name }));
+  const otherLiveObjects = [{ ...live, metadata: { ...live.metadata, ownerReferences }, status: { resources } }];
+  const lines = await check({ before: [a, claim()], after: [a], newSpec: { project: "team" }, otherLiveObjects });
+  expect(lines.slice(0, 2)).toEqual(["blocked project", "maybe delete data"]);
+});
+
+test.each<[string, string, Json, string, readonly string[]]>([
+  ["a pre-release", "v1.0.0-rc.1", {}, "1", ["stays-out-of-sync", "never", "never"]],
+  ["a short commit", "3f9c2ab", {}, "1", ["stays-out-of-sync", "never", "never"]],
+  ["a tag that has moved", "v1.0.0", {}, "2", ["syncs", "now", "now"]],
+  ["a branch", "main", { selfHeal: true }, "1", ["syncs", "now", "now"]],
+  ["a tag with selfHeal", "v1.0.0", { selfHeal: true }, "1", ["syncs", "now", "never"]],
+])("drift and a hook under %s", (_, targetRevision, automated, revision, expected) => {
+  const source = { ...localSource, targetRevision };
+  const application = createApplication({ source, syncPolicy: { automated } });
+  const status = { sync: { revision }, operationState: { phase: "Succeeded", syncResult: { source, revision: "1" } } };
+  const steps = (["member", "hook"] as const).map((role): ApplyStep => {
+    const annotations = fromPlainJson(role === "hook" ? hook().metadata.annotations : {});
+    const flags = { differsAfterApply: false, differsAfterOwnSync: false, hasHookAnnotation: role === "hook", hasIgnoredEdit: false };
+    return {
+      ...{ role, object: { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name: role }, action: "update", exists: true },
+      ...{ isUncertain: false, hasOtherWrites: false, hasCorrectedDrift: false, isKindMissing: false, sharedWith: undefined },
+      facts: { ...flags, state: "differs", isNamespaced: true, annotations },
+      getLiveObject: () => undefined,
+    };
+  });
+  const { decision, getFate } = runSync(
+    { controller: toControllerObject(fromPlainJson(application)), liveController: fromPlainJson({ ...application, status }) },
+    { name: "shop", steps, hasAllObjects: true, hasGaps: false, failsToBuild: false, isFromChart: false, now: 0 },
+  );
+  expect([decision?.verdict, ...steps.map((step) => getFate(step)?.when)]).toEqual(expected);
 });
 
 test("empty options of another source type are no error", async () => {

@@ -1,9 +1,22 @@
 /** Expands an ApplicationSet into the Applications that it generates, as far as that can be determined from the repository. */
-import { fromPlainJson, isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { applyJsonMergePatch } from "../../../../shared/clientside/jsonMerge.ts";
+import {
+  asMap,
+  fromPlainJson,
+  isList,
+  isMap,
+  listAt,
+  listScalars,
+  stringAt,
+  stringsAt,
+  type Value,
+  type ValueMap,
+  valueAt,
+} from "../../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../../shared/ownership/memoize.ts";
 import type { Repository } from "../../../files/declarations.ts";
 import { parseFirstYamlValue } from "../../locatedFields.ts";
-import { applyJsonMergePatch, flattenToDottedPaths, type GeneratorContext, generateParameters } from "./generators.ts";
+import { flattenToDottedPaths, type GeneratorContext, generateParameters } from "./generators.ts";
 import { renderGoTemplate, type TemplateData } from "./goTemplate.ts";
 import { GenerationError, quoteBriefly, type SetRejection } from "./setRejection.ts";
 
@@ -30,7 +43,7 @@ const applyRelevantFields: readonly (readonly string[])[] = [
   ["syncPolicy"],
   ["ignoreDifferences"],
 ];
-const applicationTypeMeta = fromPlainJson({ apiVersion: "argoproj.io/v1alpha1", kind: "Application" });
+const applicationTypeMeta = asMap(fromPlainJson({ apiVersion: "argoproj.io/v1alpha1", kind: "Application" }));
 
 export async function expandApplicationSet(applicationSet: Value, repository: Repository): Promise<ExpandedApplicationSet> {
   const spec = valueAt(applicationSet, "spec");
@@ -70,7 +83,7 @@ async function generateApplications(spec: Value | undefined, repository: Reposit
   let incompleteReason: string | undefined;
   for (const generator of listAt(spec, "generators")) {
     const templateOverride = (isMap(generator) ? [...generator.values()] : []).map((settings) => valueAt(settings, "template")).find(isMap);
-    const template = applyJsonMergePatch(valueAt(spec, "template"), withoutEmptyStrings(templateOverride ?? new Map()));
+    const template = applyJsonMergePatch(asMap(valueAt(spec, "template") ?? null), withoutEmptyStrings(templateOverride ?? new Map()));
     const parameterSets = await generateParameters(generator, expansion);
     if (!expansion.usesGoTemplate && parameterSets.length > 0)
       refuseGoSyntax(template, parameterSets.length > 1 || listAt(spec, "generators").length > 1);
@@ -124,12 +137,13 @@ function renderApplication(
   const patchValue = parseFirstYamlValue(patchText);
   if (patchText.includes("{{") || patchValue === undefined) return undefined;
   // Drop null fields: a templatePatch whose conditions are all false renders an empty `spec:`, which would delete the spec.
-  const patchFields = new Map([...(isMap(patchValue) ? patchValue : [])].filter(([, value]) => value !== null));
-  const application = applyJsonMergePatch(
-    applyJsonMergePatch(renderTemplateStrings(template, templateData), patchFields),
-    applicationTypeMeta,
-  );
-  return applyRelevantFields.some((field) => hasPlaceholder(valueAt(application, "spec", ...field))) ? undefined : application;
+  const patchFields = new Map([...asMap(patchValue)].filter(([, value]) => value !== null));
+  const rendered = asMap(renderTemplateStrings(template, templateData));
+  // A templatePatch cannot change the project.
+  const project = new Map([["spec", new Map([["project", valueAt(rendered, "spec", "project") ?? null]])]]);
+  const application = [patchFields, project, applicationTypeMeta].reduce(applyJsonMergePatch, rendered);
+  const texts = applyRelevantFields.flatMap((field) => listScalars(valueAt(application, "spec", ...field)));
+  return texts.some((text) => String(text).includes("{{")) ? undefined : application;
 }
 
 function createExpansionContext(spec: Value | undefined, repository: Repository): GeneratorContext {
@@ -158,12 +172,7 @@ function createExpansionContext(spec: Value | undefined, repository: Repository)
   return { repository, usesGoTemplate, budget, renderTemplateStrings: substitute, gitGeneratorsWithoutMatch: [] };
 }
 
-function hasPlaceholder(value: Value | undefined): boolean {
-  if (typeof value === "string") return value.includes("{{");
-  return (isMap(value) || isList(value)) && [...value.values()].some(hasPlaceholder);
-}
-
 /** Removes empty strings from a generator's template override. It has to list required fields, but empty ones override nothing. */
-function withoutEmptyStrings(value: Value): Value {
-  return isMap(value) ? new Map([...value].flatMap(([key, child]) => (child === "" ? [] : [[key, withoutEmptyStrings(child)]]))) : value;
+function withoutEmptyStrings(map: ValueMap): ValueMap {
+  return new Map([...map].flatMap(([key, child]) => (child === "" ? [] : [[key, isMap(child) ? withoutEmptyStrings(child) : child]])));
 }

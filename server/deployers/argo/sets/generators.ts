@@ -14,7 +14,6 @@ import {
   stringAt,
   stringsAt,
   type Value,
-  type ValueMap,
   valueAt,
 } from "../../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../../files/declarations.ts";
@@ -51,9 +50,9 @@ export async function generateParameters(generator: Value, expansion: GeneratorC
     isMap(extraValues)
       ? {
           ...parameterSet,
-          parameters: applyJsonMergePatch(
+          parameters: mergeValues(
             parameterSet.parameters,
-            new Map([["values", expansion.renderTemplateStrings(extraValues, parameterSet)]]),
+            expansion.renderTemplateStrings(new Map([["values", extraValues]]), parameterSet),
           ),
         }
       : parameterSet;
@@ -207,7 +206,7 @@ async function generateFromGit(
   const pathParamPrefix = stringAt(gitGenerator, "pathParamPrefix");
   const addPathParameters = (content: Value, folder: string, filename?: string): TemplateData => {
     const parameters = buildPathParameters(folder, filename, usesGoTemplate);
-    return toCompleteParameterSet(applyJsonMergePatch(content, pathParamPrefix ? new Map([[pathParamPrefix, parameters]]) : parameters));
+    return toCompleteParameterSet(mergeValues(content, pathParamPrefix ? new Map([[pathParamPrefix, parameters]]) : parameters));
   };
   if (isDirectoryGenerator) return matchedPaths.map((folder) => addPathParameters(null, folder));
   const parameterSets: TemplateData[] = [];
@@ -265,18 +264,6 @@ export function flattenToDottedPaths(value: Value): ReadonlyMap<string, string> 
   };
   visit(value, "");
   return scalarsByPath;
-}
-
-/** Applies a JSON merge patch. */
-export function applyJsonMergePatch(base: Value | undefined, patch: Value): Value {
-  if (!isMap(patch)) return patch;
-  const baseMap: ValueMap = isMap(base) ? base : new Map();
-  const mergedMap = new Map(baseMap);
-  for (const [key, value] of patch) {
-    if (value === null) mergedMap.delete(key);
-    else mergedMap.set(key, applyJsonMergePatch(baseMap.get(key), value));
-  }
-  return mergedMap;
 }
 
 function toCompleteParameterSet(parameters: Value): TemplateData {

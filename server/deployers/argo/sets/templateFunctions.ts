@@ -3,12 +3,14 @@
 import path from "node:path";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isList, isMap, isTruthy, type Value } from "../../../../shared/fieldpath/value.ts";
+import { printYaml } from "../../../../shared/manifest/printYaml.ts";
 
 /** A template function returns undefined for arguments that it does not support. */
 type TemplateFunction = (operands: readonly Value[]) => Value | undefined;
 
 /** String arguments are limited, because `replace` multiplies their lengths. */
 const maxArgumentLength = 2_000;
+const maxIndentedLength = 1_000_000;
 
 export const templateFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
   Object.entries<TemplateFunction>({
@@ -28,6 +30,9 @@ export const templateFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
     first: ([list]) => (isList(list) ? list[0] : undefined),
     last: ([list]) => (isList(list) ? list.at(-1) : undefined),
     toJson: ([value = null]) => printJson(value),
+    toYaml: ([value = null]) => printYaml(value, { indent: 2, indentSeq: false }).slice(0, -1),
+    indent: ([width, text]) => indentLines("", width, text),
+    nindent: ([width, text]) => indentLines("\n", width, text),
     toString: ([value]: readonly Value[]) => (typeof value === "object" ? undefined : String(value)),
     quote: ([value]) => (typeof value === "object" ? undefined : JSON.stringify(String(value))),
     trunc: ([count, text]) =>
@@ -56,14 +61,13 @@ export const templateFunctions: ReadonlyMap<string, TemplateFunction> = new Map(
  * Counterpart in Go: `SanitizeName` of Argo CD's applicationset/utils.
  */
 export function normalizeName(name: string): string {
-  const characters = [
-    ...name
-      .toLowerCase()
-      .replace(/[^-a-z0-9.]/g, "-")
-      .slice(0, 253),
-  ];
-  const isAlphanumeric = (character: string): boolean => !"-.".includes(character);
-  return characters.slice(characters.findIndex(isAlphanumeric), characters.findLastIndex(isAlphanumeric) + 1).join("");
+  const validText = name.toLowerCase().replace(/[^-a-z0-9.]/g, "-");
+  return /[a-z0-9](?:.*[a-z0-9])?/.exec(validText.slice(0, 253))?.[0] ?? "";
+}
+
+function indentLines(prefix: string, width: Value | undefined, text: Value | undefined): string | undefined {
+  if (typeof width !== "number" || typeof text !== "string" || width < 0 || width * (text.length + 1) > maxIndentedLength) return undefined;
+  return prefix + `\n${text}`.replaceAll("\n", `\n${" ".repeat(width)}`).slice(1);
 }
 
 function lookUpChild(value: Value, key: Value): Value {

@@ -1,8 +1,8 @@
 /**
  * Builds a Kustomize source the way Argo CD does.
- * Counterpart in Go: `UnitBuild` of util/kustomize.
+ * Counterpart in Go: `Build` of util/kustomize.
  */
-import { valueAt } from "../../../../shared/fieldpath/value.ts";
+import { hasChildren, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { KustomizationFields } from "../../../render/kustomize/layerModel.ts";
 import {
   assembleLocatedMap,
@@ -12,6 +12,7 @@ import {
   sliceLocatedText,
 } from "../../../render/locatedValues.ts";
 import type { Rendering } from "../../../render/model.ts";
+import { throwFailureAt } from "../../../render/refusals.ts";
 import type { SourceFolder } from "../../discovery.ts";
 import {
   addToMapField,
@@ -72,13 +73,37 @@ export async function renderKustomizeSource(
   const built = await workspace.buildKustomization(folder, {
     ...findKustomizeBuildFlags(workspace.repository),
     declaration: pathField,
-    editKustomization: applySourceOptions,
+    editKustomization(fields) {
+      refuseFailingEdits(options, fields);
+      return applySourceOptions(fields);
+    },
   });
   const assumesHelmEnabled = built.objects.some(({ chartEntry }) => chartEntry) && !enablesHelmInRepository(workspace.repository);
   const rendering = { ...built, ...(assumesHelmEnabled && { assumesHelmEnabled }) };
   return options === undefined
     ? rendering
     : markUnknownStrings(rendering, unknownVariableOrigin, (text) => text.includes(unknownVariableSentinel));
+}
+
+/** Argo CD adds labels and annotations by `kustomize edit add`, which refuses a key that the kustomization has, even with the same value. */
+function refuseFailingEdits(options: LocatedValue | undefined, fields: KustomizationFields): void {
+  const isSet = (field: LocatedValue | undefined, name: string): boolean => valueAt(field?.value, name) === true;
+  const templatesOption = hasChildren(valueAt(options?.value, "commonLabels")) ? fieldAt(options, "labelIncludeTemplates") : undefined;
+  if (templatesOption?.value === true && !isSet(options, "labelWithoutSelector"))
+    throwFailureAt(templatesOption, "labelIncludeTemplates needs labelWithoutSelector", "Set labelWithoutSelector: true");
+  const labelEntry = itemsAt(fields.get("labels")).find(
+    (entry) => !isSet(entry, "includeSelectors") && isSet(entry, "includeTemplates") === isSet(options, "labelIncludeTemplates"),
+  );
+  const labels = isSet(options, "labelWithoutSelector") ? fieldAt(labelEntry, "pairs") : fields.get("commonLabels");
+  for (const [name, forceOption, existing] of [
+    ["commonLabels", "forceCommonLabels", labels],
+    ["commonAnnotations", "forceCommonAnnotations", fields.get("commonAnnotations")],
+  ] as const) {
+    const added = isSet(options, forceOption) ? undefined : fieldAt(options, name);
+    for (const [key, field] of added === undefined ? [] : getFields(added))
+      if (fieldAt(existing, key))
+        throwFailureAt(field, `the kustomization already sets ${key}`, `Remove one of them, or set ${forceOption}: true`);
+  }
 }
 
 /** Converts a replica override's `count` to a number, since an Application may hold it as a string. */

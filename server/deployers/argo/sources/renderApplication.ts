@@ -16,6 +16,7 @@ import {
   refuseIncompleteObject,
   refuseIncompleteSource,
   refuseInvalidDestination,
+  refuseInvalidRefs,
   refuseSeveralTypes,
   requireChart,
 } from "../invalidSpec.ts";
@@ -44,13 +45,14 @@ export async function renderApplication(application: LocatedValue, workspace: Un
   if (hydrator !== undefined) throwRenderErrorAt(hydrator, "sourceHydrator is not modelled", checkOutputAdvice, "plugin");
   refuseInvalidDestination(application);
   const multiSources = itemsAt(application, "spec", "sources");
+  refuseInvalidRefs(multiSources);
   const sources = multiSources.length > 0 ? multiSources : [fieldAt(application, "spec", "source") ?? []].flat();
   const sourceRenderings: RenderingWithRelease[] = [];
   const problems: RenderProblem[] = [];
   const uncertainSources = new Set<LocatedValue>();
   for (const source of sources) {
-    const isRefOnlySource = multiSources.length > 0 && !stringAt(source.value, "path") && !isRegistrySource(source.value);
-    if (isRefOnlySource) continue;
+    const rendersNothing = !stringAt(source.value, "path") && !isRegistrySource(source.value);
+    if (rendersNothing && multiSources.length > 0 && valueAt(source.value, "ref")) continue;
     try {
       const markSourceUncertain = (): void => void uncertainSources.add(source);
       sourceRenderings.push(await renderSource({ application, source, workspace: { ...workspace, markSourceUncertain } }));
@@ -86,7 +88,8 @@ async function renderSource(originalRequest: SourceRenderRequest): Promise<Rende
     throwRenderErrorAt(plugin, "config management plugins are never run", checkOutputAdvice, "plugin");
   refuseUnknownOptions(source, "source", knownSourceOptions);
   if (isRegistrySource(source.value)) return renderHelmSource(originalRequest, undefined);
-  const pathField = fieldAt(source, "path") ?? throwFailureAt(source, "its source has no path or chart", "Add one of them");
+  const pathField = fieldAt(source, "path");
+  if (!pathField?.value) throwFailureAt(pathField ?? source, "its source has no path or chart", 'Add one of them. The root is "."');
   const folder = await openSourceFolder(source.value, String(pathField.value), pathField, workspace);
   await refuseFileAsFolder(folder, pathField);
   const request = { ...originalRequest, source: await mergeArgocdSourceFiles(originalRequest, folder) };

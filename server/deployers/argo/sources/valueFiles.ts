@@ -3,19 +3,20 @@ import path from "node:path";
 import { stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { Repository } from "../../../files/declarations.ts";
 import { toSlashes } from "../../../files/findFiles.ts";
+import { isSameRepository } from "../../../files/gitUrls.ts";
 import { joinWithin } from "../../../files/repository.ts";
 import type { ValuesSource } from "../../../render/helm/release.ts";
 import { attachTemplateLocations, type LocatedValue } from "../../../render/locatedValues.ts";
-import { throwFailureAt } from "../../../render/refusals.ts";
+import { createRenderProblemAt, throwFailureAt } from "../../../render/refusals.ts";
 import { readInlineValues } from "../../chartValues.ts";
 import type { SourceFolder } from "../../discovery.ts";
 import { parsePathGlob } from "../../globs.ts";
 import { itemsAt, parseLocatedObjects } from "../../locatedFields.ts";
-import { mayBeThisRepository } from "../../sourceFolders.ts";
+import { isDefaultBranch, mayBeThisRepository } from "../../sourceFolders.ts";
 import { expandBuildVariables, listSources, openSourceFolder, type SourceRenderRequest } from "./source.ts";
 
 const urlSchemePattern = /^[a-z][a-z0-9+.-]*:\/\//i;
-const isGlob = (name: string): boolean => /[*?[]/.test(name);
+export const isGlob = (name: string): boolean => /[*?[]/.test(name) && !urlSchemePattern.test(name);
 
 /** Lists a source's Helm values files that are in this repository, for the repository index. */
 export async function findLocalValueFiles(
@@ -63,7 +64,7 @@ async function resolveValueFileEntry(
       : throwFailureAt(entry, `the values file ${name} is not there`, "Correct the path, or set ignoreMissingValueFiles", {
           missingPath: fileLocation?.file ?? name,
         });
-  if (isGlob(name) && !urlSchemePattern.test(name)) {
+  if (isGlob(name)) {
     const files = fileLocation?.isFetched === false ? await expandGlob(fileLocation.file, workspace.repository) : undefined;
     return files === undefined ? [{ unknown: `the values files that match ${name}` }] : files.length > 0 ? files : handleMissingFile();
   }
@@ -89,10 +90,12 @@ export async function readFileParameter(
 /** Resolves a values file to its path on disk; undefined for a file inside a chart from a registry. */
 async function locateValuesFile(
   entry: LocatedValue,
-  { source, application, workspace }: SourceRenderRequest,
+  request: SourceRenderRequest,
   folder: SourceFolder | undefined,
 ): Promise<{ readonly file: string; readonly top: string; readonly isFetched: boolean } | undefined> {
+  const { source, application, workspace } = request;
   const { name, refSource } = parseValueFileEntry(String(entry.value), source.value, application.value);
+  checkReference(entry, refSource, request);
   if (urlSchemePattern.test(name)) {
     const file = await workspace.resolveRemote({ kind: "file", url: name }, entry);
     return { file, top: path.dirname(file), isFetched: true };
@@ -106,6 +109,18 @@ async function locateValuesFile(
       : await resolveLocalPath(name, baseFolder.folder, workspace.repository);
   await workspace.assertReadable(file, baseFolder.top, entry, true);
   return { file, top: baseFolder.top, isFetched };
+}
+
+/** With several sources, an entry that starts with `$` must name a Git source, even if missing files are ignored. */
+function checkReference(entry: LocatedValue, refSource: Value | undefined, { source, application, workspace }: SourceRenderRequest): void {
+  if (!/^\$[\w-]+\//.test(String(entry.value)) || itemsAt(application, "spec", "sources").length === 0) return;
+  if (refSource === undefined) throwFailureAt(entry, "none of its sources has this ref", "Correct the name, or add a source with that ref");
+  if (stringAt(refSource, "chart")) throwFailureAt(entry, "this ref names a chart, not a Git source", "Move the ref to a Git source");
+  const [url = "", refUrl = ""] = [source.value, refSource].map((one) => stringAt(one, "repoURL"));
+  const revisions = [source.value, refSource].map((one) => stringAt(one, "targetRevision"));
+  if (!isSameRepository(url, refUrl) || revisions[0] === revisions[1] || revisions.every((name) => isDefaultBranch(name))) return;
+  const reason = "Argo CD fails unless the chart and these values, which are in one repository, are at the same commit";
+  workspace.reportOmission(createRenderProblemAt(entry, reason, "Give both sources the same targetRevision"));
 }
 
 /** Parses a `valueFiles` entry. For example, `$values/a.yaml` means `/a.yaml` in the source whose `ref` is `values`. */

@@ -10,10 +10,11 @@ import { deferredApply } from "../../../rules/deployment/deferredApply.ts";
 import { generateName } from "../../../rules/validity/generateName.ts";
 import type { DeployerConfig, UnitDecision, UnitRun } from "../../deployer.ts";
 import { getGroupKind } from "../../inventory.ts";
+import { looksPinned } from "../../sourceFolders.ts";
 import { type ApplyStep, type Fate, isCertainFailure, isChange, type StepFinding, type UnitSteps } from "../../unitRun.ts";
 import { findComparisonError } from "../comparisonErrors.ts";
 import { findApplicationRefusal, findObjectRefusal, findWindowRefusal } from "../project.ts";
-import { listSources } from "../sources/source.ts";
+import { isRegistrySource, listSources } from "../sources/source.ts";
 import { predictArgoHook, readList, runsInSync } from "./hooks.ts";
 import { findPruneOption, hasAutomatedOption, hasAutomatedSync } from "./pruneOptions.ts";
 import { findClosedWindow, findSkippedReconciliation, findStuckSync, findUnwatchedEdits } from "./syncHolds.ts";
@@ -32,14 +33,16 @@ import {
 import { assignWaves, compareWaves, listPrunedUpTo } from "./waves.ts";
 
 export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
-  const isSent = ({ role, facts }: ApplyStep): boolean => role !== "hook" || runsInSync(facts?.annotations);
+  // A self-heal syncs only the objects that differ, and runs no hook.
+  const isSelfHeal = hasAutomatedOption(config, "selfHeal") && findPhaseOfSameSync(config) === "Succeeded";
+  const isSent = ({ role, facts }: ApplyStep): boolean => role !== "hook" || (!isSelfHeal && runsInSync(facts?.annotations));
   // Argo CD does not see a live object that its project refuses. One that moves away starts a sync only if that may prune.
   const isUnseen = (step: ApplyStep): boolean =>
     step.role === "removal" &&
     ((isAdopted(config, step) && !hasAutomatedOption(config, "prune")) || findObjectRefusal(config, step)?.blocksSync === true);
   const tasks = unit.steps.filter((step) => isSent(step) && !isUnseen(step));
   const { decision, runs, race, findings = [] } = predictOutcome(config, { ...unit, steps: tasks });
-  const skipsEqualObjects = readAppSyncOptions(config).includes("ApplyOutOfSyncOnly=true");
+  const skipsEqualObjects = isSelfHeal || readAppSyncOptions(config).includes("ApplyOutOfSyncOnly=true");
   const isDue = (step: ApplyStep): boolean => !isSynced(step) || (runs(step) && !skipsEqualObjects);
   const stoppedSteps = new Set(tasks.filter((step) => !runs(step) && isDue(step) && step.role !== "hook"));
   const runningSteps = new Set(tasks.filter((step) => runs(step) && isDue(step)));
@@ -85,7 +88,7 @@ function predictOutcome(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
   const applicationRefusal = findApplicationRefusal(config, unit);
   if (applicationRefusal?.blocksSync) {
     const { decision, runs } = block("project", applicationRefusal.reason);
-    return { decision: { ...decision, refusesUnit: true }, runs, findings: [applicationRefusal.finding] };
+    return { decision: { ...decision, refusesUnit: true }, runs, findings: [applicationRefusal.finding], race: applicationRefusal.race };
   }
   const refusals = steps.flatMap((step) => (step.role !== "removal" && findObjectRefusal(config, step)) || []);
   const warnings = applicationRefusal ? [applicationRefusal] : refusals.filter(({ blocksSync }) => !blocksSync).slice(0, maxRefusals);
@@ -209,7 +212,11 @@ function findPhaseOfSameSync({ controller, liveController }: DeployerConfig): st
   const sources = listSources(controller?.value ?? null);
   const multipleSources = listAt(operation, "syncResult", "sources");
   const lastSources = multipleSources.length > 0 ? multipleSources : [valueAt(operation, "syncResult", "source") ?? null];
-  const isPinned = (source: Value): boolean => /^(?:[0-9a-f]{40}|v?\d+\.\d+\.\d+)$/.test(stringAt(source, "targetRevision") ?? "");
-  const hasNewRevision = !sources.every(isPinned) && controller?.commit?.unwatchedEdits === undefined;
+  const isPinned = (source: Value): boolean => isRegistrySource(source) || looksPinned(stringAt(source, "targetRevision") ?? "");
+  // A range or a moved tag may have reached another revision since, which had no differences.
+  const hasMoved = ["revision", "revisions"].some(
+    (key) => !equalValues(valueAt(liveController, "status", "sync", key) ?? null, valueAt(operation, "syncResult", key) ?? null),
+  );
+  const hasNewRevision = (hasMoved || !sources.every(isPinned)) && controller?.commit?.unwatchedEdits === undefined;
   return !hasNewRevision && equalValues(sources, lastSources) ? stringAt(operation, "phase") : undefined;
 }
