@@ -82,7 +82,7 @@ function canLeaveFieldToOtherManager(snapshot: Snapshot, conflict: FieldConflict
     !(applier.with === "helm3" && getInitialReplicas(snapshot, conflict) !== undefined)
   )
     return false;
-  const { entriesKeepingField } = findRemainingOwners(snapshot, conflict);
+  const entriesKeepingField = findRemainingOwners(snapshot, conflict);
   return (
     entriesKeepingField.some((owner) => findKnownManager(owner)?.kind !== "nobody") && !isRequiredField(snapshot.object, conflict.path)
   );

@@ -2,7 +2,7 @@
 import { asMap, listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { type ExclusiveKey, listExclusiveKeys, rivalsByKind, takesOverAutoscaler } from "../../shared/ownership/exclusiveKeys.ts";
 import { decodeLiveObject, getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
-import { composeKubectlCommand, formatResourceArgument } from "../../shared/ownership/text/kubectlCommands.ts";
+import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../shared/ownership/text/kubectlCommands.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ListableCustomResource } from "../cluster/ports.ts";
 import { getOrCompute, groupByEachKey } from "../common/maps.ts";
@@ -112,8 +112,7 @@ export async function findCollisions(
         advice: isRestored
           ? `Remove the old ${holderKey.kind} in a commit of its own, and add this one once that is applied`
           : `Delete the old ${holderKey.kind} first, then apply at once`,
-        command:
-          isRestored || !line ? undefined : { line, purpose: `delete the old ${holderKey.kind}`, lacksContext: source.from === "file" },
+        command: isRestored ? undefined : toAdvisedCommand(source, `delete the old ${holderKey.kind}`, line),
       });
       if (finding !== undefined) return { finding, predecessor: holder.removal };
     }

@@ -111,7 +111,7 @@ export function createFindingAt(
   object: ObjectKey,
   statement: FindingStatement & { readonly severity?: Severity },
 ): PlannedFinding | undefined {
-  const finding = createFindingUnlessSuppressed(config, { ...rule, check: () => undefined }, { ...statement, path, range });
+  const finding = createFindingUnlessSuppressed(config, rule, { ...statement, path, range });
   return finding && { ...finding, file, object, related: [] };
 }
 

@@ -13,6 +13,7 @@ import { shiftRange } from "../../shared/manifest/ranges.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { explainUncompared, isHook } from "../analysis/hooks.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import { getOrCompute } from "../common/maps.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { FileRole } from "../files/files.ts";
@@ -177,8 +178,7 @@ function describeSkippedDocument(documentCache: DocumentCache, file: OpenFile, y
 }
 
 function prefixLineNumber({ parts, text }: OpenFile, offset: number, problem: string): string {
-  const lines = lineIndexCache.get(parts) ?? createLineIndex(text);
-  lineIndexCache.set(parts, lines);
+  const lines = getOrCompute(lineIndexCache, parts, () => createLineIndex(text));
   return `line ${lines.positionAt(offset).line + 1}: ${problem}`;
 }
 

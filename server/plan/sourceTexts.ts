@@ -1,6 +1,7 @@
 /** Gives a plan access to its source files. The raw texts never leave this module: callers get only positions and redacted lines. */
 
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
+import { getOrCompute } from "../common/maps.ts";
 import type { PlannedObject, SourceTexts } from "../model/plan.ts";
 import { redactForCodeFrames } from "./redactValues.ts";
 
@@ -32,9 +33,5 @@ export function addSourceTexts(source: SourceTexts, texts: ReadonlyMap<string, s
 
 function cacheByFile(compute: (file: string) => LineIndex): (file: string) => LineIndex {
   const cache = new Map<string, LineIndex>();
-  return (file) => {
-    const lines = cache.get(file) ?? compute(file);
-    cache.set(file, lines);
-    return lines;
-  };
+  return (file) => getOrCompute(cache, file, () => compute(file));
 }

@@ -19,7 +19,7 @@ import { softenFindingForUnknownInputs } from "../../shared/ownership/unknownInp
 import { getDecisiveSnapshot } from "../../shared/ownership/writes/decisiveWrite.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../shared/ownership/writes/driftCorrection.ts";
 import { applyFails } from "./deployment/applyFails.ts";
-import type { Rule, RuleFinding } from "./rule.ts";
+import type { Rule, RuleFinding, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
 
 /**
@@ -141,7 +141,7 @@ interface RuleConfig extends Pick<Snapshot, "levels" | "ignores"> {
 /** Builds a finding at a text range with the configured severity; undefined if it is suppressed. */
 export function createFindingUnlessSuppressed(
   config: RuleConfig,
-  { code, severity: defaultSeverity }: Rule,
+  { code, severity: defaultSeverity }: UnitRule,
   partialFinding: Partial<Finding> & FindingStatement & Pick<Finding, "path" | "range">,
 ): Finding | undefined {
   const severity = config.levels[code] ?? partialFinding.severity ?? defaultSeverity;

@@ -33,6 +33,6 @@ export function createUnitFinding(
   { levels, ignores }: Pick<Snapshot, "levels" | "ignores">,
   text = "",
 ): UnitFinding | undefined {
-  const finding = createFindingUnlessSuppressed({ levels, ignores, text }, { ...rule, check: () => undefined }, { ...statement, path: [] });
+  const finding = createFindingUnlessSuppressed({ levels, ignores, text }, rule, { ...statement, path: [] });
   return finding && { ...finding, file, related: [] };
 }

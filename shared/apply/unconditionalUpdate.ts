@@ -15,7 +15,16 @@ const groupsRequiringResourceVersion = [
   "apiextensions.k8s.io",
   "apiregistration.k8s.io",
   "coordination.k8s.io",
+  "internal.apiserver.k8s.io",
   "node.k8s.io",
   "policy",
+  "storagemigration.k8s.io",
 ];
-const kindsRequiringResourceVersion = ["CSIDriver", "CSINode", "CSIStorageCapacity", "ClusterTrustBundle", "VolumeAttachment"];
+const kindsRequiringResourceVersion = [
+  "CSIDriver",
+  "CSINode",
+  "CSIStorageCapacity",
+  "ClusterTrustBundle",
+  "PodCertificateRequest",
+  "VolumeAttachment",
+];

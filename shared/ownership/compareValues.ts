@@ -9,7 +9,7 @@ import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, field } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import { isBase64SchemaField } from "../schema/base64Fields.ts";
-import { findBundledKind } from "../schema/bundled.ts";
+import { isBuiltInKind } from "../schema/bundled.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { getFieldType, getListItemType, resolveSchemaType } from "../schema/resolve.ts";
 import { typeAtPath } from "../typed/atPath.ts";
@@ -26,7 +26,7 @@ export function findNotationDifferences(
 ): readonly NotationDifference[] | undefined {
   const type = typeAtPath(context.kind.type, path);
   if (type === undefined || context.kind.schemaSource === "deduced" || equalValues(live, sent)) return undefined;
-  const isCustomResource = findBundledKind(context.object.apiVersion, context.object.kind) === undefined;
+  const isCustomResource = !isBuiltInKind(context.object);
   const isBase64Field = isBase64FieldAt(context, path);
   /** The distinct notation differences, or undefined if the values are not equivalent. */
   const listCauses = (value: Value): readonly NotationDifference[] | undefined => {

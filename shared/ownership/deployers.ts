@@ -107,11 +107,8 @@ const ambiguousTrackingKeys: readonly string[] = ["app.kubernetes.io/instance", 
 
 /** Whether the path is a tracking label or annotation of Helm or of Flux's helm-controller. */
 export function isHelmTrackingLabel(path: FieldPath): boolean {
-  const key = getLabelOrAnnotationKey(path);
-  return key !== undefined && helmTrackingKeyPatterns.some((pattern) => pattern.test(key));
+  return /^(?:helm\.toolkit\.fluxcd\.io|meta\.helm\.sh)\//.test(getLabelOrAnnotationKey(path) ?? "");
 }
-
-const helmTrackingKeyPatterns: readonly RegExp[] = [/^helm\.toolkit\.fluxcd\.io\//, /^meta\.helm\.sh\//];
 
 /** The key of a label or annotation, undefined for all other paths. */
 function getLabelOrAnnotationKey(path: FieldPath): string | undefined {

@@ -5,6 +5,7 @@
  * identify such tools, and that controllers, operators and backup tools apply no manifests.
  */
 import type { ManagerIdentity } from "../apply/model.ts";
+import { groupByKey } from "../fieldpath/collections.ts";
 import type { ApplyMethod, ManagerNameSettings } from "./snapshot.ts";
 
 /** The behaviour of a known field manager. */
@@ -246,9 +247,10 @@ const knownManagerProfiles: readonly ManagerProfile[] = [
 /**
  * The rows without wildcards, indexed because the same few manager names are looked up repeatedly. They take precedence over the patterns.
  */
-const profilesByExactManagerName = new Map<string, readonly ManagerProfile[]>();
-for (const row of knownManagerProfiles)
-  if (!row.name.includes("*")) profilesByExactManagerName.set(row.name, [...(profilesByExactManagerName.get(row.name) ?? []), row]);
+const profilesByExactManagerName = groupByKey(
+  knownManagerProfiles.filter(({ name }) => !name.includes("*")),
+  ({ name }) => name,
+);
 const wildcardManagerProfiles = knownManagerProfiles
   .filter(({ name }) => name.includes("*"))
   .map((row) => ({ row, fits: createManagerNameMatcher(row.name) }));

@@ -282,14 +282,10 @@ function predictConflict(
   const entriesById = new Map(entries.toReversed().map((entry) => [serializeManagerIdentity(entry), entry]));
   const toEntry = ({ manager }: Conflict): ManagedFieldsEntry =>
     entriesById.get(serializeManagerIdentity(manager)) ?? { ...manager, time: undefined, fields: emptySet };
-  const conflicts: FieldConflict[] = [];
+  const groups = [...groupByKey(serverConflicts, ({ path }) => printPath(path)).values()];
+  const conflicts = groups.flatMap((group) => buildConflict(snapshot, group[0].path, group.map(toEntry)) ?? []);
   const caveats = [...reasons, ...listSchemaCaveats(snapshot)];
-  let hasUncertainConflict = false;
-  for (const group of groupByKey(serverConflicts, ({ path }) => printPath(path)).values()) {
-    const conflict = buildConflict(snapshot, group[0].path, group.map(toEntry));
-    if (conflict === undefined) hasUncertainConflict = true;
-    else conflicts.push(conflict);
-  }
+  const hasUncertainConflict = conflicts.length < groups.length;
   if (hasUncertainConflict) caveats.push("values that are set at apply time, or lists of an unknown kind, may conflict");
   return {
     verdict: conflicts.length > 0 ? "conflict" : "undecided",

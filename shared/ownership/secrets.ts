@@ -7,7 +7,7 @@
  */
 import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import { parseJson, printJson } from "../fieldpath/json.ts";
-import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
+import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { childAt, createFieldSet, type FieldSet, fieldSetFromPaths, iteratePaths, recursiveDifference, union } from "../fieldpath/set.ts";
 import { isList, isMap, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { type MapNode, resolveAlias } from "../yaml/node.ts";
@@ -181,7 +181,7 @@ function maskAnnotation(name: string, text: Value, digest: KeyedHashFunction): V
 }
 
 function maskText(text: string, digest: KeyedHashFunction): string {
-  return createMaskToken(encodeUtf8(text), digest);
+  return createMaskToken(utf8Encoder.encode(text), digest);
 }
 
 /** Invalid base64 is masked as plain text, with a suffix that flags it. */
@@ -195,18 +195,9 @@ function createMaskToken(bytes: Uint8Array, digest: KeyedHashFunction): string {
   return `${maskTokenPrefix}${bytes.length}:${digest(bytes)}`;
 }
 
-/** Encodes text as UTF-8, as the API server does when it converts stringData to data. */
-function encodeUtf8(text: string): Uint8Array {
-  const bytes: number[] = [];
-  for (const character of text) {
-    const code = character.codePointAt(0) ?? 0;
-    if (code < 0x80) bytes.push(code);
-    else if (code < 0x800) bytes.push(0xc0 | (code >> 6), 0x80 | (code & 0x3f));
-    else if (code < 0x10000) bytes.push(0xe0 | (code >> 12), 0x80 | ((code >> 6) & 0x3f), 0x80 | (code & 0x3f));
-    else bytes.push(0xf0 | (code >> 18), 0x80 | ((code >> 12) & 0x3f), 0x80 | ((code >> 6) & 0x3f), 0x80 | (code & 0x3f));
-  }
-  return Uint8Array.from(bytes);
-}
+/** Every runtime has it, but `shared` is compiled without their types. */
+declare const TextEncoder: new () => { encode(text: string): Uint8Array };
+const utf8Encoder = new TextEncoder();
 
 const maskTokenPrefix = "\u0001hidden:";
 
@@ -221,7 +212,7 @@ const maskTokenPattern = new RegExp(`(?:${maskTokenPrefix}|\\\\u0001hidden:)(\\d
 
 /** Renames `stringData` to `data` in a field set. */
 export function renameStringDataToData(set: FieldSet): FieldSet {
-  const stringDataFields = childAt(set, stringDataElement);
+  const stringDataFields = childAt(set, field("stringData"));
   if (stringDataFields === undefined) return set;
   const dataPaths = [...iteratePaths(stringDataFields)].map((path): FieldPath => [...fieldPath("data"), ...path]);
   return union(recursiveDifference(set, createFieldSet(fieldPath("stringData"))), fieldSetFromPaths(dataPaths));
@@ -246,8 +237,6 @@ export function convertMaskedStringData(object: Value): Value {
     ? object
     : new Map([...convertedObject].filter(([key]) => key !== "stringData"));
 }
-
-const [stringDataElement] = fieldPath("stringData") as [FieldPath[number]];
 
 /**
  * Whether the object's kind is exactly "Secret". `maskSecret` matches more loosely, because it also sees objects that are still being

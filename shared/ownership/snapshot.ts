@@ -29,19 +29,7 @@ export interface Snapshot {
   /** For a hook, which is predicted as a new object: the object of its name that the last run left. */
   readonly formerHook?: Value | undefined;
   /** Set if the object declares a release, which this change uninstalls. `deletedObjects` lists only kinds that can hold data. */
-  readonly reinstall?:
-    | (ReleaseUninstall & {
-        readonly deletedObjects: readonly {
-          readonly key: {
-            readonly apiVersion: string;
-            readonly kind: string;
-            readonly namespace: string | undefined;
-            readonly name: string;
-          };
-          readonly live: Value | undefined;
-        }[];
-      })
-    | undefined;
+  readonly reinstall?: (ReleaseUninstall & { readonly deletedObjects: readonly UninstalledObject[] }) | undefined;
   /**
    * Set if the object was rendered from a kustomization or chart. `as deployed`: including what Flux or Argo CD adds. `alone`: from the
    * kustomization's or chart's own files only.
@@ -92,6 +80,11 @@ export interface Snapshot {
   /** The findings to suppress in this file. */
   readonly ignores: readonly RuleSuppression[];
   readonly names: ManagerNameSettings;
+}
+
+interface UninstalledObject {
+  readonly key: { readonly apiVersion: string; readonly kind: string; readonly namespace: string | undefined; readonly name: string };
+  readonly live: Value | undefined;
 }
 
 /** User settings for field manager names. A trailing `*` matches any suffix. */

@@ -3,11 +3,12 @@
  * time.
  */
 import { lastAppliedPath } from "../apply/lastApplied.ts";
-import { comparePathElements, equalPaths, type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
+import { toJsonPointer } from "../fieldpath/jsonPointer.ts";
+import { equalPaths, type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { iteratePaths } from "../fieldpath/set.ts";
 import { valueAt } from "../fieldpath/value.ts";
-import type { SchemaType } from "../schema/model.ts";
-import { listValueChildren, valueAtPath } from "../typed/atPath.ts";
+import { toKeyPath } from "../manifest/keyPaths.ts";
+import { findExistingPathPrefix, valueAtPath } from "../typed/atPath.ts";
 import { findIgnoredField } from "./fields/ignoredFields.ts";
 import type { Finding, FindingVerdict } from "./finding.ts";
 import { computeAppliedLeafFields } from "./owners.ts";
@@ -78,18 +79,8 @@ function findNearestJsonPointer({ object, kind }: Snapshot, livePath: FieldPath)
   const stringDataPath = [...fieldPath("stringData"), ...livePath.slice(1)];
   const isSecretDataKey = object.kind === "Secret" && livePath.length === 2 && equalPaths(livePath.slice(0, 1), fieldPath("data"));
   const path = isSecretDataKey && valueAtPath(object.value, stringDataPath, kind.type) !== undefined ? stringDataPath : livePath;
-  let pointer = "";
-  let value = object.value;
-  let type: SchemaType | undefined = kind.type;
-  for (const element of path) {
-    const children = listValueChildren(value, type);
-    const index = children.findIndex((sibling) => comparePathElements(sibling.element, element) === 0);
-    const child = children[index];
-    if (child === undefined) return { pointer, exists: false };
-    pointer += `/${element.kind === "field" ? element.name.replaceAll("~", "~0").replaceAll("/", "~1") : index}`;
-    [value, type] = [child.value, child.type];
-  }
-  return { pointer, exists: true };
+  const existingPath = findExistingPathPrefix(object.value, path, kind.type);
+  return { pointer: toJsonPointer(toKeyPath(object.value, existingPath, kind.type) ?? []), exists: existingPath.length === path.length };
 }
 
 const uncertainVerdictByCertain: Partial<Record<FindingVerdict, FindingVerdict>> = {

@@ -3,17 +3,17 @@
  * Invariant: metadata set by the write itself (resourceVersion, uid, generation, timestamps) is never a difference.
  */
 import { formatConflictCause } from "../apply/conflictText.ts";
-import { serializeManagerIdentity } from "../apply/identity.ts";
-import type { ManagedFieldsEntry } from "../apply/model.ts";
+import type { ManagedFieldsEntry, ManagerIdentity } from "../apply/model.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { difference, emptySet, iteratePaths, listTopmostPaths, union } from "../fieldpath/set.ts";
+import { iteratePaths, listTopmostPaths, union } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { findScalarNotationDifference } from "./compareValues.ts";
+import { diffOwnership } from "./fields/ownershipChanges.ts";
 import { type Prediction, predictWithoutDeployerSteps } from "./predict.ts";
 import { type DryRunOutcome, decodeLiveObject, type Snapshot, type StatusCause } from "./snapshot.ts";
 import { formatList, formatShortValue } from "./words.ts";
@@ -33,7 +33,7 @@ export type DryRunDifference =
     }
   | { readonly cause: "conflictMissed" | "conflictNotThere"; readonly conflict: StatusCause }
   /** A manager's fields differ from the prediction. */
-  | { readonly cause: "owners"; readonly manager: ManagedFieldsEntry; readonly paths: readonly FieldPath[] };
+  | { readonly cause: "owners"; readonly manager: ManagerIdentity; readonly paths: readonly FieldPath[] };
 
 export interface DryRunVerification {
   /**
@@ -74,11 +74,15 @@ function diffRefusedDryRun(
   { code, causes }: Extract<DryRunOutcome, { kind: "refused" }>,
 ): readonly DryRunDifference[] {
   if (code !== 409) return [];
-  const predictedCauses = conflicts.flatMap(({ path, managers }) => managers.map((manager) => formatConflictCause({ manager, path })));
+  const predictedCauses = listConflictCauses(conflicts);
   return [
     ...subtractCauses(causes, predictedCauses).map((conflict) => ({ cause: "conflictMissed" as const, conflict })),
     ...subtractCauses(predictedCauses, causes).map((conflict) => ({ cause: "conflictNotThere" as const, conflict })),
   ];
+}
+
+function listConflictCauses(conflicts: Prediction["conflicts"]): readonly StatusCause[] {
+  return conflicts.flatMap(({ path, managers }) => managers.map((manager) => formatConflictCause({ manager, path })));
 }
 
 function subtractCauses(causes: readonly StatusCause[], excludedCauses: readonly StatusCause[]): readonly StatusCause[] {
@@ -87,10 +91,7 @@ function subtractCauses(causes: readonly StatusCause[], excludedCauses: readonly
 }
 
 function diffAcceptedDryRun(snapshot: Snapshot, { conflicts, result }: Prediction, object: Value): readonly DryRunDifference[] {
-  const falseConflicts = conflicts.flatMap(({ path, managers }) =>
-    managers.map((manager) => ({ cause: "conflictNotThere" as const, conflict: formatConflictCause({ manager, path }) })),
-  );
-  if (result === undefined) return falseConflicts;
+  if (result === undefined) return listConflictCauses(conflicts).map((conflict) => ({ cause: "conflictNotThere", conflict }));
   const { type, resetFields } = snapshot.kind;
   // The server drops the namespace of a cluster-scoped object.
   const ignoredPaths = snapshot.kind.namespaced ? serverSetMetadataPaths : [...serverSetMetadataPaths, fieldPath("metadata", "namespace")];
@@ -153,14 +154,8 @@ function diffManagedFieldsEntries(
   predictedEntries: readonly ManagedFieldsEntry[],
   serverEntries: readonly ManagedFieldsEntry[],
 ): readonly DryRunDifference[] {
-  const predictedEntriesById = new Map(predictedEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
-  const serverEntriesById = new Map(serverEntries.map((entry) => [serializeManagerIdentity(entry), entry]));
-  return [...new Map([...predictedEntriesById, ...serverEntriesById])].flatMap(([id, manager]): readonly DryRunDifference[] => {
-    const [predictedFields, serverFields] = [
-      predictedEntriesById.get(id)?.fields ?? emptySet,
-      serverEntriesById.get(id)?.fields ?? emptySet,
-    ];
-    const paths = [...iteratePaths(union(difference(predictedFields, serverFields), difference(serverFields, predictedFields)))];
+  return diffOwnership(predictedEntries, serverEntries).flatMap(({ who: manager, lost, gained }): readonly DryRunDifference[] => {
+    const paths = [...iteratePaths(union(lost, gained))];
     return paths.length === 0 ? [] : [{ cause: "owners", manager, paths }];
   });
 }

@@ -7,7 +7,7 @@ import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManagerIdentity } from "../apply/model.ts";
 import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
 import { printPathElement } from "../fieldpath/printPath.ts";
-import { isList, isMap, type Value } from "../fieldpath/value.ts";
+import { isCollection, isList, type Value } from "../fieldpath/value.ts";
 import type { FindingStatement, FindingVerdict } from "./finding.ts";
 import { getManagerDisplayName } from "./managers.ts";
 import { isEntryOfApplier } from "./owners.ts";
@@ -17,7 +17,7 @@ import type { LiveLookupResult, LiveSource, Snapshot } from "./snapshot.ts";
 /** An object's display name, "Deployment shop/web", for messages that name the context. An assumed namespace is shown with its source. */
 export function getObjectNameWithoutContext({ object, live, kind }: Pick<Snapshot, "object" | "live" | "kind">): string {
   const name = object.name ?? object.generateName ?? "";
-  const source = getClusterSource({ live });
+  const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
   if (kind.namespaced && source?.namespaceAssumed) {
     const namespace = source.namespace ?? "default";
     return `${object.kind} ${name} (namespace ${namespace}, ${describeNamespaceOrigin(source)})`;
@@ -28,10 +28,6 @@ export function getObjectNameWithoutContext({ object, live, kind }: Pick<Snapsho
 /** Formats an object's kind, namespace and name, such as "Deployment shop/web". */
 export function formatObjectKey(key: { readonly kind: string; readonly namespace: string | undefined; readonly name: string }): string {
   return `${key.kind} ${key.namespace === undefined ? "" : `${key.namespace}/`}${key.name}`;
-}
-
-function getClusterSource({ live }: Pick<Snapshot, "live">) {
-  return "source" in live && live.source.from === "cluster" ? live.source : undefined;
 }
 
 /**
@@ -78,12 +74,12 @@ export function describeNamespaceOrigin({
   contextAssumed,
   namespaceFrom,
 }: Extract<LiveSource, { readonly from: "cluster" }>): string {
-  const assumedContext = contextAssumed ? context : undefined;
+  const contextNote = contextAssumed ? `, in context ${context}` : "";
   switch (namespaceFrom) {
     case "path":
-      return assumedContext === undefined ? "from .field-ownership.yaml" : `from .field-ownership.yaml, in context ${assumedContext}`;
+      return `from .field-ownership.yaml${contextNote}`;
     case "setting":
-      return assumedContext === undefined ? "as configured" : `as configured, in context ${assumedContext}`;
+      return `as configured${contextNote}`;
     case "default":
       return `since context ${context} names none`;
     case "pod":
@@ -122,7 +118,7 @@ function formatShortPathElement(step: PathElement): string {
   if (step.kind === "field" || step.kind === "index") return printPathElement(step);
   const values = step.kind === "value" ? [step.value] : step.keys.map(({ value }) => value);
   const name = values.map((value) => (typeof value === "string" ? value : formatShortValue(value))).join("/");
-  return `[${name.length > maxItemNameLength ? `${name.slice(0, maxItemNameLength - 1)}…` : name}]`;
+  return `[${truncate(name, maxItemNameLength)}]`;
 }
 
 /** Item names can be truncated because the diagnostic's range identifies the item. */
@@ -141,32 +137,13 @@ function printValueWithinLength(value: Value, lengthBudget: number): string {
     const byteCount = readMaskedByteLength(value);
     return byteCount === undefined ? JSON.stringify(value.slice(0, lengthBudget + 1)) : `(hidden, ${formatCount(byteCount, "byte")})`;
   }
-  if (isList(value))
-    return printBracketedItems("[", value, "]", lengthBudget, (item, remainingLength) => printValueWithinLength(item, remainingLength));
-  if (isMap(value))
-    return printBracketedItems(
-      "{",
-      value,
-      "}",
-      lengthBudget,
-      ([key, item], remainingLength) => `${key}: ${printValueWithinLength(item, remainingLength)}`,
-    );
-  return String(value);
-}
-
-function printBracketedItems<T>(
-  openingBracket: string,
-  items: Iterable<T>,
-  closingBracket: string,
-  lengthBudget: number,
-  printItem: (item: T, remainingLength: number) => string,
-): string {
-  let text = openingBracket;
-  for (const item of items) {
+  if (!isCollection(value)) return String(value);
+  let text = isList(value) ? "[" : "{";
+  for (const [key, item] of value.entries()) {
     if (text.length > lengthBudget) break;
-    text += `${text === openingBracket ? "" : ", "}${printItem(item, lengthBudget - text.length)}`;
+    text += `${text.length === 1 ? "" : ", "}${isList(value) ? "" : `${key}: `}${printValueWithinLength(item, lengthBudget - text.length)}`;
   }
-  return text + closingBracket;
+  return text + (isList(value) ? "]" : "}");
 }
 
 /**

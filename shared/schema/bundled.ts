@@ -43,6 +43,10 @@ export function findBundledKind(apiVersion: string, kind: string): BundledKind |
   return bundledKind;
 }
 
+export function isBuiltInKind({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
+  return findBundledKind(apiVersion, kind) !== undefined;
+}
+
 /** A type that the bundled schemas define by this name. */
 export function findBundledType(name: string): SchemaType | undefined {
   const index = getTypeIndexesByName().get(name);

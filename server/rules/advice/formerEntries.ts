@@ -9,7 +9,12 @@ import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { isAppliersSecondaryEntry, isApplyEntryOf, ownsLastAppliedAnnotation } from "../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../shared/ownership/text/kubectlCommands.ts";
+import {
+  composePatchCommand,
+  createPatchOperation,
+  toAdvisedCommand,
+  toKubectlObjectTarget,
+} from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
 
 export interface EntryMerge {
@@ -59,13 +64,9 @@ function computeEntryMerge(snapshot: Snapshot, formerEntries: readonly ManagedFi
     // Makes the server reject the patch if the object has changed since it was computed.
     createPatchOperation("replace", ["metadata", "resourceVersion"], resourceVersion),
   ]);
-  if (line === undefined) return undefined;
+  const command = toAdvisedCommand(live.source, "merge the old entry", line);
   const merged = { ...snapshot, live: { ...live, live: { ...live.live, managedFields } } };
-  return {
-    command: { line, purpose: "merge the old entry", lacksContext: live.source.from === "file" },
-    snapshot: merged,
-    removedCount: findDroppedExceptRekeyed(merged).removed.length,
-  };
+  return command && { command, snapshot: merged, removedCount: findDroppedExceptRekeyed(merged).removed.length };
 }
 
 export function isOrphanedEntry(entry: ManagedFieldsEntry): boolean {

@@ -2,7 +2,12 @@ import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import { findHelmOwnershipMismatches, type HelmReleaseMetadataEntry } from "../../../shared/ownership/releaseOwnership.ts";
-import { composeKubectlCommand, formatResourceArgument, type KubectlObjectTarget } from "../../../shared/ownership/text/kubectlCommands.ts";
+import {
+  composeKubectlCommand,
+  formatResourceArgument,
+  type KubectlObjectTarget,
+  toAdvisedCommand,
+} from "../../../shared/ownership/text/kubectlCommands.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -35,8 +40,7 @@ export const releaseOwnership: Rule = {
       verdict: "fails",
       detail: `${object.kind} ${object.name} ${ownershipText} (invalid ownership metadata)`,
     } as const;
-    const command =
-      line === undefined ? undefined : { line, purpose: "adopt it into this release", lacksContext: live.source.from === "file" };
+    const command = toAdvisedCommand(live.source, "adopt it into this release", line);
     const moveAdvice = `Rename it. To move it here instead, first upgrade release ${otherRelease?.name} with "helm.sh/resource-policy: keep" on the object, then without the object, or that release will delete it`;
     report({ ...finding, command, advice: otherRelease === undefined ? adoptionAdvice : `${moveAdvice}. ${adoptionAdvice}` });
   },

@@ -1,5 +1,5 @@
 import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { isList, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
 import {
   type CrdVersion,
@@ -111,9 +111,8 @@ function describeRemovedVersions(snapshot: Snapshot, group: string, removedVersi
  * version must not be among them.
  */
 function adviseStorageMigration(snapshot: Snapshot, removedVersionNames: readonly string[]): Advice {
-  const liveCrd = getUpToDateLiveObject(snapshot.live);
-  const versions = valueAt(liveCrd, "spec", "versions");
-  const storageVersion = stringAt(isList(versions) ? versions.find((version) => valueAt(version, "storage") === true) : undefined, "name");
+  const versions = listAt(getUpToDateLiveObject(snapshot.live), "spec", "versions");
+  const [storageVersion] = versions.flatMap((version) => (valueAt(version, "storage") === true ? stringAt(version, "name") : []));
   if (storageVersion === undefined || removedVersionNames.includes(storageVersion))
     return {
       advice: `Keep ${formatList(removedVersionNames)} with storage: false for this apply, then rewrite the stored objects and update status.storedVersions`,

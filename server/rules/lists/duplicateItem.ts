@@ -3,11 +3,10 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { findFirstDifference } from "../../../shared/ownership/compareValues.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import {
-  describeSchemaSource,
   findValidationErrors,
-  getSchemaErrorCertainty,
   getValidationErrorPath,
   isServerSideOrUnknownApplier,
+  qualifyBySchema,
 } from "../../../shared/ownership/validation/schemaProblems.ts";
 import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../shared/ownership/words.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
@@ -39,9 +38,8 @@ export const duplicateItem: Rule = {
         path,
         ordinal: validationError.item.earlierDuplicateCount,
         verdict: patchDamage === undefined ? getServerSideFailureVerdict(snapshot) : "changes",
-        detail: `${patchDamage === undefined ? "" : `${patchDamage}: `}${formatShortFieldPath(path)} is there twice${describeSchemaSource(snapshot, validationError.kind)}`,
         advice: isEnvVar ? "Containers see the last one: remove the first" : "Remove one of them",
-        ...getSchemaErrorCertainty(snapshot, validationError.kind),
+        ...qualifyBySchema(snapshot, "duplicate", `${patchDamage ? `${patchDamage}: ` : ""}${formatShortFieldPath(path)} is there twice`),
         ...(!isApplyRejected && { severity: "warning" }),
         related: [{ path, ordinal: 0, message: "the first one" }],
       });

@@ -1,11 +1,10 @@
 import { isMap } from "../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import {
-  describeSchemaSource,
   findValidationErrors,
-  getSchemaErrorCertainty,
   getValidationErrorPath,
   isServerSideOrUnknownApplier,
+  qualifyBySchema,
 } from "../../../shared/ownership/validation/schemaProblems.ts";
 import { formatList, formatShortFieldPath, getServerSideFailureVerdict } from "../../../shared/ownership/words.ts";
 import { resolveSchemaType } from "../../../shared/schema/resolve.ts";
@@ -28,9 +27,8 @@ export const missingMergeKey: Rule = {
       report({
         path: getValidationErrorPath(validationError),
         verdict: getServerSideFailureVerdict(snapshot),
-        detail: describeMissingKey(snapshot, validationError),
         advice: "Complete the item, or check its dash and indentation",
-        ...getSchemaErrorCertainty(snapshot, validationError.kind),
+        ...qualifyBySchema(snapshot, validationError.kind, describeMissingKey(snapshot, validationError)),
       });
     }
   },
@@ -42,11 +40,8 @@ function describeMissingKey(snapshot: Snapshot, validationError: ValidationError
   const mergeKeys = (listType === undefined ? undefined : resolveSchemaType(listType)?.list?.keys) ?? [];
   const item = valueAtPath(object.value, getValidationErrorPath(validationError), kind.type);
   const listName = formatShortFieldPath(validationError.path);
-  const reason =
-    mergeKeys.length === 0
-      ? `an item of ${listName} must be a single value`
-      : isMap(item)
-        ? `this item of ${listName} has no ${formatList(mergeKeys)}, which the list uses as its merge key`
-        : `this item of ${listName} must be a map with ${formatList(mergeKeys)}`;
-  return `${reason}${describeSchemaSource(snapshot, validationError.kind)}`;
+  if (mergeKeys.length === 0) return `an item of ${listName} must be a single value`;
+  return isMap(item)
+    ? `this item of ${listName} has no ${formatList(mergeKeys)}, which the list uses as its merge key`
+    : `this item of ${listName} must be a map with ${formatList(mergeKeys)}`;
 }

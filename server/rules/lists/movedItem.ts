@@ -4,7 +4,7 @@ import { findInvalidFields } from "../../../shared/ownership/validation/invalidF
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import { conjugateSetForManagers } from "../ownership/applyConflict.ts";
 import type { Rule } from "../rule.ts";
-import { adviseOnInvalidField, describeInvalidField, isValueInvalidInIsolation } from "../validity/invalidField.ts";
+import { explainInvalidField, isValueInvalidInIsolation } from "../validity/invalidField.ts";
 
 /**
  * The merge key of a list item was changed. For the API server that is a different item: the apply removes the old one and adds a new one.
@@ -34,14 +34,9 @@ export const movedItem: Rule = {
       const errorFromKeyChange = errors.find((error) => !isValueInvalidInIsolation(error));
       // If the only errors are values that are invalid by themselves, the invalid-field rule reports them at their own lines.
       if (errorFromKeyChange === undefined && errors.length > 0) continue;
-      report({
-        path: to,
-        verdict: errorFromKeyChange === undefined ? "changes" : "fails",
-        detail: errorFromKeyChange === undefined ? consequence : describeInvalidField(snapshot, errorFromKeyChange),
-        advice: errorFromKeyChange === undefined ? advice : adviseOnInvalidField(snapshot, errorFromKeyChange),
-        managers,
-        severity: errorFromKeyChange !== undefined ? "error" : managers.length > 0 ? "warning" : "hint",
-      });
+      if (errorFromKeyChange === undefined)
+        report({ path: to, managers, verdict: "changes", detail: consequence, advice, severity: managers.length > 0 ? "warning" : "hint" });
+      else report({ path: to, managers, verdict: "fails", ...explainInvalidField(snapshot, errorFromKeyChange), severity: "error" });
     }
   },
 };

@@ -5,7 +5,7 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { describeItemsOrKeys } from "../../../shared/ownership/text/changeText.ts";
 import { formatOwnerNames, formatShortFieldPath, pluralize } from "../../../shared/ownership/words.ts";
 import { adviseOnOverwrite } from "../advice/overwrite.ts";
-import { areAllAutomaticWriters, isManualEdit, locateChangedItems } from "../ownership/applyConflict.ts";
+import { areAllAutomaticWriters, isManualEdit, locateConflict } from "../ownership/applyConflict.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -21,19 +21,10 @@ export const replacesList: Rule = {
   severity: "warning",
   check(snapshot, _prediction, report) {
     for (const conflict of listOverwrittenFields(snapshot)) {
-      const { path, managers, certainty } = conflict;
       const itemDiff = attributeCollectionChanges(snapshot, conflict);
       if (itemDiff === undefined || itemDiff.lacks.length === 0) continue;
       const detail = describeReplacement(snapshot, conflict, itemDiff);
-      report({
-        path,
-        verdict: "changes",
-        detail,
-        ...adviseOnReplacement(snapshot, conflict),
-        managers,
-        certainty,
-        related: locateChangedItems(conflict),
-      });
+      report({ ...locateConflict(conflict), verdict: "changes", detail, ...adviseOnReplacement(snapshot, conflict) });
     }
   },
 };

@@ -2,7 +2,7 @@ import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { field, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow, iteratePaths } from "../../../shared/fieldpath/set.ts";
-import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap } from "../../../shared/fieldpath/value.ts";
 import { keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
 import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
@@ -42,23 +42,21 @@ import type { Rule, RuleFinding } from "../rule.ts";
 export const applyConflict: Rule = {
   code: "apply-conflict",
   severity: "error",
-  check(snapshot, prediction, report) {
-    for (const conflict of prediction.conflicts) if (!isSelfConflict(snapshot, conflict.managers)) report(toFinding(snapshot, conflict));
+  check(snapshot, { conflicts }, report) {
+    for (const conflict of conflicts.filter(({ managers }) => !isSelfConflict(snapshot, managers)))
+      report({
+        ...locateConflict(conflict),
+        verdict: getServerSideFailureVerdict(snapshot),
+        detail: describeConflict(snapshot, conflict),
+        ...(adviseSafeResolution(snapshot, conflict) ?? { advice: adviseAcceptOrForce(snapshot, conflict) }),
+        forceDamage: describeForceDamage(snapshot, conflict),
+      });
   },
 };
 
-function toFinding(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
-  const { path, managers, certainty } = conflict;
-  return {
-    path,
-    verdict: getServerSideFailureVerdict(snapshot),
-    detail: describeConflict(snapshot, conflict),
-    ...(adviseSafeResolution(snapshot, conflict) ?? { advice: adviseAcceptOrForce(snapshot, conflict) }),
-    forceDamage: describeForceDamage(snapshot, conflict),
-    managers,
-    certainty,
-    related: locateChangedItems(conflict),
-  };
+/** What all findings about a conflict or an overwrite have in common. */
+export function locateConflict(conflict: FieldConflict): Pick<RuleFinding, "path" | "managers" | "certainty" | "related"> {
+  return { path: conflict.path, managers: conflict.managers, certainty: conflict.certainty, related: locateChangedItems(conflict) };
 }
 
 /** Describes a conflict, such as "the autoscaler sets replicas (live 5, file 3)". */
@@ -71,7 +69,8 @@ export function describeConflict(
   const { path, managers, live, sent } = conflict;
   const ownerNames = formatOwnerNames(snapshot, managers);
   if (isFilledByClusterIfOmitted(snapshot, path, managers)) return `${ownerNames} fills in ${fieldName}`;
-  if (live === undefined && isGoZeroValue(sent))
+  // The API server omits a Go zero value from many fields.
+  if (live === undefined && sent !== undefined && !sent)
     return `${ownerNames} set ${fieldName} too, but ${formatShortValue(sent)} is stored as nothing and looks changed`;
   const itemDiff = attributeCollectionChanges(snapshot, conflict);
   const equivalence = explainEquivalentValues(snapshot, conflict)?.detail;
@@ -101,11 +100,6 @@ export function describeConflict(
 /** The manager name that the server gives to fields that existed before it tracked managedFields. */
 const beforeFirstApplyManager = "before-first-apply";
 
-/** Whether the value is a Go zero value, which the API server omits from many fields. */
-function isGoZeroValue(value: Value | undefined): value is Value {
-  return value === null || value === false || value === 0 || value === "";
-}
-
 /** Whether all managers are manual clients: kubectl edit, a dashboard, a script. */
 export function isManualEdit(managers: readonly ManagedFieldsEntry[]): boolean {
   return managers.length > 0 && managers.every((owner) => ["hand", "library"].includes(findKnownManager(owner)?.kind ?? ""));
@@ -119,7 +113,7 @@ export function conjugateSetForManagers(managers: readonly ManagedFieldsEntry[])
 }
 
 /** Up to five related locations for the file's changes inside an atomic list or map. */
-export function locateChangedItems({ path, live, sent }: FieldConflict): NonNullable<RuleFinding["related"]> {
+function locateChangedItems({ path, live, sent }: FieldConflict): NonNullable<RuleFinding["related"]> {
   if (isList(sent) && isList(live)) {
     const addedItems = [...sent.entries()].filter(([, item]) => !live.some((liveItem) => equalValues(liveItem, item)));
     return addedItems

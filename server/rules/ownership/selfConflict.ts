@@ -5,8 +5,8 @@ import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatCount, formatShortFieldPath, getServerSideFailureVerdict } from "../../../shared/ownership/words.ts";
 import { adviseMergingEntries } from "../advice/formerEntries.ts";
-import type { Rule, RuleFinding } from "../rule.ts";
-import { locateChangedItems } from "./applyConflict.ts";
+import type { Rule } from "../rule.ts";
+import { locateConflict } from "./applyConflict.ts";
 
 /**
  * A `managedFields` entry from this file's earlier applies still owns the field, under a different manager name or operation. The API
@@ -22,28 +22,21 @@ import { locateChangedItems } from "./applyConflict.ts";
 export const selfConflict: Rule = {
   code: "self-conflict",
   severity: "error",
-  check(snapshot, prediction, report) {
-    for (const conflict of prediction.conflicts) {
-      if (isSelfConflict(snapshot, conflict.managers)) report(toFinding(snapshot, conflict));
+  check(snapshot, { conflicts }, report) {
+    for (const conflict of conflicts) {
+      const { path, managers } = conflict;
+      if (!isSelfConflict(snapshot, managers)) continue;
+      const otherFieldCount = Math.max(0, ...managers.map(({ fields }) => size(leaves(fields)) - 1));
+      const otherFieldsText = otherFieldCount === 0 ? "" : ` and ${formatCount(otherFieldCount, "more field")}`;
+      report({
+        ...locateConflict(conflict),
+        verdict: getServerSideFailureVerdict(snapshot),
+        detail: `${nameOlderManagedFieldsEntry(snapshot, managers)} still owns ${formatShortFieldPath(path)}${otherFieldsText}`,
+        ...adviseMergingEntries(snapshot, managers),
+      });
     }
   },
 };
-
-function toFinding(snapshot: Snapshot, conflict: FieldConflict): RuleFinding {
-  const { path, managers, certainty } = conflict;
-  const otherFieldCount = Math.max(0, ...managers.map(({ fields }) => size(leaves(fields)) - 1));
-  const ownedFieldsText =
-    otherFieldCount === 0 ? formatShortFieldPath(path) : `${formatShortFieldPath(path)} and ${formatCount(otherFieldCount, "more field")}`;
-  return {
-    path,
-    verdict: getServerSideFailureVerdict(snapshot),
-    detail: `${nameOlderManagedFieldsEntry(snapshot, managers)} still owns ${ownedFieldsText}`,
-    ...adviseMergingEntries(snapshot, managers),
-    managers,
-    certainty,
-    related: locateChangedItems(conflict),
-  };
-}
 
 /** Names the entry, such as "an older managedFields entry of Helm" or "an older managedFields entry (old-cd)". */
 function nameOlderManagedFieldsEntry({ names }: Snapshot, managers: FieldConflict["managers"]): string {

@@ -1,11 +1,7 @@
-import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { intersection, iteratePaths } from "../../../shared/fieldpath/set.ts";
+import { has, iteratePaths } from "../../../shared/fieldpath/set.ts";
 import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
 import { computeAppliedLeafFields, isApplyEntryOf } from "../../../shared/ownership/owners.ts";
-import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
@@ -26,7 +22,13 @@ export const sharedField: Rule = {
     const { object, kind, live, applier } = snapshot;
     if (live.state !== "live" || live.stale !== undefined || kind.schemaSource === "deduced") return;
     if (!applier.decided || applier.with !== "server-side") return;
-    for (const { path, managers } of findCoOwnedFields(snapshot, live.live.managedFields, applier.manager)) {
+    // Entries of other API versions are skipped, since their paths may differ.
+    const others = live.live.managedFields.filter(
+      (entry) => !isApplyEntryOf(applier.manager, entry) && entry.apiVersion === object.apiVersion,
+    );
+    for (const path of iteratePaths(computeAppliedLeafFields([object.value], kind))) {
+      const managers = others.filter(({ fields }) => has(fields, path));
+      if (managers.length === 0) continue;
       const [manifestValue, liveValue] = [object.value, live.live.object].map((value) => valueAtPath(value, path, kind.type));
       if (manifestValue === undefined || liveValue === undefined || !equalValues(manifestValue, liveValue)) continue;
       if (hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
@@ -35,23 +37,3 @@ export const sharedField: Rule = {
     }
   },
 };
-
-interface CoOwnedField {
-  readonly path: FieldPath;
-  readonly managers: ManagedFieldsEntry[];
-}
-
-/** The manifest's leaf fields that other managers own. Entries of other API versions are skipped, since their paths may differ. */
-function findCoOwnedFields({ object, kind }: Snapshot, entries: readonly ManagedFieldsEntry[], manager: string): Iterable<CoOwnedField> {
-  const manifestLeaves = computeAppliedLeafFields([object.value], kind);
-  const fieldsByPath = new Map<string, CoOwnedField>();
-  for (const entry of entries) {
-    if (isApplyEntryOf(manager, entry) || entry.apiVersion !== object.apiVersion) continue;
-    for (const path of iteratePaths(intersection(manifestLeaves, entry.fields))) {
-      const knownField = fieldsByPath.get(printPath(path));
-      if (knownField === undefined) fieldsByPath.set(printPath(path), { path, managers: [entry] });
-      else knownField.managers.push(entry);
-    }
-  }
-  return fieldsByPath.values();
-}

@@ -9,7 +9,7 @@ import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownershi
 import { adviseOnOverwrite } from "../advice/overwrite.ts";
 import { describeOverwrittenSecretKeys } from "../removals/lostSecretKeys.ts";
 import type { Rule } from "../rule.ts";
-import { isManualEdit, locateChangedItems } from "./applyConflict.ts";
+import { isManualEdit, locateConflict } from "./applyConflict.ts";
 
 /**
  * This apply silently overwrites a value that another field manager set. A server-side apply does this when forced; a client-side apply
@@ -32,7 +32,7 @@ export const takesOver: Rule = {
     const { applier } = snapshot;
     const isClientSideApply = applier.decided && applier.with !== "server-side";
     for (const conflict of listOverwrittenFields(snapshot)) {
-      const { path, managers, certainty } = conflict;
+      const { managers } = conflict;
       // Every client-side apply reverts manual edits; the edited-by-hand rule reports those.
       if ((attributeCollectionChanges(snapshot, conflict)?.lacks ?? []).length > 0 || (isClientSideApply && isManualEdit(managers)))
         continue;
@@ -40,12 +40,9 @@ export const takesOver: Rule = {
       if (hasOnlyOwnChanges(snapshot, conflict) && !managers.some((owner) => findKnownManager(owner)?.kind === "deployer")) continue;
       const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
       report({
-        path,
+        ...locateConflict(conflict),
         ...(equivalenceAdvice === undefined ? adviseOnOverwrite(snapshot, conflict) : { advice: equivalenceAdvice }),
         ...describeFieldOverwrite(snapshot, conflict),
-        managers,
-        certainty,
-        related: locateChangedItems(conflict),
       });
     }
   },

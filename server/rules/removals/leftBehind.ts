@@ -14,7 +14,12 @@ import {
   groupByExistingAncestor,
   type NonEmptyArray,
 } from "../../../shared/ownership/text/groupByAncestor.ts";
-import { composePatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../shared/ownership/text/kubectlCommands.ts";
+import {
+  composePatchCommand,
+  createPatchOperation,
+  toAdvisedCommand,
+  toKubectlObjectTarget,
+} from "../../../shared/ownership/text/kubectlCommands.ts";
 import { capitalize, pluralize } from "../../../shared/ownership/words.ts";
 import { listValueChildren, typeAtPath } from "../../../shared/typed/atPath.ts";
 import { adviseAddingField } from "../advice/charts.ts";
@@ -96,7 +101,7 @@ function buildHandOverCommand(snapshot: Snapshot, owner: ManagedFieldsEntry): Ad
     createPatchOperation("test", path, owner.manager),
     createPatchOperation("replace", path, manager),
   ]);
-  return line === undefined ? undefined : { line, purpose: "hand the old fields over", lacksContext: target.source.from === "file" };
+  return toAdvisedCommand(target.source, "hand the old fields over", line);
 }
 
 /** Names what left the field behind, such as "an older release" or "older writes as old-cd". */

@@ -6,7 +6,7 @@ import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownershi
 import { listInvalidPaths } from "../../../shared/ownership/writes/decisiveWrite.ts";
 import { describeDataLostByDeletion } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
-import { describeInvalidField } from "../validity/invalidField.ts";
+import { explainInvalidField } from "../validity/invalidField.ts";
 
 /**
  * Flux deletes this object and creates it again. A Kustomization with `force: true` does so whenever the API server calls the change
@@ -59,6 +59,6 @@ export const recreatesObject: Rule = {
 
 function describeRefusal(snapshot: Snapshot): string {
   const [invalidField] = findInvalidFields(snapshot);
-  if (invalidField !== undefined) return describeInvalidField(snapshot, invalidField);
+  if (invalidField !== undefined) return explainInvalidField(snapshot, invalidField).detail;
   return `${formatShortFieldPath(listInvalidPaths(snapshot)[0] ?? [])} can't be combined with a field that stays in the cluster`;
 }

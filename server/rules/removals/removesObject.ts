@@ -3,7 +3,7 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { PrunedObject } from "../../../shared/ownership/applyPolicy.ts";
 import type { AdvisedCommand, Finding, FindingStatement } from "../../../shared/ownership/finding.ts";
 import { decodeLiveObject, type LiveSource } from "../../../shared/ownership/snapshot.ts";
-import { composeKubectlCommand, formatResourceArgument } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, formatObjectKey, pluralize } from "../../../shared/ownership/words.ts";
 import { describeDataLostByDeletion, findAbandonedClaims } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
@@ -113,7 +113,7 @@ function buildKeepCommand({ live, keepAnnotation, keepsManualAnnotation }: Prune
   if (!keepsManualAnnotation) return undefined;
   const args = ["annotate", "--overwrite", formatResourceArgument({ live: decodeLiveObject(live) }), keepAnnotation.replace(": ", "=")];
   const line = composeKubectlCommand({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
-  return line === undefined ? undefined : { line, purpose: "annotate the live object", lacksContext: source.from === "file" };
+  return toAdvisedCommand(source, "annotate the live object", line);
 }
 
 function formatObjectName({ live }: PrunedObject): string {

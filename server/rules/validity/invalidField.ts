@@ -1,6 +1,7 @@
 import { type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { isList } from "../../../shared/fieldpath/value.ts";
 import { findRekeyedItems } from "../../../shared/ownership/fields/droppedFields.ts";
+import type { FindingStatement } from "../../../shared/ownership/finding.ts";
 import { isApplyEntryOf, isEntryOfApplier, listOwnersAtOrBelow } from "../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { findInvalidFields } from "../../../shared/ownership/validation/invalidFields.ts";
@@ -8,7 +9,7 @@ import type { InvalidField } from "../../../shared/ownership/validation/model.ts
 import { getSchemaErrorCertainty } from "../../../shared/ownership/validation/schemaProblems.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
 import type { ConstraintViolation } from "../../../shared/schema/bounds.ts";
-import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 
@@ -27,8 +28,6 @@ export const invalidField: Rule = {
   code: "invalid-field",
   severity: "error",
   check(snapshot, { forbiddenNullPath }, report) {
-    const { apiVersion, kind } = snapshot.object;
-    const isCustomResource = findBundledKind(apiVersion, kind) === undefined;
     if (forbiddenNullPath !== undefined) {
       const detail = `${formatShortFieldPath(forbiddenNullPath)} would be null, which its CRD does not allow`;
       const { certainty } = getSchemaErrorCertainty(snapshot);
@@ -37,14 +36,8 @@ export const invalidField: Rule = {
     for (const violation of findInvalidFields(snapshot)) {
       // The moved-item rule reports validation errors that a changed merge key causes.
       if (!isValueInvalidInIsolation(violation) && findRekeyedItems(snapshot).some(({ to }) => isAtOrBelow(violation.path, to))) continue;
-      const certaintyOverride = isCustomResource && { certainty: getSchemaErrorCertainty(snapshot).certainty };
-      report({
-        path: violation.path,
-        verdict: "fails",
-        detail: describeInvalidField(snapshot, violation),
-        advice: adviseOnInvalidField(snapshot, violation),
-        ...certaintyOverride,
-      });
+      const certaintyOverride = !isBuiltInKind(snapshot.object) && { certainty: getSchemaErrorCertainty(snapshot).certainty };
+      report({ path: violation.path, verdict: "fails", ...explainInvalidField(snapshot, violation), ...certaintyOverride });
     }
   },
 };
@@ -54,70 +47,55 @@ export function isValueInvalidInIsolation({ problem }: InvalidField): boolean {
   return problem.kind === "notAllowed" || problem.kind === "invalidName";
 }
 
-/** Describes in one sentence why the API server rejects the field. */
-export function describeInvalidField(snapshot: Snapshot, { path, problem }: InvalidField): string {
+/** Says in one sentence why the API server rejects the field, and what to do. */
+export function explainInvalidField(snapshot: Snapshot, { path, problem }: InvalidField): Pick<FindingStatement, "detail" | "advice"> {
   const { live, kind, object } = snapshot;
   const fieldName = formatShortFieldPath(path);
+  const value = "value" in problem ? formatShortValue(problem.value) : "";
   switch (problem.kind) {
     case "missing": {
-      const manifestValue = valueAtPath(object.value, path, kind.type);
+      const [manifestValue, advice] = [valueAtPath(object.value, path, kind.type), "Add it to the file"];
       // A patch may remove all items of a list whose merge keys don't distinguish them.
-      if (isList(manifestValue) && manifestValue.length > 0) return `${fieldName} is required, and nothing of it would stay`;
+      if (isList(manifestValue) && manifestValue.length > 0)
+        return { detail: `${fieldName} is required, and nothing of it would stay`, advice };
       const isInLiveObject = live.state === "live" && valueAtPath(live.live.object, path, kind.type) !== undefined;
-      return isInLiveObject ? `${fieldName} is required and no longer in the file` : `${fieldName} is required`;
+      return { detail: `${fieldName} is required${isInLiveObject ? " and no longer in the file" : ""}`, advice };
     }
     case "notAllowed": {
       const constraintText = constraintTextByKeyword[problem.keyword]?.(formatShortValue(problem.bound, 200)) ?? ", which is not allowed";
-      return `${fieldName} is ${formatShortValue(problem.value)}${constraintText}`;
+      return { detail: `${fieldName} is ${value}${constraintText}`, advice: adviseOnConstraintViolation(problem) };
     }
-    case "sameName":
-      return (
-        describeClashWithLiveItem(snapshot, problem.other, formatShortValue(problem.value)) ??
-        `${fieldName} and ${formatShortFieldPath(problem.other)} are both ${formatShortValue(problem.value)}`
-      );
-    case "unnamedPort":
-      return `${fieldName} is required beside ${formatShortFieldPath(problem.other.slice(0, -1))}${isItemInManifest(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
+    case "sameName": {
+      const clash = describeClashWithLiveItem(snapshot, problem.other, value);
+      return clash === undefined
+        ? { detail: `${fieldName} and ${formatShortFieldPath(problem.other)} are both ${value}`, advice: "Rename one of them" }
+        : { detail: clash, advice: "Use another name, or change the old item with kubectl edit first" };
+    }
+    case "unnamedPort": {
+      const otherPort = `${formatShortFieldPath(problem.other.slice(0, -1))}${isItemInManifest(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
+      return { detail: `${fieldName} is required beside ${otherPort}`, advice: "Give every port a name" };
+    }
     case "noSuchVolume":
-      return `${fieldName} is ${formatShortValue(problem.value)}, and there is no such volume`;
+      return { detail: `${fieldName} is ${value}, and there is no such volume`, advice: "Add the volume, or correct the name" };
     case "noneOf":
-      return `${fieldName} needs one of ${problem.fields.join(", ")}`;
+      return { detail: `${fieldName} needs one of ${problem.fields.join(", ")}`, advice: "Add one of them" };
     case "excluded":
-      return `${fieldName} can't be combined with ${problem.label}`;
-    case "invalidName":
-      return `${formatShortValue(problem.value)} is not a valid ${problem.noun ?? (path.length === 2 ? `${object.kind} name` : `name for ${fieldName}`)}`;
-    case "noBase64":
-      return `${fieldName} is not base64`;
-    case "selectsOthers":
-      return `the selector requires the label ${problem.label}: ${formatShortValue(problem.value)}, which the pod template doesn't have`;
-  }
-}
-
-export function adviseOnInvalidField(snapshot: Snapshot, { problem }: InvalidField): string {
-  switch (problem.kind) {
-    case "missing":
-      return "Add it to the file";
-    case "notAllowed":
-      return adviseOnConstraintViolation(problem);
-    case "sameName":
-      return isItemInManifest(snapshot, problem.other)
-        ? "Rename one of them"
-        : "Use another name, or change the old item with kubectl edit first";
-    case "unnamedPort":
-      return "Give every port a name";
-    case "noSuchVolume":
-      return "Add the volume, or correct the name";
-    case "excluded":
-      return "Remove one of them";
-    case "invalidName":
-      return problem.noun === undefined && /^\d+$/.test(problem.value)
-        ? "Write a port number without quotes, or a name with a letter"
-        : `Use ${problem.format}`;
-    case "noneOf":
-      return "Add one of them";
-    case "noBase64":
-      return snapshot.object.kind === "Secret" ? "Encode it: plain text belongs in stringData" : "Encode it with base64";
-    case "selectsOthers":
-      return "Add the label to the pod template";
+      return { detail: `${fieldName} can't be combined with ${problem.label}`, advice: "Remove one of them" };
+    case "invalidName": {
+      const isQuotedPort = problem.noun === undefined && /^\d+$/.test(problem.value);
+      return {
+        detail: `${value} is not a valid ${problem.noun ?? (path.length === 2 ? `${object.kind} name` : `name for ${fieldName}`)}`,
+        advice: isQuotedPort ? "Write a port number without quotes, or a name with a letter" : `Use ${problem.format}`,
+      };
+    }
+    case "noBase64": {
+      const advice = object.kind === "Secret" ? "Encode it: plain text belongs in stringData" : "Encode it with base64";
+      return { detail: `${fieldName} is not base64`, advice };
+    }
+    case "selectsOthers": {
+      const detail = `the selector requires the label ${problem.label}: ${value}, which the pod template doesn't have`;
+      return { detail, advice: "Add the label to the pod template" };
+    }
   }
 }
 

@@ -26,10 +26,10 @@ export const nullValue: Rule = {
   code: "null-value",
   severity: "warning",
   check(snapshot, prediction, report) {
-    const { object, kind, live } = snapshot;
+    const { object, kind } = snapshot;
     const predictedObject = prediction.result?.object;
-    const isStale = live.state === "live" && live.stale !== undefined;
-    const [lostPath] = predictedObject === undefined || isStale ? [] : listLostValuesNulls(snapshot, predictedObject);
+    if (predictedObject === undefined) return;
+    const [lostPath] = listLostValuesNulls(snapshot, predictedObject);
     if (lostPath !== undefined)
       report({
         path: lostPath,
@@ -38,7 +38,7 @@ export const nullValue: Rule = {
         advice: "Write these values as a string in helm.values, or apply the Application server-side",
       });
     // A deployer that rewrites the manifest before sending it omits empty fields.
-    if (predictedObject === undefined || isStale || kind.schemaSource === "deduced" || isNormalizedByDeployer(snapshot)) return;
+    if (kind.schemaSource === "deduced" || isNormalizedByDeployer(snapshot)) return;
     for (const { path, written } of findEmptyFields(object.value, kind.type, [])) {
       const fieldName = formatShortFieldPath(path);
       const reportField = (verdict: FindingVerdict, detail: string, managers: readonly ManagedFieldsEntry[]): void => {

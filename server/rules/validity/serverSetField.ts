@@ -40,18 +40,11 @@ export const serverSetField: Rule = {
     }
     const [uid, liveUid] = [object.value, getUpToDateLiveObject(live)].map((value) => stringAt(value, "metadata", "uid"));
     const hasUidMismatch = uid !== undefined && liveUid !== undefined && uid !== liveUid;
-    if (hasUidMismatch && !has(kind.resetFields, fieldPath("metadata")))
-      reportField(fieldPath("metadata", "uid"), "error", {
-        verdict: "fails",
-        detail: "uid belongs to another object",
-        ...adviseFieldRemoval(),
-      });
+    const rejectUid = (detail: string): void =>
+      reportField(fieldPath("metadata", "uid"), "error", { verdict: "fails", detail, ...adviseFieldRemoval() });
+    if (hasUidMismatch && !has(kind.resetFields, fieldPath("metadata"))) rejectUid("uid belongs to another object");
     else if (uid && live.state === "absent" && prediction.verdict === "refused" && isServerSideOrUnknownApplier(snapshot))
-      reportField(fieldPath("metadata", "uid"), "error", {
-        verdict: "fails",
-        detail: "uid belongs to an object that does not exist here",
-        ...adviseFieldRemoval(),
-      });
+      rejectUid("uid belongs to an object that does not exist here");
     for (const name of ["creationTimestamp", "generation", "selfLink"]) {
       const value = valueAt(object.value, "metadata", name) ?? null;
       if (value !== null)

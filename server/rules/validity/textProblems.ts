@@ -1,4 +1,6 @@
 /** Rules about the YAML text itself. They do not depend on the live object. */
+
+import { groupByKey } from "../../../shared/fieldpath/collections.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { fieldPathAtOffset } from "../../../shared/manifest/locate.ts";
 import type { ManifestDocument, ManifestProblem } from "../../../shared/manifest/model.ts";
@@ -54,7 +56,7 @@ export const textAfterDocumentEnd: Rule = {
 /** Lists the YAML problems with this code that lie in the snapshot's object, in text order. */
 function listYamlProblemFindings(snapshot: Snapshot, code: ManifestProblem["code"]): readonly RuleFinding[] {
   const { document, object, kind } = snapshot;
-  const problems = (groupProblemsByObject(document).get(object.range.start) ?? []).filter((problem) => problem.code === code);
+  const problems = (groupProblemsByObject(document).get(String(object.range.start)) ?? []).filter((problem) => problem.code === code);
   return problems.map(({ message, range }) => {
     const { path, ordinal } = fieldPathAtOffset(object, range.start, kind.type) ?? { path: [], ordinal: 0 };
     return { path, ordinal, range, verdict: code === "bad-object" ? "fails" : "note", detail: message };
@@ -63,13 +65,6 @@ function listYamlProblemFindings(snapshot: Snapshot, code: ManifestProblem["code
 
 /** Groups a document's problems by the offset of the object that contains them, falling back to the first object. */
 const groupProblemsByObject = memoize(({ objects, problems }: ManifestDocument) => {
-  const problemsByStart = new Map<number, ManifestProblem[]>();
-  for (const problem of problems) {
-    const object = objects.find(({ range }) => range.start <= problem.range.start && problem.range.start <= range.end) ?? objects[0];
-    if (object === undefined) continue;
-    const objectProblems = problemsByStart.get(object.range.start);
-    if (objectProblems === undefined) problemsByStart.set(object.range.start, [problem]);
-    else objectProblems.push(problem);
-  }
-  return problemsByStart;
+  const findObject = ({ range: { start } }: ManifestProblem) => objects.find(({ range }) => range.start <= start && start <= range.end);
+  return groupByKey(problems, (problem) => String((findObject(problem) ?? objects[0])?.range.start));
 });

@@ -2,11 +2,10 @@ import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import {
-  describeSchemaSource,
   dropsUnknownFields,
   findValidationErrors,
-  getSchemaErrorCertainty,
   isDroppedByGoType,
+  qualifyBySchema,
   suggestFieldName,
 } from "../../../shared/ownership/validation/schemaProblems.ts";
 import { formatShortFieldPath } from "../../../shared/ownership/words.ts";
@@ -44,14 +43,14 @@ export const unknownField: Rule = {
       if (kind !== "undeclared") continue;
       const suggestion = suggestFieldName(snapshot, path);
       const isDroppedByServer = dropsUnknownFields(snapshot) || isDroppedByGoType(snapshot, problem);
+      const effect = isDroppedByServer ? `${getClientSideToolName(snapshot.applier, snapshot.names)} will leave this out: ` : "";
       report({
         path,
         verdict: isDroppedByServer ? "note" : "fails",
-        detail: `${isDroppedByServer ? `${getClientSideToolName(snapshot.applier, snapshot.names)} will leave this out: ` : ""}${describeUnknownField(snapshot, path)}${describeSchemaSource(snapshot)}`,
         ...(suggestion === undefined
           ? (adviseApplyingChartCrds(snapshot) ?? { advice: "Check its indentation, or remove it" })
           : { advice: `Did you mean ${suggestion}?` }),
-        ...getSchemaErrorCertainty(snapshot),
+        ...qualifyBySchema(snapshot, kind, `${effect}${describeUnknownField(snapshot, path)}`),
         ...(isDroppedByServer && { severity: "warning" }),
       });
     }

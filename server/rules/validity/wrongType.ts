@@ -1,15 +1,10 @@
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { findMetadataTypeError } from "../../../shared/manifest/kubectlValues.ts";
 import { hasSecretValues, readWrittenScalar } from "../../../shared/manifest/writtenText.ts";
 import type { FindingStatement } from "../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import {
-  describeSchemaSource,
-  findValidationErrors,
-  getSchemaErrorCertainty,
-  selectTypedPart,
-} from "../../../shared/ownership/validation/schemaProblems.ts";
+import { findValidationErrors, qualifyBySchema, selectTypedPart } from "../../../shared/ownership/validation/schemaProblems.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
 import { resolveSchemaType, selectTypeMatchingValue } from "../../../shared/schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
@@ -31,13 +26,9 @@ export const wrongType: Rule = {
       if (kind === "unreadable") report({ path, ...describeUnparsableValue(snapshot, path) });
       if (kind !== "wrongType") continue;
       const isRejectedByKubectl = badMetadataPath !== undefined && equalPaths(path, badMetadataPath);
-      report({
-        path,
-        verdict: "fails",
-        detail: `${formatShortFieldPath(path)} must be ${describeExpectedType(snapshot, path)}, ${describeActualValue(snapshot, path)}${isRejectedByKubectl ? "" : describeSchemaSource(snapshot, kind)}`,
-        advice: adviseOnWrongType(snapshot, path),
-        ...(!isRejectedByKubectl && getSchemaErrorCertainty(snapshot, kind)),
-      });
+      const detail = `${formatShortFieldPath(path)} must be ${describeExpectedType(snapshot, path)}, ${describeActualValue(snapshot, path)}`;
+      const statement = isRejectedByKubectl ? { detail } : qualifyBySchema(snapshot, kind, detail);
+      report({ path, verdict: "fails", advice: adviseOnWrongType(snapshot, path), ...statement });
     }
   },
 };
@@ -97,13 +88,7 @@ function describeActualValue({ object, kind }: Snapshot, path: FieldPath): strin
 function adviseOnWrongType({ object, kind }: Snapshot, path: FieldPath): string {
   const value = valueAtPath(object.value, path, kind.type);
   const expectedType = describeExpectedType({ object, kind }, path);
-  if (
-    value === undefined ||
-    isList(value) ||
-    isMap(value) ||
-    expectedType === typeDescriptions.list ||
-    expectedType === typeDescriptions.map
-  )
+  if (value === undefined || isCollection(value) || expectedType === typeDescriptions.list || expectedType === typeDescriptions.map)
     return "Check its dashes and indentation";
   if (expectedType !== typeDescriptions.string) return `Write ${expectedType}, without quotes`;
   const sourceText = readWrittenScalar(object, path, kind.type);

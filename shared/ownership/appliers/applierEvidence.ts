@@ -2,7 +2,7 @@
 import { lastAppliedPath } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
-import { type FieldPath, fieldPath } from "../../fieldpath/pathElement.ts";
+import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import {
   childAt,
   difference,
@@ -19,7 +19,7 @@ import {
   subsetAt,
   union,
 } from "../../fieldpath/set.ts";
-import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
+import { isList, isMap, listAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { isDeployerMetadata, isHelmTrackingLabel, isTrackingLabel } from "../deployers.ts";
 import { isBackupTool, isPlatformManager, kubectlClientSideManager, mayApplyManifests, writesWholeObjects } from "../managers.ts";
 import { computeAppliedLeafFields, readLastAppliedObject } from "../owners.ts";
@@ -59,7 +59,8 @@ export function gatherApplierEvidence({ manifestObjects, kind }: ApplierInferenc
 
   const overlaps = entries.map((entry): EntryOverlap => {
     const fields = leaves(entry.fields);
-    return { entry, fields, trackingFields: findTrackingFields(fields), ...measureOverlap(fields) };
+    const trackingFields = findTrackingFields(fields);
+    return { entry, fields, trackingFields, hasHelmLabels: trackingFields.some(isHelmTrackingLabel), ...measureOverlap(fields) };
   });
   const possibleAppliers = overlaps.filter(({ entry }) => mayApplyManifests(entry.manager));
   const applierOwnedCount = size(unionSharedFields(possibleAppliers));
@@ -68,13 +69,7 @@ export function gatherApplierEvidence({ manifestObjects, kind }: ApplierInferenc
   const trackedOverlap = overlaps.findLast(({ trackingFields }) => trackingFields.some(isTrackingLabel));
   const candidates = possibleAppliers
     .filter(({ entry }) => !isEntryOfOwningController(entry, live.object, manifestObjects))
-    .map(
-      (applierOverlap): ApplierCandidate => ({
-        ...applierOverlap,
-        fractionOfAppliedFields: divideOrZero(size(applierOverlap.sharedFields), applierOwnedCount),
-        hasHelmLabels: applierOverlap.trackingFields.some(isHelmTrackingLabel),
-      }),
-    );
+    .map((overlap) => ({ ...overlap, fractionOfAppliedFields: divideOrZero(size(overlap.sharedFields), applierOwnedCount) }));
   return {
     manifestLeafCount,
     candidates,
@@ -88,10 +83,8 @@ export function gatherApplierEvidence({ manifestObjects, kind }: ApplierInferenc
       .manager,
     managerFieldCounts: countFieldsByManager(possibleAppliers),
     hasClientSideEntry: lastAppliedEntry !== undefined,
-    hasHelmTrackingLabels: candidates.some((candidate) => candidate.hasHelmLabels),
     trackingLabelEntry: trackedOverlap && {
-      entry: trackedOverlap.entry,
-      hasHelmLabels: trackedOverlap.trackingFields.some(isHelmTrackingLabel),
+      ...trackedOverlap,
       fractionOfEntry: trackedOverlap.trackingFields.length === size(trackedOverlap.fields) ? 1 : trackedOverlap.fractionOfEntry,
       isLatestApply: lastAppliedEntry === undefined || getEntryTime(trackedOverlap.entry) >= getEntryTime(lastAppliedEntry),
     },
@@ -142,7 +135,6 @@ export interface ApplierEvidence {
   readonly platformManager: string | undefined;
   /** An Update entry owns the last-applied annotation. After a migration to server-side apply none does. */
   readonly hasClientSideEntry: boolean;
-  readonly hasHelmTrackingLabels: boolean;
   /** The last managedFields entry that owns a deployer's tracking labels. It shows which deployer applies the object now. */
   readonly trackingLabelEntry: TrackingLabelEntry | undefined;
 }
@@ -163,26 +155,21 @@ interface EntryOverlap extends ManifestOverlap {
   readonly fields: FieldSet;
   /** The tracking labels and annotations among `fields`. */
   readonly trackingFields: readonly FieldPath[];
+  readonly hasHelmLabels: boolean;
 }
 
 /** An entry of a manager that may have applied the file. */
 export interface ApplierCandidate extends EntryOverlap {
   /** This candidate's share of the file's leaf fields that any possible applier owns. */
   readonly fractionOfAppliedFields: number;
-  readonly hasHelmLabels: boolean;
 }
 
 /**
  * A managedFields entry that owns a deployer's tracking labels. Its manager may be kubectl, because users add those labels by hand to let
  * Helm adopt an object.
  */
-interface TrackingLabelEntry {
-  readonly entry: ManagedFieldsEntry;
-  readonly hasHelmLabels: boolean;
-  /**
-   * The fraction of the entry's leaf fields, excluding tracking labels, that the manifest also sets; 1 if the entry owns only tracking
-   * labels.
-   */
+interface TrackingLabelEntry extends EntryOverlap {
+  /** 1 if the entry owns only tracking labels. */
   readonly fractionOfEntry: number;
   /** True if no client-side apply is newer than this managedFields entry. */
   readonly isLatestApply: boolean;
@@ -231,22 +218,19 @@ function countFieldsByManager(overlaps: readonly EntryOverlap[]): { manager: str
  * still owns those paths as stringData, so nothing is renamed.
  */
 function createSecretPathNormalizer(objects: readonly Value[], entries: readonly ManagedFieldsEntry[]): (set: FieldSet) => FieldSet {
-  const [stringData] = fieldPath("stringData") as [FieldPath[number]];
   const isSecret = objects.some((object) => valueAt(object, "kind") === "Secret");
-  const isStringDataOwned = entries.some((entry) => childAt(entry.fields, stringData) !== undefined);
+  const isStringDataOwned = entries.some((entry) => childAt(entry.fields, field("stringData")) !== undefined);
   return isSecret && !isStringDataOwned ? renameStringDataToData : (set) => set;
 }
 
 /** Whether the entry belongs to the object's controller: it owns an owner reference that the file lacks. */
 function isEntryOfOwningController(entry: ManagedFieldsEntry, live: Value, objects: readonly Value[]): boolean {
-  const references = valueAt(live, "metadata", "ownerReferences");
-  if (!isList(references) || !references.some((item) => valueAt(item, "controller") === true)) return false;
-  const manifestOwnerUids = objects.flatMap((object) => {
-    // Ignore the ownerReferences of a manifest that has a uid: it was exported from a cluster, so they were merely copied.
-    const manifestReferences =
-      valueAt(object, "metadata", "uid") === undefined ? valueAt(object, "metadata", "ownerReferences") : undefined;
-    return isList(manifestReferences) ? manifestReferences.map((item) => valueAt(item, "uid")) : [];
-  });
+  const references = listAt(live, "metadata", "ownerReferences");
+  if (!references.some((item) => valueAt(item, "controller") === true)) return false;
+  // Ignore the ownerReferences of a manifest that has a uid: it was exported from a cluster, so they were merely copied.
+  const manifestOwnerUids = objects
+    .filter((object) => valueAt(object, "metadata", "uid") === undefined)
+    .flatMap((object) => listAt(object, "metadata", "ownerReferences").map((item) => valueAt(item, "uid")));
   return references.some((item) => {
     const uid = valueAt(item, "uid");
     if (!isMap(item) || uid === undefined || manifestOwnerUids.includes(uid)) return false;

@@ -27,7 +27,9 @@ export function inferApplier(
 ): Applier {
   if (query.manifestObjects.length === 0) return createUndecidedApplier("nothing to compare");
   if (query.live === undefined)
-    return findClearMajorityApplier(query.vote) ?? createUndecidedApplier("there is no live object that could tell");
+    return query.vote?.isClearMajority
+      ? inferFromFolderMajority(query.vote)
+      : createUndecidedApplier("there is no live object that could tell");
   const evidence = gatherApplierEvidence(query, query.live);
   const { object } = query.live;
   const isDoubtful = query.isNamespaceAssumed === true && query.live.managedFields.length > 0 && sharesFewFieldsWithLive(evidence);
@@ -59,17 +61,13 @@ function inferApplierFromSharedFields(evidence: ApplierEvidence): Applier | unde
   const { candidates, lastAppliedOverlap, manifestLeafCount } = evidence;
   if (manifestLeafCount === 0) return undefined;
   const describeFieldShare = (set: FieldSet): string => `${size(set)} of this file's ${formatCount(manifestLeafCount, "field")}`;
+  const toApplier = ({ entry, sharedFields }: ApplierCandidate, method: ApplyMethod, note = ""): Applier =>
+    createDecidedApplier(entry.manager, method, `it set ${describeFieldShare(sharedFields)} in the cluster${note}`);
   const applyCandidate = chooseBestApplyEntry(
     candidates.filter((candidate) => candidate.entry.operation === "Apply" && entryMatchesManifest(candidate)),
   );
-  if (applyCandidate !== undefined) {
-    const method = hasSwitchedToHelm3(applyCandidate, evidence) ? "helm3" : "server-side";
-    return createDecidedApplier(
-      applyCandidate.entry.manager,
-      method,
-      `it set ${describeFieldShare(applyCandidate.sharedFields)} in the cluster`,
-    );
-  }
+  if (applyCandidate !== undefined)
+    return toApplier(applyCandidate, hasSwitchedToHelm3(applyCandidate, evidence) ? "helm3" : "server-side");
   const releaseApplier = inferApplierFromHelmLabels(evidence);
   if (releaseApplier !== undefined) return releaseApplier;
   if (lastAppliedOverlap !== undefined && lastAppliedOverlap.fractionOfManifest >= 0.5 && resemblesEarlierManifest(lastAppliedOverlap)) {
@@ -84,24 +82,12 @@ function inferApplierFromSharedFields(evidence: ApplierEvidence): Applier | unde
   const clientSideCandidate = updateCandidates.find(
     ({ entry, fractionOfAppliedFields }) => entry.manager === evidence.lastAppliedOwner && fractionOfAppliedFields >= 0.8,
   );
-  if (lastAppliedOverlap !== undefined && lastAppliedOverlap.fractionOfEntry >= 0.8 && clientSideCandidate !== undefined) {
-    return createDecidedApplier(
-      evidence.lastAppliedOwner,
-      "client-side",
-      `it set ${describeFieldShare(clientSideCandidate.sharedFields)} in the cluster`,
-    );
-  }
+  if (lastAppliedOverlap !== undefined && lastAppliedOverlap.fractionOfEntry >= 0.8 && clientSideCandidate !== undefined)
+    return toApplier(clientSideCandidate, "client-side");
   const helmCandidate = pickCandidateOwningMostFields(
     updateCandidates.filter((candidate) => candidate.hasHelmLabels && candidate.fractionOfAppliedFields >= 0.5),
   );
-  return (
-    helmCandidate &&
-    createDecidedApplier(
-      helmCandidate.entry.manager,
-      "helm3",
-      `it set ${describeFieldShare(helmCandidate.sharedFields)} in the cluster, with Helm's labels`,
-    )
-  );
+  return helmCandidate && toApplier(helmCandidate, "helm3", ", with Helm's labels");
 }
 
 /**
@@ -194,7 +180,7 @@ function inferApplierFromHelmLabels({ trackingLabelEntry }: ApplierEvidence): Ap
 /** Whether Helm 3 upgraded a Helm 4 release, leaving an Update entry next to an older Apply entry of the same name. */
 function hasSwitchedToHelm3(applier: ApplierCandidate, evidence: ApplierEvidence): boolean {
   return (
-    evidence.hasHelmTrackingLabels &&
+    evidence.candidates.some(({ hasHelmLabels }) => hasHelmLabels) &&
     evidence.candidates.some(
       ({ entry, sharedFields }) =>
         entry.operation === "Update" &&
@@ -211,10 +197,6 @@ function pickCandidateOwningMostFields(candidates: readonly ApplierCandidate[]):
 
 function createDecidedApplier(manager: string, method: ApplyMethod, evidence: string): DecidedApplier {
   return { decided: true, manager, with: method, force: forcesConflicts(manager, method), inferred: true, evidence: `because ${evidence}` };
-}
-
-function findClearMajorityApplier(folderMajority: MajorityApplier | undefined): Applier | undefined {
-  return folderMajority?.isClearMajority ? inferFromFolderMajority(folderMajority) : undefined;
 }
 
 function inferFromFolderMajority(folderMajority: MajorityApplier): Applier {

@@ -233,7 +233,7 @@ function listPredictionInputs({ document: _document, earlier: _earlier, committe
 }
 
 function findReplacingDefault({ object, kind }: Snapshot, objectAfterApply: Value, path: FieldPath): FieldDefault {
-  const siblings = path.length === 1 ? objectAfterApply : valueAtPath(objectAfterApply, path.slice(0, -1), kind.type);
+  const siblings = valueAtPath(objectAfterApply, path.slice(0, -1), kind.type);
   return isMap(siblings) ? findServerDefault({ object, kind }, path, siblings) : "none";
 }
 
@@ -264,23 +264,16 @@ export function describeRemovals(snapshot: Snapshot, fields: readonly RemovedFie
         : `delete${verbSuffix} ${formatShortFieldPath(path)}, including fields owned by ${owners}`,
     ];
   });
-  const deletedFields = fields.filter(({ becomes, others }) => becomes === "none" && others.length === 0);
-  const unknownDefaultFields = fields.filter(({ becomes }) => becomes === "unknown");
-  const [firstDeleted] = deletedFields;
-  return [
-    ...resetPhrases,
-    ...otherOwnerPhrases,
-    ...(firstDeleted === undefined
-      ? []
-      : [
-          `delete${verbSuffix} ${deletedFields.length === 1 ? describeFieldGroup(deletedFields, firstDeleted.live) : formatFieldPaths(deletedFields)}`,
-        ]),
-    ...(unknownDefaultFields.length === 0
-      ? []
-      : [
-          `delete${verbSuffix} ${formatFieldPaths(unknownDefaultFields)} or reset${verbSuffix} ${pluralize(unknownDefaultFields.length, "it", "them")} to a default`,
-        ]),
-  ];
+  const phrases = [...resetPhrases, ...otherOwnerPhrases];
+  const deleted = fields.filter(({ becomes, others }) => becomes === "none" && others.length === 0);
+  if (deleted[0] !== undefined)
+    phrases.push(`delete${verbSuffix} ${deleted.length === 1 ? describeFieldGroup(deleted, deleted[0].live) : formatFieldPaths(deleted)}`);
+  const unknown = fields.filter(({ becomes }) => becomes === "unknown");
+  if (unknown.length > 0)
+    phrases.push(
+      `delete${verbSuffix} ${formatFieldPaths(unknown)} or reset${verbSuffix} ${pluralize(unknown.length, "it", "them")} to a default`,
+    );
+  return phrases;
 }
 
 /** A list item whose merge key the manifest changes, with its path before and after. */
@@ -298,12 +291,10 @@ export const findRekeyedItems: (snapshot: Snapshot) => readonly RekeyedListItem[
 
 /** The dropped fields, excluding list items that only changed their key. */
 export function findDroppedExceptRekeyed(snapshot: Snapshot): DroppedFields {
-  const { removed, keptByOtherOwners, defaultedFromSibling } = findDroppedFields(snapshot);
-  const rekeyedItems = findRekeyedItems(snapshot);
-  const isNotRekeyed = ({ path }: { readonly path: FieldPath }): boolean => !rekeyedItems.some(({ from }) => equalPaths(from, path));
-  return rekeyedItems.length === 0
-    ? { removed, keptByOtherOwners, defaultedFromSibling }
-    : { removed: removed.filter(isNotRekeyed), keptByOtherOwners: keptByOtherOwners.filter(isNotRekeyed), defaultedFromSibling };
+  const dropped = findDroppedFields(snapshot);
+  const isNotRekeyed = ({ path }: { readonly path: FieldPath }): boolean =>
+    !findRekeyedItems(snapshot).some(({ from }) => equalPaths(from, path));
+  return { ...dropped, removed: dropped.removed.filter(isNotRekeyed), keptByOtherOwners: dropped.keptByOtherOwners.filter(isNotRekeyed) };
 }
 
 function computeRekeyedItems(snapshot: Snapshot): readonly RekeyedListItem[] {
@@ -314,9 +305,7 @@ function computeRekeyedItems(snapshot: Snapshot): readonly RekeyedListItem[] {
   ].filter(({ from }) => from.at(-1)?.kind === "key");
   const itemsByListPath = groupByKey(droppedItems, ({ from }) => printPath(from.slice(0, -1)));
   return [...itemsByListPath.values()].flatMap((items) => {
-    const [firstItem] = items;
-    if (firstItem === undefined) return [];
-    return listItemsOnlyInManifest(snapshot, firstItem.from.slice(0, -1)).flatMap(({ path, value, keys }) => {
+    return listItemsOnlyInManifest(snapshot, items[0].from.slice(0, -1)).flatMap(({ path, value, keys }) => {
       const similarItems = items.filter(({ old: candidate }) => sharesNonKeyField(candidate, value, keys));
       return similarItems.length === 1 ? similarItems.map((item) => ({ ...item, to: path })) : [];
     });

@@ -49,31 +49,26 @@ export function updateOwnershipHistory(
 const maxTrackedFields = 32;
 const maxManagersPerField = 4;
 
-interface OwnerFieldDiff {
+export interface OwnerFieldDiff {
   readonly who: OwnershipChange["between"][number];
   readonly lost: FieldSet;
   readonly gained: FieldSet;
 }
 
 /** The fields that each owner lost and gained. */
-function diffOwnership(
+export function diffOwnership(
   entriesBefore: readonly ManagedFieldsEntry[],
   entriesAfter: readonly ManagedFieldsEntry[],
 ): readonly OwnerFieldDiff[] {
-  const fieldsByOwnerId = new Map<string, { who: ManagedFieldsEntry; fieldsBefore: FieldSet; fieldsAfter: FieldSet }>();
-  for (const entry of entriesBefore)
-    fieldsByOwnerId.set(serializeManagerIdentity(entry), { who: entry, fieldsBefore: entry.fields, fieldsAfter: emptySet });
-  for (const entry of entriesAfter)
-    fieldsByOwnerId.set(serializeManagerIdentity(entry), {
-      who: entry,
-      fieldsBefore: fieldsByOwnerId.get(serializeManagerIdentity(entry))?.fieldsBefore ?? emptySet,
-      fieldsAfter: entry.fields,
-    });
-  return [...fieldsByOwnerId.values()].map(({ who: { fields: _, ...who }, fieldsBefore, fieldsAfter }) => ({
-    who,
-    lost: difference(fieldsBefore, fieldsAfter),
-    gained: difference(fieldsAfter, fieldsBefore),
-  }));
+  const [before, after] = [indexByIdentity(entriesBefore), indexByIdentity(entriesAfter)];
+  return [...new Map([...before, ...after])].map(([id, { fields: _, ...who }]) => {
+    const [fieldsBefore, fieldsAfter] = [before.get(id)?.fields ?? emptySet, after.get(id)?.fields ?? emptySet];
+    return { who, lost: difference(fieldsBefore, fieldsAfter), gained: difference(fieldsAfter, fieldsBefore) };
+  });
+}
+
+function indexByIdentity(entries: readonly ManagedFieldsEntry[]): ReadonlyMap<string, ManagedFieldsEntry> {
+  return new Map(entries.map((entry) => [serializeManagerIdentity(entry), entry]));
 }
 
 function isSameManager(a: OwnershipChange["between"][number], b: OwnershipChange["between"][number]): boolean {

@@ -4,8 +4,8 @@
  */
 import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath, PathElement } from "../../fieldpath/pathElement.ts";
-import { isList, type Value } from "../../fieldpath/value.ts";
-import type { ListType, SchemaType } from "../../schema/model.ts";
+import type { Value } from "../../fieldpath/value.ts";
+import type { SchemaType } from "../../schema/model.ts";
 import { resolveSchemaType } from "../../schema/resolve.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../typed/atPath.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../snapshot.ts";
@@ -22,27 +22,20 @@ export interface ItemWithIncompleteMergeKey {
 }
 
 /** Finds the manifest's list items that have an incomplete merge key. */
-export function findIncompleteMergeKeys({
-  object,
-  kind,
-  live,
-}: Pick<Snapshot, "object" | "kind" | "live">): readonly ItemWithIncompleteMergeKey[] {
+export function findIncompleteMergeKeys({ object, kind, live }: Snapshot): readonly ItemWithIncompleteMergeKey[] {
   const partialKeys: ItemWithIncompleteMergeKey[] = [];
-  const liveObject = getUpToDateLiveObject(live);
   const visit = (value: Value, type: SchemaType | undefined, path: FieldPath): void => {
     if (type === undefined) return;
     const children = listValueChildren(value, type);
-    const listType = isList(value) ? resolveSchemaType(type)?.list : undefined;
     const manifestItems = listKeyElements(children);
-    if (listType !== undefined && manifestItems.some((element) => element.keys.length < listType.keys.length)) {
-      partialKeys.push(
-        ...findIncompleteKeysInList(
-          path,
-          listType,
-          manifestItems,
-          listKeyElements(listValueChildren(valueAtPath(liveObject, path, kind.type), type)),
-        ),
-      );
+    const incompleteItems = manifestItems.filter(({ keys }) => keys.length < (resolveSchemaType(type)?.list?.keys.length ?? 0));
+    for (const element of incompleteItems.slice(0, maxComparedItems)) {
+      const liveItems = listKeyElements(listValueChildren(valueAtPath(getUpToDateLiveObject(live), path, kind.type), type));
+      if (liveItems.some((item) => item.keys.length === element.keys.length && containsKeys(item, element))) continue;
+      const other = [...liveItems, ...manifestItems].find((item) => item.keys.length > element.keys.length && containsKeys(item, element));
+      if (other === undefined) continue;
+      const missing = other.keys.map(({ name }) => name).filter((name) => !element.keys.some((key) => key.name === name));
+      partialKeys.push({ path: [...path, element], missing, other, live: liveItems.includes(other) });
     }
     for (const child of children) if (child.element.kind !== "index") visit(child.value, child.type, [...path, child.element]);
   };
@@ -52,31 +45,6 @@ export function findIncompleteMergeKeys({
 
 /** Limits the quadratic comparison of items. */
 const maxComparedItems = 50;
-
-function findIncompleteKeysInList(
-  path: FieldPath,
-  listType: ListType,
-  manifestItems: readonly KeyElement[],
-  liveItems: readonly KeyElement[],
-): ItemWithIncompleteMergeKey[] {
-  const incompleteItems = manifestItems.filter((element) => element.keys.length < listType.keys.length);
-  return incompleteItems.slice(0, maxComparedItems).flatMap((element) => {
-    if (liveItems.some((liveItem) => hasSameKeys(element, liveItem))) return [];
-    const matchingLiveItem = liveItems.find((liveItem) => isStrictKeySuperset(liveItem, element));
-    const intendedItem = matchingLiveItem ?? manifestItems.find((candidate) => isStrictKeySuperset(candidate, element));
-    if (intendedItem === undefined) return [];
-    const missingKeys = intendedItem.keys.filter(({ name }) => !element.keys.some((key) => key.name === name)).map(({ name }) => name);
-    return [{ path: [...path, element], missing: missingKeys, other: intendedItem, live: matchingLiveItem !== undefined }];
-  });
-}
-
-function hasSameKeys(a: KeyElement, b: KeyElement): boolean {
-  return a.keys.length === b.keys.length && containsKeys(b, a);
-}
-
-function isStrictKeySuperset(longer: KeyElement, shorter: KeyElement): boolean {
-  return longer.keys.length > shorter.keys.length && containsKeys(longer, shorter);
-}
 
 function containsKeys(longer: KeyElement, shorter: KeyElement): boolean {
   return shorter.keys.every(({ name, value }) => longer.keys.some((key) => key.name === name && equalValues(key.value, value)));

@@ -5,7 +5,7 @@ import { iteratePaths } from "../../fieldpath/set.ts";
 import { isSatisfiedByLive } from "../../fieldpath/subset.ts";
 import type { Value } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
-import { findBundledKind } from "../../schema/bundled.ts";
+import { isBuiltInKind } from "../../schema/bundled.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { memoize } from "../memoize.ts";
 import { computeAppliedLeafFields } from "../owners.ts";
@@ -24,13 +24,7 @@ interface FieldHelm3LeavesDrifted {
 /** The fields that still differ from the manifest after the upgrade. */
 export const findFieldsHelm3LeavesDrifted: (snapshot: Snapshot) => readonly FieldHelm3LeavesDrifted[] = memoize((snapshot) => {
   const { applier, object, kind, policy } = snapshot;
-  if (
-    !applier.decided ||
-    applier.with !== "helm3" ||
-    policy?.correctsDrift ||
-    findBundledKind(object.apiVersion, object.kind) !== undefined
-  )
-    return [];
+  if (!applier.decided || applier.with !== "helm3" || policy?.correctsDrift || isBuiltInKind(object)) return [];
   const objectAfter = predict(snapshot).result?.object;
   if (objectAfter === undefined) return [];
   const invalidPaths = findValidationErrors(snapshot).map(getValidationErrorPath);

@@ -3,7 +3,7 @@
 import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { isSubsetOf } from "../../fieldpath/subset.ts";
-import { isList, isMap, type Value, type ValueList } from "../../fieldpath/value.ts";
+import { isList, isMap, listScalars, type Value, type ValueList } from "../../fieldpath/value.ts";
 import { findNotationDifferences, type NotationDifference } from "../compareValues.ts";
 import { composeFindingMessage, type FindingStatement } from "../finding.ts";
 import { formatList, formatShortFieldPath, formatShortValue, pluralize } from "../words.ts";
@@ -168,18 +168,8 @@ export function describeItemsOrKeys({ noun }: Pick<CollectionChanges, "noun">, n
 export function getItemDisplayName(item: Value): string {
   const nameValue = isMap(item) ? itemNameKeys.map((key) => item.get(key)).find((value) => value !== undefined) : item;
   const isNamed = isList(nameValue) ? nameValue.every((value) => typeof value === "string") : typeof nameValue === "string";
-  const name = isNamed ? (isList(nameValue) ? nameValue : [nameValue]).join(", ") : String(findFirstScalar(item) ?? "");
+  const name = isNamed ? (isList(nameValue) ? nameValue : [nameValue]).join(", ") : String(listScalars(item)[0] ?? "");
   return name.length <= maxItemNameLength && /^[\w./:, -]+$/.test(name) ? name : formatShortValue(item, maxItemNameLength);
-}
-
-/** Finds the first scalar in a value, searching lists and maps depth first. */
-function findFirstScalar(value: Value): Value | undefined {
-  if (!isMap(value) && !isList(value)) return value;
-  for (const child of value.values()) {
-    const scalar = findFirstScalar(child);
-    if (scalar !== undefined) return scalar;
-  }
-  return undefined;
 }
 
 const itemNameKeys: readonly string[] = ["name", "key", "host", "resources", "nonResourceURLs", "path", "type"];

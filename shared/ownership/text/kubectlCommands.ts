@@ -10,6 +10,7 @@ import { toJsonPointer } from "../../fieldpath/jsonPointer.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../fieldpath/value.ts";
 import { type KeyPath, valueAtKeyPath } from "../../manifest/setValue.ts";
+import type { AdvisedCommand } from "../finding.ts";
 import type { LiveObject, LiveSource, Snapshot } from "../snapshot.ts";
 
 /** The cluster and namespace that a command targets. */
@@ -53,6 +54,11 @@ export function composeKubectlCommand({ source, namespace }: KubectlTarget, args
     ...(namespace === undefined ? [] : [`--namespace=${namespace}`]),
   ];
   return composeCommandLine(["kubectl", ...args, ...targetFlags]);
+}
+
+/** A finding's command; undefined if no safe line could be built. */
+export function toAdvisedCommand(source: LiveSource, purpose: string, line: string | undefined): AdvisedCommand | undefined {
+  return line === undefined ? undefined : { line, purpose, lacksContext: source.from === "file" };
 }
 
 /** Builds the server-side apply command for a field manager. `source`: kubectl's input flag and its argument. */

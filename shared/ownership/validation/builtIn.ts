@@ -5,7 +5,6 @@
  */
 
 import { parseJson } from "../../fieldpath/json.ts";
-import { field } from "../../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../../fieldpath/printPath.ts";
 import { isMap, type ValueMap } from "../../fieldpath/value.ts";
 import { isBase64SchemaField } from "../../schema/base64Fields.ts";
@@ -15,50 +14,18 @@ import { isInvalidBase64 } from "../secrets.ts";
 import { conditionalValidatorsByStruct } from "./conditionalFields.ts";
 import { unionFieldsByStruct, validateMutuallyExclusiveFields } from "./exclusions.ts";
 import { validateFieldFormats } from "./formats.ts";
-import { validateDataKeys, validateMetadataKeys } from "./keys.ts";
+import { validateMetadataKeys } from "./keys.ts";
 import {
-  createMissingFieldError,
+  createFieldError,
+  createNotAllowedError,
   type FieldUnderValidation,
   getUnversionedGoStructName,
   type InvalidField,
   requireAnyOf,
-  requireFields,
-  requireUniqueNames,
-  type StructValidator,
+  type ValidatorsByStruct,
 } from "./model.ts";
-import {
-  createApiServicePriorityValidator,
-  createSelectorValuesValidator,
-  requireIngressBackendOrRules,
-  requireUniqueLimitRangeTypes,
-  validateBackendPort,
-  validateClusterRoleBindingSubjects,
-  validateCrdSchemaType,
-  validateIngressBackend,
-  validateLabels,
-  validatePodSecurityLabels,
-  validatePvcResize,
-  validateRbacRuleResources,
-  validateServicePorts,
-  validateServiceType,
-  validateStorageRequest,
-  validateWebhookService,
-} from "./otherKinds.ts";
-import { refuseNegativeQuantities } from "./quantities.ts";
-import { validateDaemonSetStrategy, validateDeploymentStrategy } from "./rollingUpdates.ts";
-import {
-  createRestartPolicyValidator,
-  createVolumeMountsValidator,
-  validateContainerNames,
-  validateCronSchedule,
-  validateHostPorts,
-  validateHpaReplicaRange,
-  validateHpaResourceTarget,
-  validateJobCompletions,
-  validateMetricTargetType,
-  validateRequestsWithinLimits,
-  validateSelectorMatchesTemplate,
-} from "./workloads.ts";
+import { otherKindValidators, validateLabels } from "./otherKinds.ts";
+import { workloadValidators } from "./workloads.ts";
 
 /**
  * Keyed by type and field. `required`: the server's error for a new object without the field, or "" if it reports further errors.
@@ -100,9 +67,8 @@ function* validateEnums(node: FieldUnderValidation, value: ValueMap): Iterable<I
     const text = value.get(key);
     if (typeof text !== "string" || text === "" || allowedValuesText.split(", ").includes(quoteAsGo(text))) continue;
     if (isMap(node.live) && node.live.get(key) === text) continue;
-    const problem = { kind: "notAllowed", value: text, keyword: "enum", bound: parseJson(`[${allowedValuesText}]`).value } as const;
     const serverError = `Unsupported value: ${quoteAsGo(text)}: supported values: ${allowedValuesText}`;
-    yield { ...createMissingFieldError(node, key, serverError), problem: { ...problem, serverError } };
+    yield createNotAllowedError(node, key, { value: text, keyword: "enum", bound: parseJson(`[${allowedValuesText}]`).value, serverError });
   }
 }
 
@@ -111,82 +77,23 @@ function* validateBase64(node: FieldUnderValidation, value: ValueMap): Iterable<
   const problem = { kind: "noBase64" } as const;
   for (const [key, bytes] of value) {
     if (!isBase64SchemaField(node.type.type.named, key)) continue;
-    if (typeof bytes === "string" && isInvalidBase64(bytes)) yield { ...createMissingFieldError(node, key, ""), problem };
-    for (const [name, text] of isMap(bytes) ? bytes : []) {
-      const fieldError = createMissingFieldError(node, key, "");
-      if (typeof text === "string" && isInvalidBase64(text)) yield { ...fieldError, path: [...fieldError.path, field(name)], problem };
-    }
+    if (typeof bytes === "string" && isInvalidBase64(bytes)) yield createFieldError(node, key, "", problem);
+    for (const [name, text] of isMap(bytes) ? bytes : [])
+      if (typeof text === "string" && isInvalidBase64(text)) yield createFieldError(node, [key, name], "", problem);
   }
 }
 
-/** Validators by unversioned type name. */
-const validatorsByStruct: ReadonlyMap<string, readonly StructValidator[]> = new Map<string, readonly StructValidator[]>([
-  ...Object.entries(unionFieldsByStruct).map(([type, fields]): [string, readonly StructValidator[]] => [
-    type,
-    [requireAnyOf(fields, type.endsWith("Source") ? "" : "Required value: must specify a handler type")],
-  ]),
-  [
-    "api.core.EndpointSubset",
-    [requireAnyOf(["addresses", "notReadyAddresses"], "Required value: must specify `addresses` or `notReadyAddresses`")],
-  ],
-  ["api.core.ObjectFieldSelector", [requireFields("fieldPath")]],
-  ["api.core.ResourceFieldSelector", [requireFields("resource")]],
-  ["api.core.ServiceSpec", [validateServicePorts, validateServiceType]],
-  ["api.core.ConfigMap", [validateDataKeys]],
-  ["api.core.Secret", [validateDataKeys]],
-  [
-    "api.core.Container",
-    [
-      requireUniqueNames("ports"),
-      refuseNegativeQuantities("resources", "limits"),
-      refuseNegativeQuantities("resources", "requests"),
-      validateRequestsWithinLimits,
-    ],
-  ],
-  ["api.core.ResourceQuotaSpec", [refuseNegativeQuantities("hard")]],
-  ["api.core.Pod", [createVolumeMountsValidator("spec")]],
-  ["api.core.PodSpec", [validateContainerNames, validateHostPorts]],
-  ...["apps.Deployment", "apps.ReplicaSet", "apps.StatefulSet", "apps.DaemonSet", "core.ReplicationController"].map(
-    (kind): [string, readonly StructValidator[]] => [
-      `api.${kind}Spec`,
-      [validateSelectorMatchesTemplate, createRestartPolicyValidator(["Always"]), createVolumeMountsValidator("template", "spec")],
-    ],
+const commonValidators: ValidatorsByStruct = {
+  ...Object.fromEntries(
+    Object.entries(unionFieldsByStruct).map(([type, fields]) => [
+      type,
+      [requireAnyOf(fields, type.endsWith("Source") ? "" : "Required value: must specify a handler type")],
+    ]),
   ),
-  ["api.apps.DeploymentStrategy", [validateDeploymentStrategy]],
-  ["api.apps.DaemonSetUpdateStrategy", [validateDaemonSetStrategy]],
-  [
-    "api.batch.JobSpec",
-    [createRestartPolicyValidator(["OnFailure", "Never"]), createVolumeMountsValidator("template", "spec"), validateJobCompletions],
-  ],
-  ["api.batch.CronJobSpec", [validateCronSchedule]],
-  ["api.autoscaling.HorizontalPodAutoscalerSpec", [validateHpaReplicaRange]],
-  ["api.autoscaling.MetricTarget", [validateMetricTargetType]],
-  ["api.autoscaling.ResourceMetricSource", [validateHpaResourceTarget]],
-  ["api.autoscaling.ContainerResourceMetricSource", [validateHpaResourceTarget]],
-  ["api.rbac.PolicyRule", [validateRbacRuleResources]],
-  ["api.rbac.ClusterRoleBinding", [validateClusterRoleBindingSubjects]],
-  [
-    "api.networking.NetworkPolicyPeer",
-    [requireAnyOf(["podSelector", "namespaceSelector", "ipBlock"], "Required value: must specify a peer")],
-  ],
-  ["api.core.PersistentVolumeClaimSpec", [validateStorageRequest]],
-  ["api.core.PersistentVolumeClaim", [validatePvcResize]],
-  ["api.core.LimitRangeSpec", [requireUniqueLimitRangeTypes]],
-  ["api.networking.IngressSpec", [requireIngressBackendOrRules]],
-  ["api.networking.IngressBackend", [validateIngressBackend]],
-  ["api.networking.IngressServiceBackend", [validateBackendPort]],
-  ["api.core.NodeSelectorRequirement", [createSelectorValuesValidator(["Gt", "Lt"])]],
-  ["apimachinery.pkg.apis.meta.LabelSelectorRequirement", [createSelectorValuesValidator([])]],
-  ["api.admissionregistration.ServiceReference", [validateWebhookService]],
-  ["kube-aggregator.pkg.apis.apiregistration.ServiceReference", [requireFields("namespace", "name")]],
-  ["apiextensions-apiserver.pkg.apis.apiextensions.JSONSchemaProps", [validateCrdSchemaType]],
-  [
-    "kube-aggregator.pkg.apis.apiregistration.APIServiceSpec",
-    [createApiServicePriorityValidator("groupPriorityMinimum", 20_000), createApiServicePriorityValidator("versionPriority", 1000)],
-  ],
-  ["apimachinery.pkg.apis.meta.ObjectMeta", [validateMetadata]],
-  ["api.core.Namespace", [validatePodSecurityLabels]],
-]);
+  "apimachinery.pkg.apis.meta.ObjectMeta": [validateMetadata],
+};
+
+const validatorsByStruct = new Map(Object.entries({ ...commonValidators, ...workloadValidators, ...otherKindValidators }));
 
 /** Validates the labels and annotation keys in the ObjectMeta of an object or template. */
 export function* validateMetadata(node: FieldUnderValidation, metadata: ValueMap): Iterable<InvalidField> {

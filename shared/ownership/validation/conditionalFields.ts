@@ -37,8 +37,7 @@ function validateChild(key: string, validator: StructValidator): StructValidator
 }
 
 function validateItems(key: string, validator: StructValidator): StructValidator {
-  return (node, value) =>
-    listItemsOfListField(node, value, key).flatMap((item) => (isMap(item.value) ? [...validator(item, item.value)] : []));
+  return (node) => listItemsOfListField(node, key).flatMap((item) => (isMap(item.value) ? [...validator(item, item.value)] : []));
 }
 
 // An empty profile name passes for seccomp.
@@ -47,6 +46,9 @@ const requireLocalhostProfile = requireField(
   (profile) => profile.get("type") === "Localhost" && profile.get("localhostProfile") !== "",
 );
 const requireSelectorTerms = validateChild("selector", requireAnyOf(["matchLabels", "matchExpressions"], ""));
+
+const requirePortNameOrNumber: StructValidator = (node, backend) =>
+  ["name", "number"].every((key) => isUnset(valueAt(backend, "port", key))) ? [createMissingFieldError(node, "port", "")] : [];
 
 const metricSources = ["ContainerResource", "External", "Object", "Pods", "Resource"];
 
@@ -95,7 +97,11 @@ export const conditionalValidatorsByStruct: ReadonlyMap<string, readonly StructV
     ],
     "api.networking.HTTPIngressPath": [requireField(["path"], (path) => ["Exact", "Prefix"].includes(String(path.get("pathType"))))],
     "api.networking.NetworkPolicyPort": [requireField(["port"], (port) => !isUnset(port.get("endPort")))],
-    "api.networking.IngressBackend": [validateChild("resource", requireField(["kind"]))],
+    "api.networking.IngressBackend": [
+      requireField(["service"], (backend) => isUnset(backend.get("resource"))),
+      validateChild("resource", requireField(["kind"])),
+    ],
+    "api.networking.IngressServiceBackend": [requirePortNameOrNumber],
     "api.autoscaling.MetricSpec": metricSources.map((type) =>
       requireField([`${type.charAt(0).toLowerCase()}${type.slice(1)}`], (metric) => stringAt(metric, "type") === type),
     ),

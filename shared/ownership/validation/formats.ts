@@ -62,6 +62,8 @@ const checkHost = createTextFormatCheck("host", "a lower-case DNS name, without 
 );
 const checkUrlPath = createTextFormatCheck("path", 'a path that starts with "/"', (text) => text.startsWith("/"));
 
+const counts = (...keys: readonly string[]) => Object.fromEntries(keys.map((key) => [key, checkNonNegativeNumber]));
+
 const formatChecksByStruct: ReadonlyMap<string, Readonly<Record<string, FormatCheck>>> = new Map(
   Object.entries({
     "api.core.Container": { name: checkDnsLabel },
@@ -72,41 +74,20 @@ const formatChecksByStruct: ReadonlyMap<string, Readonly<Record<string, FormatCh
     "api.core.HTTPGetAction": { port: checkPortNumberOrName },
     "api.core.TCPSocketAction": { port: checkPortNumberOrName },
     "api.core.GRPCAction": { port: checkPortNumber },
-    "api.core.Probe": {
-      initialDelaySeconds: checkNonNegativeNumber,
-      timeoutSeconds: checkNonNegativeNumber,
-      periodSeconds: checkNonNegativeNumber,
-      successThreshold: checkNonNegativeNumber,
-      failureThreshold: checkNonNegativeNumber,
-    },
+    "api.core.Probe": counts("initialDelaySeconds", "timeoutSeconds", "periodSeconds", "successThreshold", "failureThreshold"),
     "api.networking.NetworkPolicyPort": { port: checkPortNumberOrName, endPort: checkPortNumber },
     "api.networking.ServiceBackendPort": { name: checkPortName, number: checkPortNumber },
     "api.networking.IngressRule": { host: checkHost },
     "api.networking.HTTPIngressPath": { path: checkUrlPath },
-    "api.apps.DeploymentSpec": {
-      replicas: checkNonNegativeNumber,
-      minReadySeconds: checkNonNegativeNumber,
-      revisionHistoryLimit: checkNonNegativeNumber,
-      progressDeadlineSeconds: checkNonNegativeNumber,
-    },
+    "api.apps.DeploymentSpec": counts("replicas", "minReadySeconds", "revisionHistoryLimit", "progressDeadlineSeconds"),
     "api.apps.RollingUpdateDeployment": { maxSurge: checkCountOrPercentage, maxUnavailable: checkCountOrPercentage },
-    "api.apps.StatefulSetSpec": { replicas: checkNonNegativeNumber, minReadySeconds: checkNonNegativeNumber },
-    "api.apps.ReplicaSetSpec": { replicas: checkNonNegativeNumber, minReadySeconds: checkNonNegativeNumber },
-    "api.apps.DaemonSetSpec": { minReadySeconds: checkNonNegativeNumber, revisionHistoryLimit: checkNonNegativeNumber },
-    "api.batch.JobSpec": {
-      parallelism: checkNonNegativeNumber,
-      completions: checkNonNegativeNumber,
-      backoffLimit: checkNonNegativeNumber,
-      activeDeadlineSeconds: checkNonNegativeNumber,
-      ttlSecondsAfterFinished: checkNonNegativeNumber,
-    },
-    "api.batch.CronJobSpec": {
-      startingDeadlineSeconds: checkNonNegativeNumber,
-      successfulJobsHistoryLimit: checkNonNegativeNumber,
-      failedJobsHistoryLimit: checkNonNegativeNumber,
-    },
+    "api.apps.StatefulSetSpec": counts("replicas", "minReadySeconds"),
+    "api.apps.ReplicaSetSpec": counts("replicas", "minReadySeconds"),
+    "api.apps.DaemonSetSpec": counts("minReadySeconds", "revisionHistoryLimit"),
+    "api.batch.JobSpec": counts("parallelism", "completions", "backoffLimit", "activeDeadlineSeconds", "ttlSecondsAfterFinished"),
+    "api.batch.CronJobSpec": counts("startingDeadlineSeconds", "successfulJobsHistoryLimit", "failedJobsHistoryLimit"),
     "api.policy.PodDisruptionBudgetSpec": { minAvailable: checkCountOrPercentage, maxUnavailable: checkCountOrPercentage },
-    "api.autoscaling.HorizontalPodAutoscalerSpec": { minReplicas: checkNonNegativeNumber },
+    "api.autoscaling.HorizontalPodAutoscalerSpec": counts("minReplicas"),
   }),
 );
 

@@ -12,7 +12,7 @@ import { printPath } from "../../fieldpath/printPath.ts";
 import { has, iteratePaths } from "../../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
-import { findBundledKind } from "../../schema/bundled.ts";
+import { isBuiltInKind } from "../../schema/bundled.ts";
 import { getGoSerializationRules } from "../../schema/goFields.ts";
 import data from "../../schema/immutable.json" with { type: "json" };
 import type { CelImmutabilityRule, SchemaType } from "../../schema/model.ts";
@@ -95,7 +95,7 @@ function findErasedJobSelector({ object, live }: WrittenAndLiveObject, objectAft
  * kinds, because a CRD's rules can be on any field.
  */
 function mayChangeImmutableFields({ object, live }: WrittenAndLiveObject, objectAfter: Value): boolean {
-  if (findBundledKind(object.apiVersion, object.kind) === undefined) return true;
+  if (!isBuiltInKind(object)) return true;
   return listBuiltInImmutableFields(object, live).some(({ steps }) => {
     const fieldNames = steps.slice(0, steps.includes("[]") ? steps.indexOf("[]") : undefined).map((step) => step.slice(1));
     return !equalValues(valueAt(objectAfter, ...fieldNames) ?? null, valueAt(live, ...fieldNames) ?? null);
@@ -109,8 +109,7 @@ function keepChangesServerStores(
 ): readonly ImmutableFieldChange[] {
   const { object, kind } = comparison;
   if (changes.length === 0) return [];
-  const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
-  const storedObject = isBuiltIn ? normalizeAsServerStores(object.value, null, kind.type) : object.value;
+  const storedObject = isBuiltInKind(object) ? normalizeAsServerStores(object.value, null, kind.type) : object.value;
   const defaultedObject = withDefaults(comparison, [], storedObject).value;
   return changes.filter(({ path, live }) => {
     const valueAfter = valueAtPath(storedObject, path, kind.type);
@@ -274,7 +273,7 @@ function findAddedListItems(listPath: FieldPath, sentList: Value, liveList: Valu
  */
 function findCrdImmutableChanges({ object, kind, live }: WrittenAndLiveObject): readonly ImmutableFieldChange[] {
   const violations: ImmutableFieldChange[] = [];
-  if (findBundledKind(object.apiVersion, object.kind) !== undefined) return violations;
+  if (isBuiltInKind(object)) return violations;
   const visit = (path: FieldPath, sentValue: Value | undefined, liveValue: Value | undefined, type: SchemaType | undefined): void => {
     if (sentValue === undefined || sentValue === null || liveValue === undefined || type === undefined || has(kind.resetFields, path))
       return;

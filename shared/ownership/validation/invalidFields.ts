@@ -6,7 +6,7 @@ import { printPath } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { findViolatedConstraint } from "../../schema/bounds.ts";
-import { findBundledKind } from "../../schema/bundled.ts";
+import { isBuiltInKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, resolveSchemaType } from "../../schema/resolve.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
@@ -34,7 +34,7 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
   const objectAfter = predictObjectAfterApply(snapshot) ?? predictClientSideCreation(snapshot);
   if (objectAfter === undefined || duplicates !== undefined) return [];
   const liveObject = live.state === "live" ? live.live.object : undefined;
-  const isCustomKind = findBundledKind(object.apiVersion, object.kind) === undefined;
+  const isCustomKind = !isBuiltInKind(object);
   const { value: storedObject, type } = selectTypedPart(snapshot, withDefaults(snapshot, [], objectAfter, liveObject).value);
   const root = { path: [], name: "", type };
   const allInvalidFields = [
@@ -77,9 +77,7 @@ function predictClientSideCreation(snapshot: Snapshot): Value | undefined {
   const acceptedSnapshot = predict(snapshot).verdict === "refused" ? dropRefusedFields(snapshot) : snapshot;
   if (acceptedSnapshot === undefined || predict(acceptedSnapshot).verdict !== "creates") return undefined;
   const sentObject = getSentObject(acceptedSnapshot);
-  return findBundledKind(object.apiVersion, object.kind) === undefined
-    ? withoutNulls(sentObject)
-    : normalizeAsServerStores(sentObject, null, kind.type);
+  return !isBuiltInKind(object) ? withoutNulls(sentObject) : normalizeAsServerStores(sentObject, null, kind.type);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The values that validation walks over, and the errors that it reports. */
 
-import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
+import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../../fieldpath/printPath.ts";
 import { isList, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import type { ConstraintViolation } from "../../schema/bounds.ts";
@@ -44,25 +44,29 @@ export interface FieldUnderValidation {
   readonly live: Value | undefined;
 }
 
-function locateChild({ path, name }: FieldUnderValidation, key: string): Pick<InvalidField, "path" | "name"> {
-  return { path: [...path, field(key)], name: name === "" ? key : `${name}.${key}` };
+/** Locates a field at or below a node. */
+function locateBelow({ path, name }: FieldUnderValidation, keys: readonly string[]): Pick<InvalidField, "path" | "name"> {
+  return { path: [...path, ...fieldPath(...keys)], name: name === "" ? keys.join(".") : `${name}.${keys.join(".")}` };
 }
 
 export function createChildField(parent: FieldUnderValidation, key: string, value: Value, type: SchemaType): FieldUnderValidation {
-  const { path, name } = locateChild(parent, key);
+  const { path, name } = locateBelow(parent, [key]);
   return { path, name, type, value, live: valueAt(parent.live, key) };
 }
 
-export function createFieldError(parent: FieldUnderValidation, key: string, serverError: string, problem: FieldProblem): InvalidField {
-  return { ...locateChild(parent, key), problem, serverError };
+/** A field below a node: its key, or the keys that lead to it. */
+type FieldKeys = string | readonly string[];
+
+export function createFieldError(parent: FieldUnderValidation, keys: FieldKeys, serverError: string, problem: FieldProblem): InvalidField {
+  return { ...locateBelow(parent, [keys].flat()), problem, serverError };
 }
 
-export function createMissingFieldError(parent: FieldUnderValidation, key: string, serverError: string): InvalidField {
-  return createFieldError(parent, key, serverError, { kind: "missing" });
+export function createMissingFieldError(parent: FieldUnderValidation, keys: FieldKeys, serverError: string): InvalidField {
+  return createFieldError(parent, keys, serverError, { kind: "missing" });
 }
 
-export function createNotAllowedError(parent: FieldUnderValidation, key: string, violation: ConstraintViolation): InvalidField {
-  return createFieldError(parent, key, violation.serverError, { kind: "notAllowed", ...violation });
+export function createNotAllowedError(parent: FieldUnderValidation, keys: FieldKeys, violation: ConstraintViolation): InvalidField {
+  return createFieldError(parent, keys, violation.serverError, { kind: "notAllowed", ...violation });
 }
 
 /** The nodes of a list's items, each paired with its live item. */
@@ -79,22 +83,25 @@ export function isUnset(value: Value | undefined): boolean {
 
 export type StructValidator = (node: FieldUnderValidation, value: ValueMap) => Iterable<InvalidField>;
 
+/** Validators by unversioned type name. */
+export type ValidatorsByStruct = Readonly<Record<string, readonly StructValidator[]>>;
+
 export function findChildField(node: FieldUnderValidation | undefined, key: string): FieldUnderValidation | undefined {
   const value = node && valueAt(node.value, key);
   const type = node && getFieldType(node.type, key);
   return node === undefined || value === undefined || type === undefined ? undefined : createChildField(node, key, value, type);
 }
 
-export function listItemsOfListField(node: FieldUnderValidation, value: ValueMap, key: string): readonly FieldUnderValidation[] {
-  const [items, type] = [value.get(key), getFieldType(node.type, key)];
-  return isList(items) && type !== undefined ? listItemsToValidate(createChildField(node, key, items, type), items) : [];
+export function listItemsOfListField(node: FieldUnderValidation | undefined, key: string): readonly FieldUnderValidation[] {
+  const list = findChildField(node, key);
+  return list !== undefined && isList(list.value) ? listItemsToValidate(list, list.value) : [];
 }
 
 /** Rejects duplicate names in a list whose merge key is not the name. */
 export function requireUniqueNames(key: string): StructValidator {
-  return function* (node, value) {
+  return function* (node) {
     const itemsByName = new Map<Value, FieldUnderValidation>();
-    for (const item of listItemsOfListField(node, value, key)) {
+    for (const item of listItemsOfListField(node, key)) {
       const name = valueAt(item.value, "name");
       if (name === undefined || isUnset(name)) continue;
       const earlierItem = itemsByName.get(name);

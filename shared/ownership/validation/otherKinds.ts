@@ -4,6 +4,7 @@ import { compareQuantities } from "../../apply/quantity.ts";
 import { field } from "../../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
+import { validateDataKeys } from "./keys.ts";
 import {
   createChildField,
   createFieldError,
@@ -13,12 +14,16 @@ import {
   type InvalidField,
   isUnset,
   listItemsOfListField,
+  requireAnyOf,
+  requireFields,
   requireUniqueNames,
   type StructValidator,
+  type ValidatorsByStruct,
 } from "./model.ts";
+import { refuseNegativeQuantities } from "./quantities.ts";
 
-export function* validateServicePorts(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  const ports = listItemsOfListField(node, value, "ports");
+function* validateServicePorts(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  const ports = listItemsOfListField(node, "ports");
   if (ports.length === 0 && value.get("type") !== "ExternalName" && value.get("clusterIP") !== "None")
     yield createMissingFieldError(node, "ports", "Required value");
   for (const port of ports) {
@@ -26,24 +31,23 @@ export function* validateServicePorts(node: FieldUnderValidation, value: ValueMa
     if (otherPort === undefined || !isUnset(valueAt(port.value, "name"))) continue;
     yield createFieldError(port, "name", "Required value", { kind: "unnamedPort", other: [...otherPort.path, field("name")] });
   }
-  yield* requireUniqueNames("ports")(node, value);
 }
 
 /** Only NodePort and LoadBalancer Services have node ports, and neither can be headless. */
-export function* validateServiceType(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validateServiceType(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type");
   const createServiceTypeError = (parentNode: FieldUnderValidation, key: string, rejectedValue: Value): InvalidField =>
     createNotAllowedError(parentNode, key, { value: rejectedValue, keyword: "serviceType", bound: type ?? null, serverError: "" });
   if ((type === "NodePort" || type === "LoadBalancer") && value.get("clusterIP") === "None")
     yield createServiceTypeError(node, "clusterIP", "None");
-  for (const port of type === "ClusterIP" ? listItemsOfListField(node, value, "ports") : []) {
+  for (const port of type === "ClusterIP" ? listItemsOfListField(node, "ports") : []) {
     const nodePort = valueAt(port.value, "nodePort");
     if (typeof nodePort === "number" && nodePort !== 0) yield createServiceTypeError(port, "nodePort", nodePort);
   }
 }
 
 /** An RBAC rule needs resources or non-resource URLs. */
-export function* validateRbacRuleResources(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validateRbacRuleResources(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const isEmpty = (key: string): boolean => (value.get(key) as ValueList | undefined)?.length === 0 || isUnset(value.get(key));
   if (!isEmpty("nonResourceURLs")) return;
   if (isEmpty("apiGroups"))
@@ -56,7 +60,7 @@ export function* validateRbacRuleResources(node: FieldUnderValidation, value: Va
  * Creates a validator for a selector requirement's operator and values. `extraOperators` are allowed besides the standard ones; their
  * number of values is not checked.
  */
-export function createSelectorValuesValidator(extraOperators: readonly string[]): StructValidator {
+function createSelectorValuesValidator(extraOperators: readonly string[]): StructValidator {
   const operators = ["In", "NotIn", "Exists", "DoesNotExist", ...extraOperators];
   return function* (node, value) {
     const [operator, values] = [value.get("operator"), value.get("values") ?? []];
@@ -74,15 +78,14 @@ export function createSelectorValuesValidator(extraOperators: readonly string[])
 }
 
 /** A PersistentVolumeClaim must request storage. For an existing claim the server reports further errors. */
-export function* validateStorageRequest(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validateStorageRequest(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const resources = value.get("resources");
   if (!isMap(resources) || !isUnset(valueAt(resources, "requests", "storage"))) return;
-  const path = [...node.path, ...["resources", "requests", "storage"].map(field)];
-  yield { path, name: `${node.name}.resources[storage]`, problem: { kind: "missing" }, serverError: "" };
+  yield { ...createMissingFieldError(node, ["resources", "requests", "storage"], ""), name: `${node.name}.resources[storage]` };
 }
 
 /** A claim's storage request cannot shrink, even if its capacity is larger, and cannot change before the claim is bound. */
-export function* validatePvcResize(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validatePvcResize(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const storageRequestKeys = ["spec", "resources", "requests", "storage"];
   const [requestedSize, liveRequestedSize, capacity, phase] = [
     valueAt(value, ...storageRequestKeys),
@@ -98,35 +101,20 @@ export function* validatePvcResize(node: FieldUnderValidation, value: ValueMap):
     isBound ? compareRequestWith(liveRequestedSize) >= 0 || compareRequestWith(capacity) > 0 : compareRequestWith(liveRequestedSize) === 0
   )
     return;
-  const problem = {
-    kind: "notAllowed",
-    value: requestedSize,
-    keyword: isBound ? "minimum" : "unbound",
-    bound: minimumSize ?? null,
-    serverError: "",
-  } as const;
-  yield { path: storageRequestKeys.map(field), name: storageRequestKeys.join("."), problem, serverError: "" };
+  const keyword = isBound ? "minimum" : "unbound";
+  yield createNotAllowedError(node, storageRequestKeys, { value: requestedSize, keyword, bound: minimumSize ?? null, serverError: "" });
 }
 
 /** An Ingress needs a default backend or rules. */
-export function* requireIngressBackendOrRules(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  if (!isUnset(value.get("defaultBackend")) || listItemsOfListField(node, value, "rules").length > 0) return;
+function* requireIngressBackendOrRules(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  if (!isUnset(value.get("defaultBackend")) || listItemsOfListField(node, "rules").length > 0) return;
   yield createMissingFieldError(node, isUnset(valueAt(node.live ?? null, "defaultBackend")) ? "rules" : "defaultBackend", "");
 }
 
-export function* validateIngressBackend(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  if (isUnset(value.get("service")) && isUnset(value.get("resource"))) yield createMissingFieldError(node, "service", "");
-}
-
-/** An Ingress backend's service needs a port name or number. The server reports the error at the enclosing backend. */
-export function* validateBackendPort(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  if (["name", "number"].every((key) => isUnset(valueAt(value, "port", key)))) yield createMissingFieldError(node, "port", "");
-}
-
 /** Each limit type may occur only once. */
-export function* requireUniqueLimitRangeTypes(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* requireUniqueLimitRangeTypes(node: FieldUnderValidation): Iterable<InvalidField> {
   const seenTypes = new Set<Value | undefined>();
-  for (const limit of listItemsOfListField(node, value, "limits")) {
+  for (const limit of listItemsOfListField(node, "limits")) {
     const type = valueAt(limit.value, "type");
     if (typeof type === "string" && seenTypes.has(type)) {
       const serverError = `Duplicate value: ${quoteAsGo(type)}`;
@@ -137,8 +125,8 @@ export function* requireUniqueLimitRangeTypes(node: FieldUnderValidation, value:
 }
 
 /** Service accounts in a cluster-scoped binding need a namespace. */
-export function* validateClusterRoleBindingSubjects(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  for (const subject of listItemsOfListField(node, value, "subjects")) {
+function* validateClusterRoleBindingSubjects(node: FieldUnderValidation): Iterable<InvalidField> {
+  for (const subject of listItemsOfListField(node, "subjects")) {
     const isServiceAccount = valueAt(subject.value, "kind") === "ServiceAccount";
     if (isServiceAccount && isUnset(valueAt(subject.value, "namespace")))
       yield createMissingFieldError(subject, "namespace", "Required value");
@@ -146,7 +134,7 @@ export function* validateClusterRoleBindingSubjects(node: FieldUnderValidation, 
 }
 
 /** Validates the field types in a CRD. The server reports them at a different path than the file's. */
-export function* validateCrdSchemaType(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validateCrdSchemaType(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type") ?? "";
   const [parentElement] = node.path.slice(-2);
   const isPropertySchema = parentElement?.kind === "field" && parentElement.name === "properties";
@@ -178,12 +166,12 @@ function* validateNestedSchemas(node: FieldUnderValidation, key: string, value: 
 const openApiTypeNames = ["array", "boolean", "integer", "number", "object", "string"];
 
 /** A webhook's service needs a name and a namespace. If one is missing, the server's error names the other field. */
-export function* validateWebhookService(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validateWebhookService(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   if (isUnset(value.get("name"))) yield { ...createMissingFieldError(node, "name", "Required value"), name: `${node.name}.namespace` };
   if (isUnset(value.get("namespace"))) yield { ...createMissingFieldError(node, "namespace", "Required value"), name: `${node.name}.name` };
 }
 
-export function createApiServicePriorityValidator(key: string, max: number): StructValidator {
+function createApiServicePriorityValidator(key: string, max: number): StructValidator {
   return function* (node, value) {
     const priority = value.get(key) ?? 0;
     const serverError = `Invalid value: ${priority}: must be positive and less than ${max}`;
@@ -195,7 +183,7 @@ export function createApiServicePriorityValidator(key: string, max: number): Str
 }
 
 /** Validates a namespace's Pod Security labels. */
-export function* validatePodSecurityLabels(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validatePodSecurityLabels(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   for (const mode of ["enforce", "audit", "warn"]) {
     const label = `pod-security.kubernetes.io/${mode}`;
     const level = valueAt(value, "metadata", "labels", label);
@@ -217,16 +205,40 @@ export function* validateLabels(node: FieldUnderValidation, value: ValueMap): It
     const isTooLong = labelValue.length > 63;
     if (!isTooLong && /^(?:[A-Za-z0-9](?:[-A-Za-z0-9_.]*[A-Za-z0-9])?)?$/.test(labelValue)) continue;
     const serverError = `Invalid value: ${quoteAsGo(labelValue)}: ${isTooLong ? "must be no more than 63 bytes" : invalidLabelMessage}`;
-    const path = [...node.path, field("labels"), field(label)];
+    const violation = { value: labelValue, keyword: isTooLong ? "maxLength" : "label", bound: 63, serverError };
     const name = `${node.name.replace(/\.template\.metadata$/, ".template")}.labels`;
-    yield {
-      path,
-      name,
-      problem: { kind: "notAllowed", value: labelValue, keyword: isTooLong ? "maxLength" : "label", bound: 63, serverError },
-      serverError,
-    };
+    yield { ...createNotAllowedError(node, ["labels", label], violation), name };
   }
 }
 
 const invalidLabelMessage =
   "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')";
+
+export const otherKindValidators: ValidatorsByStruct = {
+  "api.core.EndpointSubset": [
+    requireAnyOf(["addresses", "notReadyAddresses"], "Required value: must specify `addresses` or `notReadyAddresses`"),
+  ],
+  "api.core.ServiceSpec": [validateServicePorts, requireUniqueNames("ports"), validateServiceType],
+  "api.core.ConfigMap": [validateDataKeys],
+  "api.core.Secret": [validateDataKeys],
+  "api.core.Namespace": [validatePodSecurityLabels],
+  "api.core.ResourceQuotaSpec": [refuseNegativeQuantities("hard")],
+  "api.core.LimitRangeSpec": [requireUniqueLimitRangeTypes],
+  "api.core.PersistentVolumeClaimSpec": [validateStorageRequest],
+  "api.core.PersistentVolumeClaim": [validatePvcResize],
+  "api.core.NodeSelectorRequirement": [createSelectorValuesValidator(["Gt", "Lt"])],
+  "api.rbac.PolicyRule": [validateRbacRuleResources],
+  "api.rbac.ClusterRoleBinding": [validateClusterRoleBindingSubjects],
+  "api.networking.NetworkPolicyPeer": [
+    requireAnyOf(["podSelector", "namespaceSelector", "ipBlock"], "Required value: must specify a peer"),
+  ],
+  "api.networking.IngressSpec": [requireIngressBackendOrRules],
+  "api.admissionregistration.ServiceReference": [validateWebhookService],
+  "apimachinery.pkg.apis.meta.LabelSelectorRequirement": [createSelectorValuesValidator([])],
+  "apiextensions-apiserver.pkg.apis.apiextensions.JSONSchemaProps": [validateCrdSchemaType],
+  "kube-aggregator.pkg.apis.apiregistration.ServiceReference": [requireFields("namespace", "name")],
+  "kube-aggregator.pkg.apis.apiregistration.APIServiceSpec": [
+    createApiServicePriorityValidator("groupPriorityMinimum", 20_000),
+    createApiServicePriorityValidator("versionPriority", 1000),
+  ],
+};

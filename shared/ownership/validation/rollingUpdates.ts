@@ -7,7 +7,7 @@ import { createNotAllowedError, type FieldUnderValidation, findChildField, type 
 /** A Deployment needs at least one of the two to be above zero. */
 export function* validateDeploymentStrategy(node: FieldUnderValidation, strategy: ValueMap): Iterable<InvalidField> {
   const update = findRollingUpdate(node, strategy);
-  if (update === undefined || !isZero(update.maxSurge) || !isZero(update.maxUnavailable)) return;
+  if (update === undefined || [update.maxSurge, update.maxUnavailable].map(parseCountOrPercentage).some((amount) => amount !== 0)) return;
   const serverError = `Invalid value: ${printJson(update.maxUnavailable)}: may not be 0 when \`maxSurge\` is 0`;
   yield createRollingUpdateError(update, "maxUnavailable", "bothZero", serverError);
 }
@@ -16,15 +16,15 @@ export function* validateDeploymentStrategy(node: FieldUnderValidation, strategy
 export function* validateDaemonSetStrategy(node: FieldUnderValidation, strategy: ValueMap): Iterable<InvalidField> {
   const update = findRollingUpdate(node, strategy);
   if (update === undefined) return;
-  const { maxSurge, maxUnavailable } = update;
-  if (isZero(maxSurge) && isZero(maxUnavailable))
+  const [surge, unavailable] = [parseCountOrPercentage(update.maxSurge), parseCountOrPercentage(update.maxUnavailable)];
+  if (surge === 0 && unavailable === 0)
     yield createRollingUpdateError(update, "maxUnavailable", "bothZero", "Required value: cannot be 0 when maxSurge is 0");
-  if (isPositive(maxSurge) && isPositive(maxUnavailable))
+  if (surge > 0 && unavailable > 0)
     yield createRollingUpdateError(
       update,
       "maxSurge",
       "neitherZero",
-      `Invalid value: ${printJson(maxSurge)}: may not be set when maxUnavailable is non-zero`,
+      `Invalid value: ${printJson(update.maxSurge)}: may not be set when maxUnavailable is non-zero`,
     );
 }
 
@@ -49,14 +49,6 @@ function createRollingUpdateError(
 ): InvalidField {
   const bound = key === "maxSurge" ? update.maxUnavailable : update.maxSurge;
   return createNotAllowedError(update.node, key, { value: update[key], keyword, bound, serverError });
-}
-
-function isZero(amount: Value): boolean {
-  return parseCountOrPercentage(amount) === 0;
-}
-
-function isPositive(amount: Value): boolean {
-  return parseCountOrPercentage(amount) > 0;
 }
 
 /** The number in a count or a percentage; NaN for anything else, such as a placeholder. */

@@ -10,7 +10,7 @@ import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import { findMetadataTypeError } from "../../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
-import { bundledKubernetesVersion, findBundledKind } from "../../schema/bundled.ts";
+import { bundledKubernetesVersion, findBundledKind, isBuiltInKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { resolveSchemaType } from "../../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
@@ -49,8 +49,7 @@ const validateWithPlaceholders = memoize((snapshot: Snapshot): readonly SchemaPr
     snapshot,
     isServerSideOrUnknownApplier(snapshot) ? object.value : withoutNulls(object.value),
   );
-  const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
-  const unparsableValues = isBuiltIn ? findUnparsableValues(sentObject, type) : [];
+  const unparsableValues = isBuiltInKind(object) ? findUnparsableValues(sentObject, type) : [];
   const problems = [
     ...listValidationErrors(sentObject, type),
     ...unparsableValues.map(({ path, reason }): SchemaProblem => ({ kind: "unreadable", path, message: reason })),
@@ -120,25 +119,26 @@ export function getSchemaErrorCertainty(
   { kind }: Snapshot,
   errorKind: SchemaProblem["kind"] = "undeclared",
 ): Pick<Finding, "severity" | "certainty"> {
-  const source = getSchemaSourceDisplayName(kind.schemaSource);
-  if (source === undefined || (errorKind !== "undeclared" && kind.schemaSource === "bundled"))
+  if (kind.schemaSource === "server" || (errorKind !== "undeclared" && kind.schemaSource === "bundled"))
     return { severity: "error", certainty: { kind: "certain" } };
   return {
     severity: errorKind === "undeclared" ? "warning" : "error",
-    certainty: { kind: "serverDecides", reason: `judged by ${source}` },
+    certainty: { kind: "serverDecides", reason: `judged by ${nameSchemaSource({ kind })}` },
   };
 }
 
-/** A message suffix that names the schema's source if it may differ from the server's. */
-export function describeSchemaSource(snapshot: Snapshot, errorKind?: SchemaProblem["kind"]): string {
-  return getSchemaErrorCertainty(snapshot, errorKind).certainty.kind === "certain"
-    ? ""
-    : ` (by ${getSchemaSourceDisplayName(snapshot.kind.schemaSource)})`;
+/** Words a schema violation with its severity and certainty. The detail names the schema's source if it may differ from the server's. */
+export function qualifyBySchema(
+  snapshot: Snapshot,
+  errorKind: SchemaProblem["kind"],
+  detail: string,
+): Pick<Finding, "severity" | "certainty" | "detail"> {
+  const { severity, certainty } = getSchemaErrorCertainty(snapshot, errorKind);
+  return { severity, certainty, detail: certainty.kind === "certain" ? detail : `${detail} (by ${nameSchemaSource(snapshot)})` };
 }
 
-function getSchemaSourceDisplayName(source: Snapshot["kind"]["schemaSource"]): string | undefined {
-  if (source === "server") return undefined;
-  return source === "workspace" ? "the CRD in this workspace" : `Kubernetes ${bundledKubernetesVersion}`;
+function nameSchemaSource({ kind }: Pick<Snapshot, "kind">): string {
+  return kind.schemaSource === "workspace" ? "the CRD in this workspace" : `Kubernetes ${bundledKubernetesVersion}`;
 }
 
 /**

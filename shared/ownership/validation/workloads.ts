@@ -5,10 +5,8 @@ import { compareUtf8Strings } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import { field } from "../../fieldpath/pathElement.ts";
 import { quoteAsGo } from "../../fieldpath/printPath.ts";
-import { isCollection, isList, isMap, type ValueMap, valueAt } from "../../fieldpath/value.ts";
-import { getFieldType } from "../../schema/resolve.ts";
+import { isCollection, isMap, listAt, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import {
-  createChildField,
   createFieldError,
   createMissingFieldError,
   createNotAllowedError,
@@ -17,68 +15,62 @@ import {
   type InvalidField,
   isUnset,
   listItemsOfListField,
+  requireFields,
+  requireUniqueNames,
   type StructValidator,
+  type ValidatorsByStruct,
 } from "./model.ts";
+import { refuseNegativeQuantities } from "./quantities.ts";
+import { validateDaemonSetStrategy, validateDeploymentStrategy } from "./rollingUpdates.ts";
 
 /** A volume mount must refer to a pod volume or a StatefulSet claim template. */
-export function createVolumeMountsValidator(...keysToPodSpec: readonly string[]): StructValidator {
+function createVolumeMountsValidator(...keysToPodSpec: readonly string[]): StructValidator {
   return (node, value) => validatePodMounts(keysToPodSpec.reduce<FieldUnderValidation | undefined>(findChildField, node), value);
 }
 
 function* validatePodMounts(podSpec: FieldUnderValidation | undefined, workload: ValueMap): Iterable<InvalidField> {
-  if (podSpec === undefined || !isMap(podSpec.value)) return;
-  const claimTemplates = workload.get("volumeClaimTemplates");
   const volumeNames = new Set([
-    ...listItemsOfListField(podSpec, podSpec.value, "volumes").map((volume) => valueAt(volume.value, "name")),
-    ...(isList(claimTemplates) ? claimTemplates.map((claim) => valueAt(claim, "metadata", "name")) : []),
+    ...listAt(podSpec?.value, "volumes").map((volume) => valueAt(volume, "name")),
+    ...listAt(workload, "volumeClaimTemplates").map((claim) => valueAt(claim, "metadata", "name")),
   ]);
-  for (const key of ["initContainers", "containers"]) {
-    for (const container of listItemsOfListField(podSpec, podSpec.value, key)) {
-      if (!isMap(container.value)) continue;
-      for (const mount of listItemsOfListField(container, container.value, "volumeMounts")) {
-        const name = valueAt(mount.value, "name");
-        if (name === undefined || volumeNames.has(name)) continue;
-        yield createFieldError(mount, "name", `Not found: ${quoteAsGo(String(name))}`, { kind: "noSuchVolume", value: name });
-      }
-    }
+  const containers = ["initContainers", "containers"].flatMap((key) => listItemsOfListField(podSpec, key));
+  for (const mount of containers.flatMap((container) => listItemsOfListField(container, "volumeMounts"))) {
+    const name = valueAt(mount.value, "name");
+    if (name === undefined || volumeNames.has(name)) continue;
+    yield createFieldError(mount, "name", `Not found: ${quoteAsGo(String(name))}`, { kind: "noSuchVolume", value: name });
   }
 }
 
 /** A workload's selector must match the labels of its pod template. */
-export function* validateSelectorMatchesTemplate(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validateSelectorMatchesTemplate(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const selectorLabels = valueAt(value, "selector", "matchLabels") ?? valueAt(value, "selector");
   const templateLabels = valueAt(value, "template", "metadata", "labels") ?? null;
   for (const [label, selectorValue] of isMap(selectorLabels) ? selectorLabels : []) {
     if (typeof selectorValue !== "string" || valueAt(templateLabels, label) === selectorValue) continue;
     const sortedLabels = isMap(templateLabels) ? new Map([...templateLabels].sort(([a], [b]) => compareUtf8Strings(a, b))) : templateLabels;
     const serverError = `Invalid value: ${printJson(sortedLabels)}: \`selector\` does not match template \`labels\``;
-    const path = [...node.path, ...["template", "metadata", "labels", label].map(field)];
-    yield {
-      path,
-      name: `${node.name}.template.metadata.labels`,
-      problem: { kind: "selectsOthers", label, value: selectorValue },
-      serverError,
-    };
+    const problem = { kind: "selectsOthers", label, value: selectorValue } as const;
+    const error = createFieldError(node, ["template", "metadata", "labels"], serverError, problem);
+    yield { ...error, path: [...error.path, field(label)] };
     return;
   }
 }
 
 /** A container's resource requests must not exceed its limits. */
-export function* validateRequestsWithinLimits(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validateRequestsWithinLimits(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const [requests, limits] = [valueAt(value, "resources", "requests"), valueAt(value, "resources", "limits") ?? null];
   for (const [resource, quantity] of isMap(requests) ? requests : []) {
     const limit = valueAt(limits, resource);
     if (limit === undefined || (compareQuantities(String(quantity), String(limit)) ?? 0) <= 0) continue;
     const serverError = `Invalid value: ${quoteAsGo(String(quantity))}: must be less than or equal to ${resource} limit of ${limit}`;
-    const path = [...node.path, ...["resources", "requests", resource].map(field)];
-    const problem = { kind: "notAllowed", value: quantity, keyword: "limit", bound: limit, serverError } as const;
-    yield { path, name: `${node.name}.resources.requests`, problem, serverError };
+    const violation = { value: quantity, keyword: "limit", bound: limit, serverError };
+    yield { ...createNotAllowedError(node, ["resources", "requests", resource], violation), name: `${node.name}.resources.requests` };
   }
 }
 
-export function* validateContainerNames(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  const containers = listItemsOfListField(node, value, "containers");
-  for (const initContainer of listItemsOfListField(node, value, "initContainers")) {
+function* validateContainerNames(node: FieldUnderValidation): Iterable<InvalidField> {
+  const containers = listItemsOfListField(node, "containers");
+  for (const initContainer of listItemsOfListField(node, "initContainers")) {
     const name = valueAt(initContainer.value, "name");
     const sameNamedContainer = containers.find((container) => valueAt(container.value, "name") === name);
     if (name === undefined || sameNamedContainer === undefined) continue;
@@ -88,10 +80,10 @@ export function* validateContainerNames(node: FieldUnderValidation, value: Value
 }
 
 /** Host ports must be unique within a pod. */
-export function* validateHostPorts(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validateHostPorts(node: FieldUnderValidation): Iterable<InvalidField> {
   const seenPortKeys = new Set<string>();
-  for (const container of listItemsOfListField(node, value, "containers")) {
-    for (const port of isMap(container.value) ? listItemsOfListField(container, container.value, "ports") : []) {
+  for (const container of listItemsOfListField(node, "containers")) {
+    for (const port of listItemsOfListField(container, "ports")) {
       const hostPort = valueAt(port.value, "hostPort");
       if (hostPort === undefined || isUnset(hostPort) || hostPort === 0) continue;
       const portKey = [valueAt(port.value, "protocol") ?? "TCP", valueAt(port.value, "hostIP") ?? "", hostPort].join("/");
@@ -104,30 +96,29 @@ export function* validateHostPorts(node: FieldUnderValidation, value: ValueMap):
 }
 
 /** The allowed restart policies depend on the workload kind. */
-export function createRestartPolicyValidator(allowedPolicies: readonly string[]): StructValidator {
+function createRestartPolicyValidator(allowedPolicies: readonly string[]): StructValidator {
   return function* (node, value) {
     const policy = valueAt(value, "template", "spec", "restartPolicy") ?? "Always";
     if (!isMap(valueAt(value, "template", "spec")) || allowedPolicies.includes(String(policy))) return;
     const allowedPoliciesText = allowedPolicies.map(quoteAsGo).join(", ");
-    const path = [...node.path, ...["template", "spec", "restartPolicy"].map(field)];
     const unsupportedMessage = `Unsupported value: ${quoteAsGo(String(policy))}: supported values: ${allowedPoliciesText}`;
     // For an unknown policy the server reports further errors.
     const isKnownPolicy = ["OnFailure", "Never"].includes(String(policy));
     const serverError =
       policy === "Always" ? `Required value: valid values: ${allowedPoliciesText}` : isKnownPolicy ? unsupportedMessage : "";
-    const problem = { kind: "notAllowed", value: policy, keyword: "enum", bound: allowedPolicies, serverError } as const;
-    yield { path, name: `${node.name}.template.spec.restartPolicy`, problem, serverError };
+    const violation = { value: policy, keyword: "enum", bound: allowedPolicies, serverError };
+    yield createNotAllowedError(node, ["template", "spec", "restartPolicy"], violation);
   };
 }
 
-export function* validateHpaReplicaRange(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validateHpaReplicaRange(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const [min, max] = [value.get("minReplicas"), value.get("maxReplicas")];
   if (typeof min !== "number" || typeof max !== "number" || max === 0 || min <= max) return;
   const serverError = `Invalid value: ${max}: must be greater than or equal to \`minReplicas\``;
   yield createNotAllowedError(node, "maxReplicas", { value: max, keyword: "minimum", bound: min, serverError });
 }
 
-export function* validateMetricTargetType(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validateMetricTargetType(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const type = value.get("type");
   if (typeof type !== "string" || type === "" || metricTargetTypes.includes(type)) return;
   const serverError = `Invalid value: ${quoteAsGo(type)}: must be either Utilization, Value, or AverageValue`;
@@ -136,15 +127,15 @@ export function* validateMetricTargetType(node: FieldUnderValidation, value: Val
 
 const metricTargetTypes = ["Utilization", "Value", "AverageValue"];
 
-export function* validateHpaResourceTarget(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  const [target, type] = [value.get("target"), getFieldType(node.type, "target")];
-  if (!isMap(target) || type === undefined || target.has("averageValue") || target.has("averageUtilization")) return;
+function* validateHpaResourceTarget(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+  const target = value.get("target");
+  if (!isMap(target) || target.has("averageValue") || target.has("averageUtilization")) return;
   const serverError = "Required value: must set either a target raw value or a target utilization";
-  yield createMissingFieldError(createChildField(node, "target", target, type), "averageUtilization", serverError);
+  yield createMissingFieldError(node, ["target", "averageUtilization"], serverError);
 }
 
 /** A Job's completions are immutable unless it is an Indexed Job. Those in a CronJob's template may change. */
-export function* validateJobCompletions(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validateJobCompletions(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const [newCompletions = null, liveCompletions] = [value.get("completions"), valueAt(node.live ?? null, "completions")];
   if (
     node.name !== "spec" ||
@@ -159,7 +150,7 @@ export function* validateJobCompletions(node: FieldUnderValidation, value: Value
 }
 
 /** Validates a cron schedule, with less detail than the server's error. Counterpart in Go: robfig/cron's ParseStandard. */
-export function* validateCronSchedule(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
+function* validateCronSchedule(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const schedule = value.get("schedule");
   if (typeof schedule !== "string" || schedule === "" || /^\s*@|TZ=/.test(schedule) || schedule.length > 200) return;
   const cronFields = schedule.trim().split(/\s+/);
@@ -188,3 +179,38 @@ function isValidScheduleField(text: string, fieldIndex: number): boolean {
   const numericBounds = match?.slice(1).filter((end) => end !== undefined && /^\d/.test(end)) ?? [];
   return match !== null && numericBounds.every((end) => Number(end) >= min && Number(end) <= max);
 }
+
+const replicatedPodValidators = [
+  validateSelectorMatchesTemplate,
+  createRestartPolicyValidator(["Always"]),
+  createVolumeMountsValidator("template", "spec"),
+];
+
+export const workloadValidators: ValidatorsByStruct = {
+  "api.core.ObjectFieldSelector": [requireFields("fieldPath")],
+  "api.core.ResourceFieldSelector": [requireFields("resource")],
+  "api.core.Container": [
+    requireUniqueNames("ports"),
+    refuseNegativeQuantities("resources", "limits"),
+    refuseNegativeQuantities("resources", "requests"),
+    validateRequestsWithinLimits,
+  ],
+  "api.core.Pod": [createVolumeMountsValidator("spec")],
+  "api.core.PodSpec": [validateContainerNames, validateHostPorts],
+  "api.core.ReplicationControllerSpec": replicatedPodValidators,
+  ...Object.fromEntries(
+    ["Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"].map((kind) => [`api.apps.${kind}Spec`, replicatedPodValidators]),
+  ),
+  "api.apps.DeploymentStrategy": [validateDeploymentStrategy],
+  "api.apps.DaemonSetUpdateStrategy": [validateDaemonSetStrategy],
+  "api.batch.JobSpec": [
+    createRestartPolicyValidator(["OnFailure", "Never"]),
+    createVolumeMountsValidator("template", "spec"),
+    validateJobCompletions,
+  ],
+  "api.batch.CronJobSpec": [validateCronSchedule],
+  "api.autoscaling.HorizontalPodAutoscalerSpec": [validateHpaReplicaRange],
+  "api.autoscaling.MetricTarget": [validateMetricTargetType],
+  "api.autoscaling.ResourceMetricSource": [validateHpaResourceTarget],
+  "api.autoscaling.ContainerResourceMetricSource": [validateHpaResourceTarget],
+};

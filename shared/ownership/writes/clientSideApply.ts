@@ -20,7 +20,7 @@ import { createStrategicPatch } from "../../clientside/strategicDiff.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { fieldSetFromPaths, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
 import { asMap, isList, isMap, type Value, type ValueMap } from "../../fieldpath/value.ts";
-import { findBundledKind } from "../../schema/bundled.ts";
+import { isBuiltInKind } from "../../schema/bundled.ts";
 import { extractItems, removeItems } from "../../typed/remove.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
 import { getTrackingLabelManager, isMetadataAddedByManager } from "../deployers.ts";
@@ -38,7 +38,7 @@ import { addTrackingMetadata, getSentObject } from "./sentObject.ts";
 export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutcome {
   const { object, kind } = snapshot;
   const liveObject = asMap(withoutManagedFields(live.object));
-  const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
+  const isBuiltIn = isBuiltInKind(object);
   const patchResult = buildWrittenObject(snapshot, live, liveObject);
   if ("problem" in patchResult) {
     const { message, isUnpredictable, path } = patchResult.problem;
@@ -81,7 +81,7 @@ export function getUpdateManager({ applier, policy }: Pick<Snapshot, "applier" |
 /** The patched live object, or the manifest itself for a replace. */
 function buildWrittenObject(snapshot: Snapshot, live: LiveObject, liveObject: ValueMap): PatchResult {
   const { object, kind, applier } = snapshot;
-  const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
+  const isBuiltIn = isBuiltInKind(object);
   if (applier.decided && applier.with === "replace") {
     const sentObject = addTrackingMetadata(
       getSentObject(snapshot),
@@ -100,7 +100,7 @@ function buildWrittenObject(snapshot: Snapshot, live: LiveObject, liveObject: Va
 export function computeClientPatch(snapshot: Snapshot, live: LiveObject): PatchResult {
   const { object, kind, applier } = snapshot;
   const isHelm = applier.decided && applier.with === "helm3";
-  const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
+  const isBuiltIn = isBuiltInKind(object);
   const current = asMap(withoutManagedFields(live.object));
   const original = readLastSentManifest(snapshot) ?? new Map<string, Value>();
   // The stored release lacks the tracking labels that Helm adds to the request.
@@ -134,7 +134,7 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
   if (applier.with !== "helm3") return readLastAppliedObject(live.live);
   if (released !== undefined) return asMap(getSentObject({ ...snapshot, object: { ...object, value: released } }));
   const helmEntry = findAppliersManagedFieldsEntry(snapshot);
-  const isBuiltIn = findBundledKind(object.apiVersion, object.kind) !== undefined;
+  const isBuiltIn = isBuiltInKind(object);
   const liveValue = withoutManagedFields(live.live.object);
   // Another Helm client made the release. A custom resource's patch is computed from the last manifest alone, so it cannot be left out.
   if (helmEntry === undefined)

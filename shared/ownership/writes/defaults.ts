@@ -8,7 +8,7 @@ import { equalValues } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { fromPlainJson, isList, isMap, stringAt, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
-import { findBundledKind, getOwnProperty } from "../../schema/bundled.ts";
+import { getOwnProperty, isBuiltInKind } from "../../schema/bundled.ts";
 import data from "../../schema/defaults.json" with { type: "json" };
 import { getGoSerializationRules } from "../../schema/goFields.ts";
 import type { SchemaType } from "../../schema/model.ts";
@@ -119,7 +119,9 @@ function applyDefaults(
   for (const key of listDefaultableFields(defaulter.context, defaultsKey, type)) {
     // Go cannot tell an empty string from an absent one unless the field is a pointer.
     const isZero =
-      value.get(key) === "" && isBuiltInKind(defaulter.context) && getGoSerializationRules(type.type).zeroValuesByField.get(key) === "";
+      value.get(key) === "" &&
+      isBuiltInKind(defaulter.context.object) &&
+      getGoSerializationRules(type.type).zeroValuesByField.get(key) === "";
     if (value.has(key) && !isZero) continue;
     const fieldDefault = findFieldDefault(defaulter.context, defaultsKey, type, key, value);
     const liveChild = liveMap?.get(key);
@@ -129,7 +131,7 @@ function applyDefaults(
     if (defaultValue !== undefined)
       defaultedMap.set(key, liveChild !== undefined && equalValues(defaultValue, liveChild) ? liveChild : defaultValue);
   }
-  if (isBuiltInKind(defaulter.context))
+  if (isBuiltInKind(defaulter.context.object))
     for (const [key, zeroValue] of getGoSerializationRules(type.type).zeroValuesByField)
       if (!defaultedMap.has(key)) defaultedMap.set(key, zeroValue);
   return liveMap !== undefined && isShallowEqual(defaultedMap, liveMap) ? liveMap : defaultedMap;
@@ -179,7 +181,7 @@ function isShallowEqual(map: ValueMap, other: ValueMap): boolean {
 
 /** The fields that may get a default in a map of this type. */
 function listDefaultableFields(context: DefaultsContext, defaultsKey: string, type: SchemaType): Iterable<string> {
-  if (isBuiltInKind(context)) {
+  if (isBuiltInKind(context.object)) {
     const crdDefaults = getOwnProperty(crdDefaultsByType, defaultsKey);
     if (crdDefaults !== undefined) return Object.keys(crdDefaults);
     const [typeFieldNames, kindFieldNames] = [
@@ -203,7 +205,7 @@ function findFieldDefault(
   key: string,
   siblings: ValueMap,
 ): FieldDefault {
-  if (!isBuiltInKind(context)) return findCrdSchemaDefault(context, parentType, key);
+  if (!isBuiltInKind(context.object)) return findCrdSchemaDefault(context, parentType, key);
   const label = context.object.kind === "Namespace" ? findNamespaceNameLabel(context, defaultsKey, key) : undefined;
   if (label !== undefined) return { value: label };
   const entry =
@@ -281,10 +283,6 @@ function getDefaultsKeyForType(type: SchemaType, path: FieldPath, root: SchemaTy
   return lastElement?.kind === "field" && parentType?.type.named !== undefined ? `${parentType.type.named}.${lastElement.name}` : "";
 }
 
-function isBuiltInKind({ object }: DefaultsContext): boolean {
-  return findBundledKind(object.apiVersion, object.kind) !== undefined;
-}
-
 function getKindSpecificDefaults({ object }: DefaultsContext, defaultsKey: string): DefaultRulesByField {
   return getOwnProperty(getKindSpecificDefaultsByType(object), defaultsKey) ?? noDefaultRules;
 }
@@ -348,6 +346,6 @@ export function wasSentEmpty({ live, kind }: Snapshot, path: FieldPath): boolean
 
 function getLiveSiblings({ live, kind }: Snapshot, path: FieldPath): ValueMap | undefined {
   if (live.state !== "live") return undefined;
-  const siblings = path.length === 1 ? live.live.object : valueAtPath(live.live.object, path.slice(0, -1), kind.type);
+  const siblings = valueAtPath(live.live.object, path.slice(0, -1), kind.type);
   return isMap(siblings) ? siblings : undefined;
 }

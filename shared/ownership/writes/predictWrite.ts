@@ -22,15 +22,17 @@ import {
 import { getResetFields } from "../../apply/resetFields.ts";
 import { fromScaleManagedFields, toScaleManagedFields } from "../../apply/scaleManagedFields.ts";
 import { withServerSetFields } from "../../apply/serverFields.ts";
+import { requiresResourceVersion } from "../../apply/unconditionalUpdate.ts";
 import { applyJsonMergePatch } from "../../clientside/jsonMerge.ts";
 import { applyJsonPatch } from "../../clientside/jsonPatch.ts";
 import type { PatchProblem } from "../../clientside/patching.ts";
 import { applyStrategicPatch } from "../../clientside/strategicApply.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
+import { utf8Length } from "../../fieldpath/json.ts";
 import { fieldPath } from "../../fieldpath/pathElement.ts";
 import { createFieldSet, emptySet, union } from "../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
-import { findBundledKind } from "../../schema/bundled.ts";
+import { isBuiltInKind } from "../../schema/bundled.ts";
 import { deducedType } from "../../schema/deduced.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, getListItemType } from "../../schema/resolve.ts";
@@ -70,7 +72,7 @@ export function predictWrite(target: WriteTarget, write: WriteRequest): WriteOut
   const { how, subresource } = write;
   if (subresource !== "" && kind.schemaSource !== "deduced" && !kind.subresources.includes(subresource))
     return createRefusal(404, "the server could not find the requested resource");
-  if (how === "strategic" && isCustomKind(object)) return createRefusal(415, unsupportedPatchMessage);
+  if (how === "strategic" && !isBuiltInKind(object)) return createRefusal(415, unsupportedPatchMessage);
   if (live === undefined && !(subresource === "" && (how === "apply" || (how === "replace" && kindsCreatedByPut.has(object.kind)))))
     return createRefusal(404, `${getQualifiedResourceName(object)} "${object.name}" not found`);
   return live !== undefined && subresource === "scale" ? predictScaleWrite(target, live, write) : predictObjectWrite(target, write);
@@ -79,11 +81,8 @@ export function predictWrite(target: WriteTarget, write: WriteRequest): WriteOut
 /** The default field manager of a request: the user agent up to the first slash. Counterpart in Go: apiserver's `prefixFromUserAgent`. */
 export function deriveManagerFromUserAgent(userAgent: string): string {
   let name = "";
-  let byteCount = 0;
   for (const character of (userAgent.split("/")[0] ?? "").replace(/[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu, "")) {
-    const code = character.codePointAt(0) ?? 0;
-    byteCount += code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
-    if (byteCount > maxManagerBytes) break;
+    if (utf8Length(name + character) > maxManagerBytes) break;
     name += character;
   }
   return name;
@@ -100,20 +99,6 @@ const kindsCreatedByPut: ReadonlySet<string> = new Set([
   ...["RuntimeClass", "Service"],
 ]);
 
-/** Built-in kinds that require a resourceVersion in a PUT. All custom kinds require it. */
-const kindsNeedingResourceVersion: ReadonlySet<string> = new Set([
-  ...["APIService", "CSIDriver", "CSINode", "CSIStorageCapacity", "ClusterTrustBundle", "CustomResourceDefinition", "Lease"],
-  ...[
-    "LeaseCandidate",
-    "MutatingAdmissionPolicy",
-    "MutatingAdmissionPolicyBinding",
-    "MutatingWebhookConfiguration",
-    "PodCertificateRequest",
-  ],
-  ...["PodDisruptionBudget", "RuntimeClass", "StorageVersion", "StorageVersionMigration", "ValidatingAdmissionPolicy"],
-  ...["ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration", "VolumeAttachment"],
-]);
-
 /** A rejected write. `reason` is the underlying cause, which the server's response omits. */
 type WriteRefusal = Extract<ApplyOutcome, { verdict: "refused" }> & { readonly reason?: string };
 
@@ -123,10 +108,6 @@ type RefusedOrUndecidedWrite = Extract<WriteOutcome, { verdict: "refused" | "und
 
 function createRefusal(code: number, message: string): WriteRefusal {
   return { verdict: "refused", code, message };
-}
-
-function isCustomKind({ apiVersion, kind }: Pick<WriteTarget["object"], "apiVersion" | "kind">): boolean {
-  return findBundledKind(apiVersion, kind) === undefined;
 }
 
 /**
@@ -145,7 +126,7 @@ function predictObjectWrite(target: WriteTarget, write: WriteRequest, underlying
   const requestedObject = buildRequestedObject(target, write.how, write.body);
   if ("verdict" in requestedObject) return requestedObject;
   const objectBefore = live === undefined ? null : withoutManagedFields(live.object);
-  const isCustomResource = isCustomKind(object);
+  const isCustomResource = !isBuiltInKind(object);
   const normalizedObject = (isCustomResource ? normalizeCustomResourceMetadata : normalizeAsServerStores)(
     requestedObject.object,
     objectBefore,
@@ -187,11 +168,11 @@ function buildRequestedObject(
   const fullObject = convertMaskedStringData(dropUndeclaredFields(objectWithTypeMeta, kind.type));
   const identityRefusal = refuseIdentityMismatch(fullObject, target);
   if (identityRefusal !== undefined) return identityRefusal;
-  const validationErrors = validate(fullObject, kind.type, { allowDuplicates: !isCustomKind(object) });
+  const validationErrors = validate(fullObject, kind.type, { allowDuplicates: isBuiltInKind(object) });
   // Do not blame the write if the live object is already invalid.
   if (validationErrors.length === 0 || (live !== undefined && validateLiveObject(live.object, kind.type).length > 0))
     return { object: fullObject };
-  return createRefusal(writeMethod === "replace" && !isCustomKind(object) ? 400 : 422, printValidationProblems(validationErrors));
+  return createRefusal(writeMethod === "replace" && isBuiltInKind(object) ? 400 : 422, printValidationProblems(validationErrors));
 }
 
 function applyPatch(
@@ -260,7 +241,7 @@ function refuseStaleWrite({ object, live }: WriteTarget, writeMethod: WriteReque
       formatPreconditionError(object, `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${liveUid}`),
     );
   const isUnconditional = sentResourceVersion === "" && (writeMethod === "replace" || liveResourceVersion !== "");
-  if (isUnconditional && (isCustomKind(object) || kindsNeedingResourceVersion.has(object.kind))) {
+  if (isUnconditional && requiresResourceVersion(object.apiVersion, object.kind)) {
     const reason = "metadata.resourceVersion: Invalid value: 0: must be specified for an update";
     return createRefusal(422, `${getQualifiedResourceName(object)} "${object.name}" is invalid: ${reason}`);
   }
@@ -311,7 +292,7 @@ function predictScaleWrite(target: WriteTarget, live: LiveObject, write: WriteRe
   // Without lists, a strategic merge patch is the same as a merge patch.
   const outcome = predictObjectWrite(scaleTarget, write.how === "strategic" ? { ...write, how: "merge" } : write, target);
   if (outcome.verdict !== "accepted") return outcome;
-  if (write.how === "apply" && isCustomKind(target.object)) return createRefusal(500, formatScaleApplyError(write.body));
+  if (write.how === "apply" && !isBuiltInKind(target.object)) return createRefusal(500, formatScaleApplyError(write.body));
   const object = restoreResetFields(objectBefore, outcome.object, createFieldSet(replicasPath));
   const managedFields = sortManagedFieldsEntries(
     fromScaleManagedFields(live.managedFields, outcome.managedFields, replicasPathByVersion, apiVersion),

@@ -11,7 +11,7 @@ import { stripMeta } from "../../apply/stripMeta.ts";
 import { comparePathElements, type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import { childAt, difference, fieldSetFromPaths, hasAtOrBelow, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
-import { findBundledKind } from "../../schema/bundled.ts";
+import { isBuiltInKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { listValueChildren, valueAtPath } from "../../typed/atPath.ts";
 import { mergeValidatedValues } from "../../typed/merge.ts";
@@ -70,7 +70,7 @@ function addPortProtocols(value: Value, path: readonly string[]): Value {
  * defaults and empty maps.
  */
 export function isNormalizedByDeployer({ policy, object }: Snapshot): boolean {
-  return policy?.roundTripsThroughGoTypes === true && findBundledKind(object.apiVersion, object.kind) !== undefined;
+  return policy?.roundTripsThroughGoTypes === true && isBuiltInKind(object);
 }
 
 function buildSentObject(snapshot: Snapshot): Value {

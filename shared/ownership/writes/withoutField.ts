@@ -5,7 +5,7 @@
  * existing fields.
  */
 
-import { lastAppliedAnnotation, lastAppliedPath } from "../../apply/lastApplied.ts";
+import { lastAppliedAnnotation } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { endsInMergeKey, type FieldPath } from "../../fieldpath/pathElement.ts";
 import { has } from "../../fieldpath/set.ts";
@@ -15,13 +15,16 @@ import { findBundledKind } from "../../schema/bundled.ts";
 import { typeAtPath } from "../../typed/atPath.ts";
 import { getLiveWithAdoptedEntries } from "../deployers.ts";
 import { memoize } from "../memoize.ts";
-import { isApplyEntryOf } from "../owners.ts";
+import { isApplyEntryOf, ownsLastAppliedAnnotation } from "../owners.ts";
 import type { FieldConflict } from "../predict.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { listRequiredFields } from "../validation/builtIn.ts";
 
-/** The other owners of a conflicting path, split by whether they keep it after the apply. */
-export function findRemainingOwners(snapshot: Snapshot, { path, managers }: Pick<FieldConflict, "path" | "managers">): RemainingOwners {
+/** The other owners of a conflicting path that keep it after the apply. */
+export function findRemainingOwners(
+  snapshot: Snapshot,
+  { path, managers }: Pick<FieldConflict, "path" | "managers">,
+): readonly ManagedFieldsEntry[] {
   const { live, applier } = snapshot;
   const entries = listEntriesAfterAdoption(snapshot);
   const hasLastApplied =
@@ -32,29 +35,15 @@ export function findRemainingOwners(snapshot: Snapshot, { path, managers }: Pick
   const isMigrated = (entry: ManagedFieldsEntry): boolean =>
     entry.operation === "Update" &&
     entry.subresource === "" &&
-    (entries.some((other) => isUpdateBySameManager(other, entry) && has(other.fields, lastAppliedPath)) ||
+    (entries.some((other) => other.manager === entry.manager && other.subresource === "" && ownsLastAppliedAnnotation(other)) ||
       (hasLastApplied && unrecordedOwners.includes(entry)));
-  const allOtherOwners = [...otherOwners, ...unrecordedOwners];
-  return { entriesKeepingField: allOtherOwners.filter((entry) => !isMigrated(entry)), migratedEntries: allOtherOwners.filter(isMigrated) };
-}
-
-/**
- * The other owners of a field: the managedFields entries that keep it after the apply, and those that own it only until kubectl migrates
- * them.
- */
-interface RemainingOwners {
-  readonly entriesKeepingField: readonly ManagedFieldsEntry[];
-  readonly migratedEntries: readonly ManagedFieldsEntry[];
+  return [...otherOwners, ...unrecordedOwners].filter((entry) => !isMigrated(entry));
 }
 
 const listEntriesAfterAdoption: (snapshot: Snapshot) => readonly ManagedFieldsEntry[] = memoize((snapshot) => {
   const { live } = snapshot;
   return live.state === "live" ? getLiveWithAdoptedEntries(snapshot, live.live).managedFields : [];
 });
-
-function isUpdateBySameManager(a: ManagedFieldsEntry, b: ManagedFieldsEntry): boolean {
-  return a.manager === b.manager && a.operation === "Update" && a.subresource === "";
-}
 
 /** Whether the object needs this field to be valid on its own. */
 export function isRequiredField({ apiVersion, kind }: ManifestObject, path: FieldPath): boolean {
