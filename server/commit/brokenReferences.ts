@@ -120,7 +120,9 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
     if (reference.user === "flux" && !reference.isBuildInput) return false;
     return requesters.some(({ planned: { object }, links }) => {
       const isUser = object === user.planned.object || links.references.some((one) => one.isBuildInput && one.name === reference.name);
-      return !isUser && (links.requestedNames.includes(reference.name) || mayBeNamedAfter(reference, object));
+      // The original of a replicated object says nothing about its own keys.
+      const isTarget = links.offers.some((offer) => getTargetId(offer) === getTargetId(reference));
+      return !isUser && !isTarget && (links.requestedNames.includes(reference.name) || mayBeNamedAfter(reference, object));
     });
   }
 

@@ -32,6 +32,21 @@ export const relatedObjectErrors: readonly KnownApplyError[] = [
     ...missingTarget,
   },
   {
+    pattern: /references non-existent (?:secret|config) key: (?<key>[\w.-]{0,252}\w)/g,
+    reason: "No pod starts, because the Secret or ConfigMap of a volume lacks the key {key}",
+    ...missingTarget,
+  },
+  {
+    pattern: /\/scale\.[\w.-]{1,253} "(?<target>[\w.-]{1,253})" not found/g,
+    reason: "Nothing is scaled, because the workload {target} does not exist",
+    ...missingTarget,
+  },
+  {
+    pattern: /\.(?:source|helm)\.toolkit\.fluxcd\.io "(?<target>[\w.-]{1,253})" not found/g,
+    reason: "Flux waits for {target}, which does not exist",
+    ...missingTarget,
+  },
+  {
     pattern: /dependency '(?<target>[\w./-]{1,317})' not found/g,
     reason: "Flux waits for {target}, which does not exist",
     ...missingTarget,

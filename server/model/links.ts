@@ -21,7 +21,7 @@ export interface ObjectLinks {
   readonly offers: readonly Offer[];
   /** What exists now, if the apply takes any of it away. `site` is the field that changes, or the successor's name. */
   readonly formerOffers: readonly (Offer & { readonly site: FieldSite })[];
-  /** For an object that changes, see `listRequestedNames`. */
+  /** For an object that changes, see `listRequestedNames`. A replicated object asks for its own name. */
   readonly requestedNames: readonly string[];
 }
 

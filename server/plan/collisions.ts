@@ -4,7 +4,7 @@ import { type ExclusiveKey, listExclusiveKeys, rivalsByKind, takesOverAutoscaler
 import { decodeLiveObject, getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../shared/ownership/text/kubectlCommands.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
-import type { ListableCustomResource } from "../cluster/ports.ts";
+import type { ListableCustomResource, ObjectKey } from "../cluster/ports.ts";
 import { getOrCompute, groupByEachKey } from "../common/maps.ts";
 import type { ApplySequence } from "../deployers/applySequence.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
@@ -63,7 +63,13 @@ export async function findCollisions(
       return (removalsByKey.get(id) ?? [])
         .filter((removal) => removal.planned.action !== "delete" || !getSequence()?.deletesFirst(removal.getStep(), getStep()))
         .map((removal) => ({ live: removal.getLive() ?? null, removal }));
-    const listed = await Promise.all((rivalsByKind.get(key.kind) ?? []).map((resource) => list(object, resource, key.namespace)));
+    const listed = await Promise.all(
+      (rivalsByKind.get(key.kind) ?? []).map(async (resource) => {
+        // Node ports belong to the whole cluster, but the role may be for one namespace.
+        const everywhere = key.kind === "Service" ? await list(object, resource) : [];
+        return everywhere.length > 0 ? everywhere : list(object, resource, key.namespace);
+      }),
+    );
     // Another tool may delete its object first, and KEDA's own autoscaler goes with its ScaledObject.
     const isManaged = (one: Value): boolean =>
       listAt(one, "metadata", "ownerReferences").length > 0 || deployers.some((deployer) => deployer.findTrackingOwner(one, {}));
@@ -76,9 +82,9 @@ export async function findCollisions(
     const found = (await list(object, ingressClasses)).find((one) => (className ? readObjectKey(one).name === className : isDefault(one)));
     if (found !== undefined) return stringAt(found, "spec", "controller")?.startsWith("k8s.io/") === true;
     const annotationNames = [...asMap(object.getStep().facts.annotations ?? null).keys()];
-    return className === undefined
-      ? false
-      : className.includes("nginx") || annotationNames.some((name) => name.startsWith("nginx.ingress."));
+    // F5's controller has the same class name, and no such webhook.
+    if (className === undefined || annotationNames.some((name) => /^nginx\.(?:org|com)\//.test(name))) return false;
+    return className.includes("nginx") || annotationNames.some((name) => name.startsWith("nginx.ingress."));
   }
 
   async function check(object: LinkedObject): Promise<Collision | readonly never[]> {
@@ -99,6 +105,10 @@ export async function findCollisions(
       const holding = `${formatObjectKey(holderKey)} still ${webhook === "KEDA" ? "scales" : "has"} ${description}`;
       const source = holder.removal?.source ?? object.source ?? { from: "file", file: "" };
       const isSimulated = source.from === "cluster" && source.isSimulated === true;
+      const isElsewhere =
+        holder.removal === undefined && (holderKey.namespace ?? key.namespace) !== key.namespace && key.kind === "Service";
+      // A Service of another namespace may be another team's, so deleting it is not advised. A base stands in for all clusters.
+      if (isElsewhere && key.namespace !== undefined) return isSimulated ? [] : reportTakenPort(unit, object, exclusive, holderKey);
       // A person may sync with pruning, and without a cluster nothing shows that it is kubectl that applies the files.
       const isCertain = webhook === undefined && (isDeleted || (unit.tool !== "argo" && (hasInventory || !isSimulated)));
       // A controller restores an object that is deleted before the commit arrives.
@@ -121,26 +131,32 @@ export async function findCollisions(
   return [...copies, ...(await Promise.all(objects.map(check))).flat()];
 }
 
-/** Reports a Service that asks for a node port which another one of the unit has and keeps. */
+/** Reports a Service that asks for a node port which another one of the unit has and keeps, or asks for earlier. */
 function findCopiedNodePorts(unit: ApplyUnit, objects: readonly LinkedObject[]): readonly Collision[] {
   // Without a cluster, plain files may be alternatives.
   const mayBeAlternative = ({ source }: LinkedObject) => unit.source.kind === "files" && source?.from === "cluster" && source.isSimulated;
   const services = objects.filter((object) => object.key.kind === "Service" && !mayBeAlternative(object));
   const changed = services.filter(({ planned }) => planned.action === "create" || planned.action === "update");
-  const keepersById = groupByEachKey(changed.length > 0 ? services : [], ({ getLive, getManifest }) =>
-    listKeyIds(getLive()).filter((id) => listKeyIds(getManifest()).includes(id)),
-  );
+  const askersById = groupByEachKey(changed.length > 0 ? services : [], ({ getManifest }) => listKeyIds(getManifest()));
   return changed.flatMap((object) =>
     listExclusiveKeys(object.getManifest(), undefined).flatMap((exclusive) => {
-      const keepers = keepersById.get(identify(exclusive)) ?? [];
-      if (keepers[0] === undefined || keepers.includes(object) || !object.isKnown(exclusive.pointer)) return [];
-      const finding = createFindingAt(object.locate(exclusive.pointer), predecessorCollision, object.planned.object, {
-        verdict: "fails",
-        ...(unit.source.kind !== "files" && { unitName: unit.name }),
-        detail: `${formatObjectKey(keepers[0].key)} already has ${exclusive.description}`,
-        advice: "Choose another port, or leave it out",
-      });
-      return finding === undefined ? [] : { finding, predecessor: undefined };
+      const askers = askersById.get(identify(exclusive)) ?? [];
+      const holder =
+        askers.find(({ getLive }) => listKeyIds(getLive()).includes(identify(exclusive))) ??
+        askers.find((one) => changed.includes(one) && one.getStep().role === "member" && one.isKnown(exclusive.pointer));
+      if (holder === undefined || formatObjectKey(holder.key) === formatObjectKey(object.key) || !object.isKnown(exclusive.pointer))
+        return [];
+      return reportTakenPort(unit, object, exclusive, holder.key);
     }),
   );
+}
+
+function reportTakenPort(unit: ApplyUnit, object: LinkedObject, port: ExclusiveKey, holder: ObjectKey): Collision | readonly never[] {
+  const finding = createFindingAt(object.locate(port.pointer), predecessorCollision, object.planned.object, {
+    verdict: "fails",
+    ...(unit.source.kind !== "files" && { unitName: unit.name }),
+    detail: `${formatObjectKey(holder)} already has ${port.description}`,
+    advice: "Choose another port, or leave it out",
+  });
+  return finding === undefined ? [] : { finding, predecessor: undefined };
 }

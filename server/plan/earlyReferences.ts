@@ -1,4 +1,6 @@
-/** Reports a hook or a wave that needs what its own apply creates only later. The tool waits for it, so that never happens. */
+/** Reports a pod that needs what its own apply creates only after waiting for that pod, or deletes before it. */
+
+import { stringAt } from "../../shared/fieldpath/value.ts";
 import { listOffers } from "../../shared/ownership/references.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { groupByEachKey } from "../common/maps.ts";
@@ -6,7 +8,7 @@ import type { ApplySequence } from "../deployers/applySequence.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
 import type { LinkedReference, UnitLinks } from "../model/links.ts";
 import type { PlannedFinding } from "../model/plan.ts";
-import { brokenReference, describeTarget } from "../rules/deployment/references.ts";
+import { brokenReference, consequenceByUser, describeTarget } from "../rules/deployment/references.ts";
 import { createFindingAt, type LinkedObject } from "./linkedObjects.ts";
 import { fetchOnce, getTargetId, satisfies } from "./unitLinks.ts";
 
@@ -34,6 +36,18 @@ export async function findEarlyReferences(
     const isProvided = provider && links.objects.get(provider.planned.object)?.offers.some((offer) => satisfies(offer, reference));
     if (!reference.isNew || reference.user !== "pod" || !isProvided || otherProvider || provider.planned.action === "unchanged") return;
     const sequence = getSequence();
+    if (
+      sequence?.operation !== "Sync" &&
+      getStep().role === "member" &&
+      provider.key.kind === reference.kind &&
+      isDeletedOnSuccess(provider)
+    )
+      return createFindingAt(reference.site, brokenReference, planned.object, {
+        verdict: "note",
+        unitName,
+        detail: `${consequenceByUser.pod}: ${describeTarget(reference, false)} is a hook that Helm deletes once it has succeeded`,
+        advice: `Remove hook-succeeded from its ${deletePolicyAnnotation}`,
+      });
     const advice = sequence?.findWait(getStep(), provider.getStep());
     if (advice === undefined || !(await isMissingNow(reference, provider))) return;
     const isHook = getStep().role === "hook";
@@ -50,4 +64,10 @@ export async function findEarlyReferences(
   const findings = objects.flatMap((user) => links.objects.get(user.planned.object)?.references.map((one) => check(user, one)) ?? []);
   const found = (await Promise.all(findings)).flatMap((finding) => finding ?? []);
   return [...new Map(found.map((finding) => [`${finding.object.name} ${finding.detail}`, finding])).values()];
+}
+
+const deletePolicyAnnotation = "helm.sh/hook-delete-policy";
+
+function isDeletedOnSuccess({ planned, getStep }: LinkedObject): boolean {
+  return planned.hook !== undefined && stringAt(getStep().facts.annotations, deletePolicyAnnotation)?.includes("hook-succeeded") === true;
 }

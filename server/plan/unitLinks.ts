@@ -6,6 +6,7 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import {
   hasLinks,
   isOperated,
+  isReplicated,
   listOffers,
   listReferences,
   listRequestedNames,
@@ -126,6 +127,6 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
       ...offer,
       site: locate(writtenOffers.find((one) => getTargetId(one) === getTargetId(offer))?.parts?.pointer ?? offer.pointer),
     })),
-    requestedNames: isChanged ? listRequestedNames(manifest) : [],
+    requestedNames: [...(isChanged ? listRequestedNames(manifest) : []), ...(isReplicated(manifest) ? offers.map(({ name }) => name) : [])],
   };
 }

@@ -1,5 +1,5 @@
 /** The table of references between objects: what an object needs, and what it offers. Findings and navigation both read it. */
-import { isList, isMap, listAt, listScalars, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { asMap, isList, isMap, listAt, listScalars, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 
 /** An object as a reference names it. `pointer` is the JSON pointer of the field that holds the name. */
 export interface Target {
@@ -38,6 +38,7 @@ interface Row {
   readonly name?: string;
   /** The first of these fields that is set names the part. */
   readonly parts?: readonly string[];
+  readonly defaultPart?: string;
   readonly isOptional?: true;
   readonly isBuildInput?: true;
   /** A field that takes precedence over this row's. */
@@ -69,7 +70,8 @@ const ingressRows: readonly Row[] = [
 const fluxRows = (kind: string): readonly Row[] => [
   { at: "spec/dependsOn/*", kind, isTyped: true },
   ...["spec/sourceRef", "spec/chartRef", "spec/chart/spec/sourceRef"].map((at): Row => ({ at, isTyped: true })),
-  ...["spec/valuesFrom/*", "spec/postBuild/substituteFrom/*"].map((at): Row => ({ at, isTyped: true, isBuildInput: true })),
+  { at: "spec/valuesFrom/*", isTyped: true, isBuildInput: true, parts: ["valuesKey"], defaultPart: "values.yaml" },
+  { at: "spec/postBuild/substituteFrom/*", isTyped: true, isBuildInput: true },
 ];
 
 /** By user, the kinds as "group/Kind" with their rows. */
@@ -156,6 +158,7 @@ export function listReferences(object: Value): readonly Reference[] {
       if (name === undefined || readName(kind) === undefined || kind === undefined || readTyped("group") !== undefined) return [];
       if (readName(namespace) !== namespace || builtInTargetPattern.test(`${kind} ${name}`)) return [];
       const parts = (row.parts ?? []).flatMap((path) => selectFields(value, path, pointer));
+      if (parts.length === 0 && row.defaultPart !== undefined) parts.push({ value: row.defaultPart, pointer: `${pointer}/name` });
       // The AWS load balancer controller takes such a backend from an annotation.
       if (parts[0]?.value === "use-annotation") return [];
       const reference = {
@@ -210,7 +213,15 @@ function readParts(object: Value): Offer["parts"] {
     return ports.includes(undefined) ? undefined : { names: ports.map(String), pointer: "/spec/ports" };
   }
   if ((kind !== "ConfigMap" && kind !== "Secret") || stringAt(object, "type") === "kubernetes.io/service-account-token") return undefined;
-  return readKeys(object, ["data", "stringData", "binaryData"]);
+  // A generator, replicator or injector adds keys where a label or an annotation asks for that.
+  const isFilled = hasMetadataKey(valueAt(object, "metadata"), /generat|replicate-from|reflects|inject/);
+  return isFilled ? undefined : readKeys(object, ["data", "stringData", "binaryData"]);
+}
+
+function hasMetadataKey(metadata: Value | undefined, pattern: RegExp): boolean {
+  return ["labels", "annotations"].some((section) =>
+    [...asMap(valueAt(metadata, section) ?? null).keys()].some((key) => pattern.test(key)),
+  );
 }
 
 /** The keys of the Secret that a controller makes from the object, if it lists them all. */
@@ -245,19 +256,36 @@ export function isOperated({ apiVersion, kind }: { readonly apiVersion: string; 
 const jobPaths = ["containers", "initContainers"].flatMap((list) =>
   ["args", "command", "env/*/value"].map((field) => `spec/template/spec/${list}/*/${field}`),
 );
+const requestPathsByKind: ReadonlyMap<string, readonly string[]> = new Map([
+  ["Ingress", ["spec/tls/*/secretName"]],
+  ["Job", jobPaths],
+  ["CronJob", jobPaths.map((path) => `spec/jobTemplate/${path}`)],
+]);
+
+const maxNamedClaims = 100;
 
 /**
  * Lists the words with which an object may ask for another that the table does not know: in the spec that an operator reads, in the
- * arguments of a Job, as a claim template, or in an annotation such as OpenShift's for a serving certificate.
+ * arguments or the script of a Job, as a claim template, or in an annotation such as OpenShift's for a serving certificate.
  */
 export function listRequestedNames(object: Value): readonly string[] {
   const key = { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "" };
   const annotations = valueAt(object, "metadata", "annotations");
   const requests = isMap(annotations) ? [...annotations].flatMap(([name, value]) => (/secret|config-?map/i.test(name) ? value : [])) : [];
-  const paths = isOperated(key) ? ["spec"] : key.kind === "Ingress" ? ["spec/tls/*/secretName"] : key.kind === "Job" ? jobPaths : [];
-  const fields = paths.flatMap((path) => selectFields(object, path));
-  const claims = selectFields(object, claimTemplateNames);
-  const firstClaims = claims.map(({ value }) => `${readName(value)}-${stringAt(object, "metadata", "name")}-0`);
-  const texts = [...requests, ...firstClaims, ...fields.map(({ value }) => value)].flatMap(listScalars);
+  const fields = (isOperated(key) ? ["spec"] : (requestPathsByKind.get(key.kind) ?? [])).flatMap((path) => selectFields(object, path));
+  const files = key.kind === "ConfigMap" ? listScalars(valueAt(object, "data")) : [];
+  const scripts = files.filter((text) => /\bcreate (?:secret|configmap|cm) /.test(String(text)));
+  const length = Math.min(Number(readName(valueAt(object, "spec", "replicas"))) || 1, maxNamedClaims);
+  const claims = selectFields(object, claimTemplateNames).flatMap(({ value }) =>
+    Array.from({ length }, (_, ordinal) => `${readName(value)}-${stringAt(object, "metadata", "name")}-${ordinal}`),
+  );
+  const texts = [...requests, ...scripts, ...claims, ...fields.map(({ value }) => value)].flatMap(listScalars);
   return [...new Set(texts.flatMap((text) => String(text).match(/[a-z0-9][a-z0-9.-]*/g) ?? []))];
+}
+
+/** Whether a replicator copies what the object offers to other namespaces, also to those that are created later. */
+export function isReplicated(object: Value): boolean {
+  return ["metadata", "spec/secretTemplate", "spec/template/metadata", "spec/target/template/metadata"]
+    .flatMap((path) => selectFields(object, path))
+    .some(({ value }) => hasMetadataKey(value, /reflection-auto-enabled|replicate-to|^kubed\./));
 }

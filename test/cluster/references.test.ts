@@ -1,4 +1,4 @@
-/** Collisions, early hooks and missing targets with the real tools. The server is its own, because it runs the autoscaler's controller. */
+/** Collisions, early hooks, missing targets and refused pods with the real tools. The server is its own, because it runs controllers. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
 import { cli } from "../support/cli.ts";
 import { eventually } from "../support/eventually.ts";
-import { autoscaler, deployment, printObjects, service } from "../support/linkedObjects.ts";
+import { autoscaler, configMap, createObject, deployment, fromConfigMap, printObjects, service } from "../support/linkedObjects.ts";
 import { createHelmProject, type HelmProject } from "./helmProject.ts";
 import { startServer, type TestServer } from "./server.ts";
 
@@ -16,9 +16,9 @@ let controllers: ChildProcess;
 beforeAll(async () => {
   const packages = ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "etcd"];
   const programs = execFileSync("sh", [path.join(import.meta.dirname, "condaPrograms.sh"), ...packages], { encoding: "utf8" }).trim();
-  cluster = await startServer(programs);
+  cluster = await startServer(programs, true);
   const flags = [
-    "--controllers=horizontalpodautoscaling",
+    "--controllers=horizontalpodautoscaling,deployment,replicaset,resourcequota,serviceaccount",
     "--horizontal-pod-autoscaler-sync-period=200ms",
     "--leader-elect=false",
     "--secure-port=0",
@@ -111,8 +111,74 @@ test("an autoscaler finds its target only under the nearest name", async () => {
   expect((await check("-f web.yaml")).stdout).toContain("Did you mean web?");
   await kubectl("apply -f web.yaml");
   await waitForCondition("False");
+  expect(await explain(await kubectl("get hpa web -o jsonpath={.status.conditions[0].message}"))).toContain(
+    "the workload wep does not exist",
+  );
   expect((await check("-f web.yaml")).findings).toEqual([]);
   write("web.yaml", withoutNamespace(autoscaler("web"), deployment()));
   await kubectl("apply -f web.yaml");
   await waitForCondition("True");
+});
+
+const policy = (kind: string, spec: object): object => createObject("v1", kind, "policy", { spec });
+const withCpuLimit = (cpu: string): object => deployment({ resources: { limits: { cpu } } });
+
+test.each<[string, string, object, object, object]>([
+  ["pod-security", "Pod Security", configMap("a"), deployment({}, { hostNetwork: true }), deployment()],
+  ["pod-resources", "ResourceQuota", policy("ResourceQuota", { hard: { "limits.cpu": "1" } }), deployment(), withCpuLimit("1")],
+  [
+    "pod-resources",
+    "LimitRange",
+    policy("LimitRange", { limits: [{ type: "Container", max: { cpu: "1" } }] }),
+    withCpuLimit("2"),
+    withCpuLimit("1"),
+  ],
+  [
+    "broken-reference",
+    "serviceaccount",
+    createObject("v1", "ServiceAccount", "robot"),
+    deployment({}, { serviceAccountName: "robt" }),
+    deployment({}, { serviceAccountName: "robot" }),
+  ],
+])("%s: no pod starts because of the %s, until the advice is followed", async (code, cause, surroundings, refused, advised) => {
+  const { namespace, write, check, kubectl } = await startProject();
+  await kubectl(`label namespace ${namespace} pod-security.kubernetes.io/enforce=baseline`);
+  write("other.yaml", withoutNamespace(surroundings));
+  await kubectl("apply -f other.yaml");
+  // A quota counts only once its controller has written the status.
+  if (cause === "ResourceQuota")
+    await eventually(async () => expect(await kubectl("get quota policy -o jsonpath={.status.used}")).not.toBe(""), 200);
+  write("web.yaml", withoutNamespace(refused));
+  expect((await check("-f web.yaml")).findings).toEqual([expect.stringContaining(`warning ${code}`)]);
+  await kubectl("apply -f web.yaml");
+  const readFailure = () => kubectl("get replicasets -o jsonpath={.items[*].status.conditions[*].message}");
+  await eventually(async () => expect(await explain(await readFailure())).toContain(cause), 200);
+  expect(await kubectl("get pods -o name")).toBe("");
+  write("web.yaml", withoutNamespace(advised));
+  expect((await check("-f web.yaml")).findings.filter((finding) => finding.includes(code))).toEqual([]);
+  await kubectl("apply -f web.yaml");
+  await eventually(async () => expect(await kubectl("get pods -o name")).toContain("pod/web-"), 200);
+});
+
+test("a node port is taken in all namespaces, and also by a Service of the same apply", async () => {
+  const [first, second] = [await startProject(), await startProject()];
+  first.write("service.yaml", withoutNamespace(service("a", { nodePort: 30082 }), service("b", { nodePort: 30082 })));
+  second.write("service.yaml", withoutNamespace(service("c", { nodePort: 30082 })));
+  for (const { check, kubectl } of [first, second]) {
+    expect((await check("-f service.yaml")).stdout).toContain(`Service ${first.namespace}/a already has node port 30082. Choose another`);
+    await expect(kubectl("apply -f service.yaml")).rejects.toThrow("already allocated");
+  }
+});
+
+test.each([
+  ["hook-succeeded", false],
+  ["before-hook-creation", true],
+])("a workload and a ConfigMap that is a hook with the delete policy %s", async (deletePolicy, isKept) => {
+  const { write, check, helm, kubectl } = await startProject();
+  const hook = configMap("settings", undefined, { "helm.sh/hook": "pre-install", "helm.sh/hook-delete-policy": deletePolicy });
+  write("web/Chart.yaml", "{apiVersion: v2, name: web, version: 1.0.0}");
+  write("web/templates/all.yaml", withoutNamespace(hook, deployment(fromConfigMap("settings"))));
+  expect((await check("--helm web --release web")).findings).toEqual(isKept ? [] : [expect.stringContaining("warning broken-reference")]);
+  await helm("install web ./web");
+  expect(await kubectl("get configmaps -o name")).toBe(isKept ? "configmap/settings\n" : "");
 });

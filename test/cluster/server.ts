@@ -22,7 +22,7 @@ export interface TestServer extends ClusterClient {
 }
 
 /** Starts a new, empty server and waits until it is ready. `programs`: the folder of the programs; without it they are built if missing. */
-export async function startServer(programs: string = buildKubernetes()): Promise<TestServer> {
+export async function startServer(programs: string = buildKubernetes(), hasServiceAccounts = false): Promise<TestServer> {
   const folder = mkdtempSync(join(tmpdir(), "field-ownership-cluster-"));
   const [port, etcdPort, peerPort] = await freePorts();
   const address: ClusterAddress = {
@@ -37,7 +37,7 @@ export async function startServer(programs: string = buildKubernetes()): Promise
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   writeFileSync(join(folder, "sa.key"), privateKey.export({ type: "pkcs1", format: "pem" }), { mode: 0o600 });
   const startApiserver = (): ChildProcess =>
-    start(join(programs, "kube-apiserver"), apiserverArguments(port, etcdPort), folder, "apiserver.log");
+    start(join(programs, "kube-apiserver"), apiserverArguments(port, etcdPort, hasServiceAccounts), folder, "apiserver.log");
   let apiserver = startApiserver();
 
   const kill = (): void => {
@@ -85,7 +85,7 @@ function etcdArguments(port: number, peerPort: number): string[] {
   ];
 }
 
-function apiserverArguments(port: number, etcdPort: number): string[] {
+function apiserverArguments(port: number, etcdPort: number, hasServiceAccounts: boolean): string[] {
   return [
     ...["--etcd-servers", `http://127.0.0.1:${etcdPort}`, "--secure-port", `${port}`, "--bind-address", "127.0.0.1"],
     // Without this address the server looks for a default route, which a network namespace with only loopback lacks.
@@ -93,8 +93,9 @@ function apiserverArguments(port: number, etcdPort: number): string[] {
     ...["--cert-dir", "certs", "--service-cluster-ip-range", "10.0.0.0/20", "--token-auth-file", "tokens.csv"],
     ...["--authorization-mode", "RBAC", "--service-account-issuer", "https://127.0.0.1"],
     ...["--service-account-key-file", "sa.key", "--service-account-signing-key-file", "sa.key"],
-    // No controller creates the default service account, without which this plugin would refuse every Pod.
-    ...["--disable-admission-plugins", "ServiceAccount", "--endpoint-reconciler-type", "none"],
+    ...["--endpoint-reconciler-type", "none"],
+    // Unless a controller creates the default service account, this plugin refuses every Pod.
+    ...(hasServiceAccounts ? [] : ["--disable-admission-plugins", "ServiceAccount"]),
   ];
 }
 

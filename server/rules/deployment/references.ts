@@ -8,10 +8,12 @@ import type { UnitRule } from "../rule.ts";
  * A workload needs its ServiceAccount, ConfigMaps, Secrets, their keys and its claims. An Ingress or route needs its Service and port, an
  * autoscaler its target, and a Flux `Kustomization` or `HelmRelease` its source, its values and what it depends on.
  *
- * A hook or an Argo CD wave cannot use what comes later. For a hook that is an error, since the tool waits for it in vain.
+ * A hook or an Argo CD wave cannot use what comes later. For a hook that is an error, since the tool waits for it in vain. Nor can a
+ * workload use a Helm hook that `hook-succeeded` deletes.
  *
  * Nothing is reported for an `optional` reference, for one that was broken before, or for an object that a controller makes, as from an
  * ExternalSecret, SealedSecret or Certificate, unless that lists its keys and lacks the one that is needed.
+ * The same holds for what a replicator copies or fills.
  * If the target cannot be read, it is reported only when this change removes it, or when a Flux
  * object names one that the repository has under a similar name or in another namespace.
  *

@@ -4,8 +4,9 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import type { Cluster } from "../../../server/cluster/ports.ts";
+import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { listReferences } from "../../../shared/ownership/references.ts";
+import { listReferences, listRequestedNames } from "../../../shared/ownership/references.ts";
 import { cli } from "../../support/cli.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -70,6 +71,10 @@ const canary = (name: string, value: string): object => ({
   ...ingress(name, "web"),
   metadata: { name, namespace: "shop", annotations: { "nginx.ingress.kubernetes.io/canary": value } },
 });
+const minion = (name: string): object => ({
+  ...ingress(name, "web"),
+  metadata: { name, namespace: "shop", annotations: { "nginx.org/mergeable-ingress-type": "minion" } },
+});
 const unvalidated = { "validations.keda.sh/hpa-ownership": "false" };
 const scaledObject = createObject("keda.sh/v1alpha1", "ScaledObject", "web", { spec: { scaleTargetRef: { name: "web" } } }, unvalidated);
 const release = createObject("helm.toolkit.fluxcd.io/v2", "HelmRelease", "db", {
@@ -85,6 +90,18 @@ test("a claim template and serviceAccountName override what else a pod names", (
   const pod = { serviceAccount: "old", volumes: [{ name: "data", persistentVolumeClaim: { claimName: "disk" } }] };
   expect(listNeeded(pod, "logs")).toEqual(["old", "disk"]);
   expect(listNeeded({ ...pod, serviceAccountName: "new" }, "data")).toEqual(["new"]);
+});
+
+test("a StatefulSet asks for the claim of each replica", () => {
+  const spec = { replicas: 2, volumeClaimTemplates: [{ metadata: { name: "data" } }] };
+  expect(listRequestedNames(fromPlainJson(createObject("apps/v1", "StatefulSet", "db", { spec }, {})))).toEqual(["data-db-0", "data-db-1"]);
+});
+
+test.each([
+  ['MountVolume.SetUp failed for volume "files" : references non-existent secret key: token', "lacks the key token"],
+  ['failed to get source: HelmRepository.source.toolkit.fluxcd.io "charts" not found', "Flux waits for charts"],
+])("explain knows %s", async (stdin, expected) => {
+  expect((await cli("explain", { stdin })).stdout).toContain(expected);
 });
 
 test("a renamed generator breaks its references, and an edited one does not", async () => {
@@ -181,7 +198,26 @@ describe("without a cluster", () => {
       [passwordUser, externalKey("token", { dataFrom: [{}] })],
       undefined,
     ],
-    ["the values of a release", [release, configMap("values")], [release], /removes ConfigMap shop\/values, which HelmRelease/],
+    ["their key", [release, configMap("values", { "values.yaml": "" })], [release, configMap("values")], /removes key values.yaml/],
+    [
+      "a key that a generator adds",
+      [deployment(), configMap("settings")],
+      [deployment(fromKey("settings", "token")), configMap("settings", undefined, { "example.test/autogenerate": "token" })],
+      undefined,
+    ],
+    [
+      "two new Services on one node port",
+      [web],
+      [web, ...["a", "b"].map((name) => service(name, { nodePort: 30080 }))],
+      /^error .*a already has/,
+    ],
+    ["a renamed Ingress of F5's controller", [minion("a")], [minion("b")], undefined],
+    [
+      "the values of a release",
+      [release, configMap("values", { "values.yaml": "" })],
+      [release],
+      /removes ConfigMap shop\/values, which HelmRelease/,
+    ],
     [
       "a removal beside an operator's object in another namespace",
       [web, configMap("settings")],
@@ -263,6 +299,34 @@ describe("with a cluster that lacks the target", () => {
     ["a SealedSecret", [secretUser, createObject("bitnami.com/v1alpha1", "SealedSecret", "login")], undefined],
     ["a Certificate", [secretUser, createObject("cert-manager.io/v1", "Certificate", "a", { spec: { secretName: "login" } })], undefined],
     ["a Job that may make it", [secretUser, job({ args: ["--secret-name=login"] })], undefined],
+    ["a script that may", [secretUser, configMap("script", { run: "kubectl create secret generic login" })], undefined],
+    [
+      "a CronJob that may",
+      [
+        secretUser,
+        createObject("batch/v1", "CronJob", "a", {
+          spec: {
+            schedule: "@daily",
+            jobTemplate: {
+              spec: { template: { spec: { restartPolicy: "Never", containers: [{ name: "a", image: "a", args: ["login"] }] } } },
+            },
+          },
+        }),
+      ],
+      undefined,
+    ],
+    [
+      "a replicator that copies it",
+      [
+        secretUser,
+        {
+          apiVersion: "v1",
+          kind: "Secret",
+          metadata: { name: "login", namespace: "vault", annotations: { "example.test/replicate-to": "shop" } },
+        },
+      ],
+      undefined,
+    ],
     [
       "an operator that may",
       [deployment(fromSecret("db-app")), createObject("db.example.test/v1", "Cluster", "db", { spec: { a: "b" } })],
