@@ -26,10 +26,13 @@ export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckO
   const valuesFiles = inputs.map(({ name, path: file = name }) => file);
   const entryFile = path.resolve(cwd, chart.remote?.declaredAt.file ?? findChartFile(chart.chart));
   const roots = findRepositoryRoots([entryFile], cwd);
-  const projectConfigs = createProjectConfigs(() => undefined);
-  await projectConfigs.refresh([path.dirname(entryFile)], roots, undefined);
+  const projectConfigs = createProjectConfigs(
+    () => undefined,
+    () => roots,
+  );
+  await projectConfigs.refresh([path.dirname(entryFile)], undefined);
   // If `--release` is given, ignore configured releases with other names: their values do not apply.
-  const matchingReleases = projectConfigs.listReleasesUsingFile(entryFile, roots).filter(({ name }) => name === (flags.release ?? name));
+  const matchingReleases = projectConfigs.listConfiguredReleases(entryFile).filter(({ name }) => name === (flags.release ?? name));
   const configuredRelease = chooseConfiguredRelease(matchingReleases, valuesFiles, options);
   // Use a configured release's own namespace, so that its unit ID stays the same. The namespace for rendering is resolved later, where the
   // flag takes precedence.

@@ -13,7 +13,7 @@ import type { ApplyDeclaration, ApplyDeclarationReader } from "./declarations.ts
 import { findGlobProblem, getDisplayName, isWithin, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";
 import { createKustomizationIndex, kustomizationNames } from "./kustomization.ts";
 import { createParsedFileCache } from "./parsedFiles.ts";
-import { type ConfiguredRelease, createProjectConfigs, projectConfigName, type ResolvedProjectConfig } from "./projectConfig.ts";
+import { createProjectConfigs, type ProjectConfigs, projectConfigName } from "./projectConfig.ts";
 import { limitExceededCode, readRegularFile, resolveRealPath, type UnreadableFileHandler } from "./regularFile.ts";
 import { createRepositoryIndex, type RepositoryIndex } from "./repositoryIndex.ts";
 import { createSavedLiveObjectIndex, type SavedLiveObject, type SavedLiveObjectIndex, type SavedLiveObjectQuery } from "./savedObjects.ts";
@@ -56,7 +56,7 @@ export interface WorkspaceFilesOptions {
   readonly isSavedTimeoutMs?: number;
 }
 
-export interface WorkspaceFiles {
+export interface WorkspaceFiles extends Omit<ProjectConfigs, "refresh"> {
   configure(options: Partial<WorkspaceFilesOptions>): void;
   /** Lets these texts stand in for their files at the next refreshes, which look at the disk again even if it is assumed not to change. */
   setUnsavedTexts(texts: ReadonlyMap<string, string>, touchedFiles: readonly string[]): void;
@@ -99,12 +99,6 @@ export interface WorkspaceFiles {
   isSaved(file: string, text: string): Promise<boolean>;
   /** One message for each configured saved-object glob that is not searched, with the reason. */
   listGlobProblems(): readonly string[];
-  /** Returns the `.field-ownership.yaml` settings for a file. */
-  getRules(file: string): ResolvedProjectConfig | undefined;
-  /** Lists the releases in `.field-ownership.yaml` that use this chart file or values file. */
-  listConfiguredReleases(file: string): readonly ConfiguredRelease[];
-  /** Lists the releases of remote charts whose chart and version are set in this `.field-ownership.yaml`. */
-  listRemoteReleasesIn(file: string): readonly ConfiguredRelease[];
 }
 
 /** The maximum number of globs for saved live objects that are searched. */
@@ -151,7 +145,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     onUnread: createUnreadableRecorder(indexGaps),
     getUnsavedText,
   });
-  const projectConfigs = createProjectConfigs(onUnread);
+  const projectConfigs = createProjectConfigs(onUnread, () => getRepositoryRoots());
   const chartFiles = createParsedFileCache({ parse: () => true, maxBytes: 1024 * 1024, maxTotalBytes: 64 * 1024 * 1024, onUnread });
   /** The folders whose context has been loaded. */
   let loadedFolders: ReadonlySet<string> = new Set();
@@ -162,7 +156,6 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     const realRoots = getConfiningRoots()?.map((root) => resolveRealPath(root).catch(() => root));
     return realRoots && [...options.roots, ...(await Promise.all(realRoots))];
   };
-  const getRules = (file: string): ResolvedProjectConfig | undefined => projectConfigs.getRules(path.resolve(file), getRepositoryRoots());
   /** A component may serve hundreds of units, and each of them asks about its files. */
   let caches = { revision, appliedFolders: new Map<string, readonly AppliedFolder[]>(), roles: new Map<string, FileRole>() };
   function getCaches(): typeof caches {
@@ -205,7 +198,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     if (chartRole !== undefined) return { kind: chartRole };
     const modifyingFile = findModifyingFile(absolutePath);
     if (modifyingFile !== undefined) return { kind: "overlayInput", consumedBy: getDisplayName(modifyingFile, options.roots) };
-    const problem = getRules(absolutePath)?.error;
+    const problem = projectConfigs.getRules(absolutePath)?.error;
     if (problem !== undefined) return { kind: "misconfigured", problem };
     const usage = kustomizations.findUsage(absolutePath);
     // A one-off run decides this when it selects units, where it knows whether the user named the file.
@@ -217,6 +210,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   }
 
   return {
+    ...projectConfigs,
     configure(changes) {
       options = { ...options, ...changes };
       explicitKindCache.clear();
@@ -244,7 +238,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
         for (const declaration of [...listDeclarations(file), ...findChartDeclarations(file, index)]) files.add(declaration.file);
       const folders = collectFolders();
       await chartFiles.refresh([...folders].flatMap(listPossibleChartFiles), allowedRoots);
-      await projectConfigs.refresh(folders, getRepositoryRoots(), allowedRoots);
+      await projectConfigs.refresh(folders, allowedRoots);
       [loadedFolders, revision] = [folders, {}];
       return hasSavedChanged;
     },
@@ -306,9 +300,6 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
         const reason = findGlobProblem(glob, options.roots, getConfiningRoots());
         return reason === undefined ? [] : `fieldOwnership.live.files: ${glob.length > 60 ? `${glob.slice(0, 60)}…` : glob} ${reason}`;
       }),
-    getRules,
-    listConfiguredReleases: (file) => projectConfigs.listReleasesUsingFile(path.resolve(file), getRepositoryRoots()),
-    listRemoteReleasesIn: (file) => projectConfigs.listRemoteReleasesIn(path.resolve(file), getRepositoryRoots()),
   };
 }
 

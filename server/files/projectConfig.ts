@@ -29,13 +29,13 @@ export interface ResolvedProjectConfig extends Omit<PathRule, "path"> {
 
 export interface ProjectConfigs {
   /** Loads the configs in these folders and their ancestors. */
-  refresh(folders: Iterable<string>, repositoryRoots: readonly string[], allowedRoots: readonly string[] | undefined): Promise<unknown>;
-  /** Resolves the config for a file. The search stops at `repositoryRoots`; a file outside them has no rules. */
-  getRules(file: string, repositoryRoots: readonly string[]): ResolvedProjectConfig | undefined;
-  /** Lists the releases that use this chart file or values file, in the order of their entries. */
-  listReleasesUsingFile(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
+  refresh(folders: Iterable<string>, allowedRoots: readonly string[] | undefined): Promise<unknown>;
+  /** Returns the `.field-ownership.yaml` settings for a file. The search stops at the repository roots; a file outside them has no rules. */
+  getRules(file: string): ResolvedProjectConfig | undefined;
+  /** Lists the releases in `.field-ownership.yaml` that use this chart file or values file, in the order of their entries. */
+  listConfiguredReleases(file: string): readonly ConfiguredRelease[];
   /** Lists the releases of remote charts whose chart and version are set in this `.field-ownership.yaml`. Empty for any other file. */
-  listRemoteReleasesIn(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[];
+  listRemoteReleasesIn(file: string): readonly ConfiguredRelease[];
 }
 
 export interface ConfiguredRelease extends ReleaseEntry {
@@ -51,7 +51,7 @@ interface ProjectConfig extends ParsedPathRules {
 
 const [maxBytes, maxTotalBytes] = [1024 * 1024, 64 * 1024 * 1024];
 
-export function createProjectConfigs(onUnread: UnreadableFileHandler): ProjectConfigs {
+export function createProjectConfigs(onUnread: UnreadableFileHandler, getRepositoryRoots: () => readonly string[]): ProjectConfigs {
   const configFiles = createParsedFileCache({
     parse: parseProjectConfig,
     maxBytes,
@@ -61,42 +61,42 @@ export function createProjectConfigs(onUnread: UnreadableFileHandler): ProjectCo
   });
   const releasesByConfig = new WeakMap<ProjectConfig, readonly ConfiguredRelease[]>();
 
-  function findNearestConfig(file: string, repositoryRoots: readonly string[]): readonly [file: string, ProjectConfig] | readonly [] {
+  function findNearestConfig(file: string): readonly [file: string, ProjectConfig] | readonly [] {
     if (configFiles.isEmpty()) return [];
-    for (const candidatePath of listCandidatePaths(path.dirname(file), getRootSet(repositoryRoots))) {
+    for (const candidatePath of listCandidatePaths(path.dirname(file), getRootSet(getRepositoryRoots()))) {
       const config = configFiles.get(candidatePath);
       if (config !== undefined) return [candidatePath, config];
     }
     return [];
   }
 
-  function listNearestConfigReleases(file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
-    const [configFile, config] = findNearestConfig(file, repositoryRoots);
+  function listNearestConfigReleases(file: string): readonly ConfiguredRelease[] {
+    const [configFile, config] = findNearestConfig(path.resolve(file));
     if (configFile === undefined || config === undefined) return [];
-    return getOrCompute(releasesByConfig, config, () => listReleases(config, configFile, repositoryRoots));
+    return getOrCompute(releasesByConfig, config, () => listReleases(config, configFile, getRepositoryRoots()));
   }
 
-  const listReleasesOf: ProjectConfigs["listReleasesUsingFile"] = (file, repositoryRoots) =>
-    selectReleasesUsingFile(listNearestConfigReleases(file, repositoryRoots), file);
+  const listConfiguredReleases = (file: string): readonly ConfiguredRelease[] =>
+    selectReleasesUsingFile(listNearestConfigReleases(file), path.resolve(file));
 
   return {
-    refresh(folders, repositoryRoots, allowedRoots) {
-      const files = new Set([...folders].flatMap((folder) => listCandidatePaths(folder, getRootSet(repositoryRoots))));
+    refresh(folders, allowedRoots) {
+      const files = new Set([...folders].flatMap((folder) => listCandidatePaths(folder, getRootSet(getRepositoryRoots()))));
       return configFiles.refresh(files, allowedRoots);
     },
-    getRules(file, repositoryRoots) {
-      const [configFile, config] = findNearestConfig(file, repositoryRoots);
+    getRules(givenFile) {
+      const file = path.resolve(givenFile);
+      const [configFile, config] = findNearestConfig(file);
       if (configFile === undefined || config === undefined) return undefined;
       // A values file takes the rules of its release, including the cluster and namespace.
-      const release = listReleasesOf(file, repositoryRoots).findLast(({ values }) => values.includes(file));
-      const problems = listConfigProblems(config, getDisplayName(configFile, repositoryRoots));
-      return (
-        release?.rules ?? { file: configFile, ...problems, ...mergeConfigEntries(config, createEntryMatcher(config, configFile, file)) }
-      );
+      const release = listConfiguredReleases(file).findLast(({ values }) => values.includes(file));
+      if (release !== undefined) return release.rules;
+      const problems = listConfigProblems(config, getDisplayName(configFile, getRepositoryRoots()));
+      return { file: configFile, ...problems, ...mergeConfigEntries(config, createEntryMatcher(config, configFile, file)) };
     },
-    listReleasesUsingFile: listReleasesOf,
-    listRemoteReleasesIn: (file, repositoryRoots) =>
-      listNearestConfigReleases(file, repositoryRoots).filter(({ remote, rules }) => remote !== undefined && rules.file === file),
+    listConfiguredReleases,
+    listRemoteReleasesIn: (file) =>
+      listNearestConfigReleases(file).filter(({ remote, rules }) => remote !== undefined && rules.file === path.resolve(file)),
   };
 }
 

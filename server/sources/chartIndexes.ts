@@ -1,4 +1,5 @@
 /** Shares the index of a chart repository between the charts that are pulled from it at about the same time. An index can have 25 MB. */
+import { createLruCache } from "../common/lruCache.ts";
 
 /** Returns the shared index of the repository, or else calls `download`. A failure is shared too. */
 export type ShareChartIndex = (repositoryUrl: string, download: () => Promise<Buffer>) => Promise<Buffer>;
@@ -8,13 +9,11 @@ const keepMs = 20_000;
 const maxIndexes = 8;
 
 export function createChartIndexSharing(): ShareChartIndex {
-  const indexesByUrl = new Map<string, Promise<Buffer>>();
+  const indexesByUrl = createLruCache<string, Promise<Buffer>>(maxIndexes);
   return (repositoryUrl, download) => {
     const sharedIndex = indexesByUrl.get(repositoryUrl);
     if (sharedIndex !== undefined) return sharedIndex;
     const index = download();
-    const [oldestUrl = ""] = indexesByUrl.keys();
-    if (indexesByUrl.size === maxIndexes) indexesByUrl.delete(oldestUrl);
     indexesByUrl.set(repositoryUrl, index);
     const forgetLater = (): void => void setTimeout(() => indexesByUrl.delete(repositoryUrl), keepMs).unref();
     index.then(forgetLater, forgetLater);

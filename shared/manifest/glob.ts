@@ -42,12 +42,7 @@ function matchesPathSegment(pattern: string, name: string): boolean {
 }
 
 /** Wildcard matching that backtracks only to the most recent star, which is sufficient. */
-function matchesWildcards<T>(
-  pattern: IndexedSequence<T>,
-  items: IndexedSequence<T>,
-  star: T,
-  isMatch: (patternItem: T, item: T) => boolean,
-): boolean {
+function matchesWildcards<T>(pattern: ArrayLike<T>, items: ArrayLike<T>, star: T, isMatch: (patternItem: T, item: T) => boolean): boolean {
   let [patternIndex, itemIndex] = [0, 0];
   let patternIndexAfterStar = -1;
   let retryItemIndex = 0;
@@ -66,11 +61,6 @@ function matchesWildcards<T>(
   }
   while (pattern[patternIndex] === star) patternIndex++;
   return patternIndex === pattern.length;
-}
-
-interface IndexedSequence<T> {
-  readonly length: number;
-  readonly [index: number]: T;
 }
 
 function expandBraces(glob: string): readonly string[] {

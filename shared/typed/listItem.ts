@@ -120,15 +120,11 @@ function computeSetItemElement(item: Value): ItemIdentity {
 
 /** Pairs a path element with its id. The id uses 0 for −0, because the two are equal but print differently. */
 function withElementId(element: PathElement): ListItemPathElement {
-  const isNegativeZero =
-    element.kind === "value"
-      ? Object.is(element.value, -0)
-      : element.kind === "key" && element.keys.some((key) => Object.is(key.value, -0));
-  return { element, id: isNegativeZero ? serializePathElement(withoutNegativeZero(element)) : serializePathElement(element) };
+  return { element, id: serializePathElement(withoutNegativeZero(element)) };
 }
 
 function withoutNegativeZero(element: PathElement): PathElement {
-  if (element.kind === "value") return { kind: "value", value: 0 };
-  if (element.kind !== "key") return element;
+  if (element.kind === "value" && element.value === 0) return { kind: "value", value: 0 };
+  if (element.kind !== "key" || !element.keys.some((key) => key.value === 0)) return element;
   return { kind: "key", keys: element.keys.map((key) => (key.value === 0 ? { name: key.name, value: 0 } : key)) };
 }

@@ -162,9 +162,7 @@ interface IdentifiedItem {
 }
 
 function listItemsWithIds(values: ValueList, list: ListType, schema: Schema): readonly IdentifiedItem[] {
-  const items: IdentifiedItem[] = [];
-  for (const [index, elementResult] of identifyListItems(values, list, schema).entries()) {
-    if (!isUnidentifiableItem(elementResult)) items.push({ id: elementResult.id, value: values[index] ?? null });
-  }
-  return items;
+  return identifyListItems(values, list, schema).flatMap((identity, index) =>
+    isUnidentifiableItem(identity) ? [] : { id: identity.id, value: values[index] ?? null },
+  );
 }

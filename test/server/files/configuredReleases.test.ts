@@ -6,10 +6,13 @@ import { folderWith } from "../../support/folder.ts";
 /** "name namespace chart values…" for each release that the file is a part of. */
 async function listReleases(entries: string, file: string): Promise<readonly string[]> {
   const { root } = folderWith({ ".field-ownership.yaml": `paths:\n${entries}\n`, "charts/shop/Chart.yaml": "" });
-  const configs = createProjectConfigs(() => undefined);
-  await configs.refresh([root], [root], undefined);
+  const configs = createProjectConfigs(
+    () => undefined,
+    () => [root],
+  );
+  await configs.refresh([root], undefined);
   const relative = (one: string): string => path.relative(root, one).replaceAll("\\", "/");
-  return configs.listReleasesUsingFile(path.join(root, file), [root]).map(({ name, rules, chart, remote, values }) => {
+  return configs.listConfiguredReleases(path.join(root, file)).map(({ name, rules, chart, remote, values }) => {
     const source = remote === undefined ? relative(chart) : `${remote.repository}|${remote.chart}|${remote.version}`;
     return [name, rules.namespace ?? "-", source, ...values.map(relative)].join(" ");
   });
