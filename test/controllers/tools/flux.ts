@@ -1,4 +1,5 @@
 /** Flux's kustomize-controller, alone or with helm-controller. */
+
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ClusterClient } from "../../cluster/connect.ts";
@@ -10,6 +11,8 @@ import { claimSwitchSteps, orderSteps } from "../generate/raceSteps.ts";
 import { hashCommit } from "../gitRepository.ts";
 import { getAt, identify, type Manifest, parseManifests } from "../manifest.ts";
 import type { Files, Programs, RunningTool, Scenario, Tool } from "../model.ts";
+import { platformKustomizationSteps } from "../platform/kustomizationCommits.ts";
+import { platformReleaseSteps } from "../platform/releaseCommits.ts";
 import { buildProgram, type Controller, mapConcurrently, pollWhilePending, startController } from "../processes.ts";
 import { bootstrapFile, printFluxRepository, secondSource } from "./fluxRepository.ts";
 import { type Sources, sourceDefinitions, startSources } from "./fluxSources.ts";
@@ -24,7 +27,7 @@ function findKustomizeController(): Programs {
 
 export const kustomizeController: Tool = {
   name: "kustomize-controller",
-  steps: [...applicationSteps, ...unitSteps, ...kustomizationSteps, ...orderSteps],
+  steps: [...applicationSteps, ...unitSteps, ...kustomizationSteps, ...orderSteps, ...platformKustomizationSteps],
   print: printFluxRepository,
   findPrograms: findKustomizeController,
   start: (cluster, programs) => startFlux(cluster, programs["kustomize-controller"] ?? ""),
@@ -33,7 +36,7 @@ export const kustomizeController: Tool = {
 export const helmController: Tool = {
   name: "helm-controller",
   renderer: "helm4",
-  steps: [...applicationSteps, ...chartSteps, ...unitSteps, ...releaseSteps, ...claimSwitchSteps, ...orderSteps],
+  steps: [...applicationSteps, ...chartSteps, ...unitSteps, ...releaseSteps, ...claimSwitchSteps, ...orderSteps, ...platformReleaseSteps],
   print: printFluxRepository,
   findPrograms() {
     const program = process.env.TEST_HELM_CONTROLLER;
