@@ -1,19 +1,10 @@
-/**
- * Lists the deployer objects (such as Flux Kustomizations or Argo CD Applications) that a unit applies, with the source location of each.
- */
-import type { Value } from "../../shared/fieldpath/value.ts";
-import type { Range } from "../../shared/manifest/model.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
-import { findIndexedObjects } from "../files/indexedFile.ts";
+import { findIndexedObjects, type IndexedObject } from "../files/indexedFile.ts";
 import type { Rendering } from "../render/model.ts";
 import { listRenderedDeployerObjects } from "./builtObjects.ts";
 
-export interface DeployerObjectInFile {
-  readonly value: Value;
+export interface DeployerObjectInFile extends Omit<IndexedObject, "start"> {
   readonly file: string;
-  /** See `Declaration.objectKey`. */
-  readonly key: string;
-  readonly range: Range;
   /** The text of the file. */
   readonly text: string;
 }

@@ -7,8 +7,7 @@ import { formatList } from "../../shared/ownership/words.ts";
 import { groupBy } from "../common/groupBy.ts";
 import { getOrCompute, groupByEachKey } from "../common/maps.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
-import { toReleaseRequest } from "../deployers/helm/configuredRelease.ts";
-import { createReleaseUnit } from "../deployers/helm/discovery.ts";
+import { createConfiguredUnit } from "../deployers/helm/discovery.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { findReleasesConfiguredByFile, hasContentFromFile } from "./configuredUnits.ts";
@@ -122,9 +121,7 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
     // The file is shown as belonging to its last configured release. The earlier releases count as units that it configures.
     const releases = finder.findReleasesUsing(file).filter(({ declaration }) => declaration === undefined);
     const listedReleases = files.listRemoteReleasesIn(file).slice(0, maxListedReleases);
-    const listedUnits = listedReleases.map((entry) =>
-      createReleaseUnit(toReleaseRequest(entry), files.getWorkspaceScope().repositoryRoots),
-    );
+    const listedUnits = listedReleases.map((entry) => createConfiguredUnit(entry, files));
     return uniqueById([
       ...units.filter((unit) => setsFields(unit) || hasIgnoreRules(unit)),
       ...releases.slice(-maxCandidateUnits, -1),
@@ -167,12 +164,8 @@ export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFin
         for (const unit of await findUnitsConfiguredByFile(file, text, texts)) {
           const { rendering, ...renderedUnit } = await render(unit, texts);
           const objects = rendering.objects.filter((object) => renderedUnit.release !== undefined || hasContentFromFile(object, file));
-          const omittedObjects = rendering.objects.length - objects.length;
-          getOrCompute(unitsByFile, file, () => []).push({
-            ...renderedUnit,
-            omittedObjectCount: omittedObjects,
-            rendering: { ...rendering, objects },
-          });
+          const omittedObjectCount = rendering.objects.length - objects.length;
+          getOrCompute(unitsByFile, file, () => []).push({ ...renderedUnit, omittedObjectCount, rendering: { ...rendering, objects } });
         }
       }
       return unitsByFile;

@@ -4,7 +4,7 @@ import path from "node:path";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { findChartWithoutRelease, findConfiguredReleaseUnits } from "../deployers/helm/discovery.ts";
+import { createConfiguredUnit, findChartWithoutRelease } from "../deployers/helm/discovery.ts";
 import { type AppliedFolder, findChartDeclarations } from "../files/appliedFolders.ts";
 import type { ApplyDeclaration } from "../files/declarations.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
@@ -58,7 +58,7 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlayChoice)
     declaration === undefined ? [createKustomizationUnit(folder, getRepositoryRoots())] : findUnitsOfDeclaration(declaration);
 
   function findReleasesUsing(file: string): readonly ApplyUnit[] {
-    const configuredUnits = findConfiguredReleaseUnits(file, files);
+    const configuredUnits = files.listConfiguredReleases(file).map((entry) => createConfiguredUnit(entry, files));
     return configuredUnits.length > 0 ? configuredUnits : findChartDeclarations(file, files.index).flatMap(findUnitsOfDeclaration);
   }
 

@@ -33,13 +33,10 @@ export function createUnusedValuesUnit(file: string, repositoryRoots: readonly s
 
 /** Creates the unit for a path at which the index stopped at its size limit. */
 export function createUnindexedUnit({ path: target, code }: UnindexedPath, repositoryRoots: readonly string[]): ApplyUnit {
-  const [cause, nextStep] = explainUnindexed(code);
-  const reason = `${cause}, so overlays and deployers may be missing`;
-  return createUnavailableUnit("unindexed", "kubectl", target, repositoryRoots, {
-    cause: code === limitExceededCode || code === "EFBIG" ? "too-large" : "invalid-input",
-    reason,
-    nextStep,
-  });
+  const [problem, nextStep] = explainUnindexed(code);
+  const reason = `${problem}, so overlays and deployers may be missing`;
+  const cause = code === limitExceededCode || code === "EFBIG" ? "too-large" : "invalid-input";
+  return createUnavailableUnit("unindexed", "kubectl", target, repositoryRoots, { cause, reason, nextStep });
 }
 
 /** Creates the unit for a file that was found in a folder and may not be read. */
@@ -47,7 +44,7 @@ export function createRefusedFileUnit(file: string, { message, nextStep }: ReadR
   return createUnavailableUnit("refused", "kubectl", file, repositoryRoots, { cause: "unsupported", reason: message, nextStep });
 }
 
-function explainUnindexed(code: string): readonly [cause: string, nextStep: string] {
+function explainUnindexed(code: string): readonly [problem: string, nextStep: string] {
   if (code === limitExceededCode) return ["the repository is too large to index", "Name the overlay with -k, or check a sparse checkout"];
   if (code === "EFBIG") return ["this file is too large to index", "Split it, or name the overlay with -k"];
   return [`it cannot be read (${code})`, "Make it readable, or name the overlay with -k"];

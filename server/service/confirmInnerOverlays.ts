@@ -8,6 +8,7 @@ import type { Rendering } from "../render/model.ts";
 import { flatMapUnits } from "./concurrency.ts";
 import { type Planner, planSelectedUnit } from "./planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
+import { toEvidence } from "./unitEvidence.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";
 
 /** Without a cluster to tell, an included overlay is kept if it looks like an environment. */
@@ -25,8 +26,7 @@ export async function confirmInnerOverlays(
     if (typeof verdict === "boolean") return verdict ? [selection] : [];
     if (!hasCluster) return selection.inner?.isEnvironment ? [selection] : [];
     const { plan } = await planSelectedUnit(planner, selection, { snapshots: true });
-    const objects = plan.objects.flatMap(({ snapshot }) => (snapshot ? { value: snapshot.object.value, live: snapshot.live } : []));
-    return verdict(objects) ? [selection] : keepCrash(plan);
+    return verdict(toEvidence(plan).objects) ? [selection] : keepCrash(plan);
   }
 
   return flatMapUnits(selections, (selection) =>

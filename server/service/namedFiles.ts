@@ -1,14 +1,12 @@
-/** Reports the documents of a named file that kubectl refuses. A file that was only found in a folder may belong to another tool. */
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
-import type { InputFileText, Plan, UnitFinding } from "../model/plan.ts";
+import type { InputFileText, Plan, RuleSettings, UnitFinding } from "../model/plan.ts";
 import { buildFails } from "../rules/deployment/buildFails.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 
 export function withRefusedDocuments(
   plan: Plan,
   namedManifests: readonly InputFileText[],
-  getConfig: (file: string) => Pick<Snapshot, "levels" | "ignores">,
+  getConfig: (file: string) => RuleSettings,
 ): Plan {
   const textsByFile = new Map(namedManifests.map(({ name, path = name, text }) => [path, text]));
   const findings: UnitFinding[] = [];

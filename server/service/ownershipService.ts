@@ -153,11 +153,11 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       function predict<Result extends { readonly plan: PredictedUnit }>(
         unit: ApplyUnit,
         view: CommitView,
-        predictAlone: (options: PlanOptions) => Promise<Result>,
+        predictFresh: (options: PlanOptions) => Promise<Result>,
       ): Promise<Result> {
         const { id } = unit;
         async function predictWith(options: PlanOptions): Promise<Result> {
-          const result = await predictAlone(options);
+          const result = await predictFresh(options);
           return baseComparison === undefined || !isPlanned ? result : { ...result, plan: await baseComparison.refine(unit, result.plan) };
         }
         const isPlanned = view !== otherUnitView;
@@ -168,6 +168,8 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         const options: PlanOptions = { ...(hasDetails ? planOptions : signal && { signal }), links };
         return cache === undefined ? predictWith(options) : cache.getOrPredict(id, view, () => predictWith(options));
       }
+      const predictAlone = (selection: UnitSelection, view: CommitView) =>
+        predict(selection.unit, view, (options) => planWithGenerators(selection, options));
       /** The units whose result depends on others. They are yielded last, once all are predicted. */
       const commitUnits: CommitUnit[] = [];
       /** The other units: those that wait for what the rest offers and needs, and those that do not. */
@@ -182,11 +184,8 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         await planner.index(currentLevel);
         const nextLevel: ApplyUnit[] = [];
         const levelSelections = currentLevel.map((unit) => selectionsByUnitId.get(unit.id) ?? { unit, inputs: [], isWhole: true });
-        for await (const { plan: prediction, childUnits, generated, selection, prerequisites = [] } of mapConcurrently(
-          levelSelections,
-          maxUnitsAtOnce,
-          (selection) => predict(selection.unit, {}, (options) => planWithGenerators(selection, options)),
-        )) {
+        const results = mapConcurrently(levelSelections, maxUnitsAtOnce, (selection) => predictAlone(selection, {}));
+        for await (const { plan: prediction, childUnits, generated, selection, prerequisites = [] } of results) {
           if (signal?.aborted) return;
           const { unit } = selection;
           const newChildren = childUnits.filter(({ id }) => !seenUnitIds.has(id) && seenUnitIds.add(id));
@@ -219,9 +218,11 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       }
       const commitContext = createCommitContext(planner, getSession, getPlanner, change?.revision.commit);
       const runs = await runCommit(commitUnits, { ...commitContext, findStoredSpecs }, maxUnitsAtOnce);
-      const referenceContext = createReferenceContext(planner, completeIds, async (selection) => {
-        return (await predict(selection.unit, otherUnitView, (options) => planWithGenerators(selection, options))).plan;
-      });
+      const referenceContext = createReferenceContext(
+        planner,
+        completeIds,
+        async (other) => (await predictAlone(other, otherUnitView)).plan,
+      );
       for (const run of await reportBrokenReferences([...openRuns, ...runs], finishedRuns, referenceContext))
         if (!signal?.aborted) yield* finish(run);
     },

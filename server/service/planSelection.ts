@@ -4,7 +4,6 @@ import { dirname } from "node:path";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import { listPrerequisites, type Prerequisite } from "../commit/prerequisites.ts";
@@ -14,7 +13,7 @@ import { findDeployer } from "../deployers/registry.ts";
 import { readRegularFile } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../live/chartTargets.ts";
-import type { InputFileText, Plan, PlanOptions, PredictedUnit } from "../model/plan.ts";
+import type { InputFileText, Plan, PlanOptions, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import type { PlanningSession } from "../model/session.ts";
 import { planRenderProblems } from "../plan/planRenderProblems.ts";
 import { createSourceTexts } from "../plan/sourceTexts.ts";
@@ -31,7 +30,7 @@ import { createConfigErrorPlan, createCrashPlan, createUnusedFilePlan, isUnusedC
 export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher {
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;
   /** The rule severities and ignores for a file. */
-  getRuleConfig(file: string): Pick<Snapshot, "levels" | "ignores">;
+  getRuleConfig(file: string): RuleSettings;
   /** `wrapCluster` gives the session another view of the cluster. */
   openSession(rendered: RenderedUnit | undefined, options?: PlanOptions, wrapCluster?: (cluster: Cluster) => Cluster): PlanningSession;
 }
@@ -44,10 +43,8 @@ export interface PlannedSelection {
 }
 
 export async function planSelectedUnit(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
-  const configErrorPlan = createConfigErrorPlan(planner.files, selection);
-  if (configErrorPlan !== undefined) return { plan: configErrorPlan, childUnits: [] };
-  if (selection.isUnused)
-    return { plan: createUnusedFilePlan(selection, planner.getRuleConfig(selection.unit.declaredAt.file)), childUnits: [] };
+  const skippedPlan = createConfigErrorPlan(planner.files, selection) ?? (selection.isUnused && createUnusedFilePlan(selection, planner));
+  if (skippedPlan) return { plan: skippedPlan, childUnits: [] };
   const stopPrefetch = startHelmReleasePrefetch(planner, selection, options);
   return renderAndPlan(planner, selection, selection.runsHere ? { ...options, runsHere: true } : options)
     .catch((error: unknown) => ({ plan: createCrashPlan(selection, error), childUnits: [] }))
@@ -84,7 +81,7 @@ async function renderAndPlan(planner: Planner, selection: UnitSelection, options
   const needsIncluder = ({ refusal, objects }: RenderedUnit["rendering"]): boolean =>
     refusal?.code === "failed" || objects.some(({ value }) => printJson(value).includes("${"));
   if (isUnusedComponent(selection) && needsIncluder(renderedUnit.rendering))
-    return { plan: createUnusedFilePlan(selection, planner.getRuleConfig(unit.declaredAt.file)), childUnits: [] };
+    return { plan: createUnusedFilePlan(selection, planner), childUnits: [] };
   if (renderedUnit.rendering.refusal !== undefined) return planUnrenderableUnit(planner, selection, renderedUnit, options);
 
   const unchangedInputs = renderedUnit.isPinned ? [] : writtenInputs;
@@ -219,10 +216,8 @@ async function withSession(
   signal?.addEventListener("abort", disposeSession);
   try {
     for (const { name, ...input } of inputs) session.open({ ...input, uri: name, version: 1 });
-    return await createPlan(
-      session,
-      inputs.map(({ name }) => name),
-    );
+    const uris = inputs.map(({ name }) => name);
+    return await createPlan(session, uris);
   } finally {
     signal?.removeEventListener("abort", disposeSession);
     disposeSession();

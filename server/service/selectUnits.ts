@@ -54,22 +54,13 @@ export async function selectUnits(
   }
   const selections = [
     ...selectUnitsForInputFiles(workspace, appliedInputs, isSingleApply),
-    ...unusedInputs.map((input) => selectUnusedFile(workspace, input)),
+    ...unusedInputs.map((input) => ({ ...selectPlainManifests(workspace.files, [input]), isUnused: true as const })),
   ];
   const selectedUnitIds = new Set(selections.map(({ unit }) => unit.id));
   const additionalUnits = [...listedUnitsPerInput.flat(), ...unrenderedUnits, ...workspace.catalog.findUnindexedUnits()].filter(
     ({ id }) => !selectedUnitIds.has(id),
   );
   return [...selections, ...additionalUnits.map((unit) => ({ unit, inputs: [], isWhole: true }))];
-}
-
-function selectUnusedFile({ files }: Workspace, input: InputFileText): UnitSelection {
-  return {
-    unit: createPlainManifestUnit([input], files.getWorkspaceScope().repositoryRoots),
-    inputs: [input],
-    isWhole: true,
-    isUnused: true,
-  };
 }
 
 function selectUnitsForInputFiles(
@@ -89,25 +80,19 @@ function selectUnitsForInputFiles(
     unitsPerInput.flatMap(({ input, units }) => units.filter((unit) => selectsWholeUnit(input, unit)).map(({ id }) => id)),
   );
 
-  const groupsByUnitKey = new Map<string, { readonly unit: ApplyUnit | string; readonly inputs: InputFileText[] }>();
-  for (const { input, units } of unitsPerInput) {
+  /** A manifest without a unit to render goes with those of its folder. */
+  const usages = unitsPerInput.flatMap(({ input, units }): readonly { input: InputFileText; key: string; unit?: ApplyUnit }[] => {
     // A plain manifest needs no rendering, unless its only unit has a deployer, which affects the apply.
     const needsRendering = (unit: ApplyUnit): boolean =>
       wholeUnitIds.has(unit.id) || getRoleKind(input) !== "manifest" || (units.length === 1 && unit.deployer !== undefined);
-    const unitsToRender = units.filter(needsRendering);
+    const rendered = units.filter(needsRendering).map((unit) => ({ input, key: unit.id, unit }));
     const folder = isSingleApply || input.path === undefined ? "" : path.dirname(input.path);
-    for (const unit of unitsToRender.length > 0 ? unitsToRender : [folder]) {
-      const key = typeof unit === "string" ? `folder:${unit}` : unit.id;
-      const group = groupsByUnitKey.get(key) ?? { unit, inputs: [] };
-      groupsByUnitKey.set(key, group);
-      group.inputs.push(input);
-    }
-  }
-  const selections = [...groupsByUnitKey.values()].map(({ unit, inputs }) =>
-    typeof unit === "string"
-      ? { unit: createPlainManifestUnit(inputs, files.getWorkspaceScope().repositoryRoots), inputs, isWhole: true }
-      : { unit, inputs, isWhole: wholeUnitIds.has(unit.id) },
-  );
+    return rendered.length > 0 ? rendered : [{ input, key: `folder:${folder}` }];
+  });
+  const selections = [...groupBy(usages, ({ key }) => key).values()].map((group) => {
+    const [{ unit }, inputs] = [group[0], group.map(({ input }) => input)];
+    return unit ? { unit, inputs, isWhole: wholeUnitIds.has(unit.id) } : selectPlainManifests(files, inputs);
+  });
   const innerUsages = unitsPerInput.flatMap(({ input, units }) =>
     findInnerUnits(files, input.path ?? "", units).map((inner) => ({ input, inner })),
   );
@@ -119,12 +104,12 @@ function selectUnitsForInputFiles(
   return [...selections, ...innerSelections];
 }
 
-/** Creates a unit of plain manifests, named after its only file, or else after the folder of its first file. */
-function createPlainManifestUnit(inputs: readonly InputFileText[], repositoryRoots: readonly string[]): ApplyUnit {
+/** Selects plain manifests as one unit, named after its only file, or else after the folder of its first file. */
+function selectPlainManifests(files: WorkspaceFiles, inputs: readonly InputFileText[]): UnitSelection {
   const paths = inputs.map((input) => input.path ?? input.name);
   const [firstPath = ""] = paths;
   const name = path.isAbsolute(firstPath)
-    ? getRepositoryRelativeName(paths.length === 1 ? firstPath : path.dirname(firstPath), repositoryRoots)
+    ? getRepositoryRelativeName(paths.length === 1 ? firstPath : path.dirname(firstPath), files.getWorkspaceScope().repositoryRoots)
     : firstPath;
-  return createFilesUnit(paths, name);
+  return { unit: createFilesUnit(paths, name), inputs, isWhole: true };
 }

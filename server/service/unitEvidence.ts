@@ -50,7 +50,7 @@ const selectExistingTexts = memoize(
   (texts: FormerTexts) => new Map([...texts].flatMap(([file, text]) => (text === undefined ? [] : [[file, text] as const]))),
 );
 
-function toEvidence(plan: Plan): UnitEvidence {
+export function toEvidence(plan: Plan): UnitEvidence {
   return {
     deployer: plan.unit.deployer,
     isOtherCluster: isForOtherCluster(plan),

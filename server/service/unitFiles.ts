@@ -34,13 +34,10 @@ export function createUnitFilesFactory(
   const scanWorkspaceCrds = memoize((workspaceFiles: WorkspaceFiles) => workspaceFiles.refreshCustomKinds());
   // With Flux and Argo CD, CRDs and Namespaces may come from any other unit in the repository, even one that is not being checked.
   const repositoryKinds = createWorkspaceCrdIndex(() => undefined);
-  const scanRepositoryCrds = memoize((workspaceFiles: WorkspaceFiles) =>
-    repositoryKinds.refresh(
-      workspaceFiles.getWorkspaceScope().repositoryRoots,
-      workspaceFiles.getWorkspaceScope().repositoryRoots,
-      undefined,
-    ),
-  );
+  const scanRepositoryCrds = memoize((workspaceFiles: WorkspaceFiles) => {
+    const { repositoryRoots } = workspaceFiles.getWorkspaceScope();
+    return repositoryKinds.refresh(repositoryRoots, repositoryRoots, undefined);
+  });
 
   return (renderedUnit) => {
     const hasDeployer = renderedUnit?.unit.deployer !== undefined;

@@ -13,15 +13,11 @@ export interface UnitOutline {
   readonly unit: ApplyUnit;
   readonly placement: Placement | undefined;
   /** The objects that the unit sends, except Namespaces, which many units share. */
-  readonly objects: readonly OutlinedObject[];
+  readonly objects: readonly (Pick<PlannedObject, "object" | "file"> & { readonly isLive: boolean })[];
   readonly errorCodes: ReadonlySet<string>;
   /** Whether the cluster was asked, and lacks something of the unit or has it differently. */
   readonly differs: boolean;
   readonly childUnits: readonly ApplyUnit[];
-}
-
-export interface OutlinedObject extends Pick<PlannedObject, "object" | "file"> {
-  readonly isLive: boolean;
 }
 
 export function outlineUnit({ plan, childUnits }: PlannedSelection): UnitOutline {
@@ -45,7 +41,7 @@ export function hasOwnLiveObject({ objects }: UnitOutline): boolean {
 
 /** Whether most of a unit's objects come from the same files as another's, or have the same names. */
 export function isVariantOf({ objects }: UnitOutline, other: UnitOutline): boolean {
-  const getName = ({ object }: OutlinedObject): string => `${object.kind} ${object.name}`;
+  const getName = ({ object }: Pick<PlannedObject, "object">): string => `${object.kind} ${object.name}`;
   const [files, names] = [new Set(other.objects.map(({ file }) => file)), new Set(other.objects.map(getName))];
   const commonCount = objects.filter((object) => files.has(object.file) || names.has(getName(object))).length;
   return 2 * commonCount > Math.min(objects.length, other.objects.length);

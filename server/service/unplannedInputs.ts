@@ -1,11 +1,10 @@
 /** Accounts for the units and files that yield no planned object, so that none of them goes unreported. */
 import path from "node:path";
-import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import { getUnitEntryFile } from "../catalog/units.ts";
 import { locateFileStart } from "../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
-import type { InputFileText, Plan } from "../model/plan.ts";
+import type { InputFileText, Plan, RuleSettings } from "../model/plan.ts";
 import { assemblePlan } from "../plan/fragment.ts";
 import { describeUnexpectedError } from "../render/refusals.ts";
 import { unusedFile } from "../rules/deployment/unusedFile.ts";
@@ -26,7 +25,7 @@ export function createConfigErrorPlan(files: WorkspaceFiles, { unit }: UnitSelec
 }
 
 /** Creates the plan of a file that no kustomization uses, which has only a note. */
-export function createUnusedFilePlan({ unit, inputs }: UnitSelection, config: Pick<Snapshot, "levels" | "ignores">): Plan {
+export function createUnusedFilePlan({ unit, inputs }: UnitSelection, planner: { getRuleConfig(file: string): RuleSettings }): Plan {
   const [{ file }, text] = [unit.declaredAt, inputs.find((input) => input.path === unit.declaredAt.file)?.text ?? ""];
   const line = /^apiVersion:.*/m.exec(text);
   const range = { start: line?.index ?? 0, end: (line?.index ?? 0) + (line?.[0].length ?? 0) };
@@ -35,7 +34,7 @@ export function createUnusedFilePlan({ unit, inputs }: UnitSelection, config: Pi
     detail: "no kustomization uses this file",
     advice: "List it if it should be applied",
   } as const;
-  const finding = createUnitFinding({ rule: unusedFile, ...statement, file, range }, config, text);
+  const finding = createUnitFinding({ rule: unusedFile, ...statement, file, range }, planner.getRuleConfig(file), text);
   return assemblePlan(unit, [{ findings: finding === undefined ? [] : [finding], texts: new Map([[file, text]]) }]);
 }
 

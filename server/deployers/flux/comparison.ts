@@ -1,5 +1,5 @@
 /** How Flux looks for drift: by a server-side dry run. Counterparts in Go: `hasDrifted` of fluxcd/pkg/ssa, and helm-controller's `action.Diff`. */
-import { listAt, stringAt } from "../../../shared/fieldpath/value.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { ComparisonPolicy } from "../../../shared/ownership/comparison/model.ts";
 import { fluxManager } from "../../../shared/ownership/managers.ts";
 import { type ApplyRequest, describeController } from "../deployer.ts";
@@ -20,17 +20,9 @@ export function getHelmReleaseComparison(request: ApplyRequest): ComparisonPolic
   return compareByDryRun(request, "helm-controller", ["spec", "driftDetection", "ignore"], outcome);
 }
 
-function compareByDryRun(
-  request: ApplyRequest,
-  manager: string,
-  ruleKeys: readonly string[],
-  outcome: string,
-): ComparisonPolicy | undefined {
+function compareByDryRun(request: ApplyRequest, manager: string, keys: readonly string[], outcome: string): ComparisonPolicy | undefined {
   const label = describeController(request.controller);
-  const { selectors, ignoresWholeObject, areAllRulesEvaluated } = selectIgnoredFields(
-    listAt(request.controller?.value, ...ruleKeys),
-    request,
-  );
+  const { selectors, ignoresWholeObject, areAllRulesEvaluated } = selectIgnoredFields(request, ...keys);
   if (ignoresWholeObject) return undefined;
   return {
     method: "dry-run",

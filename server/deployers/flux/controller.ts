@@ -11,6 +11,7 @@ import {
   type ObjectReference,
   type TrackingOwner,
 } from "../deployer.ts";
+import { listFluxOwnerLabels } from "./appliedState.ts";
 
 export const kustomizeApiGroup = "kustomize.toolkit.fluxcd.io";
 
@@ -27,19 +28,12 @@ export function readOwnerLabels(group: string, liveObject: Value | undefined): T
 }
 
 /** The owner labels for an existing object that this Kustomization or HelmRelease applies for the first time. */
-export function createOwnerLabels(
-  group: string,
-  manager: string,
-  { controller, live }: ApplyRequest,
-): ReadonlyMap<string, string> | undefined {
+export function createOwnerLabels(group: string, manager: string, { controller, live }: ApplyRequest): ApplyPolicy["trackingLabels"] {
   if (controller?.namespace === undefined || live === undefined) return undefined;
   const tracker = readOwnerLabels(group, live.object);
   const isTakenOver = tracker !== undefined && !isSameTrackingOwner(tracker, controller);
   if (!isTakenOver && live.managedFields.some((entry) => entry.manager === manager)) return undefined;
-  return new Map([
-    [`${group}/name`, controller.name],
-    [`${group}/namespace`, controller.namespace],
-  ]);
+  return new Map(Object.entries(listFluxOwnerLabels(controller)));
 }
 
 export function getPauseReason({ decision }: ApplyRequest): ApplyPolicy["pauseReason"] {

@@ -1,6 +1,6 @@
 /** How helm-controller applies a HelmRelease. Counterpart in Go: its package `internal/action`. */
 
-import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { findOwningHelmRelease, readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import type {
   ApplyPolicy,
@@ -138,7 +138,7 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
   const { controller, manifest } = request;
   const spec = valueAt(controller?.value, "spec");
   const controllerLabel = describeController(controller);
-  const { selectors, ignoresWholeObject, areAllRulesEvaluated } = selectIgnoredFields(listAt(spec, "driftDetection", "ignore"), request);
+  const { selectors, ignoresWholeObject, areAllRulesEvaluated } = selectIgnoredFields(request, "spec", "driftDetection", "ignore");
   const correctsDrift =
     isDriftDetectionEnabled(request) && !ignoresWholeObject && !hasLabelOrAnnotation(`${apiGroup}/driftDetection`, "disabled", manifest);
   const ownerLabels = createOwnerLabels(apiGroup, fieldManager, request);

@@ -14,10 +14,12 @@ import { readVersionField } from "../../render/versionFields.ts";
 import { pinOciChartAdvice } from "../../sources/address.ts";
 import { normalizeVersion } from "../../sources/versionRanges.ts";
 import { toChartSource, toOciChartSource, toRemoteChart } from "../chartValues.ts";
+import { toControllerObject } from "../deployer.ts";
 import type { UnitDiscovery, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, isKind, itemsAt } from "../locatedFields.ts";
 import { setFields } from "../objectEdits.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
+import { listFluxOwnerLabels } from "./appliedState.ts";
 import { listCommonMetadataEdits, runPostRenderer } from "./postRender.ts";
 import { readReleaseValues } from "./releaseValues.ts";
 import { findFluxSourceObject, findLocalFolder, mentionsFlux, openSourceFolder } from "./sources.ts";
@@ -121,14 +123,13 @@ async function applyPostRenderers(
     if (options !== undefined) rendering = await runPostRenderer(rendering, options, workspace);
   }
   const nameField = fieldAt(helmRelease, "metadata", "name") ?? helmRelease;
-  const originLabels = ["name", "namespace"].map((key) => ({
-    path: ["metadata", "labels", `helm.toolkit.fluxcd.io/${key}`],
-    newValue: {
-      ...nameField,
-      value: stringAt(helmRelease.value, "metadata", key) ?? release.namespace,
-      text: locateGeneratedText(nameField),
-    },
-  }));
+  const owner = toControllerObject(helmRelease.value);
+  const originLabels = Object.entries(listFluxOwnerLabels({ ...owner, namespace: owner.namespace ?? release.namespace })).map(
+    ([key, value]) => ({
+      path: ["metadata", "labels", key],
+      newValue: { ...nameField, value, text: locateGeneratedText(nameField) },
+    }),
+  );
   const edits = [...listCommonMetadataEdits(fieldAt(helmRelease, "spec") ?? helmRelease), ...originLabels];
   return { ...rendering, objects: rendering.objects.map((item) => setFields(item, edits)) };
 }
@@ -191,16 +192,8 @@ async function resolveChartSpec(helmChart: LocatedValue, namespace: string | und
   const valuesFilePaths = valuesFiles.map((file) => resolveValuesFilePath(folder, chart, file));
   if (remote !== undefined) {
     const values = valuesFilePaths.map((file) => ({ inChart: path.relative(folder, file), optional: ignoresMissingFiles }));
-    return {
-      ...sharedFields,
-      chart: path.relative(top, folder),
-      remote: toRemoteChart(
-        remote,
-        fieldAt(source, "spec", "ref", "semver") ?? fieldAt(source, "spec", "ref", "tag") ?? chartField,
-        workspace,
-      ),
-      values,
-    };
+    const versionField = fieldAt(source, "spec", "ref", "semver") ?? fieldAt(source, "spec", "ref", "tag") ?? chartField;
+    return { ...sharedFields, chart: path.relative(top, folder), remote: toRemoteChart(remote, versionField, workspace), values };
   }
   const keepFlags = await Promise.all(valuesFilePaths.map((file) => !ignoresMissingFiles || workspace.exists(file)));
   const values = valuesFilePaths.filter((_, index) => keepFlags[index]);

@@ -1,5 +1,5 @@
 /** The ignore rules of a Kustomization and of a HelmRelease's drift detection. Counterpart in Go: `jsondiff.IgnoreRule` of fluxcd/pkg/ssa. */
-import { stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { listAt, stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { FieldSelector } from "../../../shared/ownership/fieldSelector.ts";
 import { matchesGoRegexp } from "../../../shared/schema/pattern.ts";
 import { type ApplyRequest, type IgnoreList, identifyObject } from "../deployer.ts";
@@ -31,7 +31,9 @@ function matchesTarget(rule: Value, key: string, text: string): boolean | undefi
   return pattern === "" || matchesGoRegexp(`^(?:${pattern})$`, text);
 }
 
-export function selectIgnoredFields(rules: readonly Value[], request: ApplyRequest): IgnoredFields {
+/** `keys` lead to the rules in the controller object. */
+export function selectIgnoredFields(request: ApplyRequest, ...keys: readonly string[]): IgnoredFields {
+  const rules = listAt(request.controller?.value, ...keys);
   const candidateRules = rules
     .slice(0, maxFieldSelectors)
     .map((rule) => ({ rule, checks: evaluateTargetConditions(rule, request) }))

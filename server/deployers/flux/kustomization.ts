@@ -1,10 +1,8 @@
 /** How kustomize-controller applies a Kustomization. Counterpart in Go: its `apply` and `prune`, and fluxcd/pkg/ssa. */
 
-import type { Value } from "../../../shared/fieldpath/value.ts";
-import { listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy } from "../../../shared/ownership/applyPolicy.ts";
 import { fluxManager } from "../../../shared/ownership/managers.ts";
-import type { UnitRun } from "../deployer.ts";
 import {
   type ApplyRequest,
   type CascadingDeletion,
@@ -14,6 +12,7 @@ import {
   isSameTrackingOwner,
   startsNothing,
   toControllerObject,
+  type UnitRun,
 } from "../deployer.ts";
 import { isKind } from "../locatedFields.ts";
 import { type ApplyStep, type Fate, isCertainFailure, stopByFailure, type UnitSteps } from "../unitRun.ts";
@@ -111,7 +110,7 @@ function createApplyPolicy(request: ApplyRequest): ApplyPolicy {
   const { controller, manifest, live } = request;
   const controllerLabel = describeController(controller);
   const usesMergePolicy = hasLabelOrAnnotation(`${apiGroup}/ssa`, "merge", manifest, live?.object);
-  const { selectors, areAllRulesEvaluated, source } = selectIgnoredFields(listAt(controller?.value, "spec", "ignore"), request);
+  const { selectors, areAllRulesEvaluated, source } = selectIgnoredFields(request, "spec", "ignore");
   return {
     tool: "Flux",
     pauseReason: getPauseReason(request),

@@ -3,8 +3,7 @@ import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.t
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
 import { deferredApply } from "../../rules/deployment/deferredApply.ts";
 import { reinstallsRelease } from "../../rules/removals/reinstallsRelease.ts";
-import type { UnitRun } from "../deployer.ts";
-import { type DeployerConfig, startsNothing, type UnitDecision } from "../deployer.ts";
+import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../deployer.ts";
 import { type ApplyStep, isCertainFailure, isChange, type StepFinding, stopByFailure, type UnitSteps } from "../unitRun.ts";
 import { leaveUnstarted } from "../unstartedUnit.ts";
 

@@ -21,6 +21,7 @@ const defaultIgnorePatterns = [
   ...["codeship-services.yml", "codeship-steps.yml", ".goreleaser.yml", ".sops.yaml", ".flux.yaml"],
 ];
 const maxIgnoreRules = 1_000;
+const listingAdvice = "List its manifests in a kustomization.yaml";
 
 /**
  * Returns a predicate for whether Flux excludes a file from its artifact. `specIgnore` is the source's `spec.ignore`, which overrides
@@ -38,18 +39,12 @@ export function createIgnoreMatcher(
       ...(folder === sourceRoot || folder === path.dirname(folder) ? [] : await loadRules(path.dirname(folder))),
       ...parseRules((await workspace.readText(path.join(folder, ".sourceignore"), sourceRoot)) ?? "", folder, errorLocation),
     ]);
-  const [defaultRules, specRules] = [
-    parseRules(defaultIgnorePatterns.join("\n"), sourceRoot, errorLocation),
-    parseRules(specIgnore, sourceRoot, errorLocation),
-  ];
+  const defaultRules = parseRules(defaultIgnorePatterns.join("\n"), sourceRoot, errorLocation);
+  const specRules = parseRules(specIgnore, sourceRoot, errorLocation);
   return async (file) => {
     const rules = [...defaultRules, ...(await loadRules(path.dirname(file))), ...specRules];
     if (rules.length > maxIgnoreRules)
-      throwRenderErrorAt(
-        errorLocation,
-        `its source has more than ${maxIgnoreRules} ignore patterns`,
-        "List its manifests in a kustomization.yaml",
-      );
+      throwRenderErrorAt(errorLocation, `its source has more than ${maxIgnoreRules} ignore patterns`, listingAdvice);
     return rules.findLast((rule) => ruleMatchesFile(rule, file))?.isNegated === false;
   };
 }
@@ -70,12 +65,7 @@ function parseRules(text: string, folder: string, errorLocation: LocatedValue): 
     .map((line) => {
       const pattern = line.replace(/^!|\/$/g, "");
       const glob = pattern.includes("{") ? undefined : parsePathGlob(pattern.includes("/") ? pattern.replace(/^\//, "") : `**/${pattern}`);
-      if (glob === undefined)
-        throwRenderErrorAt(
-          errorLocation,
-          `the ignore pattern ${line.slice(0, 60)} is not supported`,
-          "List its manifests in a kustomization.yaml",
-        );
+      if (glob === undefined) throwRenderErrorAt(errorLocation, `the ignore pattern ${line.slice(0, 60)} is not supported`, listingAdvice);
       return { folder, glob, matchesFoldersOnly: line.endsWith("/"), isNegated: line.startsWith("!") };
     });
 }

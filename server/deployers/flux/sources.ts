@@ -46,12 +46,8 @@ export function findFluxSourceObject(
   namespace: string | undefined,
   workspace: UnitWorkspace,
 ): Promise<LocatedValue | undefined> {
-  const getReferenceField = (name: string): string | undefined => stringAt(reference?.value, name);
-  return workspace.findObject(
-    getReferenceField("kind") ?? "",
-    getReferenceField("name") ?? "",
-    getReferenceField("namespace") ?? namespace,
-  );
+  const [kind = "", name = "", ownNamespace = namespace] = ["kind", "name", "namespace"].map((key) => stringAt(reference?.value, key));
+  return workspace.findObject(kind, name, ownNamespace);
 }
 
 /**

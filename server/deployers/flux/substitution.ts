@@ -38,10 +38,8 @@ export async function substituteVariables(
   const variables = await loadVariables(postBuild, namespace, workspace);
   if (variables.values.size === 0 && !variables.isIncomplete && stringAt(postBuild.value, "substituteStrategy") !== "Always")
     return rendering;
-  return {
-    ...rendering,
-    objects: rendering.objects.map((object) => (disablesSubstitution(object.value) ? object : substituteInObject(object, variables))),
-  };
+  const objects = rendering.objects.map((object) => (disablesSubstitution(object.value) ? object : substituteInObject(object, variables)));
+  return { ...rendering, objects };
 }
 
 /** Whether an object disables variable substitution with the `kustomize.toolkit.fluxcd.io/substitute` label or annotation. */

@@ -1,9 +1,10 @@
 /** Finds the releases that the Helm command installs. No object declares them: they come from `.field-ownership.yaml` or from flags. */
+
 import path from "node:path";
 import type { WorkspaceFiles } from "../../files/files.ts";
 import { listFolderAndAncestors } from "../../files/findFiles.ts";
+import type { ConfiguredRelease } from "../../files/projectConfig.ts";
 import { type ApplyUnit, getRepositoryRelativeName, locateFileStart, type ReleaseRequest } from "../applyUnit.ts";
-import { toReleaseRequest } from "./configuredRelease.ts";
 
 /** Creates the apply unit for `helm upgrade --install` of a release. */
 export function createReleaseUnit(release: ReleaseRequest, repositoryRoots: readonly string[]): ApplyUnit {
@@ -20,10 +21,14 @@ export function findChartFile(chart: string): string {
   return chart.endsWith(".tgz") ? chart : path.join(chart, "Chart.yaml");
 }
 
-export function findConfiguredReleaseUnits(file: string, files: WorkspaceFiles): readonly ApplyUnit[] {
-  return files
-    .listConfiguredReleases(file)
-    .map((entry) => createReleaseUnit(toReleaseRequest(entry), files.getWorkspaceScope().repositoryRoots));
+/** Creates the unit of the release that an entry of `.field-ownership.yaml` describes. */
+export function createConfiguredUnit({ name, chart, remote, values, rules, text }: ConfiguredRelease, files: WorkspaceFiles): ApplyUnit {
+  const release = { name, chart, values, flags: [], namespace: rules.namespace, rules };
+  const { repositoryRoots } = files.getWorkspaceScope();
+  if (remote === undefined) return createReleaseUnit(release, repositoryRoots);
+  const { range, ...source } = remote;
+  const declaredAt = { file: rules.file, range, text };
+  return createReleaseUnit({ ...release, remote: { source: { kind: "chart", ...source }, declaredAt } }, repositoryRoots);
 }
 
 /** Returns an "unavailable" unit for a file of a chart that has no known release. Empty if the file is not part of a chart. */

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { toControllerObject } from "../../../server/deployers/deployer.ts";
 import { parseJqPath } from "../../../server/deployers/fieldSelectors.ts";
 import { selectIgnoredFields } from "../../../server/deployers/flux/ignoreRules.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
@@ -24,7 +25,7 @@ test.each([
 ])("Flux's label selector %s", (labelSelector, length, isComplete) => {
   const manifest = objectOf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {tier: web}}");
   const rule = parseJson(JSON.stringify({ paths: ["/data"], target: { labelSelector } })).value ?? null;
-  const selected = selectIgnoredFields([rule], { manifest, live: undefined });
+  const selected = selectIgnoredFields({ controller: toControllerObject([rule]), manifest, live: undefined });
   expect([selected.selectors.length, selected.areAllRulesEvaluated]).toEqual([length, isComplete]);
 });
 
@@ -34,5 +35,5 @@ test.each([
 ])("a rule for whole objects with the selector %s", (labelSelector, expected) => {
   const manifest = objectOf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a, labels: {tier: web}}");
   const rule = parseJson(JSON.stringify({ paths: [""], target: { labelSelector } })).value ?? null;
-  expect(selectIgnoredFields([rule], { manifest, live: undefined })).toMatchObject(expected);
+  expect(selectIgnoredFields({ controller: toControllerObject([rule]), manifest, live: undefined })).toMatchObject(expected);
 });
