@@ -47,8 +47,9 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
 }
 
 /** Returns the `specs` of an object that declares a unit, or is its project. A masked value must not reach a renderer. */
-export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, "specs"> {
+export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, "specs" | "storedData"> {
   const { object, live } = snapshot;
+  if (object.kind === "ConfigMap") return collectStoredData(snapshot);
   const deployer = deployers.find(({ kind }) => kind === object.kind);
   const isProject = object.kind === projectKind;
   if ((deployer === undefined && !isProject) || object.hasMaskedValues || containsPlaceholder(object)) return {};
@@ -67,6 +68,18 @@ export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, 
   if (keptFields.length === 0 || !isMap(written)) return {};
   const spec = new Map([...written, ...keptFields]);
   return { specs: { before: spec, after: spec } };
+}
+
+/** A ConfigMap keeps the keys of other managers, and all its data if its deployer only creates it. */
+function collectStoredData(snapshot: Snapshot): Pick<ObjectOutcome, "storedData"> {
+  const { object, live, applier } = snapshot;
+  const [written, liveData] = [object.value, getUpToDateLiveObject(live)].map((value) => valueAt(value, "data"));
+  if (!isMap(liveData) || object.hasMaskedValues) return {};
+  if (!applier.decided) return applier.isExempt ? { storedData: liveData } : {};
+  const keptEntries = [...liveData].filter(
+    ([key]) => valueAt(written, key) === undefined && valueAt(predict(snapshot).result?.object, "data", key) !== undefined,
+  );
+  return keptEntries.length === 0 ? {} : { storedData: new Map([...(isMap(written) ? written : []), ...keptEntries]) };
 }
 
 /** Combines the comparison with the predicted apply, which also accounts for unknown template inputs and for validation. */

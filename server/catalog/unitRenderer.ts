@@ -150,7 +150,7 @@ export function createUnitRenderer(
       const commit = unit.deployer?.commit;
       // The stored spec of a generated object is not that of the generator, which declares it.
       const isGenerated = writtenDeclaration.deployer?.generatedBy !== undefined;
-      const object = isGenerated ? writtenObject : withSpec(writtenObject, commit?.spec);
+      const object = isGenerated ? writtenObject : withField(writtenObject, "spec", commit?.spec);
       const declarations =
         object &&
         (await getOrCompute(runCache.declared, object, () => files.index.readDeclarations({ value: object.value, key, range }, file)));
@@ -327,16 +327,18 @@ export function createUnitRenderer(
   };
 }
 
-/** Records the objects that a deployer looks up, and gives it the former inputs of a view of the commit. */
+/** Records the objects that a deployer looks up, and gives it them as a view of the commit has them. */
 function withLookups(workspace: UnitWorkspace, anchor: LocatedValue, record: RenderRecord, commit: CommitView = {}): UnitWorkspace {
   return {
     ...workspace,
     sourceCommit: commit.sourceCommit,
+    deletedInputs: commit.deletedInputs,
     async findObject(kind, name, namespace) {
       const live = commit.liveInputs?.find((input) => formatKindAndName(input) === `${kind} ${name}`);
-      const [object] = live
-        ? parseLocatedDocuments(printJson(live), locateGeneratedText(anchor))
-        : [await workspace.findObject(kind, name, namespace)];
+      const storedData = kind === "ConfigMap" ? commit.storedData?.get(name) : undefined;
+      const object = live
+        ? parseLocatedDocuments(printJson(live), locateGeneratedText(anchor))[0]
+        : withField(await workspace.findObject(kind, name, namespace), "data", storedData);
       record.referencedObjects.set(`${kind} ${name}`, object?.value);
       return object;
     },
@@ -349,8 +351,8 @@ function withGeneratedSpec(declaration: ApplyDeclaration, spec: Value | undefine
   return { ...declaration, value, deployer: { ...declaration.deployer, value } };
 }
 
-function withSpec(object: LocatedValue | undefined, spec: Value | undefined): LocatedValue | undefined {
-  return spec !== undefined && isMap(object?.value) ? attachTemplateLocations(object, new Map(object.value).set("spec", spec)) : object;
+function withField(object: LocatedValue | undefined, key: string, value: Value | undefined): LocatedValue | undefined {
+  return value !== undefined && isMap(object?.value) ? attachTemplateLocations(object, new Map(object.value).set(key, value)) : object;
 }
 
 function throwIfUnavailable({ source, declaredAt }: ApplyUnit): void {

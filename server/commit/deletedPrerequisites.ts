@@ -1,6 +1,9 @@
-/** A Namespace or CRD takes its objects along. A unit that still has them cannot create them again, in this run or in its next one. */
+/** What a commit deletes although a unit still needs it. */
+import { valueAt } from "../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import { getGroupKind } from "../deployers/inventory.ts";
+import { getObjectId } from "../deployers/objectId.ts";
+import { listValueSources } from "../deployers/registry.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { isDeferred, isUncertain } from "../plan/fate.ts";
 import { createObjectFinding, withFinding } from "../plan/linkedObjects.ts";
@@ -9,13 +12,19 @@ import { namespaceMissing } from "../rules/validity/namespaces.ts";
 import { unknownKind } from "../rules/validity/unknownKind.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
-/** Adds an error to the first object of each unit that needs such a Namespace or CRD. */
+/** A Namespace or CRD takes its objects along, and no run can create them again. Adds an error to the first such object of each unit. */
 export function reportDeletedPrerequisites(
   runs: readonly PredictedUnit[],
   order: UnitOrder,
   getSettings: (file: string) => RuleSettings,
 ): readonly PredictedUnit[] {
-  const deletions = runs.flatMap((origin) => origin.objects.flatMap((deleted) => (isGoneForGood(deleted) ? { origin, deleted } : [])));
+  const isContainer = ({ object: { kind } }: PlannedObject): boolean => kind === "Namespace" || kind === "CustomResourceDefinition";
+  const deletions = runs.flatMap((origin) =>
+    origin.objects
+      .filter(isGoneForGood)
+      .filter(isContainer)
+      .map((deleted) => ({ origin, deleted })),
+  );
   if (deletions.length === 0) return runs;
   return runs.map((run) => {
     // A release is not applied again until it changes, and neither is a suspended unit.
@@ -44,10 +53,17 @@ export function reportDeletedPrerequisites(
   });
 }
 
+/** Lists the sources of a unit's values or variables that the commit deletes, and that no unit applies instead. */
+export function listDeletedInputs(run: Plan, order: UnitOrder): readonly string[] {
+  const { value, namespace } = run.unit.deployer ?? {};
+  return listValueSources(valueAt(value, "spec"), namespace).flatMap((key) => {
+    const entries = order.listEntries(getObjectId(key), run);
+    return entries.length > 0 && entries.every(({ planned }) => isGoneForGood(planned)) ? `${key.kind} ${key.name}` : [];
+  });
+}
+
 function isGoneForGood(planned: PlannedObject): boolean {
-  const { object, action, handover } = planned;
-  const isCertain = action === "delete" && !isDeferred(planned) && !isUncertain(planned) && handover === undefined;
-  return isCertain && (object.kind === "Namespace" || object.kind === "CustomResourceDefinition");
+  return planned.action === "delete" && !isDeferred(planned) && !isUncertain(planned) && planned.handover === undefined;
 }
 
 function needs(user: PlannedObject, { object: deleted, removal }: PlannedObject): boolean {

@@ -11,7 +11,7 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import { joinSourcePaths } from "../deployers/deployedBy.ts";
 import { type ControllerObject, startsNothing } from "../deployers/deployer.ts";
 import { getObjectId, type ObjectId } from "../deployers/objectId.ts";
-import { findArtifactSource, listValuesConfigMaps, mayKeepPackagedChart, readArtifactCommit } from "../deployers/registry.ts";
+import { findArtifactSource, listValueSources, mayKeepPackagedChart, readArtifactCommit } from "../deployers/registry.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../model/plan.ts";
 import { isDeferred } from "../plan/fate.ts";
 import { withFinding } from "../plan/linkedObjects.ts";
@@ -28,7 +28,7 @@ interface CommitRuns extends CommitContext {
   readonly predictAgain: PredictAgain;
 }
 
-/** A unit whose spec or values the commit changes. `values` are the ConfigMaps that its live spec names. */
+/** A unit whose spec, values or variables the commit changes. `values` are the ConfigMaps that its live spec names. */
 interface ChangedUnit {
   readonly run: PredictedUnit;
   readonly controller: ControllerObject;
@@ -70,7 +70,7 @@ function findChangedUnit(run: PredictedUnit, { order }: CommitRuns): ChangedUnit
   const findUpdater = (key: ObjectKey): Plan | undefined =>
     order.listEntries(getObjectId(key), run).find(({ planned }) => planned.action === "update" && !isDeferred(planned))?.unit;
   const { parent, object } = order.findDeclaration(run) ?? {};
-  const values = listValuesConfigMaps(liveSpec, controller.namespace);
+  const values = listValueSources(liveSpec, controller.namespace).filter(({ kind }) => kind === "ConfigMap");
   if ((object?.action === "unchanged" || isSameSpec(spec, liveSpec)) && !values.some(findUpdater)) return undefined;
   const source = findArtifactSource(controller);
   const sourceUpdater = source && findUpdater(source);

@@ -6,7 +6,7 @@ import type { CommitView } from "../files/gitOps.ts";
 import type { Plan, PredictedUnit } from "../model/plan.ts";
 import { runUnit } from "../plan/runUnit.ts";
 import { findBlockedUnits, findMissingDependencies } from "./blockedUnits.ts";
-import { reportDeletedPrerequisites } from "./deletedPrerequisites.ts";
+import { listDeletedInputs, reportDeletedPrerequisites } from "./deletedPrerequisites.ts";
 import { withoutAnsweredGaps } from "./generatorGaps.ts";
 import { addLossesOfMixedStates } from "./mixedStates.ts";
 import type { CommitContext, CommitUnit, PredictAgain, PredictWithLiveSpec } from "./model.ts";
@@ -91,12 +91,14 @@ function createCommitPredictor(
     const { gap, ...lastSync } =
       controller && isApplication(controller.value) ? await compareWithLastSync(controller, await getHistory(run)) : {};
     const adoptedObjects = listAdoptedObjects(run, order);
+    const deletedInputs = listDeletedInputs(run, order);
     const view: CommitView = {
       ...collectEarlierResults(run, needs),
       ...(isPointedAtOtherFolder(run, order) && { changesFolder: true }),
       ...findStoredSpecs(run),
       ...lastSync,
       ...(adoptedObjects.length > 0 && { adoptedObjects }),
+      ...(deletedInputs.length > 0 && { deletedInputs }),
     };
     const current = Object.keys(view).length > 0 ? await predictAgain(view) : prediction;
     const { decision: _, ...undecided } = current;

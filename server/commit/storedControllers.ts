@@ -1,20 +1,22 @@
 /**
- * Finds a unit's controller object and project as the cluster will hold them. They differ from the written ones if an overlay patches them,
- * or if their apply drops a null, keeps what somebody set in the cluster, or does not happen.
+ * Finds a unit's controller object, project and ConfigMaps as the cluster will hold them. They differ from the written ones if an overlay
+ * patches them, or if their apply drops a null, keeps what somebody set in the cluster, or does not happen.
  */
+
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../common/maps.ts";
-import { getSettingsObjectKeys } from "../deployers/registry.ts";
+import { getObjectId, type ObjectId } from "../deployers/objectId.ts";
+import { getSettingsObjectKeys, listValueSources } from "../deployers/registry.ts";
 import type { CommitView } from "../files/gitOps.ts";
 import type { Plan } from "../model/plan.ts";
 import { projectRefuses } from "../rules/deployment/projectRefuses.ts";
 
 export interface StoredControllers {
-  /** Remembers the controller objects and projects that a plan applies. */
+  /** Remembers those that a plan applies. */
   record(plan: Plan): void;
-  /** Undefined if planning the unit with them would change nothing. */
-  findStoredSpecs(plan: Plan): CommitView | undefined;
+  /** Empty if planning the unit with them would change nothing. */
+  findStoredSpecs(plan: Plan): CommitView;
 }
 
 interface StoredObject {
@@ -26,6 +28,7 @@ interface StoredObject {
 
 export function createStoredControllers(): StoredControllers {
   const objectsByName = new Map<string, StoredObject[]>();
+  const dataById = new Map<ObjectId, Value>();
 
   /** An object that several units apply is not known. */
   function findOnly(name: string, isCandidate: (object: StoredObject) => boolean): StoredObject | undefined {
@@ -35,7 +38,8 @@ export function createStoredControllers(): StoredControllers {
 
   return {
     record({ unit, objects }) {
-      for (const { object, file, specs, fate, action } of objects) {
+      for (const { object, file, specs, storedData, fate, action } of objects) {
+        if (storedData !== undefined) dataById.set(getObjectId(object), storedData);
         const isChanged = fate?.when !== "later" && action !== "fail" && action !== "unchanged";
         const spec = isChanged ? specs?.after : specs?.before;
         if (spec !== undefined)
@@ -43,7 +47,7 @@ export function createStoredControllers(): StoredControllers {
       }
     },
     findStoredSpecs({ unit: { deployer, declaredAt, parent }, findings }) {
-      if (deployer === undefined) return undefined;
+      if (deployer === undefined) return {};
       const ownSpec = findOnly(
         `${stringAt(deployer.value, "kind")} ${deployer.name}`,
         ({ file, parentId }) => file === declaredAt.file && parentId === (parent?.id ?? parentId),
@@ -52,7 +56,15 @@ export function createStoredControllers(): StoredControllers {
       const project = projectKey && findOnly(`${projectKey.kind} ${projectKey.name}`, () => true);
       const own = ownSpec !== undefined && !isSameSpec(ownSpec, valueAt(deployer.value, "spec") ?? null) ? ownSpec : undefined;
       const needsProject = project !== undefined && (project.isChanged || findings.some(({ code }) => code === projectRefuses.code));
-      return own !== undefined || needsProject ? { spec: own, projectSpec: project?.spec } : undefined;
+      const storedData = new Map<string, Value>();
+      for (const key of listValueSources(valueAt(deployer.value, "spec"), deployer.namespace)) {
+        const data = dataById.get(getObjectId(key));
+        if (data !== undefined) storedData.set(key.name, data);
+      }
+      return {
+        ...((own !== undefined || needsProject) && { spec: own, projectSpec: project?.spec }),
+        ...(storedData.size > 0 && { storedData }),
+      };
     },
   };
 }

@@ -62,6 +62,7 @@ export interface UnitWorkspace {
   readonly repository: Repository;
   /** See `CommitView`. */
   readonly sourceCommit?: string | undefined;
+  readonly deletedInputs?: readonly string[] | undefined;
   /** Unsaved texts by absolute path. */
   readonly unsavedTexts: ReadonlyMap<string, string>;
   /** Whether a `${…}` left in the declaring object is a variable with an unknown value, rather than literal text. */

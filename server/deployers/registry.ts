@@ -17,7 +17,7 @@ export { getSettingsObjectKeys, hasSameTarget, isApplication } from "./argo/appl
 export { listApplicationSettlingEdits } from "./argo/settlingEdits.ts";
 export { compareWithLastSync } from "./argo/sync/lastSync.ts";
 export { findHelmStorageNamespace } from "./flux/helmRelease.ts";
-export { findArtifactSource, listValuesConfigMaps, mayKeepPackagedChart, readArtifactCommit } from "./flux/inputs.ts";
+export { findArtifactSource, listValueSources, mayKeepPackagedChart, readArtifactCommit } from "./flux/inputs.ts";
 export { disablesSubstitution } from "./flux/substitution.ts";
 
 /** The kind whose objects limit what a unit may deploy. */

@@ -40,8 +40,9 @@ export interface ApplyStep {
   readonly isUncertain: boolean;
   /** Whether the cluster is known to have the object. */
   readonly exists: boolean;
+  /** Whether another manager may have changed a field that Helm sends. Only a server-side apply shows that one has not. */
+  readonly mayHaveDrifted: boolean;
   /** See `ObjectOutcome`. */
-  readonly hasOtherWrites: boolean;
   readonly hasCorrectedDrift: boolean;
   /** Whether the cluster lacks the object's kind. */
   readonly isKindMissing: boolean;

@@ -30,6 +30,10 @@ export interface CommitView {
   readonly sourceCommit?: string | undefined;
   /** The sources and ConfigMaps that the unit reads as the cluster has them, in place of the written ones. */
   readonly liveInputs?: readonly Value[];
+  /** The ConfigMaps and Secrets of its values or variables that the commit deletes, by kind and name. */
+  readonly deletedInputs?: readonly string[];
+  /** The `data` that the cluster holds for those ConfigMaps, by name, if that is not the written one. */
+  readonly storedData?: ReadonlyMap<string, Value>;
   /** The `spec` of its project. */
   readonly projectSpec?: Value | undefined;
   /** Set if the commit points the live object at this folder, so that another path there does not mean another cluster. */

@@ -159,6 +159,8 @@ export interface ObjectOutcome {
   readonly sharedWith?: string;
   /** For an object that declares a unit: the `spec` that the unit runs with if this apply does not happen, and if it does. */
   readonly specs?: { readonly before: Value | undefined; readonly after: Value | undefined };
+  /** For a ConfigMap, whose keys may be a unit's values or variables: its `data` after the apply, if that is not the written one. */
+  readonly storedData?: Value;
   /** A key of this Secret that the live Secret lacks. Without that key the chart may refuse to upgrade. */
   readonly missingKey?: string;
   /** Why no live object was looked up: the name is generated or has a placeholder, or the object is a hook. */

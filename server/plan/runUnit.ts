@@ -95,7 +95,7 @@ function describeUnit({ unit: { name, parent }, gaps }: PredictedUnit, steps: St
 }
 
 function toStep(planned: PlannedObject, getLiveObject?: ComparisonInputs["getLiveObject"]): ApplyStep {
-  const { object, action, removal, unnamed, comparison, live, hook } = planned;
+  const { object, action, removal, unnamed, comparison, live, hook, otherWrites, applier } = planned;
   const isHook = hook !== undefined || (unnamed !== undefined && action !== "notChecked" && comparison?.hasHookAnnotation === true);
   return {
     object,
@@ -103,7 +103,7 @@ function toStep(planned: PlannedObject, getLiveObject?: ComparisonInputs["getLiv
     role: removal !== undefined ? "removal" : isHook ? "hook" : "member",
     isUncertain: isUncertain(planned) || planned.isFailureWaived === true,
     exists: live?.state === "live" || removal !== undefined,
-    hasOtherWrites: planned.otherWrites !== undefined,
+    mayHaveDrifted: otherWrites === "displaced" || (otherWrites !== undefined && !(applier?.decided && applier.with === "server-side")),
     hasCorrectedDrift: planned.hasCorrectedDrift === true,
     isKindMissing: live?.state === "noSuchKind",
     sharedWith: planned.sharedWith,

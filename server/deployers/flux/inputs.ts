@@ -1,8 +1,10 @@
 /** The objects that a Kustomization or HelmRelease reads besides its own. Each of them gets a commit at its own time. */
+
 import { isSatisfiedByLive } from "../../../shared/fieldpath/subset.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import type { ControllerObject } from "../deployer.ts";
+import type { UnitWorkspace } from "../discovery.ts";
 import { resolveReference } from "./controller.ts";
 
 /** The source whose artifact holds the unit's files. Undefined for a chart of a HelmRepository, whose version is part of the spec. */
@@ -29,8 +31,15 @@ export function mayKeepPackagedChart({ value }: ControllerObject, liveSpec: Valu
   return template !== undefined && isSatisfiedByLive(template, valueAt(liveSpec, "chart", "spec"));
 }
 
-export function listValuesConfigMaps(spec: Value, namespace: string | undefined): readonly ObjectKey[] {
-  return listAt(spec, "valuesFrom")
-    .filter((reference) => stringAt(reference, "kind") === "ConfigMap")
-    .map((reference) => ({ apiVersion: "v1", kind: "ConfigMap", namespace, name: stringAt(reference, "name") ?? "" }));
+/** Lists the ConfigMaps and Secrets from which a unit takes values or variables. */
+export function listValueSources(spec: Value | undefined, namespace: string | undefined): readonly ObjectKey[] {
+  return [...listAt(spec, "valuesFrom"), ...listAt(spec, "postBuild", "substituteFrom")].map((reference) => {
+    const [kind = "", name = ""] = ["kind", "name"].map((key) => stringAt(reference, key));
+    return { apiVersion: "v1", kind, namespace, name };
+  });
+}
+
+/** Whether Flux goes on without an item of such a list, because it is optional and the commit deletes its object. */
+export function isDeletedOptionalSource(reference: Value, { deletedInputs = [] }: UnitWorkspace): boolean {
+  return valueAt(reference, "optional") === true && deletedInputs.includes(`${stringAt(reference, "kind")} ${stringAt(reference, "name")}`);
 }

@@ -29,7 +29,7 @@ function correctDrift(decision: UnitDecision, { name, steps }: UnitSteps): UnitR
   const waiting = steps.filter((step) => isChange(step) && step.role !== "hook" && !isCorrected(step));
   const missing = waiting.filter(isMissing);
   // A difference that no other field manager explains comes from an edit of the chart.
-  const edits = new Set(isChartEditable ? waiting.filter((step) => !step.hasOtherWrites && !isMissing(step)) : []);
+  const edits = new Set(isChartEditable ? waiting.filter((step) => !step.mayHaveDrifted && !isMissing(step)) : []);
   const note = { rule: deferredApply, verdict: "note" } as const;
   const findings: StepFinding[] = [];
   if (waiting.length > missing.length) {

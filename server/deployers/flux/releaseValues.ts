@@ -2,6 +2,7 @@
  * The values of a HelmRelease. Counterpart in Go: `ChartValuesFromReferences` of Flux's pkg/chartutil.
  * Invariant: no value of a Secret is passed on, even where the repository holds it in plain text.
  */
+
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
@@ -10,6 +11,7 @@ import { convertSetFlagToValues, isSopsEncrypted, parseSetFlagKeys, readInlineVa
 import type { UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, parseEmbeddedYaml } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
+import { isDeletedOptionalSource } from "./inputs.ts";
 
 export async function readReleaseValues(
   spec: LocatedValue,
@@ -19,6 +21,7 @@ export async function readReleaseValues(
   const values: ValuesSource[] = valueAt(spec.value, "upgrade", "preserveValues") === true ? [{ unknown: "the last release" }] : [];
   const unknownTargetPaths: ValuesSource[] = [];
   for (const reference of itemsAt(spec, "valuesFrom")) {
+    if (isDeletedOptionalSource(reference.value, workspace)) continue;
     values.push(...(await readValuesReference(reference, namespace, workspace)));
     const targetPath = stringAt(reference.value, "targetPath");
     const keys = targetPath ? parseSetFlagKeys(targetPath) : [];

@@ -2,6 +2,7 @@
  * Flux's post-build variables. Counterpart in Go: `SubstituteVariables` of Flux's pkg/kustomize.
  * Invariant: a variable is substituted only where its value is public and certain; otherwise its `${…}` stays.
  */
+
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
@@ -9,10 +10,12 @@ import type { UnsetVariables } from "../../../shared/ownership/renderFacts.ts";
 import { toValueSource } from "../../render/kustomize/sources.ts";
 import { type LocatedValue, listFieldsAt, sliceLocatedText } from "../../render/locatedValues.ts";
 import type { FieldSource, RenderedObject, Rendering } from "../../render/model.ts";
+import { throwFailureAt } from "../../render/refusals.ts";
 import { isSopsEncrypted } from "../chartValues.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { fieldAt } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
+import { isDeletedOptionalSource } from "./inputs.ts";
 
 interface PostBuildVariables {
   /** The variables by name. The value is undefined if it comes from a Secret or is encrypted. */
@@ -33,7 +36,7 @@ export async function substituteVariables(
   workspace: UnitWorkspace,
 ): Promise<Rendering> {
   const postBuild = fieldAt(spec, "postBuild");
-  if (postBuild === undefined) return rendering;
+  if (postBuild === undefined || rendering.objects.every(({ value }) => disablesSubstitution(value))) return rendering;
   refuseUnknownOptions(postBuild, "postBuild", ["substitute", "substituteFrom", "substituteStrategy"]);
   const variables = await loadVariables(postBuild, namespace, workspace);
   if (variables.values.size === 0 && !variables.isIncomplete && stringAt(postBuild.value, "substituteStrategy") !== "Always")
@@ -56,7 +59,18 @@ async function loadVariables(
 ): Promise<PostBuildVariables> {
   const valuesByName = new Map<string, LocatedValue | undefined>();
   let isIncomplete = false;
+  function setVariable(name: string, field: LocatedValue, isPublic: boolean): void {
+    // Flux checks every name, whether a manifest uses it or not.
+    if (!/^[A-Za-z_]\w*$/.test(name) && !name.includes("${"))
+      throwFailureAt(
+        isPublic ? field : postBuild,
+        `Flux refuses the variable name ${name.slice(0, 100)}`,
+        "Use only letters, digits and underscores, and no digit first",
+      );
+    valuesByName.set(name, isPublic ? field : undefined);
+  }
   for (const reference of listAt(postBuild.value, "substituteFrom")) {
+    if (isDeletedOptionalSource(reference, workspace)) continue;
     const kind = stringAt(reference, "kind") ?? "";
     const source = await workspace.findObject(kind, stringAt(reference, "name") ?? "", namespace);
     if (source === undefined) {
@@ -66,9 +80,9 @@ async function loadVariables(
       continue;
     }
     for (const [name, field] of [...listFieldsAt(source, "data"), ...listFieldsAt(source, "stringData")])
-      valuesByName.set(name, kind === "ConfigMap" && !isSopsEncrypted(String(field.value)) ? field : undefined);
+      setVariable(name, field, kind === "ConfigMap" && !isSopsEncrypted(String(field.value)));
   }
-  for (const [name, field] of listFieldsAt(postBuild, "substitute")) valuesByName.set(name, field);
+  for (const [name, field] of listFieldsAt(postBuild, "substitute")) setVariable(name, field, true);
   return { values: valuesByName, isIncomplete, remainingCharacters: maxSubstitutedCharacters };
 }
 

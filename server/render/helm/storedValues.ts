@@ -42,9 +42,9 @@ export async function addStoredValues(
     return { layers, droppedValues: listDroppedValues(lastRelease.values.supplied, release, layers) };
   }
   if (lastRelease?.values === undefined) {
-    // `null` and `{}` are what "helm get values" prints for a release that has no values.
+    // `null` is what "helm get values" prints for a release that has no values.
     if (policy === undefined)
-      return userLayers.some(({ text }) => /^(?:null|\{\})\s*$/.test(text)) ? { layers } : { layers, storedValues: "unread" };
+      return userLayers.some(({ text }) => text.trim() === "null") ? { layers } : { layers, storedValues: "unread" };
     const unknownValues = { unknown: "the last release", nextStep: "Read them with --read-release" };
     return { layers: [...defaultLayers, { ...createLayer("stored.yaml", new Map()), unknown: unknownValues }, ...userLayers] };
   }

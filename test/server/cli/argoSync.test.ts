@@ -365,7 +365,7 @@ test.each<[string, string, Json, string, readonly string[]]>([
     const flags = { differsAfterApply: false, differsAfterOwnSync: false, hasHookAnnotation: role === "hook", hasIgnoredEdit: false };
     return {
       ...{ role, object: { apiVersion: "v1", kind: "ConfigMap", namespace: "shop", name: role }, action: "update", exists: true },
-      ...{ isUncertain: false, hasOtherWrites: false, hasCorrectedDrift: false, isKindMissing: false, sharedWith: undefined },
+      ...{ isUncertain: false, mayHaveDrifted: false, hasCorrectedDrift: false, isKindMissing: false, sharedWith: undefined },
       facts: { ...flags, state: "differs", isNamespaced: true, annotations },
       getLiveObject: () => undefined,
     };

@@ -100,3 +100,40 @@ describe("a Kustomization that drops a component, whose claim moves into its fol
     expect(await checkChange(createFiles("flux-system", true), createFiles("flux-system", false))).toEqual([]);
   });
 });
+
+describe("a claim that is named by a variable", () => {
+  const createFiles = (variable: string, data: object | undefined) => ({
+    ...createFluxFiles(
+      {
+        apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+        kind: "Kustomization",
+        metadata: { name: "apps", namespace: "flux-system" },
+        spec: {
+          sourceRef: { kind: "GitRepository", name: "flux-system" },
+          path: "./apps",
+          prune: true,
+          postBuild: { substitute: { cluster: "prod" }, substituteFrom: [{ kind: "ConfigMap", name: "settings", optional: true }] },
+        },
+      },
+      ...(data ? [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings", namespace: "flux-system" }, data }] : []),
+    ),
+    "apps/claim.yaml": print({ ...claim(), metadata: { name: `data-\${${variable}:=basic}`, namespace: "shop" } }),
+  });
+  const before = createFiles("tier", { tier: "gold" });
+
+  test("may be pruned if one commit renames the variable in the files and in its ConfigMap", async () => {
+    expect(await checkChange(before, createFiles("level", { level: "gold" }))).toEqual([
+      expect.stringMatching(/may delete PersistentVolumeClaim shop\/data-gold/),
+    ]);
+  });
+
+  test("stays if the ConfigMap only gets another variable", async () => {
+    expect(await checkChange(before, createFiles("tier", { tier: "gold", zone: "north" }))).toEqual([]);
+  });
+
+  test("is pruned if the commit deletes the optional ConfigMap", async () => {
+    expect(await checkChange(before, createFiles("tier", undefined))).toEqual([
+      expect.stringMatching(/will delete PersistentVolumeClaim shop\/data-gold/),
+    ]);
+  });
+});

@@ -108,6 +108,11 @@ test.each(["", " --values empty.yaml", " --values prod.yaml --reset-then-reuse-v
   },
 );
 
+test("a values file with only {} leaves the stored values in force, and the null of helm get values shows that there are none", async () => {
+  expect((await check("check --values empty.yaml")).said).toContain("reuses the stored ones, which may conflict");
+  expect((await check("check --values empty.yaml", { files: { "empty.yaml": "null\n" } })).said).toContain("no findings");
+});
+
 test("with --reset-values the stored values are not read", async () => {
   const { code, said, queries } = await check("check --read-release --reset-values");
   expect(queries).toEqual([{ name: "shop", namespace: "shop" }]);
@@ -156,7 +161,6 @@ test("unread values are a gap where another manager took a field from Helm", asy
 test("unread values are mentioned where the defaults change something, and not where they match", async () => {
   expect((await check("check", { owner: "helm", liveSize: "large" })).said).toContain("checked with the chart's defaults");
   expect((await check("check", { owner: "helm" })).said).not.toContain("stored");
-  expect((await check("check --values empty.yaml")).said).not.toContain("stored");
 });
 
 test("with --reuse-values, unread values are unknown", async () => {
