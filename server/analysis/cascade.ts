@@ -5,7 +5,7 @@ import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { getGroupKind, indexObjectKeys } from "../deployers/inventory.ts";
-import { findCascadingDeletion, findObjectGenerator, hasCascadingDeletion } from "../deployers/registry.ts";
+import { findCascadingDeletion, hasCascadingDeletion, isApplicationSet } from "../deployers/registry.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
 import type { RemovedObject } from "./removalFindings.ts";
 
@@ -39,7 +39,7 @@ export function findCascadedRemovals(
     if (cascade === undefined) continue;
     const ownerName = formatObjectKey(ownerKey);
     if (cascade.managedObjectKeys === undefined) incompleteOwners.add(ownerName);
-    if (cascade.managedObjectKeys === undefined && findObjectGenerator(owner) !== undefined)
+    if (cascade.managedObjectKeys === undefined && isApplicationSet(owner))
       unlistedGenerators.push({ name: ownerKey.name, managedCount: cascade.managedCount ?? 0 });
     for (const key of cascade.managedObjectKeys ?? []) {
       if (seenIds.has(toIdentityKey(key)) || (!cascade.ignoresTracking && adoptedKeys.has(key))) continue;

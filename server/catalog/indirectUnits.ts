@@ -10,7 +10,7 @@ import { groupBy } from "../common/groupBy.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
-import { unitDiscoveries } from "../deployers/registry.ts";
+import { applicationResource, deploysFromRepository, unitDiscoveries } from "../deployers/registry.ts";
 import type { ApplyDeclaration } from "../files/declarations.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
@@ -176,23 +176,22 @@ export function createIndirectUnitDiscovery(
       if (repository.remoteUrls.length === 0 && generators.length + templates.length === 0) continue;
       const [file] = [...(openTexts ?? [])].find((entry) => isWithin(entry[0], root) && hasUnknownDeployer(entry)) ?? [];
       if (file === undefined) continue;
-      for (const kind of unitDiscoveries.flatMap((discovery) => discovery.live ?? [])) {
-        const listedObjects = await listLiveObjects(file, kind);
-        // Saved objects that a generator owns stand in for a cluster that lists none.
-        const isGenerated = (object: Value): boolean =>
-          stringAt(object, "kind") === kind.kind && listAt(object, "metadata", "ownerReferences").length > 0;
-        for (const object of listedObjects.length > 0 ? listedObjects : files.findSavedMentioning(kind.apiVersion).filter(isGenerated)) {
-          const template = templates.find((candidate) => isInstanceOf(object, candidate));
-          const owner = template ?? generators.find(({ value }) => isOwnedBy(object, value));
-          // An object that its generator certainly no longer makes is planned as a deletion.
-          const isDropped = owner === undefined && expandedGenerators.some((generator) => isOwnedBy(object, generator));
-          const isNew = !isDropped && !declaredNames.has(`${kind.kind} ${stringAt(object, "metadata", "name")}`);
-          const declaration =
-            isNew && (owner !== undefined || kind.deploysFromRepository(object, repository))
-              ? await createLiveObjectDeclaration(template ? fillTemplate(template.value, object) : object, owner, root)
-              : undefined;
-          if (declaration !== undefined) units.push(createDeclaredUnit(declaration, repositoryRoots));
-        }
+      const { apiVersion, kind } = applicationResource;
+      const listedObjects = await listLiveObjects(file, applicationResource);
+      // Saved objects that a generator owns stand in for a cluster that lists none.
+      const isGenerated = (object: Value): boolean =>
+        stringAt(object, "kind") === kind && listAt(object, "metadata", "ownerReferences").length > 0;
+      for (const object of listedObjects.length > 0 ? listedObjects : files.findSavedMentioning(apiVersion).filter(isGenerated)) {
+        const template = templates.find((candidate) => isInstanceOf(object, candidate));
+        const owner = template ?? generators.find(({ value }) => isOwnedBy(object, value));
+        // An object that its generator certainly no longer makes is planned as a deletion.
+        const isDropped = owner === undefined && expandedGenerators.some((generator) => isOwnedBy(object, generator));
+        const isNew = !isDropped && !declaredNames.has(`${kind} ${stringAt(object, "metadata", "name")}`);
+        const declaration =
+          isNew && (owner !== undefined || deploysFromRepository(object, repository))
+            ? await createLiveObjectDeclaration(template ? fillTemplate(template.value, object) : object, owner, root)
+            : undefined;
+        if (declaration !== undefined) units.push(createDeclaredUnit(declaration, repositoryRoots));
       }
     }
     return units;

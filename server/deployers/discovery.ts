@@ -1,8 +1,6 @@
 /** The interfaces through which a deployer finds its apply units and passes them to the renderers. */
 
 import type { Value } from "../../shared/fieldpath/value.ts";
-import type { PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
-import type { ListableCustomResource } from "../cluster/ports.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader, Repository } from "../files/declarations.ts";
 import type { GitSource } from "../files/readPolicy.ts";
 import type { Release } from "../render/helm/release.ts";
@@ -10,46 +8,13 @@ import type { DeployerBuildOptions } from "../render/kustomize/layerModel.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering, RenderProblem } from "../render/model.ts";
 import type { RemoteSource } from "../sources/model.ts";
-import type { ApplyUnit, ReleaseRequest } from "./applyUnit.ts";
+import type { ReleaseRequest } from "./applyUnit.ts";
 
 export interface UnitDiscovery extends ApplyDeclarationReader {
   /** Whether `render` takes this declaration. */
   canRender(declaration: ApplyDeclaration): boolean;
   /** Renders a declared unit. `object` is the declaring object after its own build. Throws `RenderError` if it cannot be rendered. */
   render(declaration: ApplyDeclaration, object: LocatedValue, workspace: UnitWorkspace): Promise<RenderingWithRelease>;
-  /** Set if the deployer has objects that generate other objects, such as Argo CD's ApplicationSets. */
-  readonly generator?: ObjectGenerator;
-  /** The resource to list, for a deployer whose objects may exist only in the cluster and not in the repository. */
-  readonly live?: ListableCustomResource & {
-    /** Whether a live object certainly deploys from this repository, to its own cluster. */
-    deploysFromRepository(object: Value, repository: Repository): boolean;
-  };
-}
-
-export interface ObjectGenerator {
-  readonly tool: ApplyUnit["tool"];
-  /** The next step for a user who needs to know what is generated, where that cannot be predicted. */
-  readonly previewAdvice: string;
-  isGenerator(object: Value): boolean;
-  /**
-   * Returns those of the generator's live owned objects that it no longer generates. `live`: the generator in the cluster.
-   * `isDeployedHere`: a unit of this cluster applies the generator, so it is not meant for another one.
-   */
-  findNoLongerGenerated(
-    generator: Value,
-    ownedObjects: readonly Value[],
-    repository: Repository,
-    live: Value | undefined,
-    isDeployedHere: boolean,
-  ): Promise<NoLongerGeneratedObjects>;
-  getPrunePolicy(generator: Value): PrunePolicy;
-}
-
-export interface NoLongerGeneratedObjects {
-  readonly certainlyDropped: readonly Value[];
-  readonly possible: readonly Value[];
-  /** Set if the possible deletions are likely enough to be planned: a sentence that says what could prevent them. */
-  readonly doubt?: string;
 }
 
 export interface RenderingWithRelease {

@@ -5,7 +5,7 @@ import { argoApplicationDeployer } from "./argo/application.ts";
 import { readApplicationDestination } from "./argo/destination.ts";
 import type { CascadingDeletion, Deployer, DeployerConfig, MigrationAdvice } from "./deployer.ts";
 import type { Destination } from "./destination.ts";
-import type { ObjectGenerator, UnitDiscovery } from "./discovery.ts";
+import type { UnitDiscovery } from "./discovery.ts";
 import { readKubeConfigDestination } from "./flux/destination.ts";
 import { fluxHelmRelease } from "./flux/helmRelease.ts";
 import { fluxKustomization } from "./flux/kustomization.ts";
@@ -14,6 +14,9 @@ import { helmfileDiscovery } from "./helmfile/discovery.ts";
 
 // What only one tool has is no part of `Deployer`.
 export { getSettingsObjectKeys, hasSameTarget, isApplication } from "./argo/application.ts";
+export { isApplicationSet } from "./argo/cascade.ts";
+export { applicationResource, deploysFromRepository } from "./argo/discovery.ts";
+export { findNoLongerGeneratedApps, getSetPrunePolicy } from "./argo/sets/ungenerated.ts";
 export { listApplicationSettlingEdits } from "./argo/settlingEdits.ts";
 export { compareWithLastSync } from "./argo/sync/lastSync.ts";
 export { findHelmStorageNamespace } from "./flux/helmRelease.ts";
@@ -41,10 +44,6 @@ export function findDeployer({ controller, release }: DeployerConfig): Deployer 
 /** The cluster that a deployer object names; undefined if it deploys to the one in which it lives. */
 export function findDestination(controller: Value): Destination | undefined {
   return readApplicationDestination(controller) ?? readKubeConfigDestination(controller);
-}
-
-export function findObjectGenerator(object: Value): ObjectGenerator | undefined {
-  return unitDiscoveries.find(({ generator }) => generator?.isGenerator(object))?.generator;
 }
 
 /** Returns the objects that are deleted along with a live deployer object; undefined if there are none. */

@@ -1,4 +1,4 @@
-/** Plans the deletion of the live objects that a generator, such as an ApplicationSet, owns and no longer generates. */
+/** Plans the deletion of the live objects that an ApplicationSet owns and no longer generates. */
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
@@ -6,12 +6,17 @@ import { getClusterLookupNamespace } from "../../shared/ownership/writes/sentObj
 import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade.ts";
 import { mergeCascadedRemovals } from "../analysis/pruning.ts";
 import type { RemovedObject } from "../analysis/removalFindings.ts";
-import type { ClusterTarget, ListableCustomResource, ObjectKey, ObjectList } from "../cluster/ports.ts";
+import type { ClusterTarget, ObjectKey, ObjectList } from "../cluster/ports.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
-import type { NoLongerGeneratedObjects } from "../deployers/discovery.ts";
-import { hasCascadingDeletion, unitDiscoveries } from "../deployers/registry.ts";
+import {
+  applicationResource,
+  findNoLongerGeneratedApps,
+  getSetPrunePolicy,
+  hasCascadingDeletion,
+  isApplicationSet,
+} from "../deployers/registry.ts";
 import { getTargetId } from "../documents/targets.ts";
 import { formatKindNamespaceName } from "../files/indexedFile.ts";
 import { readObjectKey } from "../live/liveStore.ts";
@@ -31,17 +36,16 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
    */
   async function listOwnedObjects(
     target: ClusterTarget,
-    resource: ListableCustomResource,
     owner: Value,
     key: ObjectKey,
   ): Promise<{ readonly objects: readonly Value[]; readonly problem: string | undefined }> {
     const isOwned = (object: Value): boolean =>
-      stringAt(object, "kind") === resource.kind &&
+      stringAt(object, "kind") === applicationResource.kind &&
       isOwnedBy(object, owner) &&
       (key.namespace === undefined || stringAt(object, "metadata", "namespace") === key.namespace);
     // Kubernetes lets a namespaced object own only objects in its own namespace.
-    const list = await getOrCompute(objectListCache, `${getTargetId(target)} ${resource.plural} ${key.namespace ?? ""}`, () =>
-      objectLists.listObjects(target, resource, key.namespace),
+    const list = await getOrCompute(objectListCache, `${getTargetId(target)} ${key.namespace ?? ""}`, () =>
+      objectLists.listObjects(target, applicationResource, key.namespace),
     );
     const clusterObjects = "problem" in list ? [] : list.objects;
     const savedObjects = live
@@ -56,21 +60,20 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
 
   return {
     async planUngenerated({ unit, generator: { value, file, range, text }, planned, listedNames }, options) {
-      const { generator, live: resource } = unitDiscoveries.find((discovery) => discovery.generator?.isGenerator(value)) ?? {};
-      if (generator === undefined || resource === undefined) return undefined;
+      if (!isApplicationSet(value)) return undefined;
       const planContext = createPlanContext(context);
       const generatorFile = planContext.fileAt(file, text);
       const { target } = generatorFile;
-      const policy = generator.getPrunePolicy(value);
+      const policy = getSetPrunePolicy(value);
       const isDeleted = planned.action === "delete";
       const liveSource = planned.live?.state === "live" || planned.live?.state === "ownersUnknown" ? planned.live.source : undefined;
       const namespace = planned.object.namespace ?? (liveSource && getClusterLookupNamespace(liveSource)) ?? target.namespace;
       const generatorKey = { ...planned.object, namespace };
-      const { objects: ownedObjects, problem } = await listOwnedObjects(target, resource, value, generatorKey);
+      const { objects: ownedObjects, problem } = await listOwnedObjects(target, value, generatorKey);
       const findListingGap = (): NotCheckedReason | undefined => {
         // A generator without a live object either owns nothing or is itself reported as not checked.
         if (problem === undefined || liveSource === undefined || policy.notPrunedReason !== undefined) return undefined;
-        const subject = `the ${resource.kind}s of ${policy.unit}`;
+        const subject = `the Applications of ${policy.unit}`;
         if (liveSource.from === "file")
           return ownedObjects.length > 0
             ? undefined
@@ -78,15 +81,15 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
         return {
           cause: "not-permitted",
           reason: `${subject} could not be listed: ${problem}`,
-          nextStep: `Check that kubectl can list ${resource.plural} in ${namespace ?? "all namespaces"}`,
+          nextStep: `Check that kubectl can list applications in ${namespace ?? "all namespaces"}`,
         };
       };
       const listingGap = findListingGap();
       if (ownedObjects.length === 0 && listingGap === undefined) return undefined;
       if (liveSource !== undefined) await live.fetch(target, generatorKey);
-      const noLongerGeneratedObjects: NoLongerGeneratedObjects = isDeleted
+      const { certainlyDropped, possible, doubt } = isDeleted
         ? { certainlyDropped: ownedObjects.filter((object) => !listedNames?.has(readObjectKey(object).name)), possible: [] }
-        : await generator.findNoLongerGenerated(
+        : await findNoLongerGeneratedApps(
             value,
             ownedObjects,
             await files.index.getRepository(file),
@@ -94,7 +97,6 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
             planned.fate?.cause === "sync",
           );
       const fetchLiveObjects = (keys: readonly ObjectKey[]): Promise<unknown> => Promise.all(keys.map((key) => live.fetch(target, key)));
-      const { certainlyDropped, possible } = noLongerGeneratedObjects;
       const candidateKeys = [...certainlyDropped, ...possible].map(readObjectKey);
       await fetchLiveObjects(candidateKeys);
 
@@ -106,10 +108,10 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
         // A generator that was not checked may belong to another cluster.
         const isKnown = object !== undefined && "source" in liveAnswer && planned.action !== "notChecked";
         if (!(isKnown && isCertain) && liveAnswer.state !== "absent") possibleDeletionKeys.push(key);
-        if (!isKnown || !(isCertain || noLongerGeneratedObjects.doubt)) return [];
+        if (!isKnown || !(isCertain || doubt)) return [];
         const cause = isDeleted ? `it goes with ${policy.unit}` : `${policy.unit} no longer generates it`;
         const pruning = isDeleted ? { ...policy, preventPruneAdvice: `To keep it, keep ${policy.unit}` } : policy;
-        const removal = { ...pruning, cause, ...(!isCertain && { race: noLongerGeneratedObjects.doubt ?? "" }), file, range };
+        const removal = { ...pruning, cause, ...(!isCertain && { race: doubt ?? "" }), file, range };
         return [{ ...removal, key, live: object, source: liveAnswer.source, successor: undefined, cascades: hasCascadingDeletion(object) }];
       });
       const findCascadingDeletions = () => findCascadedRemovals(live, target, removals, []);
@@ -117,7 +119,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       const uncertaintyGap: NotCheckedReason = {
         cause: "unknown-input",
         reason: `${policy.unit} may no longer generate ${formatList(possibleDeletionKeys.map(formatObjectKey))}`,
-        nextStep: generator.previewAdvice,
+        nextStep: 'Compare with "argocd appset generate"',
       };
       const allRemovals = mergeCascadedRemovals(removals, findCascadingDeletions(), [
         listingGap,

@@ -8,7 +8,7 @@ import { formatObjectKey } from "../../shared/ownership/words.ts";
 import { type DeployerObjectInFile, listDeployerObjects } from "../catalog/deployerObjects.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { findObjectGenerator } from "../deployers/registry.ts";
+import { isApplicationSet } from "../deployers/registry.ts";
 import type { Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { PlanningSession } from "../model/session.ts";
 import { isDeferred } from "../plan/fate.ts";
@@ -26,7 +26,7 @@ export async function planGeneratorDeletions(
   plan: Plan,
   options: PlanOptions,
 ): Promise<readonly Plan[]> {
-  const generators = plan.objects.filter(({ object }) => findObjectGenerator(toStub(object)) !== undefined);
+  const generators = plan.objects.filter(({ object }) => isApplicationSet(toStub(object)));
   const plannedGenerators = generators.filter(({ removal }) => removal === undefined);
   const deletedGenerators = generators.filter(
     (planned) => planned.action === "delete" && planned.removal?.cascades && !isDeferred(planned),
@@ -36,7 +36,7 @@ export async function planGeneratorDeletions(
   const plans: Plan[] = [];
   async function addDeletions(generator: DeployerObjectInFile, planned: PlannedObject, listedNames?: ReadonlySet<string>): Promise<void> {
     const { value, file, key, range } = generator;
-    const tool = findObjectGenerator(value)?.tool ?? parent.tool;
+    const tool = isApplicationSet(value) ? "argo" : parent.tool;
     const source = { kind: "files", files: [file] } as const;
     const unit: ApplyUnit = { id: `${tool}:${key}@${parent.id}`, name: planned.object.name, tool, source, declaredAt: { file, range } };
     const deletionPlan = await getSession().planUngenerated({ unit, generator, planned, ...(listedNames && { listedNames }) }, options);

@@ -16,11 +16,15 @@ const cascadingDeletionPolicy = { tool: "Argo CD", keepAnnotation: `${syncOption
 const keepGeneratedAdvice =
   "To keep it, keep the ApplicationSet. To keep only its resources, first apply preserveResourcesOnDeletion: true";
 
+export function isApplicationSet(object: Value): boolean {
+  return isKind(object, "argoproj.io", "ApplicationSet");
+}
+
 export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | undefined {
   const hasFinalizer = stringsAt(owner, "metadata", "finalizers").some((name) =>
     /^resources-finalizer\.argocd\.argoproj\.io(?:\/|$)/.test(name),
   );
-  if (isKind(owner, "argoproj.io", "ApplicationSet")) {
+  if (isApplicationSet(owner)) {
     // Kubernetes garbage-collects the Applications, unless the finalizer gives the controller time to remove their owner references.
     if (hasFinalizer && findNoDeleteSyncPolicy(owner) !== undefined) return undefined;
     const namespace = stringAt(owner, "metadata", "namespace");

@@ -11,12 +11,11 @@ import { throwFailureAt } from "../../render/refusals.ts";
 import type { UnitDiscovery } from "../discovery.ts";
 import { fieldAt, hasNonZeroValue, isKind } from "../locatedFields.ts";
 import { mayBeThisRepository } from "../sourceFolders.ts";
-import { hasInClusterDestination } from "./cascade.ts";
+import { hasInClusterDestination, isApplicationSet } from "./cascade.ts";
 import { findPathRefusal } from "./invalidSpec.ts";
 import { getProjectName } from "./project.ts";
 import { expandApplicationSet } from "./sets/applicationSet.ts";
 import { locateRejection } from "./sets/setRejection.ts";
-import { applicationSetGenerator } from "./sets/ungenerated.ts";
 import { readBuildSettings } from "./sources/buildSettings.ts";
 import { renderApplication } from "./sources/renderApplication.ts";
 import { detectSourceType, isRegistrySource, listSources } from "./sources/source.ts";
@@ -33,7 +32,7 @@ export const applicationDiscovery: UnitDiscovery = {
 
   async readDeclaredApplies(value, _file, repository) {
     if (isKind(value, "argoproj.io", "Application")) return declareApplication(value, repository);
-    if (!isKind(value, "argoproj.io", "ApplicationSet")) return [];
+    if (!isApplicationSet(value)) return [];
     const { applications, gap, rejection } = await expandApplicationSet(value, repository);
     const declarations: DeclaredApply[] = [];
     for (const application of applications) declarations.push(...(await declareApplication(application, repository, value)));
@@ -58,21 +57,21 @@ export const applicationDiscovery: UnitDiscovery = {
     const template = deployer?.generatedBy && fieldAt(object, "spec", "template");
     return renderApplication(template ? attachTemplateLocations(template, value) : object, workspace);
   },
-
-  generator: applicationSetGenerator,
-
-  live: {
-    apiVersion: "argoproj.io/v1alpha1",
-    kind: "Application",
-    plural: "applications",
-    usualNamespace: "argocd",
-    deploysFromRepository: (object, { remoteUrls }) =>
-      hasInClusterDestination(object) &&
-      listSources(object).some(
-        (source) => !isRegistrySource(source) && remoteUrls.some((url) => isSameRepository(url, stringAt(source, "repoURL") ?? "")),
-      ),
-  },
 };
+
+/** Applications are also listed, since they may exist only in the cluster and not in the repository. */
+export const applicationResource = {
+  apiVersion: "argoproj.io/v1alpha1",
+  kind: "Application",
+  plural: "applications",
+  usualNamespace: "argocd",
+};
+
+/** Whether a live Application certainly deploys from this repository, to its own cluster. */
+export function deploysFromRepository(application: Value, { remoteUrls }: Repository): boolean {
+  const isOwn = (source: Value): boolean => remoteUrls.some((url) => isSameRepository(url, stringAt(source, "repoURL") ?? ""));
+  return hasInClusterDestination(application) && listSources(application).some((source) => !isRegistrySource(source) && isOwn(source));
+}
 
 async function declareApplication(application: Value, repository: Repository, applicationSet?: Value): Promise<readonly DeclaredApply[]> {
   const name = stringAt(application, "metadata", "name");

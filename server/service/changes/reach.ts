@@ -10,7 +10,7 @@ import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.t
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { haveOtherSettings } from "../../catalog/keptParents.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
-import { findObjectGenerator } from "../../deployers/registry.ts";
+import { isApplicationSet } from "../../deployers/registry.ts";
 import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
 import { readRegularFile } from "../../files/regularFile.ts";
@@ -114,7 +114,7 @@ export async function findReach(sides: Sides, changed: FileClosure, loadTexts: L
   }
   if (objectNames.size + fileNames.size > 0) await addMentioningFiles();
   // What templates and generators declare is known only from their output, so that is always compared.
-  const generatorFiles = head.files.index.listUnrenderedObjects().flatMap(({ value, file }) => (findObjectGenerator(value) ? file : []));
+  const generatorFiles = head.files.index.listUnrenderedObjects().flatMap(({ value, file }) => (isApplicationSet(value) ? file : []));
   await reached.add([...head.files.index.listFilesNeedingRendering(), ...generatorFiles]);
 
   const isSettingsFile = (name: string): boolean => name === ".sourceignore" || (name.startsWith("helmfile") && name.endsWith(".lock"));

@@ -9,7 +9,7 @@ import { createAppliedStatus } from "../../deployers/appliedState.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { isOwnedBy, toControllerObject } from "../../deployers/deployer.ts";
 import { getObjectId } from "../../deployers/objectId.ts";
-import { findObjectGenerator } from "../../deployers/registry.ts";
+import { isApplicationSet } from "../../deployers/registry.ts";
 import { toWorkingTreePath } from "../../files/mounts.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import type { Sides } from "../changes/changedInputs.ts";
@@ -70,7 +70,7 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
   /** The generators that could not be expanded in the base. One that stays so has a gap of its own in the head. */
   const unexpandedNames = new Set(
     [...appliedById.values()].flatMap(({ unit, outcome }) =>
-      outcome !== "built" && findObjectGenerator(unit.declaration?.value ?? null) && !findSuccessor(unit) ? unit.name : [],
+      outcome !== "built" && isApplicationSet(unit.declaration?.value ?? null) && !findSuccessor(unit) ? unit.name : [],
     ),
   );
 
@@ -104,14 +104,13 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       const candidates = unitsByControllerId.get(id) ?? [];
       const { controller } = candidates.find((other) => other === own) ?? candidates.find(hasSameRoot) ?? {};
       if (controller !== undefined) return withStatus(object?.value === undefined ? controller : object, controller.status);
-      const generator = object?.value === undefined ? undefined : findObjectGenerator(object.value);
-      if (object?.value === undefined || generator === undefined) return object;
+      if (object?.value === undefined || !isApplicationSet(object.value)) return object;
       if (unexpandedNames.has(key.name)) return { key, value: undefined };
       const { value } = object;
       const generatedKeys = deployedUnits.flatMap((other) =>
         isOwnedBy(other.controller?.value, value) && hasSameRoot(other) ? (other.controller?.key ?? []) : [],
       );
-      return withStatus(object, createAppliedStatus(generator.tool, toControllerObject(value), generatedKeys));
+      return withStatus(object, createAppliedStatus("argo", toControllerObject(value), generatedKeys));
     }
     return {
       own,

@@ -5,31 +5,32 @@ import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../../shared/ownership/applyPolicy.ts";
 import type { Repository } from "../../../files/declarations.ts";
-import type { NoLongerGeneratedObjects, ObjectGenerator } from "../../discovery.ts";
-import { dropZeroValues, isKind } from "../../locatedFields.ts";
+import { dropZeroValues } from "../../locatedFields.ts";
 import { findNoDeleteSyncPolicy } from "../cascade.ts";
 import { listSources } from "../sources/source.ts";
 import { expandApplicationSet } from "./applicationSet.ts";
 
-export const applicationSetGenerator: ObjectGenerator = {
-  tool: "argo",
-  previewAdvice: 'Compare with "argocd appset generate"',
-  isGenerator: (object) => isKind(object, "argoproj.io", "ApplicationSet"),
-  findNoLongerGenerated: findNoLongerGeneratedApps,
-  getPrunePolicy(applicationSet): PrunePolicy {
-    const syncPolicy = findNoDeleteSyncPolicy(applicationSet);
-    return {
-      tool: "Argo CD",
-      unit: `ApplicationSet ${getName(applicationSet)}`,
-      notPrunedReason: syncPolicy && `its ApplicationSet has applicationsSync: ${syncPolicy}`,
-      keepAnnotation: "",
-      preventPruneAdvice:
-        "To keep it: undo this, set syncPolicy.applicationsSync: create-update in the ApplicationSet, then remove it. The set then deletes no Application, and this one keeps syncing its old source",
-    };
-  },
-};
+interface NoLongerGeneratedObjects {
+  readonly certainlyDropped: readonly Value[];
+  readonly possible: readonly Value[];
+  /** Set if the possible deletions are likely enough to be planned: a sentence that says what could prevent them. */
+  readonly doubt?: string;
+}
 
-async function findNoLongerGeneratedApps(
+export function getSetPrunePolicy(applicationSet: Value): PrunePolicy {
+  const syncPolicy = findNoDeleteSyncPolicy(applicationSet);
+  return {
+    tool: "Argo CD",
+    unit: `ApplicationSet ${getName(applicationSet)}`,
+    notPrunedReason: syncPolicy && `its ApplicationSet has applicationsSync: ${syncPolicy}`,
+    keepAnnotation: "",
+    preventPruneAdvice:
+      "To keep it: undo this, set syncPolicy.applicationsSync: create-update in the ApplicationSet, then remove it. The set then deletes no Application, and this one keeps syncing its old source",
+  };
+}
+
+/** `isDeployedHere`: a unit of this cluster applies the set, so it is not meant for another one. */
+export async function findNoLongerGeneratedApps(
   applicationSet: Value,
   ownedApplications: readonly Value[],
   repository: Repository,
