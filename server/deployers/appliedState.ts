@@ -1,6 +1,6 @@
 /** What a deployer leaves in a cluster besides the unit's manifests, for a simulation of its apply. */
-import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { hookAnnotation, managedByLabel, releaseNameAnnotation, releaseNamespaceAnnotation } from "../../shared/manifest/helmMetadata.ts";
+import type { Value } from "../../shared/fieldpath/value.ts";
+import { managedByLabel, releaseNameAnnotation, releaseNamespaceAnnotation } from "../../shared/manifest/helmMetadata.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
@@ -36,10 +36,4 @@ export function createAppliedStatus(
   release?: Release,
 ): Value {
   return tool === "flux" ? createFluxStatus(controller, keys, release) : createArgoStatus(controller, keys);
-}
-
-/** Whether Argo CD runs the object as a hook, and so keeps it out of its inventory. */
-export function isSyncHook({ tool }: ApplyUnit, object: Value): boolean {
-  const hasAnnotation = (name: string): boolean => stringAt(object, "metadata", "annotations", name) !== undefined;
-  return tool === "argo" && ["argocd.argoproj.io/hook", hookAnnotation].some(hasAnnotation);
 }

@@ -1,17 +1,15 @@
 /** The order in which a tool handles the objects of one apply, as far as one object can be in the way of another. */
+
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../shared/manifest/helmMetadata.ts";
 import type { FindingStatement } from "../../shared/ownership/finding.ts";
-import type { ObjectKey } from "../cluster/ports.ts";
 import { readAppSyncOptions } from "./argo/sync/syncOptions.ts";
 import { assignWaves, compareWaves, type Wave } from "./argo/sync/waves.ts";
 import type { DeployerConfig } from "./deployer.ts";
+import type { ApplyStep } from "./unitRun.ts";
 
-export interface SequenceStep {
-  readonly object: ObjectKey;
-  readonly role: "member" | "hook" | "removal";
+export interface SequenceStep extends Pick<ApplyStep, "object" | "role" | "getLiveObject"> {
   readonly facts: { readonly annotations: Value | undefined };
-  getLiveObject(): Value | undefined;
 }
 
 export interface ApplySequence {

@@ -82,22 +82,10 @@ const liveControllerParts = [
 ];
 
 export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): boolean {
-  const isSameRelease =
-    a.release?.name === b.release?.name &&
-    a.release?.namespace === b.release?.namespace &&
-    a.lastRelease === b.lastRelease &&
-    isSameJson(a.upgradeFlags, b.upgradeFlags);
   return (
-    a.controller === b.controller &&
-    isSameJson(a.decision, b.decision) &&
-    liveControllerParts.every((keys) =>
-      equalValues(valueAt(a.liveController, ...keys) ?? null, valueAt(b.liveController, ...keys) ?? null),
-    ) &&
-    a.settings === b.settings &&
-    a.parameters === b.parameters &&
-    a.project === b.project &&
-    a.workload === b.workload &&
-    isSameRelease
+    (["controller", "lastRelease", "settings", "parameters", "project", "workload"] as const).every((key) => a[key] === b[key]) &&
+    (["release", "upgradeFlags", "decision"] as const).every((key) => isSameJson(a[key], b[key])) &&
+    liveControllerParts.every((keys) => equalValues(valueAt(a.liveController, ...keys) ?? null, valueAt(b.liveController, ...keys) ?? null))
   );
 }
 

@@ -1,6 +1,8 @@
 /** Handles inputs that a deployer may render differently than we do, by refusing the unit or marking the affected fields as unknown. */
-import { appendToPointer } from "../../shared/fieldpath/jsonPointer.ts";
-import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
+
+import { toJsonPointer } from "../../shared/fieldpath/jsonPointer.ts";
+import { isCollection, type Value } from "../../shared/fieldpath/value.ts";
+import type { KeyPath } from "../../shared/manifest/setValue.ts";
 import { getFields, type LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
 import { throwRenderErrorAt } from "../render/refusals.ts";
@@ -23,15 +25,9 @@ export function refuseUnknownOptions(options: LocatedValue | undefined, label: s
 }
 
 /** Returns the path (keys and list indexes) of each string that satisfies the predicate. */
-export function findMatchingStringPaths(
-  value: Value,
-  predicate: (text: string) => boolean,
-  parentKeys: readonly (string | number)[] = [],
-): readonly (readonly (string | number)[])[] {
-  if (typeof value === "string") return predicate(value) ? [parentKeys] : [];
-  return isMap(value) || isList(value)
-    ? [...value.entries()].flatMap(([key, child]) => findMatchingStringPaths(child, predicate, [...parentKeys, key]))
-    : [];
+export function findMatchingStringPaths(value: Value, predicate: (text: string) => boolean, parentKeys: KeyPath = []): readonly KeyPath[] {
+  if (!isCollection(value)) return typeof value === "string" && predicate(value) ? [parentKeys] : [];
+  return [...value.entries()].flatMap(([key, child]) => findMatchingStringPaths(child, predicate, [...parentKeys, key]));
 }
 
 /**
@@ -40,7 +36,7 @@ export function findMatchingStringPaths(
  */
 export function markUnknownStrings(rendering: Rendering, inputName: string, isUnknown: (text: string) => boolean): Rendering {
   const objects = rendering.objects.map((object) => {
-    const fieldPointers = findMatchingStringPaths(object.value, isUnknown).map((keys) => keys.map(String).reduce(appendToPointer, ""));
+    const fieldPointers = findMatchingStringPaths(object.value, isUnknown).map(toJsonPointer);
     return fieldPointers.length === 0
       ? object
       : { ...object, unknownInputs: [...(object.unknownInputs ?? []), { name: inputName, fields: fieldPointers, incomplete: [] }] };

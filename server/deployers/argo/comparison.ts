@@ -108,8 +108,8 @@ const indexResourceStatuses = memoize(
     ),
 );
 
-export function readCompareOptions(application: Value | undefined): readonly string[] {
-  return splitOptions(stringAt(application, "metadata", "annotations", compareOptionsKey));
+export function readCompareOptions(object: Value | undefined): readonly string[] {
+  return splitOptions(stringAt(object, "metadata", "annotations", compareOptionsKey));
 }
 
 /** The fields that `resource.compareoptions` of argocd-cm hides. Its default changed in 3.0, from the status of CRDs to every status. */

@@ -1,5 +1,5 @@
 /** The cluster-wide settings in the ConfigMap argocd-cm that concern an apply. */
-import { isList, isMap, listAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { asMap, isList, isMap, listAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { type ApplyRequest, identifyObject } from "../deployer.ts";
 import { matchesArgoGlob } from "../globs.ts";
@@ -21,10 +21,8 @@ export function readResourceSettings(argoConfigMap: Value | undefined): ArgoCmRe
 const ignoreDifferencesPrefix = "resource.customizations.ignoreDifferences.";
 
 const parseSettings = memoize((data: ReadonlyMap<string, Value>): ArgoCmResourceSettings => {
-  const legacyCustomizations = parseYaml(data.get("resource.customizations"));
-  const ruleYamlByGroupKind = new Map(
-    isMap(legacyCustomizations) ? [...legacyCustomizations].map(([kind, value]) => [kind, valueAt(value, "ignoreDifferences")]) : [],
-  );
+  const legacyCustomizations = asMap(parseYaml(data.get("resource.customizations")));
+  const ruleYamlByGroupKind = new Map([...legacyCustomizations].map(([kind, value]) => [kind, valueAt(value, "ignoreDifferences")]));
   for (const [key, text] of data) {
     if (key.startsWith(ignoreDifferencesPrefix))
       ruleYamlByGroupKind.set(

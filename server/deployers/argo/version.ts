@@ -7,9 +7,7 @@ export function isVersionAtLeast({ settings, workload }: DeployerConfig, major: 
   const imageTags = listAt(workload, "spec", "template", "spec", "containers").map(
     (container) => stringAt(container, "image")?.split("/argocd:")[1],
   );
-  const [match] = [...imageTags, stringAt(settings, "metadata", "labels", "app.kubernetes.io/version")].flatMap((text = "") => {
-    const parts = /^v?(\d{1,3})\.(\d{1,3})\./.exec(text);
-    return parts === null ? [] : [parts];
-  });
+  const texts = [...imageTags, stringAt(settings, "metadata", "labels", "app.kubernetes.io/version")];
+  const match = texts.map((text = "") => /^v?(\d{1,3})\.(\d{1,3})\./.exec(text)).find((parts) => parts !== null);
   return match && (Number(match[1]) === major ? Number(match[2]) >= minor : Number(match[1]) > major);
 }

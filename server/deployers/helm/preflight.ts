@@ -20,28 +20,19 @@ function findBlockedRelease(request: PreflightRequest): readonly PreflightFindin
   if (lastRevision === undefined) return [];
   const { number, status } = lastRevision;
   const deployedRevision = revisions.findLast((revision) => revision.status === "deployed");
-  const finding = { rule: releaseBlocked, verdict: "fails", operation: "Upgrade" } as const;
+  const block = (detail: string, advice: string, purpose: string, rollbackNumber: number): readonly PreflightFinding[] => {
+    const command = buildHelmCommand(request, purpose, ["rollback", release.name, String(rollbackNumber)]);
+    return [{ rule: releaseBlocked, verdict: "fails", operation: "Upgrade", detail, advice, command }];
+  };
   if (["pending-install", "pending-upgrade", "pending-rollback"].includes(status)) {
     // A rollback to the pending revision itself also ends that state. An uninstall would delete the release's claims.
     const rollbackNumber = deployedRevision?.number ?? number;
-    return [
-      {
-        ...finding,
-        detail: `revision ${number} is still ${status} (another operation is in progress)`,
-        advice: `If no Helm command is running, roll back to revision ${rollbackNumber}`,
-        command: buildHelmCommand(request, "roll back", ["rollback", release.name, String(rollbackNumber)]),
-      },
-    ];
+    const advice = `If no Helm command is running, roll back to revision ${rollbackNumber}`;
+    return block(`revision ${number} is still ${status} (another operation is in progress)`, advice, "roll back", rollbackNumber);
   }
   if (deployedRevision !== undefined || (status !== "uninstalling" && status !== "unknown")) return [];
-  return [
-    {
-      ...finding,
-      detail: `revision ${number} is ${status}, so the release has no deployed revision`,
-      advice: `If no Helm command is running, finish the uninstall, or keep the release by rolling back to revision ${number}`,
-      command: buildHelmCommand(request, "keep the release", ["rollback", release.name, String(number)]),
-    },
-  ];
+  const advice = `If no Helm command is running, finish the uninstall, or keep the release by rolling back to revision ${number}`;
+  return block(`revision ${number} is ${status}, so the release has no deployed revision`, advice, "keep the release", number);
 }
 
 /** Also applies to tools that embed Helm. */

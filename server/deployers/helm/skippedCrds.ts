@@ -8,7 +8,7 @@ import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { LiveObject } from "../../../shared/ownership/snapshot.ts";
-import { composeCommandLine, composeKubectlCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { composeCommandLine, composeKubectlCommand, toAdvisedCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../shared/ownership/words.ts";
 import type { Release } from "../../render/helm/release.ts";
 import { skippedCrds as rule } from "../../rules/deployment/helmRelease.ts";
@@ -81,9 +81,7 @@ function buildApplyCommand(
     localFiles.length === files.length
       ? [composeApply([...new Set(localFiles)])]
       : [isShowable && chartArguments ? composeCommandLine(["helm", "show", "crds", ...chartArguments]) : undefined, composeApply(["-"])];
-  return parts.includes(undefined)
-    ? undefined
-    : { line: parts.join(" | "), purpose: "apply the CRDs", lacksContext: source.from === "file" };
+  return toAdvisedCommand(source, "apply the CRDs", parts.includes(undefined) ? undefined : parts.join(" | "));
 }
 
 /** How the helm command names a release's chart; undefined if it cannot, or if the address holds a login. */

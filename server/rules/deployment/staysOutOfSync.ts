@@ -1,10 +1,9 @@
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { isMap } from "../../../shared/fieldpath/value.ts";
+import { isMap, isTruthy } from "../../../shared/fieldpath/value.ts";
 import { compareAsDeployer } from "../../../shared/ownership/comparison/compareAsDeployer.ts";
 import {
   emptiesParent,
   isDiscardedField,
-  isEmptyValue,
   listUnsettledFields,
   type UnsettledField,
 } from "../../../shared/ownership/comparison/settling.ts";
@@ -85,7 +84,7 @@ function explainDifference(snapshot: Snapshot, field: UnsettledField): Omit<Find
     case "filled":
       return { detail: `the server fills in the empty ${name}`, ...adviseFieldRemoval() };
     case "dropped": {
-      const value = written !== undefined && isEmptyValue(written) ? `: ${formatShortValue(written)}` : "";
+      const value = written !== undefined && !isTruthy(written) ? `: ${formatShortValue(written)}` : "";
       const detail = isDiscardedField(snapshot, path)
         ? `${snapshot.policy?.tool} removes ${name}${value} when it syncs this ${snapshot.object.kind}`
         : `the server does not store ${name}${value}`;

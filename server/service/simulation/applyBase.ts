@@ -2,6 +2,7 @@
  * Applies units of the base to an empty cluster, in memory. Each unit is planned as a first install, and the predicted objects are kept.
  * Invariant: they come from snapshots, in which Secret values are already masked.
  */
+
 import { encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
@@ -10,17 +11,12 @@ import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
 import { predictStoredObject } from "../../../shared/ownership/comparison/storedObject.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
 import type { ObjectKey, StoredRelease } from "../../cluster/ports.ts";
-import {
-  createAppliedStatus,
-  isSyncHook,
-  listTrackingMetadata,
-  storesRelease,
-  type TrackingMetadata,
-} from "../../deployers/appliedState.ts";
+import { createAppliedStatus, listTrackingMetadata, storesRelease, type TrackingMetadata } from "../../deployers/appliedState.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { hashWithProcessKey } from "../../files/processDigest.ts";
 import { readObjectKey } from "../../live/liveStore.ts";
@@ -55,7 +51,9 @@ export async function applyUnit(
   const { unit = selection.unit, release, rendering } = rendered ?? {};
   const readableObjects = plan.objects.flatMap(({ object: key, snapshot, hook }): readonly AppliedObject[] => {
     // An object whose name is not known yet is never looked up.
-    if (snapshot?.live.state !== "absent" || hook !== undefined || isSyncHook(unit, snapshot.object.value)) return [];
+    if (snapshot?.live.state !== "absent" || hook !== undefined) return [];
+    // Argo CD keeps a hook out of its inventory.
+    if (unit.tool === "argo" && describeHelmOrArgoHook(snapshot.object.value) !== undefined) return [];
     const { source } = snapshot.live;
     const storedKey = { ...key, namespace: snapshot.kind.namespaced && source.from === "cluster" ? source.namespace : undefined };
     return [{ key: storedKey, value: storeObject(snapshot, storedKey, listTrackingMetadata(unit, release, storedKey)) }];

@@ -3,6 +3,7 @@
  * Invariant: a difference is reported only if it depends on no unknown schema, default, placeholder or ignore rule.
  * Counterparts in Go: `Diff` of gitops-engine's pkg/diff, `StateDiffs` of Argo CD, and `Unstructured` of Flux's ssa/jsondiff.
  */
+
 import { withoutLastApplied } from "../../apply/lastApplied.ts";
 import { withoutManagedFields } from "../../apply/liveObject.ts";
 import type { ApplyRequest } from "../../apply/model.ts";
@@ -18,6 +19,7 @@ import { equalValues } from "../../fieldpath/compare.ts";
 import { emptySet, type FieldSet, intersection, isEmpty, union } from "../../fieldpath/set.ts";
 import { asMap, isList, isMap, type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
+import { withValueAtKeyPath } from "../../manifest/setValue.ts";
 import { compare } from "../../typed/compare.ts";
 import { printValidationProblems } from "../../typed/problem.ts";
 import { removeItems } from "../../typed/remove.ts";
@@ -119,10 +121,9 @@ function patchLiveObject(
     const patch = createJsonMergePatch({ original, modified, current: asMap(keepFieldsOf(original, live)) });
     return "problem" in patch ? patch : { value: applyJsonMergePatch(live, patch.value) };
   }
-  const templates = valueAt(original, "spec", "volumeClaimTemplates");
-  const current = asMap(
-    mapClaimTemplates(live, (template, index) => keepFieldsOf(isList(templates) ? templates[index] : undefined, template)),
-  );
+  const keys = ["spec", "volumeClaimTemplates"];
+  const templates = valueAt(live, ...keys);
+  const current = isList(templates) ? asMap(withValueAtKeyPath(live, keys, keepFieldsOf(valueAt(original, ...keys), templates))) : live;
   const patch = createStrategicPatch({ original, modified, current }, kind.type);
   return "problem" in patch ? patch : applyStrategicPatch(live, patch.value, kind.type);
 }
@@ -181,10 +182,4 @@ function withoutEmptyAnnotations(object: Value): Value {
 /** A custom resource gets no defaults, since they are in its CRD. */
 function withClientDefaults(snapshot: Snapshot, live: Value, expected: Value): ComparedSides {
   return hasClientType(snapshot.object) && !equalValues(live, expected) ? addClientDefaults(snapshot, live, expected) : { live, expected };
-}
-
-function mapClaimTemplates(object: Value, transform: (template: Value, index: number) => Value): Value {
-  const [spec, templates] = [valueAt(object, "spec"), valueAt(object, "spec", "volumeClaimTemplates")];
-  if (!isMap(object) || !isMap(spec) || !isList(templates)) return object;
-  return new Map(object).set("spec", new Map(spec).set("volumeClaimTemplates", templates.map(transform)));
 }

@@ -3,7 +3,7 @@
  * Counterparts in Go: `remarshal` and `Normalize` of gitops-engine's pkg/diff, and Argo CD's util/argo/normalizers.
  */
 import { normalizeAsGoClientSends } from "../../apply/asStored.ts";
-import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
+import { isList, isMap, mapValues, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { findBundledKind, findBundledType } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { resolveSchemaType } from "../../schema/resolve.ts";
@@ -62,13 +62,7 @@ function removeSelected(value: Value, [step, ...remainingSteps]: FieldSelector):
   const visit = (child: Value, key: string): Value | undefined =>
     typeof step === "object" || step === key ? removeSelected(child, remainingSteps) : child;
   if (isList(value)) return value.map((item, index) => visit(item, String(index))).filter((item) => item !== undefined);
-  if (!isMap(value) || (typeof step === "string" && !value.has(step))) return value;
-  const remainingEntries = new Map<string, Value>();
-  for (const [key, child] of value) {
-    const remainingChild = visit(child, key);
-    if (remainingChild !== undefined) remainingEntries.set(key, remainingChild);
-  }
-  return remainingEntries;
+  return isMap(value) ? mapValues(value, visit) : value;
 }
 
 function remarshalField(value: Value, keys: readonly string[], type: SchemaType | undefined): Value {

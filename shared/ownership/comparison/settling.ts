@@ -8,7 +8,7 @@ import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { has } from "../../fieldpath/set.ts";
-import { isList, isMap, type Value } from "../../fieldpath/value.ts";
+import { isList, isMap, isTruthy, type Value } from "../../fieldpath/value.ts";
 import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { findScalarNotationDifference } from "../compareValues.ts";
 import { findListsWithLostEdits } from "../fields/ignoredFields.ts";
@@ -153,11 +153,7 @@ function classifyDifference({ path, live, expected }: FieldDifference, written: 
   if (path.at(-1)?.kind !== "field" || (isList(live) && isList(expected) && expected.length > 0)) return "kept";
   if (live === undefined) return "dropped";
   if (written === undefined) return expected === undefined ? "defaulted" : "converted";
-  return isEmptyValue(written) ? "filled" : "converted";
-}
-
-export function isEmptyValue(value: Value): boolean {
-  return isMap(value) ? value.size === 0 : isList(value) ? value.length === 0 : !value;
+  return isTruthy(written) ? "converted" : "filled";
 }
 
 /** The present differences in fields that the apply takes from a manager that is known, or was seen, to take them back. */

@@ -19,7 +19,7 @@ import { applyStrategicPatch } from "../../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../../clientside/strategicDiff.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { fieldSetFromPaths, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
-import { asMap, isList, isMap, type Value, type ValueMap } from "../../fieldpath/value.ts";
+import { asMap, isList, isMap, mapValues, type Value, type ValueMap } from "../../fieldpath/value.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import { extractItems, removeItems } from "../../typed/remove.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
@@ -136,11 +136,10 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
   const helmEntry = findAppliersManagedFieldsEntry(snapshot);
   const isBuiltIn = isBuiltInKind(object);
   const liveValue = withoutManagedFields(live.live.object);
+  const estimate = (found: ValueMap, recorded: Value): ValueMap =>
+    estimateLastSentManifest(asMap(getSentObject(snapshot)), { found, recorded: asMap(recorded), live: asMap(liveValue) });
   // Another Helm client made the release. A custom resource's patch is computed from the last manifest alone, so it cannot be left out.
-  if (helmEntry === undefined)
-    return isBuiltIn
-      ? undefined
-      : estimateLastSentManifest(asMap(getSentObject(snapshot)), { found: new Map(), recorded: asMap(liveValue), live: asMap(liveValue) });
+  if (helmEntry === undefined) return isBuiltIn ? undefined : estimate(new Map(), liveValue);
   const likelySentPaths = [...iteratePaths(leaves(helmEntry.fields))].filter(
     (path) =>
       isMetadataAddedByManager(getTrackingLabelManager(applier), path) ||
@@ -148,13 +147,7 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
       compareLiveValueWithDefault(snapshot, path) === "other",
   );
   const likelySentValues = asMap(extractItems(liveValue, fieldSetFromPaths(likelySentPaths), kind.type, true));
-  if (isBuiltIn) return likelySentValues;
-  const helmOwnedValues = asMap(extractItems(liveValue, leaves(helmEntry.fields), kind.type, true));
-  return estimateLastSentManifest(asMap(getSentObject(snapshot)), {
-    found: likelySentValues,
-    recorded: helmOwnedValues,
-    live: asMap(liveValue),
-  });
+  return isBuiltIn ? likelySentValues : estimate(likelySentValues, extractItems(liveValue, leaves(helmEntry.fields), kind.type, true));
 });
 
 /**
@@ -174,7 +167,7 @@ function estimateLastSentManifest(
     else
       estimatedLastSent.set(
         key,
-        estimateLastSentManifest(value, { found: asMap(found.get(key) ?? null), recorded: asMap(helmOwnedValue ?? null), live: liveValue }),
+        estimateLastSentManifest(value, { found: asMap(found.get(key)), recorded: asMap(helmOwnedValue), live: liveValue }),
       );
   }
   return estimatedLastSent;
@@ -193,17 +186,14 @@ export const findAnnotationSizeError: (snapshot: Snapshot) => string | undefined
 /** Replaces the mask tokens in a Secret's `data` and `stringData` with filler of the length of the values that they hide. */
 function padMaskedSecretValues(object: Value): Value {
   if (!isMap(object) || object.get("kind") !== "Secret") return object;
-  const paddedObject = new Map(object);
-  for (const key of ["data", "stringData"]) {
-    const pad = (value: Value): Value => {
-      const byteCount = typeof value === "string" ? readMaskedByteLength(value) : undefined;
-      if (byteCount === undefined) return value;
-      return "x".repeat(Math.min(key === "data" ? Math.ceil(byteCount / 3) * 4 : byteCount, maxAnnotationBytes));
-    };
-    const values = object.get(key);
-    if (isMap(values)) paddedObject.set(key, new Map([...values].map(([name, value]) => [name, pad(value)])));
-  }
-  return paddedObject;
+  const pad = (value: Value, key: string): Value => {
+    const byteCount = typeof value === "string" ? readMaskedByteLength(value) : undefined;
+    if (byteCount === undefined) return value;
+    return "x".repeat(Math.min(key === "data" ? Math.ceil(byteCount / 3) * 4 : byteCount, maxAnnotationBytes));
+  };
+  return mapValues(object, (values, key) =>
+    (key === "data" || key === "stringData") && isMap(values) ? mapValues(values, (value) => pad(value, key)) : values,
+  );
 }
 
 /** The characters of a value's keys and strings, plus three for each value to allow for punctuation and numbers. */

@@ -5,7 +5,7 @@
 
 import { equalValues } from "../../fieldpath/compare.ts";
 import { isSubsetOf } from "../../fieldpath/subset.ts";
-import { isList, isMap, type Value, type ValueList, type ValueMap } from "../../fieldpath/value.ts";
+import { asMap, isList, isMap, listAt, type Value, type ValueList, type ValueMap } from "../../fieldpath/value.ts";
 import { getItemIdentity } from "../text/changeText.ts";
 
 /**
@@ -22,9 +22,9 @@ export interface MergeInputs {
 
 /** `fieldName`: the name of the merged field, since the items of `args` and `command` depend on their position. */
 export function mergeThreeWays({ base, file, live }: MergeInputs, proof: BaseProof, fieldName: string): Value {
-  if (isMap(file) && isMap(live)) return mergeMaps(isMap(base) ? base : new Map(), file, live, proof);
+  if (isMap(file) && isMap(live)) return mergeMaps(asMap(base), file, live, proof);
   if (isList(file) && isList(live)) {
-    const merged = mergeLists(isList(base) ? base : [], file, live, proof);
+    const merged = mergeLists(listAt(base), file, live, proof);
     // Only a self-contained `--flag=value` can be inserted among arguments.
     const isPositional =
       /^(?:args|command)$/.test(fieldName) && merged.some((item) => !file.includes(item) && !/^-[\w.-]+=/.test(String(item)));

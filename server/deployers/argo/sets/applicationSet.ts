@@ -83,7 +83,7 @@ async function generateApplications(spec: Value | undefined, repository: Reposit
   let incompleteReason: string | undefined;
   for (const generator of listAt(spec, "generators")) {
     const templateOverride = (isMap(generator) ? [...generator.values()] : []).map((settings) => valueAt(settings, "template")).find(isMap);
-    const template = applyJsonMergePatch(asMap(valueAt(spec, "template") ?? null), withoutEmptyStrings(templateOverride ?? new Map()));
+    const template = applyJsonMergePatch(asMap(valueAt(spec, "template")), withoutEmptyStrings(templateOverride ?? new Map()));
     const parameterSets = await generateParameters(generator, expansion);
     if (!expansion.usesGoTemplate && parameterSets.length > 0)
       refuseGoSyntax(template, parameterSets.length > 1 || listAt(spec, "generators").length > 1);

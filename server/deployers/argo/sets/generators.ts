@@ -46,16 +46,11 @@ export async function generateParameters(generator: Value, expansion: GeneratorC
   const parameterSets = await runGenerator(generatorType, settings, expansion);
   expansion.budget.remaining -= (parameterSets.length + 1) * parameterSetCost;
   const extraValues = valueAt(settings, "values");
-  const addExtraValues = (parameterSet: TemplateData): TemplateData =>
-    isMap(extraValues)
-      ? {
-          ...parameterSet,
-          parameters: mergeValues(
-            parameterSet.parameters,
-            expansion.renderTemplateStrings(new Map([["values", extraValues]]), parameterSet),
-          ),
-        }
-      : parameterSet;
+  const addExtraValues = (parameterSet: TemplateData): TemplateData => {
+    if (!isMap(extraValues)) return parameterSet;
+    const renderedValues = expansion.renderTemplateStrings(new Map([["values", extraValues]]), parameterSet);
+    return { ...parameterSet, parameters: mergeValues(parameterSet.parameters, renderedValues) };
+  };
   const selector = valueAt(generator, "selector");
   return parameterSets
     .map(addExtraValues)

@@ -25,6 +25,10 @@ export async function renderDirectorySource({ source, workspace }: SourceRenderR
   const textsByFile = new Map<string, string>();
   const objects: RenderedObject[] = [];
   const gaps: RenderProblem[] = [];
+  function leaveOut(reason: string, nextStep: string, code?: RenderProblem["code"]): false {
+    gaps.push(createRenderProblemAt(pathField, reason, nextStep, code));
+    return false;
+  }
   let valueCount = 0;
   await walkFolder(folder, pathField, workspace.unsavedTexts, async ({ file, name, type }) => {
     // Argo CD rejects a link that leaves the repository, whatever its name is.
@@ -33,19 +37,10 @@ export async function renderDirectorySource({ source, workspace }: SourceRenderR
     if (!/\.(?:ya?ml|json|jsonnet)$/.test(name) || excludeGlob?.test(name) || includeGlob?.test(name) === false) return false;
     const text = await workspace.readText(file, top);
     if (text === undefined || text.includes("+argocd:skip-file-rendering")) return false;
-    if (name.endsWith(".jsonnet")) {
-      gaps.push(createRenderProblemAt(pathField, `${name} is Jsonnet, which is never run`, "Check its output with -f -", "plugin"));
-      return false;
-    }
-    if (isLockedByGitCrypt(text)) {
-      gaps.push(createRenderProblemAt(pathField, `${name} is encrypted with git-crypt`, "Unlock it", "encrypted"));
-      return false;
-    }
+    if (name.endsWith(".jsonnet")) return leaveOut(`${name} is Jsonnet, which is never run`, "Check its output with -f -", "plugin");
+    if (isLockedByGitCrypt(text)) return leaveOut(`${name} is encrypted with git-crypt`, "Unlock it", "encrypted");
     // Argo CD gets the content if LFS is enabled for the repository, which only a Secret tells.
-    if (isLfsPointer(text)) {
-      gaps.push(createRenderProblemAt(pathField, `${name} is a Git LFS pointer`, fetchLfsAdvice));
-      return false;
-    }
+    if (isLfsPointer(text)) return leaveOut(`${name} is a Git LFS pointer`, fetchLfsAdvice);
     textsByFile.set(file, text);
     for (const manifest of readManifests(file, text)) {
       valueCount += countExpandedYamlValues(manifest.value, maxExpandedYamlValues - valueCount);

@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
 import { removeSelectedFields } from "../../../../shared/ownership/comparison/normalize.ts";
 import type { FieldSelector } from "../../../../shared/ownership/fieldSelector.ts";
 import type { GitOpsObject } from "../../../files/gitOps.ts";
@@ -66,8 +66,7 @@ function copyField(target: Value, source: Value | undefined, [key, ...remainingK
   if (key === undefined || !isMap(target)) return target;
   const [child, sourceChild] = [target.get(key), valueAt(source, key)];
   if (remainingKeys.length > 0 && child === undefined && !isMap(sourceChild)) return target;
-  const value = remainingKeys.length === 0 ? sourceChild : copyField(child ?? new Map(), sourceChild, remainingKeys);
-  return value === undefined ? new Map([...target].filter(([name]) => name !== key)) : new Map(target).set(key, value);
+  return withEntry(target, key, remainingKeys.length === 0 ? sourceChild : copyField(child ?? new Map(), sourceChild, remainingKeys));
 }
 
 /** Counterparts in Go: `GetSourceRefreshPaths` and `AppFilesHaveChanged`. Several sources share a cache in ways that are not modelled. */

@@ -2,10 +2,10 @@
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { PrunePolicy } from "../../../../shared/ownership/applyPolicy.ts";
 import { type DeployerConfig, describeController } from "../../deployer.ts";
-import { compareOptionsKey } from "../comparison.ts";
+import { compareOptionsKey, readCompareOptions } from "../comparison.ts";
 import { findLabelCopier } from "../tracking.ts";
 import { isVersionAtLeast } from "../version.ts";
-import { readAppSyncOptions, readObjectSyncOptions, splitOptions, syncOptionsKey } from "./syncOptions.ts";
+import { readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
 
 export function hasAutomatedSync({ controller }: DeployerConfig): boolean {
   const automatedPolicy = valueAt(controller?.value, "spec", "syncPolicy", "automated") ?? null;
@@ -32,10 +32,11 @@ export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePo
   const unit = describeController(config.controller);
   const versionNote = appOption && `Only Argo CD 3.4 and later follow ${appOption} in an Application`;
   const isVersionKnown = isVersionAtLeast(config, 3, 4) !== undefined;
-  const notPrunedReason = findReasonNotExtra(config, live) ?? findReasonNotPruned(config, option);
+  const notExtraReason = findReasonNotExtra(config, live);
+  const notPrunedReason = notExtraReason ?? findReasonNotPruned(config, option);
   const copier = findLabelCopier(live, config);
   const origin = copier && `never in Git (${copier} gave it the tracking label of ${unit})`;
-  const isExtra = notPrunedReason !== undefined && findReasonNotExtra(config, live) === undefined && !isExtraneousIgnored(live);
+  const isExtra = notPrunedReason !== undefined && notExtraReason === undefined && !readCompareOptions(live).includes("IgnoreExtraneous");
   const advice = copier ? `For Argo CD to leave it alone, ${trackByAnnotation}` : adviseOnExtraObject(config, option);
   return {
     tool: "Argo CD",
@@ -60,10 +61,6 @@ const trackByAnnotation = "set application.resourceTrackingMethod: annotation in
 function adviseOnExtraObject(config: DeployerConfig, option: string | undefined): string {
   if (option === "Prune=false") return `Delete it by hand, or annotate the live object with "${compareOptionsKey}: IgnoreExtraneous"`;
   return hasAutomatedSync(config) ? "Sync once with prune, or set automated.prune: true" : "Sync with prune";
-}
-
-function isExtraneousIgnored(live: Value | undefined): boolean {
-  return splitOptions(stringAt(live, "metadata", "annotations", compareOptionsKey)).includes("IgnoreExtraneous");
 }
 
 export function hasOwner(live: Value | undefined): boolean {
