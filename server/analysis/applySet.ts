@@ -5,7 +5,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isPodPolicy, type PodPolicyChange, toPodPolicyChange } from "../../shared/ownership/admission/model.ts";
-import { getOrCompute, groupByEachKey } from "../common/maps.ts";
+import { groupBy } from "../common/groupBy.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { type DocumentCache, isComparedWithLive, toNamespaceId } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { getVersionedId } from "../documents/targets.ts";
@@ -52,39 +53,28 @@ interface FileGroup {
 }
 
 /** Collects the duplicate object IDs, and the namespaces and kinds that the files create. */
-export function collectApplySetIds(group: FileGroup): ApplySetNames {
-  const { files, documentCache, isSingleCommand } = group;
-  const providedIds = new Set<string>();
+export function collectApplySetIds({ files, documentCache, isSingleCommand }: FileGroup): ApplySetNames {
+  const objects = files.flatMap((file) =>
+    documentCache.listObjects(file).flatMap((summaries) => summaries.map((summary) => ({ file, summary }))),
+  );
+  const firstDeclarationById = new Map<string, { readonly file: OpenFile; readonly position: number }>();
   const seenIds = new Set<string>();
   const duplicateIds = new Set<string>();
-  for (const file of files) {
-    const isManifest = file.role.kind === "manifest";
-    for (const summary of documentCache.listObjects(file).flat()) {
-      if (isManifest) for (const id of summary.definedNamespaceAndKindIds) providedIds.add(id);
-      const id = getIdInApplySet(file, summary, isSingleCommand);
-      if (seenIds.has(id) && mayBeDuplicate(summary, file)) duplicateIds.add(id);
-      seenIds.add(id);
-    }
+  for (const [position, { file, summary }] of objects.entries()) {
+    if (file.role.kind === "manifest")
+      for (const id of summary.definedNamespaceAndKindIds) getOrCompute(firstDeclarationById, id, () => ({ file, position }));
+    const id = getIdInApplySet(file, summary, isSingleCommand);
+    if (seenIds.has(id) && mayBeDuplicate(summary, file)) duplicateIds.add(id);
+    seenIds.add(id);
   }
-  return { provided: providedIds, duplicateIds, beforeNamespace: findObjectsBeforeNamespace(group) };
-}
-
-/** Finds the objects that kubectl sends before their Namespace. It keeps the order of files and documents, whereas other tools sort. */
-function findObjectsBeforeNamespace({ files, documentCache, isSingleCommand }: FileGroup): ReadonlySet<string> {
-  const earlyObjectIds = new Set<string>();
-  const objects = files
-    .filter(({ role }) => role.kind === "manifest")
-    .flatMap((file) => documentCache.listObjects(file).flatMap((summaries) => summaries.map((summary) => ({ file, summary }))));
-  const firstDeclarationById = new Map<string, { readonly file: OpenFile; readonly position: number }>();
-  for (const [position, { file, summary }] of objects.entries())
-    for (const id of summary.definedNamespaceAndKindIds)
-      if (!firstDeclarationById.has(id)) firstDeclarationById.set(id, { file, position });
+  // kubectl keeps the order of files and documents, whereas other tools sort.
+  const beforeNamespace = new Set<string>();
   for (const [position, { file, summary }] of objects.entries()) {
     const declaration = firstDeclarationById.get(toNamespaceId(summary.key.namespace ?? file.target.namespace ?? ""));
     if (declaration === undefined || declaration.position <= position || !(isSingleCommand || declaration.file === file)) continue;
-    if (isAppliedInTextOrder(file) && isAppliedInTextOrder(declaration.file)) earlyObjectIds.add(getIdInFile(file, summary));
+    if (isAppliedInTextOrder(file) && isAppliedInTextOrder(declaration.file)) beforeNamespace.add(getIdInFile(file, summary));
   }
-  return earlyObjectIds;
+  return { provided: new Set(firstDeclarationById.keys()), duplicateIds, beforeNamespace };
 }
 
 function isAppliedInTextOrder({ role, rendered, deployers }: OpenFile): boolean {
@@ -120,11 +110,9 @@ function listPodPolicies(files: readonly OpenFile[], documentCache: DocumentCach
     .flatMap((file) =>
       documentCache.findManifests(file, isPodPolicy).flatMap(({ key, value }) => toPodPolicyChange(key, file.target.namespace, value)),
     );
-  const copies = groupByEachKey(policies, ({ kind, namespace, name }) => [`${kind} ${namespace} ${name}`]);
-  return [...copies.values()].flatMap(([first, ...others]) =>
-    first === undefined
-      ? []
-      : { ...first, ...(others.some((other) => !equalValues(first.value ?? null, other.value ?? null)) && { value: undefined }) },
+  const copies = groupBy(policies, ({ kind, namespace, name }) => `${kind} ${namespace} ${name}`);
+  return [...copies.values()].map(([first, ...others]) =>
+    others.every((other) => equalValues(first.value ?? null, other.value ?? null)) ? first : { ...first, value: undefined },
   );
 }
 

@@ -5,7 +5,7 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import { fieldAt, itemsAt } from "../deployers/locatedFields.ts";
 import type { Release } from "../render/helm/release.ts";
-import { type LocatedValue, locateValue, parseDocumentsIfValid } from "../render/locatedValues.ts";
+import { type LocatedValue, locateValue, parseDocumentsIfValid, type ValueLocation } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
 import { mapRangeThroughEdit } from "../render/typing.ts";
 
@@ -25,7 +25,7 @@ export function locateChartLine({ chart, remote }: Release, files: Rendering["fi
     return { file, range: mapRangeThroughEdit(range, text, files.get(file) ?? text) };
   }
   const nameField = fieldAt(parseFile(files, path.join(chart, "Chart.yaml")), "name");
-  return nameField && toLocation(nameField);
+  return nameField && toSourceLocation(locateValue(nameField));
 }
 
 export function listIncludedCharts({ release, rendering }: RenderedUnit): readonly IncludedChart[] {
@@ -62,15 +62,14 @@ export function findChartOfLiveObject(charts: readonly IncludedChart[], liveObje
 
 function toIncludedChart(entry: LocatedValue, isOnlySource: boolean): IncludedChart {
   return {
-    ...toLocation(fieldAt(entry, "version") ?? fieldAt(entry, "name") ?? entry),
+    ...toSourceLocation(locateValue(fieldAt(entry, "version") ?? fieldAt(entry, "name") ?? entry)),
     name: stringAt(entry.value, "alias") ?? stringAt(entry.value, "name") ?? "",
     releaseName: stringAt(entry.value, "releaseName"),
     isOnlyObjectSource: isOnlySource,
   };
 }
 
-function toLocation(locatedValue: LocatedValue): SourceLocation {
-  const { file, key, value } = locateValue(locatedValue);
+export function toSourceLocation({ file, key, value }: ValueLocation): SourceLocation {
   return { file, range: key ?? value };
 }
 

@@ -1,13 +1,13 @@
 /** Finds the units that never start, because one that they wait for fails or is suspended. */
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { UnitDecision } from "../deployers/deployer.ts";
-import { startsNothing } from "../deployers/deployer.ts";
+import { startsNothing, type UnitDecision } from "../deployers/deployer.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import type { Plan } from "../model/plan.ts";
 import { isCertainFailure, isDeferred } from "../plan/fate.ts";
 import { willUnitFail } from "../plan/summary.ts";
 import type { CommitContext } from "./model.ts";
-import { createUnitOrder, describeUnit, getRevisionSource, type UnitOrder } from "./unitOrder.ts";
+import { describeUnit, getControllerId, getRevisionSource, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 /**
  * `missingDependencies` holds a dependency that is neither in the commit nor in the cluster, for each unit that has one. The units of
@@ -71,11 +71,11 @@ export async function findMissingDependencies(
   plans: readonly Plan[],
   isMissing: CommitContext["isMissing"],
 ): Promise<ReadonlyMap<string, ObjectKey>> {
-  const order = createUnitOrder(plans);
+  const plannedIds = new Set(plans.map(getControllerId));
   const missingByUnitId = new Map<string, ObjectKey>();
   for (const plan of plans) {
-    for (const key of order.listUnplannedDependencies(plan))
-      if (await isMissing(plan.unit.declaredAt.file, key)) missingByUnitId.set(plan.unit.id, key);
+    for (const key of getUnitOrdering(plan.unit)?.dependencies ?? [])
+      if (!plannedIds.has(getObjectId(key)) && (await isMissing(plan.unit.declaredAt.file, key))) missingByUnitId.set(plan.unit.id, key);
   }
   return missingByUnitId;
 }

@@ -6,7 +6,7 @@ import { startsNothing } from "../deployers/deployer.ts";
 import { getObjectId, type ObjectId } from "../deployers/objectId.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { Gap, Plan, PlannedObject, PredictedUnit } from "../model/plan.ts";
-import { isCertainFailure, isDeferred, markUncertain } from "../plan/fate.ts";
+import { isCertainFailure, isDeferred } from "../plan/fate.ts";
 import { willUnitFail } from "../plan/summary.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
@@ -103,7 +103,8 @@ function planDeparture(removed: PlannedObject, { outcome, destination }: Move): 
   const name = describeUnit(destination);
   if (outcome === "kept") return undefined;
   const guarantee = getUnitOrdering(destination.unit)?.isIndependent ? "nothing" : "no dependsOn in the cluster";
-  if (outcome === "raced") return markUncertain(removed, `It stays only if ${name} is applied first, which ${guarantee} ensures`);
+  const condition = `It stays only if ${name} is applied first, which ${guarantee} ensures`;
+  if (outcome === "raced") return { ...removed, fate: { when: "maybe", cause: "race", condition } };
   return { ...removed, handover: { role: "leaves", unit: name, isRecreated: outcome === "recreated" } };
 }
 

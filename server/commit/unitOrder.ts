@@ -18,8 +18,6 @@ import { getStoredKey } from "../plan/summary.ts";
 export interface UnitOrder {
   /** The units that must be ready before this one starts. */
   listDependencies(plan: Plan): readonly Plan[];
-  /** The dependencies that are not part of the run. */
-  listUnplannedDependencies(plan: Plan): readonly ObjectKey[];
   /** The unit's own object in the plan of the unit that applies it. */
   findDeclaration(plan: Plan): { readonly parent: Plan; readonly object: PlannedObject } | undefined;
   /** Like `findDeclaration`, but only if the unit cannot act before its parent has changed that object. */
@@ -107,7 +105,6 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
 
   return {
     listDependencies,
-    listUnplannedDependencies: (plan) => getUnitOrdering(plan.unit)?.dependencies.filter((key) => !plansById.has(getObjectId(key))) ?? [],
     findDeclaration,
     findTrigger,
     isAfter,

@@ -31,7 +31,8 @@ import type { Severity } from "../../shared/ownership/finding.ts";
 import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../shared/protocol/preview.ts";
 import { buildWriteDiff } from "../features/explainWrite.ts";
-import type { DryRunProposal, DryRunReport, ExplainedWrite, LocatedFix, LocatedLens, ShownFinding } from "../model/session.ts";
+import type { DryRunReport } from "../model/plan.ts";
+import type { DryRunProposal, ExplainedWrite, LocatedFix, LocatedLens, ShownFinding } from "../model/session.ts";
 import { getViewObjectId, toLineRange } from "../views/identity.ts";
 import type { ClientAbilities } from "./abilities.ts";
 

@@ -3,7 +3,6 @@
  * Invariants: every rendered object is listed, every finding has a location, and no value of a Secret is in it.
  */
 
-import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { LineIndex, Position } from "../../shared/manifest/lineIndex.ts";
@@ -16,6 +15,7 @@ import type {
   Applier,
   KindInfo,
   LiveLookupResult,
+  LiveObject,
   LiveSource,
   ManagerNameSettings,
   RefreshFailure,
@@ -28,6 +28,7 @@ import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
 import type { Placement } from "../deployers/destination.ts";
+import type { PreflightFinding } from "../deployers/preflight.ts";
 import type { ComparisonFacts, Fate } from "../deployers/unitRun.ts";
 import type { CommitView } from "../files/gitOps.ts";
 import type { Revision } from "../files/revision.ts";
@@ -261,10 +262,7 @@ export interface BeforeAfterStates {
   locate(path: FieldPath): SourceLocation | undefined;
 }
 
-export interface ObjectState {
-  readonly object: Value;
-  readonly managedFields: readonly ManagedFieldsEntry[];
-}
+export type ObjectState = Omit<LiveObject, "problems">;
 
 export interface PlannedFinding extends Finding, SourceLocation {
   readonly object: ObjectKey;
@@ -281,6 +279,9 @@ export interface PlannedFinding extends Finding, SourceLocation {
 export interface UnitFinding extends Omit<PlannedFinding, "object"> {
   readonly object?: undefined;
 }
+
+/** A unit finding before the user's severities and suppressions are applied. `severity` overrides the rule's default. */
+export type UnitFindingDraft = PreflightFinding & SourceLocation;
 
 /** A finding about an object or about a whole unit. */
 export type PlanFinding = PlannedFinding | UnitFinding;

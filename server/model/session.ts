@@ -137,8 +137,6 @@ export interface LocatedFinding extends Finding {
 /** A finding that an open file shows: about one of its objects, or about a whole unit. */
 export type ShownFinding = LocatedFinding | (Omit<LocatedFinding, "object" | "document" | "item"> & { readonly object?: undefined });
 
-export type { DryRunReport };
-
 /** A document that is not checked, and why, in one sentence. */
 export interface SkippedDocument {
   readonly range: Range;

@@ -40,11 +40,6 @@ function leaveAlone(object: PlannedObject): PlannedObject {
   return { ...rest, ...states, fate: { ...fate, when: "never" }, action: "unchanged", verdict: "unchanged", extent };
 }
 
-/** Marks a deletion or replacement as one that may not happen. `condition` says on what that depends. */
-export function markUncertain(object: PlannedObject, condition: string): PlannedObject {
-  return { ...object, fate: { when: "maybe", cause: "race", condition } };
-}
-
 /** Withdraws the prediction for an object, because it rests on something that is not known. */
 export function markUnknown(
   object: PlannedObject,

@@ -23,8 +23,6 @@ export interface PlanContext {
   fileAt(path: string, text: string): OpenFile;
   /** The quick fixes in a range of a file; `build`: the rendered unit that the file is an input of. */
   fixesAt(file: OpenFile, range: Range, build?: UnitBuild): readonly LocatedFix[];
-  /** Converts an open file's URI to the file name that plans use. */
-  getFileName(uri: string): string;
   getDryRun(object: LocatedObject): DryRunReport | undefined;
 }
 

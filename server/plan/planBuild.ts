@@ -1,22 +1,24 @@
 /** Plans a rendered unit: the rendering is analyzed like a file, and its source map leads back to the user's files. */
 
 import { formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
+import { toSourceLocation } from "../analysis/chartLines.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { UnitDecision } from "../deployers/deployer.ts";
 import { getObjectId } from "../deployers/objectId.ts";
 import { toolPathEnvVariables } from "../files/findTool.ts";
-import type { Gap, Plan, PlannedObject, PlanOptions, UnitFinding } from "../model/plan.ts";
+import type { Gap, Plan, PlannedObject, PlanOptions, RuleSettings, UnitFinding } from "../model/plan.ts";
 import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../render/model.ts";
 import { buildFails } from "../rules/deployment/buildFails.ts";
 import { releaseBlocked } from "../rules/deployment/helmRelease.ts";
 import { removesField } from "../rules/removals/removesField.ts";
-import { listRenderProblems, locateRenderProblem } from "../units/buildFailures.ts";
+import { listBuildFailures, listRenderProblems, locateRenderProblem } from "../units/buildFailures.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { withClusterProblems } from "../units/clusterProblems.ts";
 import { listPreflightGaps } from "../units/preflight.ts";
 import { predictReleaseHooks } from "../units/releaseHooks.ts";
 import { locateObjectSource, mapFindingToSource } from "../units/sourceLocations.ts";
-import { listUnitFindings } from "../units/unitFindings.ts";
+import { createUnitFinding, listUnitFindings } from "../units/unitFindings.ts";
 import { type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
 import { planChartCrds } from "./planChartCrds.ts";
 import { planFile } from "./planFile.ts";
@@ -29,7 +31,7 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
     locateField(document, { kind }, path) {
       const object = objects[document];
       const source = object && findFieldSource(object, path, kind.type);
-      return source && { file: source.file, range: source.key ?? source.value };
+      return source && toSourceLocation(source);
     },
     locateFinding: (finding) => mapFindingToSource(context.analysis, build, finding),
     listFixes({ file, range, code }) {
@@ -147,8 +149,22 @@ function listMissingSecretKeyGaps(objects: readonly PlannedObject[]): Plan["gaps
   });
 }
 
+/** Plans a unit that has no build. `isNamed` and `decision` are as for `listBuildFailures`. */
+export function planRenderProblems(
+  renderedUnit: RenderedUnit,
+  config: RuleSettings,
+  isNamed = true,
+  decision?: UnitDecision,
+): Pick<Plan, "findings" | "gaps"> {
+  const { files } = renderedUnit.rendering;
+  const findings = listBuildFailures(renderedUnit, isNamed, decision).flatMap(
+    (draft) => createUnitFinding(draft, config, files.get(draft.file)) ?? [],
+  );
+  return { findings, gaps: listRenderGaps(renderedUnit, findings) };
+}
+
 /** Lists a gap for whatever is missing from a unit's rendering: the whole unit, or the inputs that could not be rendered. A problem that `findings` report as an error needs none. */
-export function listRenderGaps(renderedUnit: RenderedUnit, findings: readonly UnitFinding[]): Plan["gaps"] {
+function listRenderGaps(renderedUnit: RenderedUnit, findings: readonly UnitFinding[]): Plan["gaps"] {
   const { unit, rendering } = renderedUnit;
   if (unit.source.kind === "unavailable") return [createUnrenderedGap(unit)];
   const hasBuildError = findings.some(

@@ -169,7 +169,7 @@ function createIdentitySourceMap(context: PlanContext, openFile: OpenFile): Sour
       related: finding.related.map(({ message, range, uri }) => ({
         message,
         range,
-        file: uri === undefined ? file : context.getFileName(uri),
+        file: uri === undefined ? file : (context.sources.openFiles.get(uri)?.path ?? uri),
       })),
     }),
     listFixes: ({ range, code }) => selectFixesForFinding(context.fixesAt(openFile, range), code, file),

@@ -4,8 +4,7 @@
  */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { UnitRun } from "../deployers/deployer.ts";
-import { type DeployerConfig, startsNothing, type UnitDecision } from "../deployers/deployer.ts";
+import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../deployers/deployer.ts";
 import { getObjectId } from "../deployers/objectId.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import { type ApplyStep, stopByFailure, type UnitSteps } from "../deployers/unitRun.ts";

@@ -7,15 +7,13 @@ import { redactForCodeFrames } from "./redactValues.ts";
 
 export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: readonly PlannedObject[]): SourceTexts {
   const listFileFindings = (file: string) => objects.flatMap(({ findings }) => findings.filter((finding) => finding.file === file));
-  const getLineIndex = cacheByFile((file) => createLineIndex(texts.get(file) ?? ""));
+  const [linesByFile, redactedLinesByFile] = [new Map<string, LineIndex>(), new Map<string, LineIndex>()];
+  const redact = (file: string): string => redactForCodeFrames(file, texts.get(file) ?? "", listFileFindings(file));
   return {
     files: [...texts.keys()],
-    positionAt: (file, offset) => getLineIndex(file).positionAt(offset),
+    positionAt: (file, offset) => getOrCompute(linesByFile, file, () => createLineIndex(texts.get(file) ?? "")).positionAt(offset),
     isCurrent: (file, text) => texts.get(file) === text,
-    redactedLines: cacheByFile((file) => {
-      const text = texts.get(file) ?? "";
-      return createLineIndex(redactForCodeFrames(file, text, listFileFindings(file)));
-    }),
+    redactedLines: (file) => getOrCompute(redactedLinesByFile, file, () => createLineIndex(redact(file))),
   };
 }
 
@@ -29,9 +27,4 @@ export function addSourceTexts(source: SourceTexts, texts: ReadonlyMap<string, s
     isCurrent: (file, text) => select(file).isCurrent(file, text),
     redactedLines: (file) => select(file).redactedLines(file),
   };
-}
-
-function cacheByFile(compute: (file: string) => LineIndex): (file: string) => LineIndex {
-  const cache = new Map<string, LineIndex>();
-  return (file) => getOrCompute(cache, file, () => compute(file));
 }

@@ -3,7 +3,7 @@
 import type { OpenFile } from "../documents/openFile.ts";
 import type { Plan, UnitFinding } from "../model/plan.ts";
 import type { ShownFinding } from "../model/session.ts";
-import { planRenderProblems } from "../plan/planRenderProblems.ts";
+import { planRenderProblems } from "../plan/planBuild.ts";
 import { isDecidedByComparison } from "../plan/runUnit.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";

@@ -13,10 +13,9 @@ import type { DryRunReport, Gap, Plan, PlanOptions, PredictedUnit } from "../mod
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { type LinkedObject, linkObjects } from "../plan/linkedObjects.ts";
 import { setAside } from "../plan/otherCluster.ts";
-import { createUnrenderedGap, listOmittedObjectGaps, planUnitRendering } from "../plan/planBuild.ts";
+import { createUnrenderedGap, listOmittedObjectGaps, planRenderProblems, planUnitRendering } from "../plan/planBuild.ts";
 import { planDeletions } from "../plan/planDeletions.ts";
 import { planFile } from "../plan/planFile.ts";
-import { planRenderProblems } from "../plan/planRenderProblems.ts";
 import { relateObjects } from "../plan/relateObjects.ts";
 import { isDecidedByComparison, runComparedUnit, runUnit, type UnitFacts } from "../plan/runUnit.ts";
 import { applyScope } from "../plan/scope.ts";
@@ -60,7 +59,7 @@ export async function planUnit(
       ...createPlanContext(context),
       getDryRun: ({ yamlDocument, objectIndex }: LocatedObject) => dryRunsByPosition.get(`${yamlDocument.start}/${objectIndex}`),
     };
-    const build = builds.getPrerenderedBuild(file);
+    const build = builds.findBuild(file);
     builtFile ??= build?.file;
     if (options.rewrite !== undefined)
       fragments.push({ rewrites: await planFileRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite) });
@@ -182,7 +181,6 @@ export function createPlanContext(context: QueryContext, isSaved = false): PlanC
     sources,
     fileAt: (path, text) =>
       openFiles.listAll().find((file) => file.path === path && file.text === text) ?? openFiles.createDetached(path, text),
-    getFileName: (uri) => openFiles.get(uri)?.path ?? uri,
     fixesAt: (file, range, build) =>
       listFixesInScope({ context, file, build }, range, isSaved && !(build && context.builds.isPartial(build.file))),
     getDryRun: verifications.getReport,

@@ -18,7 +18,8 @@ import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { describeDryRunVerification } from "../features/verificationText.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
-import type { DryRunProposal, DryRunReport } from "../model/session.ts";
+import type { DryRunReport } from "../model/plan.ts";
+import type { DryRunProposal } from "../model/session.ts";
 import type { AnalyzedFiles } from "../units/buildAnalysis.ts";
 
 export interface DryRuns {

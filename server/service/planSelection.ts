@@ -15,7 +15,7 @@ import { decodeText } from "../files/textEncoding.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../live/chartTargets.ts";
 import type { InputFileText, Plan, PlanOptions, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import type { PlanningSession } from "../model/session.ts";
-import { planRenderProblems } from "../plan/planRenderProblems.ts";
+import { planRenderProblems } from "../plan/planBuild.ts";
 import { createSourceTexts } from "../plan/sourceTexts.ts";
 import { listFindings } from "../plan/summary.ts";
 import { type CertainFailure, hasFieldSetInFile, type RenderedObject } from "../render/model.ts";

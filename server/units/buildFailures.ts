@@ -4,10 +4,10 @@ import { valueAt } from "../../shared/fieldpath/value.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
+import type { UnitFindingDraft } from "../model/plan.ts";
 import type { RenderProblem } from "../render/model.ts";
 import { buildFails } from "../rules/deployment/buildFails.ts";
 import { releaseBlocked } from "../rules/deployment/helmRelease.ts";
-import type { UnitFindingDraft } from "./unitFindingDraft.ts";
 
 export function listRenderProblems({ rendering }: RenderedUnit): readonly RenderProblem[] {
   return [rendering.refusal ?? [], rendering.leftOut ?? []].flat();

@@ -6,6 +6,7 @@ import { parseDirectiveComments } from "../../shared/manifest/parseDocument.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import { type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import { getOrCompute } from "../common/maps.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { FileApplyContext, OpenFiles } from "../documents/openFiles.ts";
 import type { DeployerObject } from "../files/gitOps.ts";
@@ -81,13 +82,8 @@ function isSameDeployer(before: DeployerObject | undefined, after: DeployerObjec
 
 /** Serializes a rendering. Text is cached per object, since a keystroke leaves most objects unchanged. */
 export function serializeRendering(rendering: Rendering): string {
-  return rendering.objects
-    .map((object) => {
-      const text = serializedTextByObject.get(object) ?? `${recoverDirectiveComments(object, rendering)}${printLine(object.value)}`;
-      serializedTextByObject.set(object, text);
-      return text;
-    })
-    .join("---\n");
+  const serialize = (object: RenderedObject): string => `${recoverDirectiveComments(object, rendering)}${printLine(object.value)}`;
+  return rendering.objects.map((object) => getOrCompute(serializedTextByObject, object, () => serialize(object))).join("---\n");
 }
 
 /** `join` makes one flat string. The printer's own result is a tree of its pieces, which takes ten times the memory. */

@@ -47,7 +47,8 @@ export interface UnitBuilds {
    * still returns all of them.
    */
   openPrerenderedBuild(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): OpenFile;
-  getPrerenderedBuild(file: OpenFile): UnitBuild | undefined;
+  /** The build whose rendered text is in this file. */
+  findBuild(buildFile: OpenFile): UnitBuild | undefined;
   /** Renders the changed units of the open files. Returns whether new builds were added. */
   refresh(): Promise<boolean>;
   /** Patches a file's new text into its last builds. */
@@ -92,6 +93,8 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
   const listAllBuilds = (file: OpenFile): readonly UnitBuild[] => listBuilds(listRenderedUnits(file));
   const listSourceFiles = (buildFile: OpenFile): readonly OpenFile[] =>
     isBuildFile(buildFile) ? openFiles.listAll().filter((file) => listAllBuilds(file).some((build) => build.file === buildFile)) : [];
+  const findBuild = (buildFile: OpenFile): UnitBuild | undefined =>
+    [prerenderedBuild?.build, ...listSourceFiles(buildFile).flatMap(listAllBuilds)].find((build) => build?.file === buildFile);
 
   const listObjectsInCluster = ({ file, rendering }: UnitBuild): readonly ObjectInCluster[] =>
     documentCache
@@ -213,7 +216,7 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
       prerenderedBuild = { complete: completeUnit, build: { ...filteredUnit, file, findOpenFileUri } };
       return file;
     },
-    getPrerenderedBuild: (file) => (prerenderedBuild?.build.file === file ? prerenderedBuild.build : undefined),
+    findBuild,
     listDocumentsByPriority(file) {
       const openOverlayInputs = listSourceFiles(file).filter(({ role }) => role.kind === "overlayInput");
       const build = openOverlayInputs.flatMap(listAllBuilds).find((candidate) => candidate.file === file);
@@ -237,10 +240,8 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     },
     async appliedBy(file, deployer) {
       if (prerenderedBuild !== undefined) return isRenderingComplete(prerenderedBuild.complete) ? prerenderedBuild.complete : undefined;
-      const chartBuild = listSourceFiles(file)
-        .flatMap(listAllBuilds)
-        .find((build) => build.file === file && build.release !== undefined);
-      if (chartBuild !== undefined) return isRenderingComplete(chartBuild) ? chartBuild : undefined;
+      const build = findBuild(file);
+      if (build?.release !== undefined) return isRenderingComplete(build) ? build : undefined;
       if (deployer === undefined) return undefined;
       return (
         (await renderings?.appliedBy?.(deployer, getOpenTexts())) ?? (listOpenSourceFiles().some(mayBeHalfTyped) ? "unfinished" : undefined)

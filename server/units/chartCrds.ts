@@ -8,7 +8,9 @@ import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { createLruCache } from "../common/lruCache.ts";
+import { getOrCompute } from "../common/maps.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
+import type { SkippedCrd } from "../deployers/preflight.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { parseCrds } from "../files/customKinds.ts";
@@ -74,22 +76,17 @@ function isReleaseInstalled(sources: SnapshotDependencies, file: OpenFile): bool
   );
 }
 
-interface ParsedChartCrd extends Omit<ChartCrd, "dependents"> {
-  /** The text of the CRD's file. */
-  readonly text: string;
-}
+type ParsedChartCrd = Omit<SkippedCrd, "live">;
 
 /** Cached by text, since each edit of a value renders the chart again, and large CRDs take seconds to parse. */
 const crdsByText = createLruCache<string, readonly ParsedChartCrd[]>(128);
 
 export const parseChartCrds: (texts: readonly string[]) => readonly ParsedChartCrd[] = memoize((texts) => {
-  const crds = texts.flatMap((text) => {
-    const crdsOfFile =
-      crdsByText.get(text) ??
-      parseCrds(text, undefined).definitions.map(({ crd }) => ({ key: { ...readObjectKey(crd), namespace: undefined }, value: crd, text }));
-    crdsByText.set(text, crdsOfFile);
-    return crdsOfFile;
-  });
+  const crds = texts.flatMap((text) =>
+    getOrCompute(crdsByText, text, () =>
+      parseCrds(text, undefined).definitions.map(({ crd }) => ({ key: { ...readObjectKey(crd), namespace: undefined }, value: crd, text })),
+    ),
+  );
   // Several subcharts may bring the same CRD.
   return [...new Map(crds.map((crd) => [crd.key.name, crd])).values()];
 });

@@ -8,10 +8,9 @@ import { type DeployerConfig, startsNothing } from "../deployers/deployer.ts";
 import { findLastHelmApplyMethod, helmCliDeployer } from "../deployers/helm/command.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import type { Gap } from "../model/plan.ts";
+import type { Gap, UnitFindingDraft } from "../model/plan.ts";
 import type { UnitBuild, UnitBuilds } from "./builds.ts";
 import { listChartCrds, listSkippedChartCrds } from "./chartCrds.ts";
-import type { UnitFindingDraft } from "./unitFindingDraft.ts";
 
 export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): readonly UnitFindingDraft[] {
   const { file, release, rendering, unit } = build;
@@ -64,7 +63,7 @@ export function listPreflightGaps(build: UnitBuild, sources: SnapshotDependencie
 
 /** Lists the live objects that the plan of a rendered unit needs, apart from the rendered ones. */
 export function listReleaseReads(sources: SnapshotDependencies, builds: UnitBuilds, file: OpenFile): readonly ObjectKey[] {
-  const build = findBuildOfFile(builds, file);
+  const build = builds.findBuild(file);
   if (build === undefined) return [];
   const hasPreflight = findDeployer(readConfig(build, sources))?.preflight !== undefined;
   const crds = [...listChartCrds(sources, build), ...(hasPreflight ? listSkippedChartCrds(sources, build) : [])];
@@ -74,16 +73,11 @@ export function listReleaseReads(sources: SnapshotDependencies, builds: UnitBuil
 
 /** Lists the revisions of a release that the helm command upgrades, and starts the search for a CRD that its `lookup` lacks. */
 export async function fetchReleaseRevisions(sources: SnapshotDependencies, builds: UnitBuilds, file: OpenFile): Promise<void> {
-  const build = findBuildOfFile(builds, file);
+  const build = builds.findBuild(file);
   for (const { failure } of build?.rendering.leftOut ?? [])
     if (failure?.missingKind) sources.crds.hasCrdForKind(failure.missingKind.apiVersion, failure.missingKind.kind);
   if (build?.release !== undefined && findDeployer(readConfig(build, sources)) === helmCliDeployer)
     await sources.releases.fetchRevisions(file.target, build.release);
-}
-
-function findBuildOfFile(builds: UnitBuilds, file: OpenFile): UnitBuild | undefined {
-  const sourceFileBuilds = builds.listSourceFiles(file).flatMap(builds.listAllBuilds);
-  return [builds.getPrerenderedBuild(file), ...sourceFileBuilds].find((candidate) => candidate?.file === file);
 }
 
 function readConfig({ file, deployer }: UnitBuild, { live }: SnapshotDependencies): DeployerConfig {

@@ -9,9 +9,9 @@ import { findLastHelmApplyMethod } from "../deployers/helm/command.ts";
 import type { HookRun } from "../deployers/preflight.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { SessionSources } from "../live/sources.ts";
+import type { UnitFindingDraft } from "../model/plan.ts";
 import type { UnitBuild } from "./builds.ts";
 import { locateObjectSource } from "./sourceLocations.ts";
-import type { UnitFindingDraft } from "./unitFindingDraft.ts";
 
 export interface PredictedHook extends HookRun {
   readonly key: ObjectKey;

@@ -11,7 +11,7 @@ import { type Advice, rewordFinding } from "../../shared/ownership/finding.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
-import { locateChartLine } from "../analysis/chartLines.ts";
+import { locateChartLine, toSourceLocation } from "../analysis/chartLines.ts";
 import { locateDocumentFindings } from "../analysis/locations.ts";
 import { locateFileAnchorKey } from "../analysis/removalFindings.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
@@ -73,7 +73,7 @@ function isPrintedByTemplate(object: RenderedObject | undefined, { role, path }:
 /** If this file is the template that prints a field whose value is set elsewhere, returns the field's key in it. */
 function locateTemplateLine({ role, path }: OpenFile, object: RenderedObject, fieldPath: FieldPath, type: SchemaType): Range | undefined {
   const line = role.kind === "template" ? findFieldSource(object, fieldPath, type)?.writtenBy : undefined;
-  return line !== undefined && line.file === path ? toLocation(line).range : undefined;
+  return line !== undefined && line.file === path ? toSourceLocation(line).range : undefined;
 }
 
 /**
@@ -106,18 +106,21 @@ export function mapFindingToSource(analysis: FileAnalyzer, build: UnitBuild, fin
   const source = object && type && findNearestSource(object, finding.causePath ?? finding.path, type);
   const traced = source && { build, object, source, snapshot, finding };
   if (traced && isChartNoise(traced)) return undefined;
-  const displayedSource =
-    source && type && (isInFileOutsideUnit(build, source) ? findNearestSourceInUnit(build, object, finding.path, type) : source);
-  const { file, range } = displayedSource ? toLocation(displayedSource) : locateObjectSource(build, finding.document);
-  const notes = [...(source ? describeSourceOutsideUnit(build, source) : []), ...describeOtherUnitsUsingFile(build, file)];
-  const templateSource = source && !isInFileOutsideUnit(build, source) ? source.writtenBy : undefined;
+  // The build's findings are not shown in a file that sets values without belonging to the unit, such as a variables ConfigMap.
+  const isOutside = source !== undefined && build.rendering.outside?.has(source.file) === true;
+  const displayedSource = isOutside && object && type ? findNearestSource(object, finding.path, type, build.rendering.outside) : source;
+  const { file, range } = displayedSource ? toSourceLocation(displayedSource) : locateObjectSource(build, finding.document);
+  const outsideText = isOutside ? build.rendering.files.get(source.file) : undefined;
+  const outsideNotes = source && outsideText !== undefined ? [`Set in ${formatSourceLine(source, outsideText)}`] : [];
+  const notes = [...outsideNotes, ...describeOtherUnitsUsingFile(build, file)];
+  const templateSource = isOutside ? undefined : source?.writtenBy;
   const wording = source && traced && { ...adaptRemovalAdvice(build, finding, object, source), ...rewordChartFinding(traced) };
   const templateVerb = traced && isHardCodedInChart(traced) ? "sets" : "uses";
   return {
     ...rewordFinding(finding, { unitName: build.name, notes, ...wording }),
     file,
     range: clipToFirstLine(build.rendering.files.get(file) ?? "", range),
-    related: templateSource === undefined ? [] : [{ message: `the template ${templateVerb} it here`, ...toLocation(templateSource) }],
+    related: templateSource === undefined ? [] : [{ message: `the template ${templateVerb} it here`, ...toSourceLocation(templateSource) }],
   };
 }
 
@@ -125,10 +128,6 @@ export function mapFindingToSource(analysis: FileAnalyzer, build: UnitBuild, fin
 export function locateObjectSource({ rendering, unit }: UnitBuild, index: number): SourceLocation {
   const source = rendering.objects[index]?.sources.get("");
   return source === undefined ? unit.declaredAt : { file: source.file, range: source.value };
-}
-
-function toLocation({ file, key, value }: Pick<FieldSource, "file" | "key" | "value">): SourceLocation {
-  return { file, range: key ?? value };
 }
 
 /**
@@ -243,40 +242,22 @@ function describeFieldRemoval(build: UnitBuild, object: RenderedObject, { file, 
   return patchMethod === undefined ? "If a chart value switches the field off, set it" : `Remove the field ${patchMethod}`;
 }
 
-/**
- * Whether the source is in a file that sets values without belonging to the unit, such as a variables ConfigMap. The build's findings are
- * not shown in such files.
- */
-function isInFileOutsideUnit({ rendering }: UnitBuild, { file }: FieldSource): boolean {
-  return rendering.outside?.has(file) === true;
-}
-
-/** Finds where to show a field that is set in a file outside the unit: at its variable reference or its nearest ancestor. */
-function findNearestSourceInUnit(build: UnitBuild, object: RenderedObject, path: FieldPath, type: SchemaType): FieldSource["writtenBy"] {
-  for (let length = path.length; length > 0; length--) {
-    const source = findFieldSource(object, path.slice(0, length), type);
-    if (source !== undefined && !isInFileOutsideUnit(build, source)) return source;
-    if (source?.writtenBy !== undefined) return source.writtenBy;
-  }
-  return object.sources.get("");
-}
-
-/** Returns a note such as "Set in cluster-settings.yaml, line 6" if the source is in a file outside the unit. */
-function describeSourceOutsideUnit(build: UnitBuild, source: FieldSource): readonly string[] {
-  const text = isInFileOutsideUnit(build, source) ? build.rendering.files.get(source.file) : undefined;
-  return text === undefined ? [] : [`Set in ${formatSourceLine(source, text)}`];
-}
-
 /** Formats a source location, such as "bigger.yaml, line 6". */
 export function formatSourceLine({ file, value: { start } }: FieldSource, text: string): string {
   return `${file.replace(/^.*[\\/]/, "")}, line ${createLineIndex(text).positionAt(start).line + 1}`;
 }
 
-/** Returns the source of a field, or else of its nearest ancestor. */
-function findNearestSource(object: RenderedObject, path: FieldPath, type: SchemaType): FieldSource | undefined {
+/** Returns the source of a field, or else of its nearest ancestor. For a source in `outsideFiles`, the variable reference stands in. */
+function findNearestSource(
+  object: RenderedObject,
+  path: FieldPath,
+  type: SchemaType,
+  outsideFiles?: ReadonlySet<string>,
+): FieldSource | undefined {
   for (let length = path.length; length > 0; length--) {
     const source = findFieldSource(object, path.slice(0, length), type);
-    if (source !== undefined) return source;
+    if (source !== undefined && !outsideFiles?.has(source.file)) return source;
+    if (source?.writtenBy !== undefined) return { ...source, ...source.writtenBy };
   }
   return object.sources.get("");
 }

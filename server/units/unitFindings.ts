@@ -3,14 +3,13 @@
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
-import type { UnitFinding } from "../model/plan.ts";
+import type { UnitFinding, UnitFindingDraft } from "../model/plan.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
 import { listBuildFailures } from "./buildFailures.ts";
 import type { UnitBuild } from "./builds.ts";
 import { withClusterProblems } from "./clusterProblems.ts";
 import { runPreflight } from "./preflight.ts";
 import { listHookFindings } from "./releaseHooks.ts";
-import type { UnitFindingDraft } from "./unitFindingDraft.ts";
 
 /** A check of a rendered unit. It is synchronous and runs on each keystroke, so it reads only what `sources` already holds. */
 type UnitCheck = (build: UnitBuild, sources: SnapshotDependencies) => readonly UnitFindingDraft[];

@@ -7,10 +7,10 @@ import { isMap } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
+import type { UnitFindingDraft } from "../../model/plan.ts";
 import { startsWithKeys } from "../../render/helm/values.ts";
 import type { GivenValue, Rendering, ValuesProbe } from "../../render/model.ts";
 import { unusedValue } from "../../rules/deployment/unusedValue.ts";
-import type { UnitFindingDraft } from "../../units/unitFindingDraft.ts";
 
 const toId = (keys: readonly string[]): string => keys.join("\n");
 const printObjects = memoize(({ objects }: Rendering): string => objects.map(({ value }) => printJson(value)).join());

@@ -22,15 +22,12 @@ import type { FieldSource, RenderedObject } from "../../render/model.ts";
 import { jsonPointerToFieldPath } from "../sourceLocations.ts";
 import type { TextsByPath } from "./leave/candidate.ts";
 import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "./renderedFix.ts";
+import type { YamlLocation } from "./valuesLocation.ts";
 
 type PatchedFile = Pick<OverlayOrValuesEdit, "file" | "text">;
 type OverlayChanges = Omit<RenderedObjectFix, "analysis" | "build"> & { readonly build: RenderedUnit };
 
-/** Where a YAML value is written: a file, a document in it, and the keys within that. */
-interface LocatedYamlValue {
-  readonly file: string;
-  readonly offset: number;
-  readonly keys: KeyPath;
+interface LocatedYamlValue extends YamlLocation {
   readonly value: Value;
 }
 

@@ -12,8 +12,8 @@ import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import { locateValue } from "../../render/locatedValues.ts";
 import type { RenderedObject } from "../../render/model.ts";
 
-/** Where a release's values are written: a file, a document in it, and the keys within that. */
-export interface ChartValuesLocation {
+/** Where a YAML value is written: a file, a document in it, and the keys within that. */
+export interface YamlLocation {
   readonly file: string;
   readonly offset: number;
   readonly keys: KeyPath;
@@ -23,10 +23,10 @@ export interface ChartValuesLocation {
 export function locateHelmChartsEntryValues(
   { rendering: { files } }: RenderedUnit,
   { chartEntry }: RenderedObject,
-): ChartValuesLocation | undefined {
+): YamlLocation | undefined {
   if (chartEntry === undefined || chartEntry.isFetched) return undefined;
   const { file, value: entry } = chartEntry;
-  const locateFile = (name: string): ChartValuesLocation | undefined => locateValuesSource(path.resolve(path.dirname(file), name), files);
+  const locateFile = (name: string): YamlLocation | undefined => locateValuesSource(path.resolve(path.dirname(file), name), files);
   const lastAdditionalFile = stringsAt(entry, "additionalValuesFiles").at(-1);
   if (lastAdditionalFile !== undefined) return locateFile(lastAdditionalFile);
   const valuesFileLocation = locateFile(stringAt(entry, "valuesFile") ?? "");
@@ -47,15 +47,15 @@ export function locateHelmChartsEntryValues(
 }
 
 /** Locates the user's values with the highest precedence, or where to add values if the release has none yet. */
-export function locateReleaseValues(build: RenderedUnit, release: Release): ChartValuesLocation | undefined {
+export function locateReleaseValues(build: RenderedUnit, release: Release): YamlLocation | undefined {
   const { files } = build.rendering;
-  const locate = (values: ValuesSource): ChartValuesLocation | undefined => locateValuesSource(values, files);
+  const locate = (values: ValuesSource): YamlLocation | undefined => locateValuesSource(values, files);
   const userValuesLocation = release.values.map(locate).findLast((location) => location !== undefined);
   if (userValuesLocation !== undefined || release.deployer !== undefined) return userValuesLocation ?? locateValuesInDeployer(build);
   return release.remote === undefined ? locate(path.join(release.chart, "values.yaml")) : undefined;
 }
 
-function locateValuesSource(values: ValuesSource, files: ReadonlyMap<string, string>): ChartValuesLocation | undefined {
+function locateValuesSource(values: ValuesSource, files: ReadonlyMap<string, string>): YamlLocation | undefined {
   if (typeof values === "string") return files.has(values) ? { file: values, offset: files.get(values)?.length ?? 0, keys: [] } : undefined;
   if (!("part" in values)) return undefined;
   const { file, value: range } = locateValue(values.part);
@@ -69,7 +69,7 @@ function locateValuesSource(values: ValuesSource, files: ReadonlyMap<string, str
   return hasValuesShape ? { file, offset: section.start, keys } : undefined;
 }
 
-function locateValuesInDeployer({ unit: { declaredAt }, rendering }: RenderedUnit): ChartValuesLocation | undefined {
+function locateValuesInDeployer({ unit: { declaredAt }, rendering }: RenderedUnit): YamlLocation | undefined {
   const section = parseYamlDocumentAt(rendering.files.get(declaredAt.file) ?? "", declaredAt.range.start);
   // An ApplicationSet has no deployer, and so no place for values: its template is shared with other Applications.
   const keys = section && findDeployer({ controller: toControllerObject(section.value) })?.findHelmValuesKeyPath?.(section.value);

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Cluster, DryRunAnswer, DryRunRequest, ObjectReadResult } from "../../../server/cluster/ports.ts";
-import type { DryRunReport, Session } from "../../../server/model/session.ts";
+import type { DryRunReport } from "../../../server/model/plan.ts";
+import type { Session } from "../../../server/model/session.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { createFakeCluster } from "../../support/cluster.ts";

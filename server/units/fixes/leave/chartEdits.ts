@@ -7,7 +7,7 @@ import { detectNewline } from "../../../../shared/manifest/writeValues.ts";
 import { isWithin } from "../../../files/findFiles.ts";
 import type { Release } from "../../../render/helm/release.ts";
 import type { ChartSwitch } from "../../../render/model.ts";
-import { type ChartValuesLocation, locateReleaseValues } from "../valuesLocation.ts";
+import { locateReleaseValues, type YamlLocation } from "../valuesLocation.ts";
 import { type CandidateEdit, editFile, listLeaveTitles, type RenderedField, type TextsByPath } from "./candidate.ts";
 
 /** Each switch costs one run of Helm. */
@@ -51,7 +51,7 @@ function listSwitches({ unit, source, name }: RenderedField): readonly ChartSwit
 function setChartValue(
   { unit }: RenderedField,
   texts: TextsByPath,
-  { file, offset, keys: locationKeys }: ChartValuesLocation,
+  { file, offset, keys: locationKeys }: YamlLocation,
   keys: readonly string[],
   value: boolean | string | null,
 ): TextsByPath | undefined {
