@@ -21,10 +21,11 @@ import {
 import { describeUnit, listVerdictLines } from "../plan/verdicts.ts";
 import { namespaceMissing } from "../rules/validity/namespaces.ts";
 import { unknownKind } from "../rules/validity/unknownKind.ts";
+import type { FindingOccurrence } from "../views/findings.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";
-import { type FindingGroup, type FindingOccurrence, groupFindingsByCause } from "./reports/findingGroups.ts";
+import { type FindingGroup, groupFindingsByCause } from "./reports/findingGroups.ts";
 import { listShortFindings, needsShortReport } from "./wrongCluster.ts";
 
 /** How many repeats of the same finding are listed. The JSON report lists all. */

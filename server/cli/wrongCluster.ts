@@ -2,6 +2,7 @@
  * Notices that almost nothing of the inputs exists in the cluster. That is a first install or the wrong context, and the two look alike. The
  * verdict therefore stays, but the report is cut short, since most of it would repeat that one cause.
  */
+
 import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { formatCount, formatList } from "../../shared/ownership/words.ts";
@@ -10,7 +11,8 @@ import type { Plan } from "../model/plan.ts";
 import { listFindings, listSentObjects, type SentObject } from "../plan/summary.ts";
 import { namespaceMissing } from "../rules/validity/namespaces.ts";
 import { unknownKind } from "../rules/validity/unknownKind.ts";
-import type { FindingGroup, FindingOccurrence } from "./reports/findingGroups.ts";
+import type { FindingOccurrence } from "../views/findings.ts";
+import type { FindingGroup } from "./reports/findingGroups.ts";
 
 /** With fewer objects or units, a new application is as likely as the wrong cluster. */
 const [minObjects, minUnits] = [5, 3];

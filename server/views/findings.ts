@@ -1,9 +1,21 @@
-/** The findings of a plan that the editor lists. They match the diagnostics that its files have when they are open. */
+/** Lists the findings of plans for views and reports. */
+
 import { limitInformationFindings } from "../features/foldFindings.ts";
 import type { Plan, PlanFinding } from "../model/plan.ts";
 import { foldProblems } from "../plan/foldProblems.ts";
+import { listFindings } from "../plan/summary.ts";
 import { namespaceMissing } from "../rules/validity/namespaces.ts";
 
+export interface FindingOccurrence {
+  readonly plan: Plan;
+  readonly finding: PlanFinding;
+}
+
+export function listOccurrences(plans: readonly Plan[]): readonly FindingOccurrence[] {
+  return plans.flatMap((plan) => listFindings([plan]).map((finding) => ({ plan, finding })));
+}
+
+/** The findings of a plan that the editor lists. They match the diagnostics that its files have when they are open. */
 export function listFindingsForEditor(plan: Plan): readonly PlanFinding[] {
   const { unit, objects, findings: unitFindings } = foldProblems([plan])[0] ?? plan;
   // If none of an overlay's objects exists, it probably targets another cluster, so its missing namespace is not reported.

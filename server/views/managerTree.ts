@@ -2,6 +2,7 @@
  * Builds the lower levels of the Field Ownership tree view: an object's field managers and the fields that each owns, whether or not the
  * source files set them.
  */
+
 import { lastAppliedPath } from "../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { equalPaths, field, fieldPath, isAtOrBelow, serializePath } from "../../shared/fieldpath/pathElement.ts";
@@ -15,13 +16,14 @@ import { listFieldOwners, type OwnedField } from "../features/fieldOwners.ts";
 import { isTooLargeToPrint, replaceMaskedSecretValues } from "../features/liveObject.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
 import { makeIdsUnique, toFileLocation } from "./identity.ts";
+import { createNote } from "./unitTree.ts";
 
 const maxFieldsPerManager = 500;
 
 export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, target: PreviewTarget): readonly OwnershipTreeNode[] {
   const { states, applier } = plannedObject;
-  if (states?.before === undefined) return [createNoteNode("The live object is not available")];
-  if (isTooLargeToPrint(states.before.object)) return [createNoteNode("The live object is too large to list")];
+  if (states?.before === undefined) return [createNote("note", "The live object is not available")];
+  if (isTooLargeToPrint(states.before.object)) return [createNote("note", "The live object is too large to list")];
   const fieldsByManager = new Map<ManagedFieldsEntry, OwnedField[]>(states.before.managedFields.map((entry) => [entry, []]));
   for (const ownedField of listFieldOwners(states.before, states.type)) {
     for (const entry of ownedField.managers) fieldsByManager.get(entry)?.push(ownedField);
@@ -31,7 +33,7 @@ export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, targe
     const managerId = toSanitizedLine(`${entry.manager} (${describeWriteMethod(entry)})`);
     const children = fields.slice(0, maxFieldsPerManager).map((ownedField) => buildFieldNode(plan, plannedObject, ownedField, target));
     if (fields.length > maxFieldsPerManager)
-      children.push({ ...createNoteNode(`${fields.length - maxFieldsPerManager} more in the live object`), target, livePath: [] });
+      children.push({ ...createNote("note", `${fields.length - maxFieldsPerManager} more in the live object`), target, livePath: [] });
     const errorCount = isApplier ? 0 : children.filter(({ outcome }) => outcome === "fail").length;
     return {
       id: managerId,
@@ -49,7 +51,7 @@ export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, targe
       children: makeIdsUnique(children),
     };
   });
-  return managerNodes.length === 0 ? [createNoteNode("The live object has no managedFields")] : makeIdsUnique(managerNodes);
+  return managerNodes.length === 0 ? [createNote("note", "The live object has no managedFields")] : makeIdsUnique(managerNodes);
 }
 
 function buildFieldNode(
@@ -73,8 +75,4 @@ function buildFieldNode(
     ...(error && { outcome: "fail" }),
     ...(sourceLocation === undefined ? { target, livePath: serializePath(path) } : { source: toFileLocation(plan, sourceLocation) }),
   };
-}
-
-function createNoteNode(label: string): OwnershipTreeNode {
-  return { id: "note", kind: "note", label, description: "" };
 }

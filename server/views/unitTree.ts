@@ -61,6 +61,10 @@ const isSimulated = memoize(({ objects }: Plan): boolean =>
   objects.some(({ live }) => live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated),
 );
 
+export function createNote(id: string, label: string, properties: Partial<OwnershipTreeNode> = {}): OwnershipTreeNode {
+  return { id, kind: "note", label: toSanitizedLine(label), ...properties, description: toSanitizedLine(properties.description ?? "") };
+}
+
 function buildUnitFailureNodes(plan: Plan): readonly OwnershipTreeNode[] {
   return plan.findings.filter(isUnitFailure).map((finding) => ({
     id: finding.code,

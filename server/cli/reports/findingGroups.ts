@@ -1,21 +1,14 @@
 /** Groups the findings that have one cause, such as a missing CRD, so that reports for people show each cause once. */
 import { groupBy } from "../../common/groupBy.ts";
 import type { Plan, PlanFinding } from "../../model/plan.ts";
-import { listFindings } from "../../plan/summary.ts";
-
-export interface FindingOccurrence {
-  readonly plan: Plan;
-  readonly finding: PlanFinding;
-}
+import { type FindingOccurrence, listOccurrences } from "../../views/findings.ts";
 
 /** The first occurrence stands for the group. */
 export type FindingGroup = readonly [FindingOccurrence, ...FindingOccurrence[]];
 
 /** Groups all findings except hints, in the order of their first occurrences. */
 export function groupFindingsByCause(plans: readonly Plan[]): readonly FindingGroup[] {
-  const occurrences = plans.flatMap((plan) =>
-    listFindings([plan]).flatMap((finding) => (finding.severity === "hint" ? [] : { plan, finding })),
-  );
+  const occurrences = listOccurrences(plans).filter(({ finding }) => finding.severity !== "hint");
   return [...groupBy(occurrences, ({ finding }) => getCauseKey(finding)).values()];
 }
 

@@ -10,11 +10,10 @@ import type { Plan, PlanFinding } from "../../model/plan.ts";
 import type { ShownFinding } from "../../model/session.ts";
 import { foldProblems } from "../../plan/foldProblems.ts";
 import { isForOtherCluster } from "../../plan/otherCluster.ts";
-import { listFindings } from "../../plan/summary.ts";
 import { hasIgnoreComment } from "../../rules/check.ts";
 import { removesObject } from "../../rules/removals/removesObject.ts";
 import { serverWarning } from "../../rules/validity/serverWarning.ts";
-import { listFindingsForEditor } from "../findings.ts";
+import { listFindingsForEditor, listOccurrences } from "../findings.ts";
 import { getViewFindingId, toUri } from "../identity.ts";
 
 /** How the plan revises the findings of a text. */
@@ -48,10 +47,7 @@ export function reviseFindings(ownFindings: readonly ShownFinding[], plans: read
   const readingPlans = plans.filter(({ texts, unit }) => texts.files.includes(file) || unit.declaredAt.file === file);
   const planned = listPlannedFindings(plans);
   const listed = new Set(planned.map(({ finding }) => finding));
-  const twinsById = groupBy(
-    readingPlans.flatMap((plan) => listFindings([plan]).map((finding) => ({ plan, finding }))),
-    ({ finding }) => identifyInUnit(finding),
-  );
+  const twinsById = groupBy(listOccurrences(readingPlans), ({ finding }) => identifyInUnit(finding));
   const isIgnoredAtCause = ({ code, range }: ShownFinding): boolean => readingPlans.length > 0 && hasIgnoreComment(text, code, range);
   const shown = new Set<PlanFinding>();
   const overruled = new Set<string>();

@@ -3,7 +3,7 @@ import type { Range } from "../../../shared/manifest/model.ts";
 import { rangesTouch } from "../../../shared/manifest/ranges.ts";
 import type { Plan } from "../../model/plan.ts";
 import type { LocatedFix } from "../../model/session.ts";
-import { listFindings } from "../../plan/summary.ts";
+import { listOccurrences } from "../findings.ts";
 import { toShownFinding } from "./findings.ts";
 
 /** `plans` must be current. `ownFixes` are those of the open file, which come first and are not repeated. */
@@ -14,19 +14,18 @@ export function addPlannedFixes(
   range: Range,
 ): readonly LocatedFix[] {
   const fixes = [...ownFixes];
-  for (const plan of plans)
-    for (const finding of listFindings([plan])) {
-      if (finding.file !== file || !rangesTouch(finding.range, range)) continue;
-      const shown = toShownFinding(finding, plan);
-      const common = { version, preferred: false, findings: shown.object === undefined ? [] : [shown] };
-      for (const { id, title, edits, file: editedFile, text } of finding.fixes ?? []) {
-        const otherFile = editedFile === file || text === undefined ? undefined : { path: editedFile, uri: undefined, text };
-        if ((editedFile === file || otherFile) && !fixes.some((fix) => fix.title === title))
-          fixes.push({ ...common, id, title, edits, ...(otherFile && { otherFile }) });
-      }
-      const { command } = finding;
-      if (command !== undefined && !fixes.some(({ copies }) => copies?.includes(command.line)))
-        fixes.push({ ...common, id: "copy-command", title: `Copy command to ${command.purpose}`, edits: [], copies: command.line });
+  for (const { plan, finding } of listOccurrences(plans)) {
+    if (finding.file !== file || !rangesTouch(finding.range, range)) continue;
+    const shown = toShownFinding(finding, plan);
+    const common = { version, preferred: false, findings: shown.object === undefined ? [] : [shown] };
+    for (const { id, title, edits, file: editedFile, text } of finding.fixes ?? []) {
+      const otherFile = editedFile === file || text === undefined ? undefined : { path: editedFile, uri: undefined, text };
+      if ((editedFile === file || otherFile) && !fixes.some((fix) => fix.title === title))
+        fixes.push({ ...common, id, title, edits, ...(otherFile && { otherFile }) });
     }
+    const { command } = finding;
+    if (command !== undefined && !fixes.some(({ copies }) => copies?.includes(command.line)))
+      fixes.push({ ...common, id: "copy-command", title: `Copy command to ${command.purpose}`, edits: [], copies: command.line });
+  }
   return fixes;
 }

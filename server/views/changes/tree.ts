@@ -11,10 +11,11 @@ import { describeDataLoss, findDataLoss, losesData } from "../../plan/dataLoss.t
 import { isDeferred } from "../../plan/fate.ts";
 import { foldProblems } from "../../plan/foldProblems.ts";
 import { isForOtherCluster } from "../../plan/otherCluster.ts";
-import { actionLabels, formatActionCounts, getStoredKey, listFindings, rankByUrgency, summarize } from "../../plan/summary.ts";
+import { actionLabels, formatActionCounts, getStoredKey, rankByUrgency, summarize } from "../../plan/summary.ts";
 import { appendVerdict, getPlaceName } from "../../plan/verdicts.ts";
+import { listOccurrences } from "../findings.ts";
 import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "../identity.ts";
-import { buildNotCheckedNodes } from "../unitTree.ts";
+import { buildNotCheckedNodes, createNote } from "../unitTree.ts";
 import { isHarm, listChangePlans } from "./filePlans.ts";
 
 const toolNames: Readonly<Record<string, string>> = { argo: "Argo CD", flux: "Flux", helm: "Helm" };
@@ -69,10 +70,6 @@ const connectNode = createNote("connect", "Connect to Cluster…", {
 });
 const checkWorkspaceNode = createNote("check", "Check Workspace", { description: "plan every unit", icon: "run", runs: "checkWorkspace" });
 
-function createNote(id: string, label: string, properties: Partial<OwnershipTreeNode>): OwnershipTreeNode {
-  return { id, kind: "note", label: toSanitizedLine(label), ...properties, description: toSanitizedLine(properties.description ?? "") };
-}
-
 function createGroup(
   id: string,
   label: string,
@@ -102,11 +99,7 @@ function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCh
 
 /** One node for each cause, which is one place in a file. */
 function buildFindingNodes(plans: readonly Plan[], isWanted: (finding: PlanFinding) => boolean): readonly OwnershipTreeNode[] {
-  const entries = plans.flatMap((plan) =>
-    listFindings([plan])
-      .filter(isWanted)
-      .map((finding) => ({ plan, finding })),
-  );
+  const entries = listOccurrences(plans).filter(({ finding }) => isWanted(finding));
   const causes = groupBy(entries, ({ finding }) => `${finding.file} ${finding.range.start} ${losesData(finding)}`);
   const nodes = [...causes.values()].map((group) => {
     const [{ plan, finding }] = group;
