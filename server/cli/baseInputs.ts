@@ -1,8 +1,11 @@
 /** Opens the revision of `--base` or `--changed-since`, and reads there what the command line names. */
+
 import path from "node:path";
 import { findRepositoryRoot } from "../files/findFiles.ts";
+import { createIgnoreLookup } from "../files/ignoredFiles.ts";
 import { toMountPath, toWorkingTreePath } from "../files/mounts.ts";
 import { listSubmodules } from "../files/partialCheckout.ts";
+import { confineReads } from "../files/readPolicy.ts";
 import { pathExistsSync } from "../files/regularFile.ts";
 import { openRevision } from "../files/revision.ts";
 import type { BaseOfChange } from "../model/plan.ts";
@@ -17,6 +20,7 @@ interface OpenBase extends BaseOfChange {
   readonly name: string;
   /** Whether a file that was found in a folder was unreadable for the same reason in the base. */
   hadProblem(problem: string): boolean;
+  close(): void;
 }
 
 /** A revision includes its submodules, so these count as part of the repository that has them. */
@@ -28,7 +32,7 @@ export async function mergeSubmoduleRoots(roots: readonly string[], cwd: string)
   return roots;
 }
 
-/** Undefined if neither flag is given. The caller closes the revision. */
+/** Undefined if neither flag is given. Reads are confined to the repository's content until the caller closes the base. */
 export async function openBase(
   options: CheckOptions,
   repositoryRoots: readonly string[],
@@ -76,6 +80,7 @@ export async function openBase(
       return [headFile, path.relative(cwd, headFile)].map((name) => problem.replace(file, () => name));
     }),
   );
+  const endConfinement = confineReads(revision.root, createIgnoreLookup({ roots: [revision.root], env }, revision));
   return {
     revision,
     name: mergeTarget === undefined ? ref : `${mergeTarget.slice(0, 12)} (the target of this merge)`,
@@ -84,6 +89,10 @@ export async function openBase(
     only: isNewChart ? undefined : subject.unit,
     isSimulated: options.base !== undefined,
     keepsUnaffected: options.changedSince === undefined,
+    close() {
+      endConfinement();
+      revision.close();
+    },
   };
 }
 

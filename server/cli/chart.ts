@@ -7,17 +7,17 @@ import type { ReleaseRequest } from "../deployers/applyUnit.ts";
 import { createReleaseUnit, findChartFile } from "../deployers/helm/discovery.ts";
 import { parseChartReference } from "../files/configuredReleases.ts";
 import { type ConfiguredRelease, createProjectConfigs } from "../files/projectConfig.ts";
-import type { Plan } from "../model/plan.ts";
+import type { InputFileText, Plan } from "../model/plan.ts";
 import { listSentObjects } from "../plan/summary.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { ChartFlags, CheckOptions } from "./arguments.ts";
-import { type InputFile, readInputs } from "./inputs.ts";
+import { readInputs } from "./inputs.ts";
 import type { CheckInputs, CliEnvironment } from "./model.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
 export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckOptions, environment: CliEnvironment): Promise<CheckInputs> {
   const { cwd } = environment;
-  const { inputs, problems } = await readInputs(flags.values, { ...environment, recursive: false });
+  const { inputs, problems } = await readInputs(flags.values, environment);
   if (problems.length > 0) return { inputs: [], problems };
   const chart = resolveChart(flags, inputs, cwd);
   if (chart.remote === undefined && flags.version !== undefined)
@@ -57,7 +57,7 @@ export async function resolveReleaseFromFlags(flags: ChartFlags, options: CheckO
 /** Resolves the `--helm` argument to a local or remote chart. The returned `name` is a guess at the release name. */
 function resolveChart(
   { folder, allowsPrerelease, version = allowsPrerelease ? ">0.0.0-0" : undefined }: ChartFlags,
-  valuesInputs: readonly InputFile[],
+  valuesInputs: readonly InputFileText[],
   cwd: string,
 ): Pick<Release, "chart" | "remote" | "name"> {
   const reference = parseChartReference(folder, cwd);

@@ -1,8 +1,8 @@
-import type { CliFlag, ParsedFlags } from "./flags.ts";
+import type { FlagGroup } from "./flags.ts";
 import type { CliEnvironment } from "./model.ts";
 
 /** A subcommand. To add one, export it from a file in `commands/` and list it in `commands/index.ts`. */
-export interface CliCommand<Options = unknown> {
+export interface CliCommand<Options = unknown> extends FlagGroup<Options> {
   readonly name: string;
   /** One line for the list of commands. */
   readonly summary: string;
@@ -12,9 +12,6 @@ export interface CliCommand<Options = unknown> {
   readonly examples: Readonly<Record<string, string>>;
   /** Printed below the flags, for example the exit codes. */
   readonly notes?: string;
-  readonly flags: readonly CliFlag[];
-  /** Converts the parsed flags to the command's options. Throws a `UsageError` if they are invalid. */
-  read(parsedFlags: ParsedFlags): Options;
   /** Resolves to the exit code. */
   run(options: Options, environment: CliEnvironment): Promise<number>;
 }

@@ -6,7 +6,7 @@ import { type CliEnvironment, exitCodes, type PlanRun } from "./model.ts";
 import { printLine } from "./printable.ts";
 
 /** Prints the problem as an error, and returns the exit code. */
-export function failWith({ stderr }: CliEnvironment, problem: string, exitCode: number = exitCodes.usage): number {
+export function failWith({ stderr }: Pick<CliEnvironment, "stderr">, problem: string, exitCode: number = exitCodes.usage): number {
   printLine(stderr, `error: ${problem}`);
   return exitCode;
 }

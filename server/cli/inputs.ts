@@ -6,54 +6,36 @@
 import { constants, openSync, readSync } from "node:fs";
 import { Socket } from "node:net";
 import path from "node:path";
-import type { Readable } from "node:stream";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { type CrdWithFile, parseCrds } from "../files/customKinds.ts";
 import { isInputName, manifestExtensions } from "../files/inputNames.ts";
-import {
-  createErrorWithCode,
-  type DirectoryEntry,
-  getErrorCode,
-  listFolder,
-  pathExistsSync,
-  readRegularFile,
-  statPath,
-} from "../files/regularFile.ts";
+import { readStream } from "../files/readStream.ts";
+import { getErrorCode, listFolder, pathExistsSync, readRegularFile, statPath } from "../files/regularFile.ts";
 import { decodeText } from "../files/textEncoding.ts";
-
-export interface InputFile {
-  /** The display path, based on the argument as typed. */
-  readonly name: string;
-  /** The absolute path; undefined for stdin. */
-  readonly path: string | undefined;
-  /** True if the file was named explicitly rather than found in a folder. */
-  readonly isNamed: boolean;
-  readonly isInNamedFolder?: boolean;
-  readonly text: string;
-}
+import type { InputFileText } from "../model/plan.ts";
 
 export interface InputReadResult {
-  readonly inputs: readonly InputFile[];
+  readonly inputs: readonly InputFileText[];
   /** One message for each input that could not be read. */
   readonly problems: readonly string[];
 }
 
 /** The size limit of one input: larger than any manifest and most cluster dumps, yet small enough to hold in memory. */
 const maxMegabytes = 100;
-const maxBytes = maxMegabytes * 1024 * 1024;
+export const maxInputBytes: number = maxMegabytes * 1024 * 1024;
 /** The number of concurrent reads, which are I/O-bound. */
 const maxConcurrentReads = 16;
 
 export interface InputReadOptions {
   readonly cwd: string;
-  readonly recursive: boolean;
+  readonly recursive?: boolean;
   /** Set if the inputs are the files to check. Sources of other tools are then listed too, and this is called for each `vendor` folder, which is not. */
   readonly onVendorFolder?: (name: string) => void;
   readonly stdin: () => Promise<Uint8Array>;
 }
 
-type InputLocation = Omit<InputFile, "text">;
+type InputLocation = Omit<InputFileText, "text">;
 
 /** Reads every name: a file, a folder, or `-` for stdin. A file named twice is read once. */
 export async function readInputs(pathArguments: readonly string[], readOptions: InputReadOptions): Promise<InputReadResult> {
@@ -69,7 +51,7 @@ export async function readInputs(pathArguments: readonly string[], readOptions: 
     }
   }
 
-  const inputs: InputFile[] = [];
+  const inputs: InputFileText[] = [];
   const problems: string[] = [];
   const read = async (listed: (typeof listedFiles)[number]) => ("problem" in listed ? listed : readInput(listed, readOptions));
   for await (const result of mapConcurrently(listedFiles, maxConcurrentReads, read)) {
@@ -110,8 +92,8 @@ export async function readCrdFiles(pathArguments: readonly string[], readOptions
   return { definitions, problems };
 }
 
-async function readInput(inputLocation: InputLocation, { stdin }: InputReadOptions): Promise<InputFile | { readonly problem: string }> {
-  const { name, path: file, isNamed } = inputLocation;
+async function readInput(inputLocation: InputLocation, { stdin }: InputReadOptions): Promise<InputFileText | { readonly problem: string }> {
+  const { name, path: file, isNamed = false } = inputLocation;
   try {
     const bytes = file === undefined ? await stdin() : await readFile(file, isNamed);
     const text = decodeText(bytes, { fatal: true });
@@ -128,13 +110,13 @@ async function readInput(inputLocation: InputLocation, { stdin }: InputReadOptio
 }
 
 async function readFile(file: string, isNamed: boolean): Promise<Uint8Array> {
-  if (!isNamed || !(await statPath(file)).isFIFO()) return readRegularFile(file, maxBytes);
+  if (!isNamed || !(await statPath(file)).isFIFO()) return readRegularFile(file, maxInputBytes);
   const fd = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
   const firstChunk = Buffer.alloc(4096);
   const bytesRead = readWithoutBlocking(fd, firstChunk);
   // The pipe has no writer, so waiting would block forever.
   if (bytesRead === 0) return firstChunk.subarray(0, 0);
-  const remainingBytes = await readStream(new Socket({ fd, readable: true, writable: false }));
+  const remainingBytes = await readStream(new Socket({ fd, readable: true, writable: false }), maxInputBytes);
   return Buffer.concat([firstChunk.subarray(0, bytesRead ?? 0), remainingBytes]);
 }
 
@@ -148,18 +130,6 @@ function readWithoutBlocking(fd: number, buffer: Buffer): number | undefined {
   }
 }
 
-/** Reads a stream to its end, subject to the size limit. */
-export async function readStream(stream: Readable): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of stream) {
-    chunks.push(chunk);
-    size += chunk.length;
-    if (size > maxBytes) throw createErrorWithCode("EFBIG");
-  }
-  return Buffer.concat(chunks);
-}
-
 async function listInputFiles(
   name: string,
   { cwd, recursive, onVendorFolder }: InputReadOptions,
@@ -168,19 +138,20 @@ async function listInputFiles(
   const absolutePath = path.resolve(cwd, name);
   try {
     if (!(await statPath(absolutePath)).isDirectory()) return [{ name, path: absolutePath, isNamed: true }];
-    const isSearched = ({ name: folderName, parentPath }: DirectoryEntry): boolean => {
-      if (!recursive || folderName === ".git") return false;
-      if (onVendorFolder === undefined || folderName !== "vendor") return true;
-      onVendorFolder(path.join(name, path.relative(absolutePath, parentPath), folderName));
-      return false;
-    };
-    const entries = await listFolderEntries(absolutePath, isSearched);
-    const files = entries
-      .filter((entry) => !entry.isDirectory() && isInputName(entry.name, entry.parentPath, onVendorFolder !== undefined))
-      .map((entry) => path.join(name, path.relative(absolutePath, path.join(entry.parentPath, entry.name))))
-      .sort();
+    const files: string[] = [];
+    const folders = [name];
+    // Like kubectl, does not follow symlinks to folders.
+    for (const folder of folders) {
+      for (const entry of await listFolder(path.resolve(cwd, folder))) {
+        const entryName = path.join(folder, entry.name);
+        if (!entry.isDirectory()) {
+          if (isInputName(entry.name, entry.parentPath, onVendorFolder !== undefined)) files.push(entryName);
+        } else if (recursive && entry.name === "vendor" && onVendorFolder !== undefined) onVendorFolder(entryName);
+        else if (recursive && entry.name !== ".git") folders.push(entryName);
+      }
+    }
     if (files.length > 0)
-      return files.map((file) => ({
+      return files.sort().map((file) => ({
         name: file,
         path: path.resolve(cwd, file),
         isNamed: false,
@@ -191,19 +162,6 @@ async function listInputFiles(
   } catch (error) {
     return [{ problem: describeUnreadable(name, describeReadError(error)) }];
   }
-}
-
-/** Lists a folder's entries. Like kubectl, does not follow symlinks to folders. */
-async function listFolderEntries(rootFolder: string, isSearched: (folder: DirectoryEntry) => boolean): Promise<readonly DirectoryEntry[]> {
-  const entries: DirectoryEntry[] = [];
-  const folders = [rootFolder];
-  for (const folder of folders) {
-    for (const entry of await listFolder(folder)) {
-      entries.push(entry);
-      if (entry.isDirectory() && isSearched(entry)) folders.push(path.join(folder, entry.name));
-    }
-  }
-  return entries;
 }
 
 export const noSuchFileMessage = "no such file or folder";

@@ -2,10 +2,12 @@
  * Finds what is installed with the command line: its version and the language server. They are files beside the sources or the bundle, or
  * assets of the standalone executable that `scripts/executable.ts` builds.
  */
+
 import { readFileSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 import { compileFunction } from "node:vm";
+import { listFolderAndAncestors } from "../files/findFiles.ts";
 
 export function readInstalledVersion(): string {
   return readExecutableAsset("version") ?? findPackageVersion(findEntryScript());
@@ -34,20 +36,13 @@ function findEntryScript(): string {
 
 /** Reads the version from the nearest package.json above a file, which works for the sources, the bundle and the npm package. */
 function findPackageVersion(file: string): string {
-  for (let folder = path.dirname(file); ; folder = path.dirname(folder)) {
-    const version = readPackageVersion(path.join(folder, "package.json"));
-    if (version !== undefined) return version;
-    if (folder === path.dirname(folder)) return "unknown";
+  for (const folder of listFolderAndAncestors(path.dirname(file))) {
+    try {
+      const { version } = JSON.parse(readFileSync(path.join(folder, "package.json"), "utf8"));
+      if (typeof version === "string") return version;
+    } catch {
+      // The package.json is missing or unreadable, so the parent folder is tried.
+    }
   }
-}
-
-function readPackageVersion(file: string): string | undefined {
-  try {
-    const content: unknown = JSON.parse(readFileSync(file, "utf8"));
-    const version = typeof content === "object" && content !== null && "version" in content ? content.version : undefined;
-    return typeof version === "string" ? version : undefined;
-  } catch {
-    // The package.json is missing or unreadable, so the caller tries the parent folder.
-    return undefined;
-  }
+  return "unknown";
 }

@@ -50,7 +50,7 @@ export async function readLiveObjects(options: LiveObjectOptions, baseEnvironmen
   let cachedStdin: Promise<Uint8Array> | undefined;
   const environment = { ...baseEnvironment, stdin: () => (cachedStdin ??= baseEnvironment.stdin()) };
   const fail = (problem: string): LiveObjectsResult => ({ objects: [], exitCode: failWith(environment, problem) });
-  const { inputs, problems } = await readInputs(options.inputs, { ...environment, recursive: false });
+  const { inputs, problems } = await readInputs(options.inputs, environment);
   if (problems[0] !== undefined) return fail(problems[0]);
   const documents = inputs.flatMap(({ name, text }) => splitDocuments(text).map((document) => ({ name, ...parseDocument(document.text) })));
   const brokenDocument = documents.find(({ kind }) => kind === "broken");

@@ -6,9 +6,11 @@
 import type { Impersonation } from "../cluster/config/impersonation.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import { cleanUpOnSignals } from "../common/exitHandlers.ts";
+import { readStream } from "../files/readStream.ts";
 import { allowBlockingReads } from "../files/regularFile.ts";
+import { failWith } from "./exitCode.ts";
 import { limitHeapGrowth, limitHeapOfLongRun } from "./heapLimits.ts";
-import { describeUnreadable, noSuchFileMessage, readStream } from "./inputs.ts";
+import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs.ts";
 import { readInstalledVersion } from "./installation.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";
 import { printLine } from "./printable.ts";
@@ -27,7 +29,7 @@ const environment: Omit<CliEnvironment, "cwd"> = {
   stderrTerminal: process.stderr.isTTY === true,
   stdout: (text) => process.stdout.write(text),
   stderr: (text) => process.stderr.write(text),
-  stdin: () => readStream(process.stdin),
+  stdin: () => readStream(process.stdin, maxInputBytes),
   now: Date.now,
   limitHeapGrowth,
   cluster: loadCluster,
@@ -49,19 +51,14 @@ runCli().then(
 );
 
 async function runCli(): Promise<number> {
-  const cwd = getWorkingDirectory();
-  if (cwd !== undefined) return runCommandLine(process.argv.slice(2), { ...environment, cwd });
-  printLine(environment.stderr, `error: ${describeUnreadable(".", noSuchFileMessage)}`);
-  return exitCodes.usage;
-}
-
-/** Returns undefined if the working directory was deleted. */
-function getWorkingDirectory(): string | undefined {
+  let cwd: string;
   try {
-    return process.cwd();
+    cwd = process.cwd();
   } catch {
-    return undefined;
+    // The working directory was deleted.
+    return failWith(environment, describeUnreadable(".", noSuchFileMessage));
   }
+  return runCommandLine(process.argv.slice(2), { ...environment, cwd });
 }
 
 async function loadCluster(requestTimeoutMs?: number, impersonation?: Impersonation): Promise<Cluster> {

@@ -21,9 +21,8 @@ export async function openSessionForNamedObjects(
   options: ClusterOptions & { readonly isOffline?: boolean },
   environment: CliEnvironment,
 ): Promise<Session | Problem> {
-  const readOptions = { ...environment, recursive: false };
-  const savedLiveFiles = await readInputs(options.live === undefined ? [] : [options.live], readOptions);
-  const { definitions, problems } = await readCrdFiles(options.crds, readOptions);
+  const savedLiveFiles = await readInputs(options.live === undefined ? [] : [options.live], environment);
+  const { definitions, problems } = await readCrdFiles(options.crds, environment);
   const [problem] = [...savedLiveFiles.problems, ...problems];
   if (problem !== undefined) return { problem };
   const offlineKinds: readonly NamedKind[] = [

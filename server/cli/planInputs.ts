@@ -6,7 +6,7 @@ import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import { listCrdsLazily } from "../files/customKinds.ts";
 import { getDisplayName } from "../files/findFiles.ts";
-import type { Plan, PlanFinding, PlanOptions } from "../model/plan.ts";
+import type { InputFileText, Plan, PlanFinding, PlanOptions } from "../model/plan.ts";
 import { splitPreexisting } from "../plan/preexisting.ts";
 import { countActions, listFindings, listSentObjects } from "../plan/summary.ts";
 import { buildFails } from "../rules/deployment/buildFails.ts";
@@ -16,12 +16,12 @@ import { createUnknownCluster } from "../service/simulation/unknownCluster.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.ts";
 import { correctGuessedRelease, hintIfReleaseNotInCluster } from "./chart.ts";
-import { describePartlyUnreadable, describeUnreadable, type InputFile, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
+import { describePartlyUnreadable, describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
 import type { CliEnvironment, PlanRun } from "./model.ts";
 import { listStderrNotes } from "./notes.ts";
 import { printLine } from "./printable.ts";
 import { createProgressLine } from "./progress.ts";
-import { confineToContent, listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
+import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
 import { isSavedCluster, parseSavedCluster } from "./saved/format.ts";
 import { createMaskedSecretFilter, createReplayCluster } from "./saved/replay.ts";
 import { readCheckInputs } from "./subject.ts";
@@ -112,11 +112,6 @@ async function planWithSavedLiveFiles(
   const repositoryRoots = (options.base ?? options.changedSince) === undefined ? inputRoots : await mergeSubmoduleRoots(inputRoots, cwd);
   const base = await openBase(options, repositoryRoots, environment);
   if (base !== undefined && "problem" in base) return printErrors([...subject.problems, base.problem]);
-  const endConfinement = base && confineToContent(base.revision, environment);
-  const closeBase = (): void => {
-    endConfinement?.();
-    base?.revision.close();
-  };
   const { inputs, refused, ...screened } = await screenInputs(candidateInputs);
   // The inputs of -k are the files that its build reads, and that reports them itself.
   const refusalProblems = [
@@ -125,7 +120,7 @@ async function planWithSavedLiveFiles(
     ...(await screenInputs([...savedLiveFiles.inputs, ...releaseManifests.inputs], true)).problems,
   ];
   if (refusalProblems.length > 0) {
-    closeBase();
+    base?.close();
     return printErrors([...subject.problems, ...refusalProblems]);
   }
   const inputProblems = subject.problems.filter((problem) => !base?.hadProblem(problem));
@@ -192,7 +187,7 @@ async function planWithSavedLiveFiles(
   } finally {
     progress.clear();
     service.dispose();
-    closeBase();
+    base?.close();
   }
   for (const plan of planRefusedInputs(refused, plans, repositoryRoots, base?.revision))
     if (isInShard(plan.unit, options.shard) && (!plan.isUnaffected || base?.keepsUnaffected))
@@ -222,7 +217,7 @@ function explainUnrenderable({ objects, findings, gaps }: Plan): string | undefi
 
 function hasProblems(plan: Plan): boolean {
   const isProblem = ({ severity }: PlanFinding): boolean => severity === "error" || severity === "warning";
-  return countActions([plan]).notChecked > 0 || plan.leftOut.some(({ broken }) => broken) || listFindings([plan]).some(isProblem);
+  return countActions([plan]).notChecked > 0 || listFindings([plan]).some(isProblem);
 }
 
 /** Builds the plan options for `--verify` and `--read-release`, which print a note before each request that they send. */
@@ -242,7 +237,7 @@ function toClusterRequestOptions({ verify, readRelease }: CheckOptions, printNot
 }
 
 /** Reports parse errors in the `--live` files, but only if some object was not found in them: otherwise the errors do not matter. */
-function listSavedLiveParseErrors(plans: readonly Plan[], savedLiveFiles: readonly InputFile[]): readonly string[] {
+function listSavedLiveParseErrors(plans: readonly Plan[], savedLiveFiles: readonly InputFileText[]): readonly string[] {
   if (!listSentObjects(plans).some(({ live }) => live.state === "off")) return [];
   return savedLiveFiles.flatMap(({ name, text }) =>
     splitDocuments(text)

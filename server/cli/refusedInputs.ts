@@ -4,8 +4,7 @@ import path from "node:path";
 import { couldBeManifest } from "../../shared/manifest/couldBeManifest.ts";
 import { createRefusedFileUnit } from "../catalog/units.ts";
 import { findRepositoryRoot, listFolderAndAncestors } from "../files/findFiles.ts";
-import { createIgnoreLookup } from "../files/ignoredFiles.ts";
-import { confineReads, findInputRefusal, findReadRefusal, type ReadRefusal } from "../files/readPolicy.ts";
+import { findInputRefusal, findReadRefusal, type ReadRefusal } from "../files/readPolicy.ts";
 import { getErrorCode } from "../files/regularFile.ts";
 import type { Revision } from "../files/revision.ts";
 import type { InputFileText, Plan } from "../model/plan.ts";
@@ -19,16 +18,11 @@ interface RefusedInput extends ReadRefusal {
   readonly file: string;
 }
 
-interface ScreenedInputs<Input> {
-  readonly inputs: readonly Input[];
+interface ScreenedInputs {
+  readonly inputs: readonly InputFileText[];
   readonly problems: readonly string[];
   /** The refused files that were found in a folder. One that was named is among the problems instead. */
   readonly refused: readonly RefusedInput[];
-}
-
-/** Confines the repository of a run that compares revisions, and returns the function that ends this. */
-export function confineToContent(base: Revision, { variables }: CliEnvironment): () => void {
-  return confineReads(base.root, createIgnoreLookup({ roots: [base.root], env: { ...process.env, ...variables } }, base));
 }
 
 /** A change can replace a named folder with a link to another repository, which would then be taken for the one to compare. */
@@ -38,11 +32,8 @@ export async function listLinkedRootProblems({ root }: Revision, { cwd }: CliEnv
 }
 
 /** `isUserSupplied` is as in `ReadScope`. */
-export async function screenInputs<Input extends InputFileText>(
-  files: readonly Input[],
-  isUserSupplied = false,
-): Promise<ScreenedInputs<Input>> {
-  const [inputs, problems, refused] = [[] as Input[], [] as string[], [] as RefusedInput[]];
+export async function screenInputs(files: readonly InputFileText[], isUserSupplied = false): Promise<ScreenedInputs> {
+  const [inputs, problems, refused] = [[] as InputFileText[], [] as string[], [] as RefusedInput[]];
   for (const input of files) {
     const { name, path: file, isNamed, text } = input;
     const refusal = file === undefined ? undefined : await findInputRefusal(file, isUserSupplied).catch(getErrorCode);

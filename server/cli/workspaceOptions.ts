@@ -1,6 +1,5 @@
 /** Translates the flags into the options of a session or service. */
 
-import { stat } from "node:fs/promises";
 import path from "node:path";
 import { defaultSettings, settings } from "../../shared/settings.ts";
 import type { Cluster } from "../cluster/ports.ts";
@@ -9,6 +8,7 @@ import { findRepositoryRoot, isWithin } from "../files/findFiles.ts";
 import { findProgramOutsideRoots } from "../files/findProgram.ts";
 import { toolPathEnvVariables } from "../files/findTool.ts";
 import { manifestExtensions } from "../files/inputNames.ts";
+import { findStats } from "../files/regularFile.ts";
 import type { WorkspaceOptions } from "../service/workspaces.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { createCliSourceResolver } from "./fetchFlags.ts";
@@ -75,10 +75,7 @@ export async function toSavedLiveFilesOptions(
 ): Promise<WorkspaceFilesOptions> {
   if (live === undefined) return { roots: [cwd], liveGlobs: [] };
   const livePath = path.resolve(cwd, live);
-  const isFolder = await stat(livePath).then(
-    (stats) => stats.isDirectory(),
-    () => false,
-  );
+  const isFolder = (await findStats(livePath))?.isDirectory();
   if (!isFolder) return { roots: [path.dirname(livePath)], liveGlobs: [path.basename(livePath)] };
   return { roots: [livePath], liveGlobs: manifestExtensions.map((extension) => `${recursive ? "**/" : ""}*${extension}`) };
 }

@@ -78,15 +78,9 @@ function composeHelmUpgrade({ live }: Snapshot, force: boolean, source: ChartSou
 
 /** Returns one sentence per deployment tool, describing the extra steps needed to return it to client-side apply after the undo script. */
 export function describeRollbackSteps(objects: readonly { readonly as?: string }[]): readonly string[] {
-  const managers = new Set(objects.map(({ as }) => as));
-  const advice = [...managers].flatMap((manager) => {
-    if (manager === undefined || manager === kubectlManager) return [];
-    return [
-      findMigrationAdvice(manager)?.rollbackStep ??
-        'Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.',
-    ];
-  });
-  return [...new Set(advice)];
+  const managers = objects.flatMap(({ as }) => (as === undefined || as === kubectlManager ? [] : as));
+  const defaultStep = 'Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.';
+  return [...new Set(managers.map((manager) => findMigrationAdvice(manager)?.rollbackStep ?? defaultStep))];
 }
 
 /** Returns the command that restores an object's current managedFields; undefined if its cluster is unknown. */
@@ -119,17 +113,11 @@ export async function writeUndoScript(
     } catch (error) {
       if (getErrorCode(error) !== "EEXIST")
         return { problem: `cannot write ${candidate}: ${error instanceof Error ? error.message : String(error)}` };
-      if (await fileContentEquals(file, text)) return { name: candidate };
+      const existingText = await readRegularFile(file, maxUndoFileLength).then(String, () => undefined);
+      if (existingText === text) return { name: candidate };
     }
   }
   return { problem: `${names.at(-1)} is there already and is not written over: name another file with --undo` };
-}
-
-async function fileContentEquals(file: string, text: string): Promise<boolean> {
-  return readRegularFile(file, maxUndoFileLength).then(
-    (content) => content.toString() === text,
-    () => false,
-  );
 }
 
 const undoScriptHeader = `# Restores managedFields as they were before the migration to server-side apply. Run it with sh.

@@ -1,5 +1,5 @@
 /** Downloads one file over HTTPS. A redirect to another origin is checked against the mirrors and allowed hosts again. */
-import type { IncomingMessage } from "node:http";
+import { readStream } from "../files/readStream.ts";
 import { getErrorCode } from "../files/regularFile.ts";
 import { writeFiles } from "../files/temporaryFolder.ts";
 import { parseSourceAddress, type SourceAddress } from "./address.ts";
@@ -21,6 +21,7 @@ export async function fetchFile({ url }: SourceAddress, context: FetchContext): 
   const timeoutSignal = AbortSignal.timeout(context.limits.maxMs);
   const content = await download(url, { ...context, signal: AbortSignal.any([context.signal, timeoutSignal]) }).catch((error: unknown) => {
     if (error instanceof FetchError || error instanceof HostNotAllowedError) throw error;
+    if (getErrorCode(error) === "EFBIG") throw createTooLargeError(context.limits.maxFileBytes);
     throw new FetchError(
       `the download from ${url.host} failed (${timeoutSignal.aborted ? "timeout" : getErrorCode(error)})`,
       networkAdvice,
@@ -37,7 +38,7 @@ async function download(url: URL, context: FetchContext, redirectCount = 0): Pro
   const { getAnonymously } = await import("../cluster/transport/anonymousGet.ts");
   const response = await getAnonymously(url, context.env, context.signal);
   const { statusCode = 0, headers } = response;
-  if (statusCode === 200) return readResponseBody(response, context.limits.maxFileBytes);
+  if (statusCode === 200) return readStream(response, context.limits.maxFileBytes);
   response.destroy();
   if (statusCode < 300 || statusCode >= 400 || headers.location === undefined || redirectCount >= maxRedirects)
     throw new FetchError(
@@ -51,15 +52,4 @@ async function download(url: URL, context: FetchContext, redirectCount = 0): Pro
       ? redirectUrl
       : authorizeAddress(context.policy, parseSourceAddress({ kind: "file", url: redirectUrl.href })).url;
   return download(authorizedUrl, context, redirectCount + 1);
-}
-
-async function readResponseBody(response: IncomingMessage, maxBytes: number): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > maxBytes) throw createTooLargeError(maxBytes);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
 }

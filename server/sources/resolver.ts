@@ -106,10 +106,7 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
     const fallBackToCache = (error: unknown): SourceLookupResult => {
       if (cachedSource === undefined || error instanceof VersionGoneError) return toMissingLookup(describeDownload(), error);
       if (error instanceof HostNotAllowedError && namesRelease(address)) return toCachedLookup(address, cachedSource);
-      const { message, nextStep } =
-        error instanceof HostNotAllowedError
-          ? { message: error.message, nextStep: options.onConsentNeeded(error.host) }
-          : toFetchError(error);
+      const { message, nextStep } = toFetchError(error);
       const stale = { reason: `the cached copy of ${describeDownload()} may be out of date: ${message}`, nextStep };
       return toCachedLookup(address, cachedSource, stale);
     };
@@ -129,14 +126,14 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
   }
 
   function toMissingLookup(sourceLabel: string, error: unknown): SourceLookupResult {
-    if (error instanceof HostNotAllowedError)
-      return { state: "missing", reason: `${sourceLabel} has not been fetched`, nextStep: options.onConsentNeeded(error.host) };
     const { message, nextStep } = toFetchError(error);
-    return { state: "missing", reason: `${sourceLabel} cannot be fetched: ${message}`, nextStep };
+    const reason = error instanceof HostNotAllowedError ? "has not been fetched" : `cannot be fetched: ${message}`;
+    return { state: "missing", reason: `${sourceLabel} ${reason}`, nextStep };
   }
 
   function toFetchError(error: unknown): FetchError {
     if (error instanceof FetchError) return error;
+    if (error instanceof HostNotAllowedError) return new FetchError(error.message, options.onConsentNeeded(error.host));
     return new FetchError(`it could not be stored (${getErrorCode(error)})`, `Check the free space and permissions of ${cacheFolder}`);
   }
 

@@ -69,9 +69,7 @@ function readExplainWriteOptions(parsedFlags: ParsedFlags): ExplainWriteOptions 
 
 /** Predicts the write, prints the report and returns the exit code. */
 async function runExplainWrite(options: ExplainWriteOptions, environment: CliEnvironment): Promise<number> {
-  const inputOptions = { ...environment, recursive: false };
-  const bodyInputs =
-    "file" in options.body ? await readInputs([options.body.file], inputOptions) : { inputs: [options.body], problems: [] };
+  const bodyInputs = "file" in options.body ? await readInputs([options.body.file], environment) : { inputs: [options.body], problems: [] };
   const [problem] = bodyInputs.problems;
   if (problem !== undefined) return failWith(environment, problem);
   const [{ text } = { text: "" }, ...extraInputs] = bodyInputs.inputs;

@@ -6,7 +6,6 @@ import {
   describeUndo,
   formatMigrationPlan,
   hasMigrationProblem,
-  type MigratedObject,
   type MigrationPlan,
   mergeMigrationPlans,
   planMigration,
@@ -59,22 +58,13 @@ async function runMigrate(options: MigrateOptions, environment: CliEnvironment):
   const undoResult = commands.length > 0 ? await writeUndoScript(plan, { cwd: environment.cwd, name: options.undoScriptPath }) : undefined;
   // No commands are printed unless the undo file was written.
   if (undoResult !== undefined && "problem" in undoResult) return failWith(environment, undoResult.problem);
-  const report: MigrationReport = { objects, undo: undoResult?.name ?? null, commands };
+  const report = { objects, undo: undoResult?.name ?? null, commands };
   environment.stdout(options.output === "json" ? `${printSafeJson(report)}\n` : printMigrationPlan(plan, undoResult?.name));
   return chooseExitCode(
     planRun,
     options,
     objects.some((object) => hasMigrationProblem(object) || (options.strict && object.notPredicted !== undefined)),
   );
-}
-
-/** The JSON output of `migrate`. */
-interface MigrationReport {
-  readonly objects: readonly MigratedObject[];
-  /** The path of the undo script. */
-  readonly undo: string | null;
-  /** Shell commands in execution order. */
-  readonly commands: readonly string[];
 }
 
 /**

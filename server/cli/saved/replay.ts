@@ -1,21 +1,22 @@
 /** A `Cluster` that replays the responses recorded by `save`, so that the same code produces the same plan offline. */
+
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Cluster, ListableCustomResource, ObjectList } from "../../cluster/ports.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
+import { createUnknownCluster } from "../../service/simulation/unknownCluster.ts";
 import { type SavedCluster, toListId, toRequestId } from "./format.ts";
 
 export function createReplayCluster(savedCluster: SavedCluster, file: string): Cluster {
   const { context } = savedCluster;
   const notSavedMessage = `it is not saved in ${file}: run save again with these inputs`;
   const reach = { proxy: undefined, checksCertificate: true, runs: undefined, reads: [], kubeconfigs: [] };
-  const noop = (): void => undefined;
   return {
+    ...createUnknownCluster(context),
     describe: ({ context: requestedContext = context, namespace = savedCluster.namespace }) =>
       requestedContext === context
         ? { context, cluster: context, server: file, namespace, namespaceFrom: "context", contexts: 1, reach, identity: file }
         : { problem: `it belongs to ${requestedContext}, and ${file} was saved from ${context}` },
-    listContexts: () => [context],
     async get(target, { apiVersion, kind, namespace = target.namespace ?? savedCluster.namespace, name }) {
       const answer = savedCluster.objects.get(toRequestId(apiVersion, kind, namespace, name)) ?? { state: "off", message: notSavedMessage };
       return answer.state === "live"
@@ -32,14 +33,7 @@ export function createReplayCluster(savedCluster: SavedCluster, file: string): C
     hasRelease: async (_target, { namespace, name }) => savedCluster.releaseExistence?.get(toRequestId(namespace, name)),
     listReleaseRevisions: async (_target, { namespace, name }) => savedCluster.releaseRevisions?.get(toRequestId(namespace, name)),
     listObjects: async (_target, resource, namespace) => findSavedList(savedCluster, resource, namespace) ?? { problem: notSavedMessage },
-    findKindByName: async () => undefined,
-    listHelmReleases: async () => [],
     readStoredRelease: async () => ({ problem: notSavedMessage }),
-    dryRun: async () => ({ state: "off", message: "a dry run needs a cluster" }),
-    watch: () => noop,
-    prioritize: noop,
-    refresh: noop,
-    dispose: noop,
   };
 }
 
