@@ -356,7 +356,7 @@ function withField(object: LocatedValue | undefined, key: string, value: Value |
 }
 
 function throwIfUnavailable({ source, declaredAt }: ApplyUnit): void {
-  if (source.kind === "unavailable") throw new RenderError("remote", source.reason, declaredAt.file, declaredAt.range, source.nextStep);
+  if (source.kind === "unavailable") throw new RenderError("remote", source.reason, declaredAt, { nextStep: source.nextStep });
 }
 
 /**

@@ -54,5 +54,5 @@ export function locateClusterOnlyObject(declaration: ApplyDeclaration, text: str
 }
 
 function throwDeclarationMissing({ name, file }: ApplyDeclaration): never {
-  throw new RenderError("broken", `${name} was renamed or removed`, file, undefined, "Save the file");
+  throw new RenderError("broken", `${name} was renamed or removed`, file, { nextStep: "Save the file" });
 }

@@ -8,9 +8,10 @@ import { fetchLfsAdvice, isLfsPointer } from "../../shared/manifest/gitLfs.ts";
 import { createLineIndex, type LineIndex } from "../../shared/manifest/lineIndex.ts";
 import { findKeyEntries } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
+import { shiftRange } from "../../shared/manifest/ranges.ts";
 import type { OverriddenDuplicateKey } from "../../shared/yaml/evaluate.ts";
 import { resolveAlias, YamlError, type YamlNode } from "../../shared/yaml/node.ts";
-import { RenderError } from "./model.ts";
+import { type FileRange, RenderError } from "./model.ts";
 
 /** A value with its source location. */
 export interface LocatedValue {
@@ -85,7 +86,7 @@ export function parseLocatedDocuments(text: string, location: TextLocation): rea
     const trees = evaluateTrees(parseResult);
     if (trees instanceof YamlError) {
       const failure = parseResult.error && { detail: `invalid YAML: ${trees.message}` };
-      throw new RenderError("broken", trees.message, location.file, documentLocation.toFileRange(trees), undefined, undefined, failure);
+      throw new RenderError("broken", trees.message, { file: location.file, range: documentLocation.toFileRange(trees) }, { failure });
     }
     return trees.flatMap(({ value, node, overriddenKeys }) =>
       value === null ? [] : { value, node, key: undefined, text: documentLocation, ...(overriddenKeys.length > 0 && { overriddenKeys }) },
@@ -95,16 +96,19 @@ export function parseLocatedDocuments(text: string, location: TextLocation): rea
 
 /** The deployment may unlock or download such a file, so what it renders cannot be known. */
 export function refuseLockedFile(file: string, text: string): void {
-  if (isLfsPointer(text)) throw new RenderError("broken", `${path.basename(file)} is a Git LFS pointer`, file, undefined, fetchLfsAdvice);
+  if (isLfsPointer(text))
+    throw new RenderError("broken", `${path.basename(file)} is a Git LFS pointer`, file, { nextStep: fetchLfsAdvice });
   if (isLockedByGitCrypt(text)) throw new RenderError("encrypted", `${path.basename(file)} is encrypted with git-crypt`, file);
 }
 
-function shiftLocation({ toFileRange, ...location }: TextLocation, delta: number): TextLocation {
-  return { ...location, toFileRange: ({ start, end }) => toFileRange({ start: start + delta, end: end + delta }) };
+export function shiftLocation({ toFileRange, ...location }: TextLocation, delta: number): TextLocation {
+  return { ...location, toFileRange: (range) => toFileRange(shiftRange(range, delta)) };
 }
 
 /** Returns a map's fields with merge keys and aliases resolved; empty for other values. */
-export function getFields({ value, node, text, children }: LocatedValue): ReadonlyMap<string, LocatedValue> {
+export function getFields(locatedMap: LocatedValue | undefined): ReadonlyMap<string, LocatedValue> {
+  if (locatedMap === undefined) return new Map();
+  const { value, node, text, children } = locatedMap;
   if (children !== undefined) return children instanceof Map ? children : new Map();
   const fields = new Map<string, LocatedValue>();
   const map = resolveAlias(node);
@@ -118,13 +122,13 @@ export function getFields({ value, node, text, children }: LocatedValue): Readon
 
 /** Returns the fields of the map at a key path; empty if there is no such map. */
 export function listFieldsAt(root: LocatedValue, ...names: readonly string[]): ReadonlyMap<string, LocatedValue> {
-  let currentValue: LocatedValue | undefined = root;
-  for (const name of names) currentValue = currentValue && getFields(currentValue).get(name);
-  return currentValue === undefined ? new Map() : getFields(currentValue);
+  return names.reduce((fields, name) => getFields(fields.get(name)), getFields(root));
 }
 
 /** Returns a list's items; empty for other values. */
-export function listItems({ value, node, text, children }: LocatedValue): readonly LocatedValue[] {
+export function listItems(locatedList: LocatedValue | undefined): readonly LocatedValue[] {
+  if (locatedList === undefined) return [];
+  const { value, node, text, children } = locatedList;
   if (children !== undefined) return children instanceof Map ? [] : [...children.values()];
   const list = resolveAlias(node);
   if (!isList(value) || list.kind !== "list") return [];
@@ -139,6 +143,16 @@ export interface ValueLocation {
 
 export function locateValue({ node, key, text }: LocatedValue): ValueLocation {
   return { file: text.file, value: text.toFileRange(node), key: key && text.toFileRange(key) };
+}
+
+/** Locates a value's key, or the value itself if it has none. */
+export function locateKey({ node, key, text }: LocatedValue): FileRange {
+  return { file: text.file, range: text.toFileRange(key ?? node) };
+}
+
+/** Locates a value without its key. */
+export function locateValueOnly({ node, text }: LocatedValue): FileRange {
+  return { file: text.file, range: text.toFileRange(node) };
 }
 
 /** Locates a string's suffix, such as the value in `key=value`; undefined if escapes or line breaks prevent it. */
@@ -174,6 +188,12 @@ export function extractEmbeddedText(locatedString: LocatedValue): { readonly tex
     text,
     location: { file, getLineIndex, toFileRange: ({ start, end }) => ({ start: toFileOffset(start), end: toFileOffset(end) }) },
   };
+}
+
+/** Parses the YAML documents in a string, such as an inline patch. Throws if they are not valid. */
+export function parseInlineDocuments(locatedString: LocatedValue): readonly LocatedValue[] {
+  const { text, location } = extractEmbeddedText(locatedString);
+  return parseLocatedDocuments(text, location);
 }
 
 /** Returns a substring with its own location. */

@@ -35,7 +35,7 @@ export interface Rendering {
   /** Reasons and locations for omitted objects. The omissions don't affect the other objects. */
   readonly leftOut?: readonly RenderProblem[];
   /** Why the tool rejects the whole unit before it applies anything, such as values that violate the chart's schema. */
-  readonly errors?: readonly (DeployerRejection & Pick<RenderProblem, "file" | "range">)[];
+  readonly errors?: readonly (DeployerRejection & FileRange)[];
   /** The objects that the deployer must read from the cluster, and that nothing is known to put there. */
   readonly requiredObjects?: readonly RequiredObject[];
   /** The cached sources that were rendered although they could not be refreshed. */
@@ -72,7 +72,7 @@ export interface OversizedRelease {
 }
 
 /** `file` and `range` locate the reference. */
-export interface RequiredObject extends Pick<RenderProblem, "file" | "range"> {
+export interface RequiredObject extends FileRange {
   readonly key: ObjectKey;
   /** What may create the object all the same, as a clause. */
   readonly doubt: string | undefined;
@@ -81,7 +81,7 @@ export interface RequiredObject extends Pick<RenderProblem, "file" | "range"> {
 }
 
 /** A chart value as a values file sets it. `range` is that of its key. */
-export interface GivenValue extends Pick<RenderProblem, "file" | "range"> {
+export interface GivenValue extends FileRange {
   readonly keys: readonly string[];
   readonly value: Value;
 }
@@ -187,21 +187,23 @@ const listSourceFiles = memoize(({ sources }: RenderedObject) => new Set(Array.f
 export interface RenderProblem {
   readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "encrypted" | "kubectl" | "failed";
   /** Set if the real tool fails too, whatever the unknown inputs are. Otherwise the problem is a gap. */
-  readonly failure?: CertainFailure;
+  readonly failure?: CertainFailure | undefined;
   /** The cause of the refusal, without a verdict such as "not checked". Each output format adds its own. */
   readonly message: string;
   /** Stands for `message` in a summary, if that quotes a tool's error: "helm fails". */
-  readonly shortMessage?: string;
+  readonly shortMessage?: string | undefined;
   /** The file at which the refusal is reported: the kustomization, or a file that it references. */
   readonly file: string;
   /** The range in `file`. */
   readonly range: Range;
-  readonly nextStep?: string;
+  readonly nextStep?: string | undefined;
   /** If known, the only kinds whose objects may be missing because of this refusal. Deletions of other kinds can still be predicted. */
   readonly kinds?: readonly string[];
   /** Set if the problem does not affect the first install of a release. */
   readonly isUpgradeOnly?: true;
 }
+
+export type FileRange = Pick<RenderProblem, "file" | "range">;
 
 export interface CertainFailure {
   /** Stands for the problem's message in the finding. */
@@ -228,28 +230,16 @@ export const gapCauseByRefusalCode: Readonly<Record<RenderProblem["code"], GapCa
   failed: "render-failed",
 };
 
+type RenderErrorDetails = Pick<RenderProblem, "nextStep" | "shortMessage" | "failure">;
+
 /** An error that carries a `RenderProblem`. Thrown during rendering and caught by `Renderer.render`. */
 export class RenderError extends Error {
   readonly refusal: RenderProblem;
 
-  constructor(
-    code: RenderProblem["code"],
-    message: string,
-    file: string,
-    range: Range = { start: 0, end: 0 },
-    nextStep?: string,
-    shortMessage?: string,
-    failure?: CertainFailure,
-  ) {
+  /** `at` is a range in a file, or a file's path for its start. */
+  constructor(code: RenderProblem["code"], message: string, at: FileRange | string, details?: RenderErrorDetails) {
     super(message);
-    this.refusal = {
-      code,
-      message,
-      file,
-      range,
-      ...(nextStep !== undefined && { nextStep }),
-      ...(shortMessage !== undefined && { shortMessage }),
-      ...(failure !== undefined && { failure }),
-    };
+    const { file, range } = typeof at === "string" ? { file: at, range: { start: 0, end: 0 } } : at;
+    this.refusal = { code, message, file, range, ...details };
   }
 }

@@ -1,7 +1,7 @@
 /** Creates refusals, which say why something is not rendered and point at the value that causes it. */
 import type { ReadRefusal } from "../files/readPolicy.ts";
-import { type LocatedValue, locateValue } from "./locatedValues.ts";
-import { type CertainFailure, RenderError, type Rendering, type RenderProblem } from "./model.ts";
+import { type LocatedValue, locateKey, locateValueOnly } from "./locatedValues.ts";
+import { type CertainFailure, type FileRange, RenderError, type Rendering, type RenderProblem } from "./model.ts";
 
 export function createRenderProblemAt(
   offendingValue: LocatedValue,
@@ -9,8 +9,7 @@ export function createRenderProblemAt(
   nextStep: string,
   code: RenderProblem["code"] = "broken",
 ): RenderProblem {
-  const { file, key, value } = locateValue(offendingValue);
-  return { code, message: reason, nextStep, file, range: key ?? value };
+  return { code, message: reason, nextStep, ...locateKey(offendingValue) };
 }
 
 export function throwRenderErrorAt(offendingValue: LocatedValue, reason: string, nextStep: string, code?: RenderProblem["code"]): never {
@@ -18,7 +17,7 @@ export function throwRenderErrorAt(offendingValue: LocatedValue, reason: string,
 }
 
 export function throwRenderError({ code, message, file, range, nextStep, shortMessage, failure }: RenderProblem): never {
-  throw new RenderError(code, message, file, range, nextStep, shortMessage, failure);
+  throw new RenderError(code, message, { file, range }, { nextStep, shortMessage, failure });
 }
 
 /** Refuses a unit for a reason that stops the real tool too. */
@@ -28,9 +27,8 @@ export function throwFailureAt(offendingValue: LocatedValue, reason: string, nex
 
 /** Describes a read that the policy refuses, at the value that names the file or else at the start of `file`. */
 export function toReadProblem({ message, nextStep, effect }: ReadRefusal, file: string, referrer?: LocatedValue): RenderProblem {
-  const location = referrer && locateValue(referrer);
-  const range = location?.value ?? { start: 0, end: 0 };
-  return { code: "outside", message, nextStep, file: location?.file ?? file, range, ...(effect === "fails" && { failure: {} }) };
+  const location = referrer ? locateValueOnly(referrer) : { file, range: { start: 0, end: 0 } };
+  return { code: "outside", message, nextStep, ...location, ...(effect === "fails" && { failure: {} }) };
 }
 
 export function withoutCertainty({ failure: _, ...problem }: RenderProblem): RenderProblem {
@@ -44,10 +42,7 @@ export function toRenderProblem(error: unknown): RenderProblem {
 }
 
 /** Describes an unexpected exception. Its message is left out, since it may quote a Secret or name a temporary file. */
-export function describeUnexpectedError(
-  error: unknown,
-  { file, range }: Pick<RenderProblem, "file" | "range">,
-): RenderProblem & { readonly nextStep: string } {
+export function describeUnexpectedError(error: unknown, { file, range }: FileRange): RenderProblem & { readonly nextStep: string } {
   const name = error instanceof Error ? ("code" in error ? String(error.code) : error.name) : "unknown";
   return {
     code: "failed",

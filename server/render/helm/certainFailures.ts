@@ -1,9 +1,8 @@
 /** Decides whether the real Helm fails as our isolated run did, and finds the value that makes a chart refuse. */
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { kubePatchInputName } from "../../../shared/ownership/renderFacts.ts";
-import { locateValue } from "../locatedValues.ts";
+import { locateKey } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
-import { findTemplate } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import { findTemplatesInHelmError, toHelmRenderError } from "./failures.ts";
 import type { HelmFailure, HelmInputs } from "./model.ts";
@@ -37,17 +36,15 @@ export function judgeHelmFailure(
     return { ...problem, failure: { detail: quotedError }, nextStep: "Deploy a chart that depends on it, or remove type: library" };
   const unparsableLayer = inputs.layers.find(({ name }) => error.includes(`failed to parse ${name}`));
   if (unparsableLayer !== undefined) {
-    const start = createLineIndex(unparsableLayer.text).offsetAt({
-      line: Number(/yaml: line (\d{1,9})/.exec(error)?.[1] ?? 1) - 1,
-      column: 0,
-    });
+    const line = Number(/yaml: line (\d{1,9})/.exec(error)?.[1] ?? 1) - 1;
+    const start = createLineIndex(unparsableLayer.text).offsetAt({ line, column: 0 });
     return hasUnresolvedValues(inputs) || unparsableLayer.text.includes("{{")
       ? problem
       : { ...problem, range: { start, end: start }, failure: { detail: quotedError } };
   }
   if (hasUnresolvedValues(inputs)) return problem;
   const hasUnknownValues = inputs.layers.some(({ unknown }) => unknown !== undefined);
-  const failingTemplates = new Set(findTemplatesInHelmError(error).map(({ printed }) => findTemplate(inputs.chart, printed)?.name));
+  const failingTemplates = new Set(findTemplatesInHelmError(error, inputs.chart).map((template) => template?.name));
 
   if (error.includes("execution error at (")) {
     const value = findRejectedValue(error, inputs);
@@ -55,10 +52,9 @@ export function judgeHelmFailure(
     if (hasUnknownValues && value === undefined) return problem;
     const detail = quotedError.replace(/^execution error at \([^)]*\): /, "").replace(/\.$/, "");
     const isGuard = inputs.lookups?.edits.some(({ name }) => failingTemplates.has(name)) === true;
-    const location = value && locateValue(value.locatedValue);
     return {
       ...problem,
-      ...(location && { file: location.file, range: location.key ?? location.value }),
+      ...(value && locateKey(value.locatedValue)),
       ...(isGuard
         ? { failure: { detail, isGuard }, nextStep: "Do what the chart asks before you upgrade" }
         : { failure: { detail }, nextStep: value === undefined ? "Set the values that the chart asks for" : "Change or remove the value" }),
@@ -85,14 +81,13 @@ function readError({ stderr }: HelmFailure): string {
 
 /** Finds a value that the user sets and that the failing line, or else a condition around it, reads. */
 function findRejectedValue(error: string, { chart, layers, release }: HelmInputs): ChartValueNode | undefined {
-  const [namedTemplate] = findTemplatesInHelmError(error);
-  const template = namedTemplate && findTemplate(chart, namedTemplate.printed);
-  const file = template && chart.files.get(template.name);
-  if (namedTemplate === undefined || template === undefined || file === undefined) return undefined;
-  const lines = createLineIndex(getChartFileText(file));
+  const [template] = findTemplatesInHelmError(error, chart);
+  if (template === undefined) return undefined;
+  const lines = createLineIndex(getChartFileText(template.file));
   const getLine = ({ start }: TemplateAction): number => lines.positionAt(start).line + 1;
-  const readers = listTemplateActions(file).filter((action) => getLine(action) === namedTemplate.line);
-  const innermostBlock = listOpenBlocks(listTemplateActions(file).filter((action) => getLine(action) < namedTemplate.line)).at(-1) ?? [];
+  const readers = listTemplateActions(template.file).filter((action) => getLine(action) === template.line);
+  const innermostBlock =
+    listOpenBlocks(listTemplateActions(template.file).filter((action) => getLine(action) < template.line)).at(-1) ?? [];
   // `required` fails on its own argument, whichever condition leads to it.
   const conditions = readers.some(({ code }) => /\brequired\b/.test(code)) ? [] : innermostBlock.slice(-1);
   return [...readers, ...conditions]

@@ -7,7 +7,7 @@ import { getOrCompute } from "../../common/maps.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import { isVersionInRange, isVersionRange } from "../../sources/versionRanges.ts";
 import { RenderError, type RenderProblem } from "../model.ts";
-import { throwRenderError, toReadProblem } from "../refusals.ts";
+import { throwRenderError, toReadProblem, toRenderProblem } from "../refusals.ts";
 import type { RenderContext } from "../renderer.ts";
 import { type ChartFile, type ChartFiles, type ChartReader, createChartReader } from "./chartFiles.ts";
 import { readChartLock } from "./chartLock.ts";
@@ -189,23 +189,19 @@ export async function loadChart(
   for (const refusal of [...reader.omissions.values()].slice(0, maxListedOmissions))
     if (refusal.effect === "lacks") notes.push(refusal.message);
     else leftOut.push(toReadProblem(refusal, declaredAt.file));
-  const scopes = listChartScopes(
-    files,
-    { folder: "", valuesPath: [], isReadOnly: isReadOnly(""), canBeDisabledByValues: false, declaredAt },
-    isReadOnly,
-  );
+  const scopes = listChartScopes(files, declaredAt, isReadOnly);
   return { files, scopes, location: rootChart.location, root: rootChart.root, declaredAt, notes, leftOut };
 }
 
-function listChartScopes(files: ChartFiles, root: ChartScope, isReadOnly: (folder: string) => boolean): readonly ChartScope[] {
-  const scopes = [root];
+function listChartScopes(files: ChartFiles, declaredAt: DeclarationLocation, isReadOnly: (folder: string) => boolean): ChartScope[] {
+  const scopes: ChartScope[] = [{ folder: "", valuesPath: [], isReadOnly: isReadOnly(""), canBeDisabledByValues: false, declaredAt }];
   for (const parent of scopes) {
     const metadata = readChartMetadata(files, parent.folder);
     for (const folder of findSubcharts(files, parent.folder)) {
       const name = readChartMetadata(files, folder)?.name ?? "";
       const declaredDependencies = metadata?.dependencies.filter((candidate) => candidate.name === name) ?? [];
       for (const dependency of declaredDependencies.length === 0 ? [undefined] : declaredDependencies) {
-        if (scopes.length > maxSubcharts) throwChartUnavailable(root.declaredAt, "the chart has too many subcharts");
+        if (scopes.length > maxSubcharts) throwChartUnavailable(declaredAt, "the chart has too many subcharts");
         scopes.push({
           folder,
           valuesPath: [...parent.valuesPath, dependency?.alias ?? name],
@@ -231,16 +227,16 @@ export function findChartScopesOfFile({ scopes }: Chart, name: string): readonly
   return scopes.filter((scope) => scope.folder === folder);
 }
 
+export type ScopedChartFile = { readonly name: string; readonly scope: ChartScope; readonly file: ChartFile };
+
 /** Finds a file by the name that Helm prints for it, such as "shop/charts/ALIAS/templates/web.yaml". */
-export function findTemplate(
-  { scopes, files }: Chart,
-  printedName: string,
-): { readonly name: string; readonly scope: ChartScope } | undefined {
+export function findTemplate({ scopes, files }: Chart, printedName: string): ScopedChartFile | undefined {
   const pathInChart = printedName.slice(printedName.indexOf("/") + 1);
   for (const scope of scopes.toReversed()) {
     const prefix = scope.valuesPath.map((key) => `charts/${key}/`).join("");
     const name = scope.folder + pathInChart.slice(prefix.length);
-    if (pathInChart.startsWith(prefix) && files.has(name)) return { name, scope };
+    const file = files.get(name);
+    if (pathInChart.startsWith(prefix) && file !== undefined) return { name, scope, file };
   }
   return undefined;
 }
@@ -251,14 +247,11 @@ export function listChartFilesInFolder(chart: Chart, folder: string): ChartFiles
 }
 
 function relocateReadError<T>({ file, range }: DeclarationLocation, readPromise: Promise<T>): Promise<T> {
-  return readPromise.catch((error: unknown) => {
-    if (!(error instanceof RenderError)) throw error;
-    return throwRenderError({ ...error.refusal, file, range });
-  });
+  return readPromise.catch((error: unknown) => throwRenderError({ ...toRenderProblem(error), file, range }));
 }
 
-function throwChartUnavailable({ file, range }: DeclarationLocation, reason: string, nextStep?: string): never {
-  throw new RenderError("remote", reason, file, range, nextStep);
+function throwChartUnavailable(declaration: DeclarationLocation, reason: string, nextStep?: string): never {
+  throw new RenderError("remote", reason, declaration, { nextStep });
 }
 
 /** Whether Helm prints a template's output as objects, unlike notes and helpers. */

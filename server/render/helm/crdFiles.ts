@@ -17,9 +17,9 @@ export function separateCrdFiles(output: Buffer, chart: Chart): HelmResult {
   let remainingOutput = output;
   for (;;) {
     const [header = "", printedName = ""] = /^---\n# Source: (.*)\n/.exec(remainingOutput.toString("utf8", 0, 4096)) ?? [];
-    const sourceFile = findTemplate(chart, printedName.replaceAll("\\", "/"));
-    const file = sourceFile?.name.startsWith(`${sourceFile.scope.folder}crds/`) ? chart.files.get(sourceFile.name) : undefined;
-    if (file === undefined) return { output: remainingOutput.toString("utf8"), crds: [...crds] };
+    const { name, scope, file } = findTemplate(chart, printedName.replaceAll("\\", "/")) ?? {};
+    if (file === undefined || !name?.startsWith(`${scope?.folder}crds/`))
+      return { output: remainingOutput.toString("utf8"), crds: [...crds] };
     crds.add(getChartFileText(file));
     const bomLength = file.content.subarray(0, byteOrderMark.length).equals(byteOrderMark) ? byteOrderMark.length : 0;
     remainingOutput = remainingOutput.subarray(Buffer.byteLength(header) + file.content.length - bomLength + 1);

@@ -1,6 +1,6 @@
 /** Reads a chart's name, version and dependencies from Chart.yaml. */
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
+import { getFields, type LocatedValue, listItems, locateKey } from "../locatedValues.ts";
 import { type ChartFile, type ChartFiles, getChartFileText } from "./chartFiles.ts";
 import type { DeclarationLocation } from "./release.ts";
 import { parseChartYamlFile } from "./yaml.ts";
@@ -30,9 +30,7 @@ export function readChartMetadata(files: ChartFiles, folder: string): ChartMetad
   const chartYaml = files.get(`${folder}Chart.yaml`);
   if (chartYaml === undefined) return undefined;
   const dependenciesFile = files.get(`${folder}requirements.yaml`) ?? chartYaml;
-  const items = parseChartYamlFile(dependenciesFile)
-    .flatMap((root) => getFields(root).get("dependencies") ?? [])
-    .flatMap(listItems);
+  const items = parseChartYamlFile(dependenciesFile).flatMap((root) => listItems(getFields(root).get("dependencies")));
   const dependencies = items.map(
     (item): ChartDependency => ({
       rawEntry: item.value,
@@ -46,7 +44,7 @@ export function readChartMetadata(files: ChartFiles, folder: string): ChartMetad
   );
   const [root] = parseChartYamlFile(chartYaml);
   const value = root?.value ?? null;
-  const declaredAt = toDeclaration(chartYaml, root && getFields(root).get("name"));
+  const declaredAt = toDeclaration(chartYaml, getFields(root).get("name"));
   return { name: readFieldAsString(value, "name"), version: readFieldAsString(value, "version"), declaredAt, dependencies };
 }
 
@@ -56,6 +54,5 @@ function readFieldAsString(value: Value, key: string): string {
 }
 
 function toDeclaration(file: ChartFile, locatedValue: LocatedValue | undefined): DeclarationLocation {
-  const location = locatedValue && locateValue(locatedValue);
-  return { file: file.file, text: getChartFileText(file), range: location?.key ?? location?.value ?? { start: 0, end: 0 } };
+  return { file: file.file, text: getChartFileText(file), range: locatedValue ? locateKey(locatedValue).range : { start: 0, end: 0 } };
 }

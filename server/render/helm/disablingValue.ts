@@ -5,15 +5,13 @@
 
 import path from "node:path";
 import { isTruthy, listAt, stringAt } from "../../../shared/fieldpath/value.ts";
-import type { Range } from "../../../shared/manifest/model.ts";
-import { type LocatedValue, listFieldsAt, locateValue, parseDocumentsIfValid } from "../locatedValues.ts";
+import { type LocatedValue, listFieldsAt, locateKey, parseDocumentsIfValid } from "../locatedValues.ts";
+import type { FileRange } from "../model.ts";
 import type { Release } from "./release.ts";
 
 type TextsByFile = ReadonlyMap<string, string>;
 
-export interface DisablingChartValue {
-  readonly file: string;
-  readonly range: Range;
+export interface DisablingChartValue extends FileRange {
   /** `empty` if Helm takes the value as false. A `set` one may be secret: under `if not .Values.password`, it is the password. */
   readonly causeValue: "empty" | "set";
 }
@@ -45,10 +43,7 @@ export function createDisablingValueFinder(
     typeof source === "string" ? readYaml(files, source) : "part" in source ? source.part : [],
   );
 
-  function locateDisablingValue({
-    keys,
-    requiredTruthiness,
-  }: TemplateCondition): (DisablingChartValue & { readonly isOverride: boolean }) | undefined {
+  function locateDisablingValue({ keys, requiredTruthiness }: TemplateCondition) {
     const override = findEffectiveValue(overrides, keys);
     const effectiveValue = override ?? findEffectiveValue(defaults, keys);
     const isSetByFlag = release.flags.some((flag) => flag.includes(`${keys.join(".")}=`));
@@ -58,8 +53,7 @@ export function createDisablingValueFinder(
       (requiredTruthiness === undefined || isSetByFlag ? !isOverride : isTruthy(effectiveValue.value) === requiredTruthiness)
     )
       return undefined;
-    const { file, key, value } = locateValue(effectiveValue);
-    return { file, range: key ?? value, causeValue: isTruthy(effectiveValue.value) ? "set" : "empty", isOverride };
+    return { ...locateKey(effectiveValue), causeValue: isTruthy(effectiveValue.value) ? "set" : "empty", isOverride } as const;
   }
 
   const templateGuards = [...files].flatMap(([file, text]) => readConditionalTemplates(path.relative(release.chart, file), text));

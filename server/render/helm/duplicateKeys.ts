@@ -11,12 +11,13 @@ export function throwIfDuplicateKey(objects: readonly HelmObject[], inputs: Helm
   for (const { locatedValue, template } of objects) {
     const [duplicate] = evaluateYaml(locatedValue.node).overriddenKeys;
     if (duplicate === undefined) continue;
-    const { name = "", scope } = findTemplate(inputs.chart, template) ?? {};
-    const templateFile = scope?.isReadOnly ? undefined : inputs.chart.files.get(name);
+    const found = findTemplate(inputs.chart, template);
+    const templateFile = found?.scope.isReadOnly ? undefined : found?.file;
     const start = templateFile === undefined ? -1 : getChartFileText(templateFile).indexOf(`${duplicate.name}:`);
     const { file, value } = createTemplateSourceLocator(inputs)(template).locateLine();
     const range = start < 0 || file !== templateFile?.file ? value : { start, end: start + duplicate.name.length };
     const message = `${template} renders the key ${duplicate.name} twice, which Flux's post-rendering refuses`;
-    throw new RenderError("failed", message, file, range, "Remove one of the two from the template or from the values", undefined, {});
+    const nextStep = "Remove one of the two from the template or from the values";
+    throw new RenderError("failed", message, { file, range }, { nextStep, failure: {} });
   }
 }

@@ -2,23 +2,22 @@
 import path from "node:path";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { maskSecretsInError } from "../maskError.ts";
-import { RenderError, type RenderProblem } from "../model.ts";
-import { findTemplate } from "./chart.ts";
+import { type FileRange, RenderError, type RenderProblem } from "../model.ts";
+import { type Chart, findTemplate, type ScopedChartFile } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { HelmFailure, HelmInputs } from "./model.ts";
-import type { DeclarationLocation } from "./release.ts";
 import { listNonSecretChartTexts, listSecretValues } from "./secretValues.ts";
 
 const maxMessageLength = 400;
 const maxErrorTextLength = 4_000;
 
 export function toHelmRenderError({ stderr, notRunReason }: HelmFailure, inputs: HelmInputs): RenderError {
-  const { file, range } = locateHelmFailure(stderr, inputs);
-  if (notRunReason !== undefined) return new RenderError("kubectl", notRunReason, file, range);
+  const location = locateHelmFailure(stderr, inputs);
+  if (notRunReason !== undefined) return new RenderError("kubectl", notRunReason, location);
   const isKubeVersionGuessed = stderr.includes("requires kubeVersion") && inputs.capabilities.kubeVersion === undefined;
   const nextStep = isKubeVersionGuessed ? "Connect to the cluster, or pass --kube-version" : undefined;
   const { message, shortMessage } = explainHelmFailure(stderr, inputs);
-  return new RenderError("failed", message, file, range, nextStep, shortMessage);
+  return new RenderError("failed", message, location, { nextStep, shortMessage });
 }
 
 export function explainHelmFailure(stderr: string, inputs: HelmInputs): Pick<RenderProblem, "message" | "shortMessage"> {
@@ -62,22 +61,24 @@ function describeFailureWithoutQuoting(stderr: string): string {
     : `they lack ${missingValueKey}`;
 }
 
-/** Finds the templates that Helm's error message names, each with its line number, or 1 if none is given. */
-export function findTemplatesInHelmError(stderr: string): readonly { readonly printed: string; readonly line: number }[] {
+/** Finds the templates that Helm's error message names, each with its line number, or 1 if none is given. Undefined if the chart lacks it. */
+export function findTemplatesInHelmError(stderr: string, chart: Chart): readonly (TemplateInError | undefined)[] {
   return stderr.split(/[\s()"]/).flatMap((word) => {
-    const [printed = "", line] = word.split(":");
-    return printed.includes("/templates/") ? { printed, line: Number(line) || 1 } : [];
+    const [printedName = "", line] = word.split(":");
+    if (!printedName.includes("/templates/")) return [];
+    const template = findTemplate(chart, printedName);
+    return template && { ...template, line: Number(line) || 1 };
   });
 }
 
-function locateHelmFailure(stderr: string, { chart, layers }: HelmInputs): Omit<DeclarationLocation, "text"> {
+type TemplateInError = ScopedChartFile & { readonly line: number };
+
+function locateHelmFailure(stderr: string, { chart, layers }: HelmInputs): FileRange {
   const layer = layers.find(({ name, file, scope }) => scope === undefined && file !== "" && stderr.includes(name));
   if (layer !== undefined) return { file: layer.file, range: { start: 0, end: 0 } };
-  const [namedTemplate] = findTemplatesInHelmError(stderr);
-  const template = namedTemplate && findTemplate(chart, namedTemplate.printed);
-  const file = template && chart.files.get(template.name);
-  if (namedTemplate === undefined || file === undefined || template?.scope.isReadOnly) return (template?.scope ?? chart).declaredAt;
-  const lines = createLineIndex(getChartFileText(file));
-  const start = lines.offsetAt({ line: namedTemplate.line - 1, column: 0 });
-  return { file: file.file, range: { start, end: start + lines.lineText(namedTemplate.line - 1).length } };
+  const [template] = findTemplatesInHelmError(stderr, chart);
+  if (template === undefined || template.scope.isReadOnly) return (template?.scope ?? chart).declaredAt;
+  const lines = createLineIndex(getChartFileText(template.file));
+  const start = lines.offsetAt({ line: template.line - 1, column: 0 });
+  return { file: template.file.file, range: { start, end: start + lines.lineText(template.line - 1).length } };
 }

@@ -33,8 +33,7 @@ export function createTemplateSourceLocator({ chart }: HelmInputs): (template: s
     line === undefined || flagsByFile.get(line.file)?.isPacked ? {} : { writtenBy: line };
 
   return (template) => {
-    const { name = "", scope } = findTemplate(chart, template) ?? {};
-    const file = chart.files.get(name);
+    const { scope, file } = findTemplate(chart, template) ?? {};
     const templateStart = file && findTemplateStart(file);
     const locateLine: TemplateSourceLocator["locateLine"] = (line = templateStart) => {
       if (line !== undefined && !flagsByFile.get(line.file)?.isReadOnly) return { ...line, isText: false, around: undefined };

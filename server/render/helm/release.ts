@@ -1,12 +1,12 @@
 /** A release is a chart with its name, namespace and values: the arguments of `helm upgrade --install`, as plain data. */
 
-import type { Range } from "../../../shared/manifest/model.ts";
 import type { HelmCapabilities } from "../../cluster/ports.ts";
 import type { DeployerObject } from "../../files/gitOps.ts";
 import type { ResolvedProjectConfig } from "../../files/projectConfig.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import type { ChartIdentity } from "../chartIdentity.ts";
 import type { LocatedValue } from "../locatedValues.ts";
+import type { FileRange } from "../model.ts";
 import type { HelmChoice } from "./helmVersion.ts";
 
 export interface Release {
@@ -86,9 +86,7 @@ export interface RemoteChart {
 }
 
 /** A location in one of the user's files. */
-export interface DeclarationLocation {
-  readonly file: string;
-  readonly range: Range;
+export interface DeclarationLocation extends FileRange {
   /** The whole text of the file. */
   readonly text: string;
 }

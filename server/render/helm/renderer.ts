@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { createLatestResultCache, createLruCache } from "../../common/lruCache.ts";
+import { sha256 } from "../../sources/fetcher.ts";
 import { getFields, type LocatedValue, listItems, locateValue, refuseLockedFile } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering } from "../model.ts";
 import { toRenderProblem, withoutCertainty } from "../refusals.ts";
@@ -64,10 +65,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     const key = JSON.stringify([chart.location, release.namespace, release.name, layers.map(({ file }) => file)]);
     const offlineDigest = hashHelmInputs(offlineInputs);
     const inputs = await addLookups(offlineInputs, key, offlineDigest, options);
-    const digest = createHash("sha256")
-      .update(offlineDigest)
-      .update(JSON.stringify(inputs.lookups?.edits ?? []))
-      .digest("base64");
+    const digest = sha256(offlineDigest + JSON.stringify(inputs.lookups?.edits ?? []));
     const run: HelmRunner = (changes) => runHelm(inputs, changes, options);
     const manifestPromise = getManifest(key, digest, async () =>
       markNullDependentFields(await renderManifest(inputs, run), inputs, options),
@@ -104,10 +102,8 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
       try {
         const loadOptions = { ...options, fetchedChartCache, reader: createChartReader(options.open, options.gitSource) };
         const chart = await loadChart(requestedRelease, loadOptions);
-        const [templates, givenLayers] = [
-          listChartFilesInFolder(chart, "templates/"),
-          await readValuesLayers(requestedRelease, chart, loadOptions),
-        ];
+        const templates = listChartFilesInFolder(chart, "templates/");
+        const givenLayers = await readValuesLayers(requestedRelease, chart, loadOptions);
         const mayBeInstall =
           requestedRelease.operation === undefined && dependsOnOperation({ release: requestedRelease, templates, layers: givenLayers });
         const hasHooks =
@@ -122,8 +118,8 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         hasGuessedInputs = (mayBeInstall && hasRelease === undefined) || chart.leftOut.length > 0;
         // helmfile passes --reset-values.
         mayReuseValues = storedValuesFacts.storedValues === "unread" && options.isHelmCommand !== false;
-        const { file, range } = chart.declaredAt;
-        if (!options.trusted) throw new RenderError("kubectl", "a chart needs helm, which runs in trusted workspaces only", file, range);
+        if (!options.trusted)
+          throw new RenderError("kubectl", "a chart needs helm, which runs in trusted workspaces only", chart.declaredAt);
         const mayBeDeployed = release.deployer !== undefined || release.operation === "template";
         const target = mayBeDeployed ? await options.capabilities?.() : undefined;
         const helm = target?.helm && (await chooseHelm(target.helm, options));

@@ -1,7 +1,6 @@
 /** Locates every field of a release, by further runs of Helm with sentinels in the templates and in the values. */
 import type { YamlNode } from "../../../shared/yaml/node.ts";
 import type { RenderedObject } from "../model.ts";
-import { findTemplate } from "./chart.ts";
 import { locateFieldSources } from "./chartSources.ts";
 import { findTemplatesInHelmError } from "./failures.ts";
 import { createTemplateSourceLocator } from "./locator.ts";
@@ -50,7 +49,7 @@ export async function traceFieldSources(
   const edits = [...templates].flatMap(([name, file]) => lineSentinels.createSentinelEdits(file).map((edit) => ({ name, ...edit })));
   const lineTraceRun = runHelmWithSentinels<string>(
     (rejectedTemplates) => ({ edits: edits.filter(({ name }) => !rejectedTemplates.has(name)) }),
-    (stderr) => findTemplatesInHelmError(stderr).flatMap(({ printed }) => findTemplate(chart, printed)?.name ?? []),
+    (stderr) => findTemplatesInHelmError(stderr, chart).flatMap((template) => template?.name ?? []),
   );
 
   const disableFailEdits = disableFailCalls(inputs);
@@ -70,17 +69,13 @@ export async function traceFieldSources(
   );
 
   const [objects, lineTracedObjects, ...objectsPerValueRun] = await Promise.all([plainObjectsPromise, lineTraceRun, ...valueTraceRuns]);
-  const [getLocator, search] = [createTemplateSourceLocator(inputs), createChartValueSearch(inputs)];
+  const [getLocator, valueSearch] = [createTemplateSourceLocator(inputs), createChartValueSearch(inputs)];
   return objects.map((object, index) => {
     const valueTracedObjects = objectsPerValueRun
       .flatMap((runObjects) => runObjects[index] ?? [])
       .filter((tracedObject) => tracedObject !== object);
-    return locateFieldSources(object, lineTracedObjects[index], valueTracedObjects, {
-      lineSentinels,
-      values: valueSentinels,
-      valueSearch: search,
-      locator: getLocator(object.template),
-    });
+    const finders = { lineSentinels, values: valueSentinels, valueSearch, locator: getLocator(object.template) };
+    return locateFieldSources(object, lineTracedObjects[index], valueTracedObjects, finders);
   });
 }
 

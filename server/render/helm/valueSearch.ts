@@ -1,7 +1,6 @@
 /** Finds the value behind a field that no sentinel reached, such as a boolean or a loop count, by the names in its template line. */
-import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
-import { listItems } from "../locatedValues.ts";
 import type { ChartScope } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
@@ -12,6 +11,7 @@ import {
   findEffectiveChartValue,
   getChildValuesByKey,
   getValueKeyPath,
+  listItemValues,
   listRootValues,
   mayBeSetByFlag,
   startsWithKeys,
@@ -144,9 +144,6 @@ function readConditionsBefore(template: ChartFile, offset: number): readonly str
 }
 
 function listScalars(parent: ChartValueNode): readonly ChartValueNode[] {
-  const { locatedValue, layer } = parent;
-  if (isMap(locatedValue.value)) return [...getChildValuesByKey(parent).values()].flatMap(listScalars);
-  return isList(locatedValue.value)
-    ? listItems(locatedValue).flatMap((item) => listScalars({ locatedValue: item, name: "", parent, layer }))
-    : [parent];
+  if (!isCollection(parent.locatedValue.value)) return [parent];
+  return [...getChildValuesByKey(parent).values(), ...listItemValues(parent)].flatMap(listScalars);
 }

@@ -5,9 +5,8 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { listItems } from "../locatedValues.ts";
 import type { FieldSource } from "../model.ts";
-import { type ChartValueNode, getChildValuesByKey, listRootValues, type ValuesLayer } from "./values.ts";
+import { type ChartValueNode, getChildValuesByKey, listItemValues, listRootValues, type ValuesLayer } from "./values.ts";
 
 export interface ChartValueMatch {
   readonly written: ChartValueNode;
@@ -33,13 +32,14 @@ export function createValueSentinels(): ValueSentinels {
   const replacedNumbers: ChartValueNode[] = [];
 
   function createSentinel(writtenValue: ChartValueNode): Value {
+    const { value } = writtenValue.locatedValue;
+    if (typeof value === "number")
+      return firstSentinelNumber + replacedNumbers.length > lastSentinelNumber
+        ? value
+        : firstSentinelNumber + replacedNumbers.push(writtenValue) - 1;
+    const id = replacedStrings.push(writtenValue) - 1;
     // Templates pass versions to semverCompare, which fails on anything else.
-    if (typeof writtenValue.locatedValue.value !== "number" && hasVersionOrTagKey(writtenValue))
-      return `999.710.${replacedStrings.push(writtenValue) - 1}`;
-    if (typeof writtenValue.locatedValue.value !== "number") return `ownval${replacedStrings.push(writtenValue) - 1}z`;
-    return firstSentinelNumber + replacedNumbers.length > lastSentinelNumber
-      ? writtenValue.locatedValue.value
-      : firstSentinelNumber + replacedNumbers.push(writtenValue) - 1;
+    return hasVersionOrTagKey(writtenValue) ? `999.710.${id}` : `ownval${id}z`;
   }
 
   function locateSentinels(text: string): readonly ({ readonly written: ChartValueNode } & Range)[] {
@@ -54,10 +54,7 @@ export function createValueSentinels(): ValueSentinels {
       const previousCount = replacedStrings.length + replacedNumbers.length;
       const replaceWithSentinels = (writtenValue: ChartValueNode): Value => {
         const { value } = writtenValue.locatedValue;
-        if (isList(value))
-          return listItems(writtenValue.locatedValue).map((part) =>
-            replaceWithSentinels({ locatedValue: part, name: "", parent: writtenValue, layer }),
-          );
+        if (isList(value)) return listItemValues(writtenValue).map(replaceWithSentinels);
         if (isMap(value)) return new Map([...getChildValuesByKey(writtenValue)].map(([key, child]) => [key, replaceWithSentinels(child)]));
         return select(writtenValue) ? createSentinel(writtenValue) : value;
       };

@@ -7,7 +7,7 @@ import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
 import { pathExists } from "../../files/repository.ts";
-import { getFields, type LocatedValue, refuseLockedFile } from "../locatedValues.ts";
+import { getFields, type LocatedValue, listItems, refuseLockedFile } from "../locatedValues.ts";
 import { RenderError } from "../model.ts";
 import type { Chart, ChartLoadOptions, ChartScope } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
@@ -60,9 +60,8 @@ export async function readValuesLayers(release: Release, chart: Chart, { reader,
         if (await pathExists(source)) throw error;
         const declaration = release.remote?.declaredAt.file ?? release.rules?.file ?? chart.declaredAt.file;
         const message = `${path.basename(source)} is not there`;
-        throw new RenderError("broken", message, declaration, undefined, "Restore it, or correct the path", undefined, {
-          missingPath: source,
-        });
+        const failure = { missingPath: source };
+        throw new RenderError("broken", message, declaration, { nextStep: "Restore it, or correct the path", failure });
       });
       layers.push(createLayer(name, file));
     } else if ("part" in source) {
@@ -83,9 +82,9 @@ export async function readValuesLayers(release: Release, chart: Chart, { reader,
       } catch (error) {
         if (!(error instanceof RenderError)) throw error;
         if (source.optional === true && error.refusal.code === "broken") continue;
-        const [missingPath, { file, range }] = [path.join(chart.location, source.inChart), chart.declaredAt];
+        const missingPath = path.join(chart.location, source.inChart);
         const failure = error.refusal.code === "broken" && !(await pathExists(missingPath)) ? { missingPath } : undefined;
-        throw new RenderError(error.refusal.code, error.message, file, range, undefined, undefined, failure);
+        throw new RenderError(error.refusal.code, error.message, chart.declaredAt, { failure });
       }
     }
   }
@@ -93,15 +92,9 @@ export async function readValuesLayers(release: Release, chart: Chart, { reader,
 }
 
 function createLayer(name: string, file: ChartFile, scope?: ChartScope): ValuesLayer {
-  refuseLockedFile(file.file, getChartFileText(file));
-  return {
-    name,
-    content: getChartFileText(file),
-    file: file.file,
-    text: getChartFileText(file),
-    scope,
-    documents: () => parseChartYamlFile(file),
-  };
+  const text = getChartFileText(file);
+  refuseLockedFile(file.file, text);
+  return { name, content: text, file: file.file, text, scope, documents: () => parseChartYamlFile(file) };
 }
 
 export const listRootValues: (layer: ValuesLayer) => readonly ChartValueNode[] = memoize((layer) =>
@@ -112,6 +105,10 @@ export const getChildValuesByKey: (parent: ChartValueNode) => ReadonlyMap<string
   (parent) =>
     new Map([...getFields(parent.locatedValue)].map(([name, part]) => [name, { locatedValue: part, name, parent, layer: parent.layer }])),
 );
+
+export function listItemValues(parent: ChartValueNode): readonly ChartValueNode[] {
+  return listItems(parent.locatedValue).map((locatedValue) => ({ locatedValue, name: "", parent, layer: parent.layer }));
+}
 
 /** The value at these keys of the release's values, in the last layer that sets it. */
 export function findEffectiveChartValue(layers: readonly ValuesLayer[], keys: readonly string[]): ChartValueNode | undefined {

@@ -2,7 +2,7 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isList, isMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../common/maps.ts";
-import { locateValue } from "../locatedValues.ts";
+import { locateKey } from "../locatedValues.ts";
 import type { GivenValue, ValuesProbe } from "../model.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, HelmRunner } from "./model.ts";
@@ -65,8 +65,8 @@ function listValues(layers: readonly ValuesLayer[]): readonly GivenValue[] {
     for (const [name, child] of parentKeys.length < maxDepth ? getChildValuesByKey(parent) : []) {
       const { locatedValue, layer } = child;
       if (values.length >= maxValues || (locatedValue.node.anchor !== undefined && layer.scope === undefined)) continue;
-      const [keys, { file, key, value }] = [[...parentKeys, name], locateValue(locatedValue)];
-      values.push({ keys, value: locatedValue.value, file, range: key ?? value });
+      const keys = [...parentKeys, name];
+      values.push({ keys, value: locatedValue.value, ...locateKey(locatedValue) });
       visit(child, keys);
     }
   }

@@ -1,7 +1,7 @@
 /** Lets Helm validate values against values.schema.json without following the schema's references to other files or hosts. */
 import { splitJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { locateValue } from "../locatedValues.ts";
+import { locateKey } from "../locatedValues.ts";
 import type { Rendering } from "../model.ts";
 import type { ChartFile } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
@@ -69,8 +69,7 @@ export function parseValuesSchemaViolations(stderr: string, { chart, layers }: H
     ];
     const editableLayers = layers.filter(({ scope }) => scope?.isReadOnly !== true);
     const nearestValue = keys.flatMap((_, index) => findEffectiveChartValue(editableLayers, keys.slice(0, index + 1)) ?? []).at(-1);
-    const location = nearestValue === undefined || nearestValue.layer.storedRelease ? undefined : locateValue(nearestValue.locatedValue);
-    const { file, range } = location === undefined ? chart.declaredAt : { file: location.file, range: location.key ?? location.value };
+    const { file, range } = nearestValue && !nearestValue.layer.storedRelease ? locateKey(nearestValue.locatedValue) : chart.declaredAt;
     const subject = keys.length === 0 ? "the values" : keys.join(".");
     return {
       keys,

@@ -1,11 +1,10 @@
 /** Parses the YAML that Helm reads and prints. Like Helm, it accepts duplicate keys. Invalid input is left for Helm to report. */
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { evaluateTrees, parseDocumentTrees, splitDocuments } from "../../../shared/manifest/documents.ts";
-import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { YamlError } from "../../../shared/yaml/node.ts";
 import { groupBy } from "../../common/groupBy.ts";
-import { getFields, type LocatedValue, listItems, locateWholeFile, type TextLocation } from "../locatedValues.ts";
+import { getFields, type LocatedValue, listItems, locateWholeFile, shiftLocation, type TextLocation } from "../locatedValues.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 
 /** An object as Helm prints it. */
@@ -26,10 +25,7 @@ export interface HelmOutput {
 /** The valid, non-empty documents of a file. */
 export const parseChartYamlFile: (file: ChartFile) => readonly LocatedValue[] = memoize((file) => {
   const location = locateWholeFile(file.file, getChartFileText(file));
-  return splitDocuments(getChartFileText(file)).flatMap(({ text, start: offset }) => {
-    const toFileRange = ({ start, end }: Range): Range => ({ start: start + offset, end: end + offset });
-    return parseDocument(text, { ...location, toFileRange }) ?? [];
-  });
+  return splitDocuments(getChartFileText(file)).flatMap(({ text, start }) => parseDocument(text, shiftLocation(location, start)) ?? []);
 });
 
 /** Parses Helm's output into objects. Documents that are identical in `previousObjects` are not parsed again. */
@@ -85,8 +81,7 @@ function flattenList(locatedValue: LocatedValue): readonly LocatedValue[] {
   const value: Value = locatedValue.value;
   if (!isMap(value)) return [];
   if (!isList(value.get("items")) && value.get("kind") !== "List") return [locatedValue];
-  const items = getFields(locatedValue).get("items");
-  return items === undefined ? [] : listItems(items).flatMap(flattenList);
+  return listItems(getFields(locatedValue).get("items")).flatMap(flattenList);
 }
 
 function parseDocument(text: string, location: TextLocation): readonly LocatedValue[] | undefined {

@@ -36,7 +36,7 @@ export function createKustomizeBuild(
   digest: string,
 ): KustomizeBuild {
   const layers = [...listKustomizeLayers(root)];
-  const crds = renderCrdFiles(root, layers, options.trace === undefined);
+  const crds = renderCrdFiles(root, options.trace === undefined);
   const isOmittedFromCopy = crds === undefined ? (): boolean => false : containsOnlyCrds;
   const objectCount = countMergeableObjects(layers, isOmittedFromCopy);
 
@@ -82,15 +82,9 @@ export function createKustomizeBuild(
         plainOutput.isToolUnavailable ? [] : listSecretTexts(layers),
         listNonSecretObjectNames(layers),
       );
-      const cause = restoreFileNames(maskedError, layers, repositoryRoot);
-      const { refusal } = new RenderError(
-        plainOutput.isToolUnavailable ? "kubectl" : "failed",
-        cause,
-        root.file,
-        undefined,
-        undefined,
-        shortProblem,
-      );
+      const code = plainOutput.isToolUnavailable ? "kubectl" : "failed";
+      const message = restoreFileNames(maskedError, layers, repositoryRoot);
+      const { refusal } = new RenderError(code, message, root.file, { shortMessage: shortProblem });
       return throwRenderError({ ...refusal, ...explainCertainFailure(maskedError, layers) });
     },
     async locateObjects(plainObjects) {
@@ -105,11 +99,7 @@ function listNamespaceSettings(layers: readonly KustomizeLayer[]): readonly Name
   return layers.flatMap((layer) => {
     const namespaceField = layer.fields.get("namespace");
     if (namespaceField === undefined) return [];
-    const descendantFiles = [...listKustomizeLayers(layer)].flatMap(({ file, resources }) => [
-      file,
-      ...resources.map((resource) => resource.file),
-    ]);
-    const files = new Set(descendantFiles);
+    const files = new Set([...listKustomizeLayers(layer)].flatMap((part) => [part, ...part.resources].map(({ file }) => file)));
     // A component also modifies resources that other layers list.
     return [{ namespaceField, appliesTo: (file: string) => layer.isComponent || files.has(file) }];
   });

@@ -1,34 +1,33 @@
 /** Recognizes the errors that every version of kustomize reports for the user's own files, and finds the line that causes them. */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { extractEmbeddedText, getFields, type LocatedValue, listItems, locateValue, parseLocatedDocuments } from "../locatedValues.ts";
+import { getFields, type LocatedValue, listFieldsAt, listItems, locateKey, parseInlineDocuments } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 import { listDuplicateKeys } from "./duplicateKeys.ts";
-import { isLayer, type KustomizeLayer, type ReferencedFile } from "./layerModel.ts";
+import { type KustomizeLayer, listDocuments, listEntries } from "./layerModel.ts";
 
-/** `problem` is kustomize's error with Secret values masked. It still has the file names of the copy. */
-export function explainCertainFailure(
-  problem: string,
-  layers: readonly KustomizeLayer[],
-): Pick<RenderProblem, "failure" | "nextStep" | "file" | "range"> | undefined {
-  const resources = layers.flatMap((layer) => layer.resources.filter((resource): resource is ReferencedFile => !isLayer(resource)));
-  const documents = resources.flatMap((resource) => resource.documents);
+/** Returns what to add to the refusal. `problem` is kustomize's error with Secret values masked. It still has the copy's file names. */
+export function explainCertainFailure(problem: string, layers: readonly KustomizeLayer[]): Partial<RenderProblem> | undefined {
+  const documents = layers.flatMap(({ resources }) => listDocuments(resources));
   const patches = layers.flatMap(listPatches);
   const explain = (detail: string, nextStep: string, cause: LocatedValue | undefined) => {
     // SOPS may have encrypted the very fields that kustomize misses.
-    if (cause !== undefined && getFields(cause).has("sops")) return undefined;
-    const { file, key, value } =
-      cause === undefined ? { file: layers[0]?.file ?? "", key: undefined, value: { start: 0, end: 0 } } : locateValue(cause);
-    return { failure: { detail }, nextStep, file, range: key ?? value };
+    if (getFields(cause).has("sops")) return undefined;
+    return { failure: { detail }, nextStep, ...(cause && locateKey(cause)) };
   };
   const [, kind = "", name = ""] = /(?:id:|Id|patch) (\w{1,99})\.[^\s/]{1,300}\/(\S{1,300})\.[^\s.]+/.exec(problem) ?? [];
   const findName = (candidates: readonly LocatedValue[]): LocatedValue | undefined => {
     const object = candidates.findLast(({ value }) => stringAt(value, "kind") === kind && stringAt(value, "metadata", "name") === name);
-    const metadata = object && getFields(object).get("metadata");
-    return metadata && getFields(metadata).get("name");
+    return object && listFieldsAt(object, "metadata").get("name");
   };
+  const findEntryName = (entryName: string, ...fieldNames: readonly string[]): LocatedValue | undefined =>
+    layers
+      .flatMap(({ fields }) => listEntries(fields, ...fieldNames))
+      .map((entry) => getFields(entry).get("name"))
+      .find((nameField) => nameField?.value === entryName);
 
   if (/mapping key .{1,300} already defined/.test(problem)) {
-    const duplicates = [...documents, ...patches.flatMap(parseInlinePatch)].flatMap(listDuplicateKeys);
+    const patchDocuments = patches.flatMap((patch) => (typeof patch.value === "string" ? parseInlineDocuments(patch) : patch));
+    const duplicates = [...documents, ...patchDocuments].flatMap(listDuplicateKeys);
     const named = duplicates.filter((duplicate) => problem.includes(`"${duplicate.name}"`));
     const cause = named.find(({ isRefused }) => isRefused) ?? named[0] ?? duplicates.find(({ isRefused }) => isRefused);
     return cause && { ...cause.problem, failure: { detail: cause.problem.message } };
@@ -62,42 +61,18 @@ export function explainCertainFailure(
   const [, generated, complaint] =
     /Name:"([^"]{1,300})".{0,400}(cannot merge or replace|behavior must be merge or replace)/.exec(problem) ?? [];
   if (generated !== undefined) {
-    const cause = findNamedEntry(layers, ["configMapGenerator", "secretGenerator"], generated);
+    const cause = findEntryName(generated, "configMapGenerator", "secretGenerator");
     return complaint === "cannot merge or replace"
       ? explain(`no base has ${generated} to merge or replace`, "Correct the name and namespace, or remove behavior", cause)
       : explain(`${generated} is generated, and exists already`, "Set behavior to merge or replace", cause);
   }
   const [, scaled] = /resource with name (\S{1,300}) does not match a config/.exec(problem) ?? [];
   if (scaled === undefined) return undefined;
-  return explain(
-    `replicas names ${scaled}, which the build does not have`,
-    "Correct the name",
-    findNamedEntry(layers, ["replicas"], scaled),
-  );
+  return explain(`replicas names ${scaled}, which the build does not have`, "Correct the name", findEntryName(scaled, "replicas"));
 }
 
 /** Lists the documents of a layer's patch files, and the texts of its inline patches. */
-function listPatches(layer: KustomizeLayer): readonly LocatedValue[] {
-  const entries = listEntries(layer, ["patches", "patchesJson6902", "patchesStrategicMerge"]);
-  return [
-    ...[...layer.inputs.values()].flatMap(({ documents }) => documents),
-    ...entries.map((entry) => getFields(entry).get("patch") ?? entry),
-  ];
-}
-
-function parseInlinePatch(patch: LocatedValue): readonly LocatedValue[] {
-  if (typeof patch.value !== "string") return [patch];
-  const { text, location } = extractEmbeddedText(patch);
-  return parseLocatedDocuments(text, location);
-}
-
-function listEntries({ fields }: KustomizeLayer, names: readonly string[]): readonly LocatedValue[] {
-  return names.flatMap((name) => fields.get(name) ?? []).flatMap(listItems);
-}
-
-function findNamedEntry(layers: readonly KustomizeLayer[], fieldNames: readonly string[], name: string): LocatedValue | undefined {
-  return layers
-    .flatMap((layer) => listEntries(layer, fieldNames))
-    .map((entry) => getFields(entry).get("name"))
-    .find((nameField) => nameField?.value === name);
+function listPatches({ fields, inputs }: KustomizeLayer): readonly LocatedValue[] {
+  const entries = listEntries(fields, "patches", "patchesJson6902", "patchesStrategicMerge");
+  return [...listDocuments(inputs.values()), ...entries.map((entry) => getFields(entry).get("patch") ?? entry)];
 }

@@ -4,12 +4,13 @@
  */
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { extractEmbeddedText, getFields, type LocatedValue, listItems, parseLocatedDocuments } from "../locatedValues.ts";
+import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { getOwnProperty } from "../../../shared/schema/bundled.ts";
+import { getFields, type LocatedValue, listItems, parseInlineDocuments } from "../locatedValues.ts";
 import { RenderError } from "../model.ts";
 import { isInlinePatch, parseGeneratorFileEntry } from "./kustomizationFields.ts";
-import { isLayer, type KustomizeLayer, listKustomizeLayers, listTreePaths, type ReferencedFile } from "./layerModel.ts";
-import type { Sentinels } from "./sentinels.ts";
+import { isLayer, type KustomizeLayer, listDocuments, listKustomizeLayers, listTreePaths, type ReferencedFile } from "./layerModel.ts";
+import type { SentinelOptions, Sentinels } from "./sentinels.ts";
 
 const maxJsonPatchCopyOperations = 12;
 
@@ -26,23 +27,15 @@ interface SanitizedKustomizeTree extends KustomizeFiles {
 }
 
 /**
- * Creates the sanitized copy. Files for which `isOmittedFromCopy` holds are omitted. If `sentinels` is given, values are replaced with sentinels
+ * Creates the sanitized copy. Files for which `isOmittedFromCopy` holds are omitted. If `tracing` is given, values are replaced with sentinels
  * that identify their source; with "origins", objects get origin annotations instead.
  */
 export function createSanitizedTree(
   root: KustomizeLayer,
   isOmittedFromCopy: (documents: readonly LocatedValue[]) => boolean,
-  sentinels?: Sentinels | "origins",
+  tracing?: Sentinels | "origins",
 ): SanitizedKustomizeTree {
-  return buildSanitizedTree(root, isOmittedFromCopy, sentinels === "origins" ? undefined : sentinels, sentinels === "origins");
-}
-
-function buildSanitizedTree(
-  root: KustomizeLayer,
-  isOmittedFromCopy: (documents: readonly LocatedValue[]) => boolean,
-  sentinels: Sentinels | undefined,
-  addsOriginAnnotations: boolean,
-): SanitizedKustomizeTree {
+  const sentinels = tracing === "origins" ? undefined : tracing;
   const files = new Map<string, string | Buffer>();
   const originalsByPath = new Map<string, KustomizeLayer | ReferencedFile>();
   const writtenLayers = new Set<KustomizeLayer>();
@@ -68,165 +61,96 @@ function buildSanitizedTree(
   }
 
   function regenerateKustomization(layer: KustomizeLayer): Value {
-    const addFile = (file: ReferencedFile, kind: string, addSentinels: ((sentinels: Sentinels) => string) | undefined): string => {
+    const addFile = (file: ReferencedFile, kind: string, printTraced?: PrintTraced): string => {
       const name = `${kind}${numbers.get(file.file)}.yaml`;
       const copyPath = `${getFolderName(layer)}/${name}`;
       originalsByPath.set(copyPath, file);
-      if (!files.has(copyPath))
-        files.set(copyPath, sentinels === undefined || addSentinels === undefined ? file.content : addSentinels(sentinels));
+      if (!files.has(copyPath)) files.set(copyPath, printTraced?.(file) ?? file.content);
       return `./${name}`;
     };
-    const copyInput = (name: Value, kind: string, addSentinels?: (sentinels: Sentinels, file: ReferencedFile) => string): Value => {
+    const copyInput = (name: Value, kind: string, printTraced?: PrintTraced): Value => {
       const file = typeof name === "string" ? layer.inputs.get(name) : undefined;
-      return file === undefined ? name : addFile(file, kind, addSentinels && ((activeSentinels) => addSentinels(activeSentinels, file)));
+      return file === undefined ? name : addFile(file, kind, printTraced);
     };
-    const copyPatchFile = (name: Value): Value => {
-      countCopyOperations((typeof name === "string" && layer.inputs.get(name)?.documents) || []);
-      return copyInput(name, "patch", (activeSentinels, { documents }) => activeSentinels.printWithSentinels(documents, "patches"));
+    const copyOtherFile: Copier = ({ value }) => copyInput(value, "other");
+    const copyPatchFile: Copier = ({ value }) => {
+      countCopyOperations((typeof value === "string" && layer.inputs.get(value)?.documents) || []);
+      return copyInput(value, "patch", ({ documents }) => sentinels?.printWithSentinels(documents, "patches"));
     };
-    const copyInlinePatch = (inlinePatch: LocatedValue): Value => {
-      const { text, location } = extractEmbeddedText(inlinePatch);
-      const documents = parseLocatedDocuments(text, location);
+    const copyInlinePatch: Copier = (patch) => {
+      const documents = parseInlineDocuments(patch);
       countCopyOperations(documents);
-      return sentinels === undefined ? inlinePatch.value : sentinels.printWithSentinels(documents, "patches");
+      return sentinels?.printWithSentinels(documents, "patches") ?? patch.value;
     };
-    const addSentinelToValue = (field: LocatedValue): Value => sentinels?.createValueSentinel(field) ?? field.value;
-    const addSentinelsToFields = (locatedMap: LocatedValue): Value => mapFieldValues(locatedMap, addSentinelToValue);
-    const copyPatchEntry = (entry: LocatedValue): Value =>
-      mapFieldValues(entry, (field, name) =>
-        name === "path" ? copyPatchFile(field.value) : name === "patch" ? copyInlinePatch(field) : field.value,
-      );
-    const copyGeneratorOptions = (generatorOptions: LocatedValue): Value =>
-      mapFieldValues(generatorOptions, (field, name) =>
-        name === "labels" || name === "annotations" ? addSentinelsToFields(field) : field.value,
-      );
+    const traceValue: Copier = (field) => sentinels?.createValueSentinel(field) ?? field.value;
+    const traceFields = copyMap({}, traceValue);
+    const metadataCopiers = { labels: traceFields, annotations: traceFields };
+    const copyPatchEntry = copyMap({ path: copyPatchFile, patch: copyInlinePatch });
+    const copyImageEntry = copyMap({ newTag: traceValue, digest: traceValue, tagSuffix: traceValue });
+    const copyReplicasEntry = copyMap({ count: traceValue });
 
-    const copyLiteral = (entry: LocatedValue): Value => {
+    const copyLiteral: Copier = (entry) => {
       const [key = ""] = String(entry.value).split("=", 1);
       return sentinels === undefined ? entry.value : `${key}=${sentinels.createLiteralSentinel(entry)}`;
     };
-    const copyFileSource = (entry: LocatedValue): Value => {
+    const copyFileSource: Copier = (entry) => {
       const { key, path } = parseGeneratorFileEntry(String(entry.value));
-      return `${key}=${String(copyInput(path, "content", (activeSentinels, file) => activeSentinels.createFileContentSentinel(file)))}`;
+      return `${key}=${String(copyInput(path, "content", sentinels?.createFileContentSentinel))}`;
     };
-    const copyEnvFile = (entry: LocatedValue): Value =>
-      copyInput(entry.value, "variables", (activeSentinels, file) => activeSentinels.printEnvFileWithSentinels(file));
-    const copyGenerator = (entry: LocatedValue): Value => {
-      const copiedGenerator = mapFieldValues(entry, (field, name) => {
-        if (name === "literals") return listItems(field).map(copyLiteral);
-        if (name === "files") return listItems(field).map(copyFileSource);
-        if (name === "envs") return listItems(field).map(copyEnvFile);
-        if (name === "env") return copyEnvFile(field);
-        return name === "options" ? copyGeneratorOptions(field) : field.value;
-      });
-      if (sentinels === undefined || !isMap(copiedGenerator)) return copiedGenerator;
-      const literals = copiedGenerator.get("literals");
-      return new Map([
-        ...copiedGenerator,
-        ["literals", [...(Array.isArray(literals) ? (literals as Value[]) : []), `${sentinels.createSentinelKey(entry)}=`]],
-      ]);
+    const copyEnvFile: Copier = ({ value }) => copyInput(value, "variables", sentinels?.printEnvFileWithSentinels);
+    const copyGeneratorFields = copyMap({
+      literals: copyList(copyLiteral),
+      files: copyList(copyFileSource),
+      envs: copyList(copyEnvFile),
+      env: copyEnvFile,
+      options: copyMap(metadataCopiers),
+    });
+    const copyGenerator: Copier = (entry) => {
+      const generator = copyGeneratorFields(entry);
+      if (sentinels === undefined || !isMap(generator)) return generator;
+      return new Map(generator).set("literals", [...listAt(generator, "literals"), `${sentinels.createSentinelKey(entry)}=`]);
     };
-    const copyImageEntry = (entry: LocatedValue): Value =>
-      mapFieldValues(entry, (field, name) =>
-        name === "newTag" || name === "digest" || name === "tagSuffix" ? addSentinelToValue(field) : field.value,
-      );
-    const copyReplicasEntry = (entry: LocatedValue): Value =>
-      mapFieldValues(entry, (field, name) => (name === "count" ? addSentinelToValue(field) : field.value));
-    const copyTransformerField = (field: LocatedValue, name: string): Value => {
-      if (name === "labels" || name === "annotations") return addSentinelsToFields(field);
-      return name === "imageTag" ? copyImageEntry(field) : name === "replica" ? copyReplicasEntry(field) : field.value;
-    };
+    const copyTransformer = copyMap({ ...metadataCopiers, imageTag: copyImageEntry, replica: copyReplicasEntry });
     /** Regenerate transformers too, so that kustomize sees only what we parsed. */
-    const copyTransformer = ({ value }: LocatedValue): Value => {
+    const copyTransformerFile: Copier = ({ value }) => {
       const { file = "", documents = [] } = layer.inputs.get(String(value)) ?? {};
       const name = `transformer${numbers.get(file)}.yaml`;
-      files.set(
-        `${getFolderName(layer)}/${name}`,
-        documents.map((document) => `${printJson(mapFieldValues(document, copyTransformerField))}\n`).join("---\n"),
-      );
+      files.set(`${getFolderName(layer)}/${name}`, documents.map((document) => `${printJson(copyTransformer(document))}\n`).join("---\n"));
       return `./${name}`;
+    };
+    const copiersByField: Readonly<Record<string, Copier>> = {
+      crds: copyList(copyOtherFile),
+      configurations: copyList(copyOtherFile),
+      openapi: copyMap({ path: copyOtherFile }),
+      patches: copyList(copyPatchEntry),
+      patchesJson6902: copyList(copyPatchEntry),
+      patchesStrategicMerge: copyList((entry) => (isInlinePatch(entry.value) ? copyInlinePatch(entry) : copyPatchFile(entry))),
+      replacements: copyList(copyMap({ path: copyOtherFile })),
+      configMapGenerator: copyList(copyGenerator),
+      secretGenerator: copyList(copyGenerator),
+      generatorOptions: copyMap(metadataCopiers),
+      images: copyList(copyImageEntry),
+      imageTags: copyList(copyImageEntry),
+      replicas: copyList(copyReplicasEntry),
+      transformers: copyList(copyTransformerFile),
+      labels: copyList(copyMap({ pairs: traceFields })),
+      commonLabels: traceFields,
+      commonAnnotations: traceFields,
     };
 
     const copyResource = (resource: KustomizeLayer | ReferencedFile): string =>
       isLayer(resource)
         ? `../${getFolderName(resource)}`
-        : addFile(resource, "object", (activeSentinels) => activeSentinels.printWithSentinels(resource.documents, "objects"));
+        : addFile(resource, "object", ({ documents }) => sentinels?.printWithSentinels(documents, "objects"));
     const resources = layer.resources.filter((resource) => isLayer(resource) || !isOmittedFromCopy(resource.documents));
     const kustomization = new Map<string, Value>([
-      ["resources", (addsOriginAnnotations ? resources : joinConsecutiveFiles(resources)).map(copyResource)],
-      ["components", layer.components.map((component) => `../${getFolderName(component)}`)],
+      ["resources", (tracing === "origins" ? resources : joinConsecutiveFiles(resources)).map(copyResource)],
+      ["components", layer.components.map(copyResource)],
     ]);
-    for (const [name, field] of layer.fields) {
-      const mapEntries = (copyEntry: (entry: LocatedValue) => Value): Value => listItems(field).map(copyEntry);
-      if (field.value === null) continue;
-      switch (name) {
-        case "resources":
-        case "bases":
-        case "components":
-          break;
-        case "crds":
-        case "configurations":
-          kustomization.set(
-            name,
-            mapEntries(({ value }) => copyInput(value, "other")),
-          );
-          break;
-        case "openapi":
-          kustomization.set(
-            name,
-            mapFieldValues(field, ({ value }, key) => (key === "path" ? copyInput(value, "other") : value)),
-          );
-          break;
-        case "patches":
-        case "patchesJson6902":
-          kustomization.set(name, mapEntries(copyPatchEntry));
-          break;
-        case "patchesStrategicMerge":
-          kustomization.set(
-            name,
-            mapEntries((entry) => (isInlinePatch(entry.value) ? copyInlinePatch(entry) : copyPatchFile(entry.value))),
-          );
-          break;
-        case "replacements":
-          kustomization.set(
-            name,
-            mapEntries((entry) => mapFieldValues(entry, ({ value }, key) => (key === "path" ? copyInput(value, "other") : value))),
-          );
-          break;
-        case "configMapGenerator":
-        case "secretGenerator":
-          kustomization.set(name, mapEntries(copyGenerator));
-          break;
-        case "generatorOptions":
-          kustomization.set(name, copyGeneratorOptions(field));
-          break;
-        case "images":
-        case "imageTags":
-          kustomization.set(name, mapEntries(copyImageEntry));
-          break;
-        case "replicas":
-          kustomization.set(name, mapEntries(copyReplicasEntry));
-          break;
-        case "transformers":
-          kustomization.set(name, mapEntries(copyTransformer));
-          break;
-        case "labels":
-          kustomization.set(
-            name,
-            mapEntries((entry) =>
-              mapFieldValues(entry, (entryField, key) => (key === "pairs" ? addSentinelsToFields(entryField) : entryField.value)),
-            ),
-          );
-          break;
-        case "commonLabels":
-        case "commonAnnotations":
-          kustomization.set(name, addSentinelsToFields(field));
-          break;
-        default:
-          kustomization.set(name, field.value);
-      }
-    }
-    if (addsOriginAnnotations && layer === root) kustomization.set("buildMetadata", ["originAnnotations"]);
+    for (const [name, field] of layer.fields)
+      if (field.value !== null && !["resources", "bases", "components"].includes(name))
+        kustomization.set(name, (getOwnProperty(copiersByField, name) ?? keepValue)(field));
+    if (tracing === "origins" && layer === root) kustomization.set("buildMetadata", ["originAnnotations"]);
     return kustomization;
   }
 
@@ -259,34 +183,41 @@ function canConcatenate({ text, documents }: ReferencedFile): boolean {
   return documents.length > 0 && areObjects && text.endsWith("\n") && !/^--- |[\uFEFF\uFFFD]/.test(text);
 }
 
-/** Transforms each field value of a map. */
-function mapFieldValues(locatedMap: LocatedValue, transform: (field: LocatedValue, name: string) => Value): Value {
-  if (!isMap(locatedMap.value)) return locatedMap.value;
-  return new Map([...getFields(locatedMap)].map(([name, field]) => [name, transform(field, name)]));
+/** Returns what stands for a part of a kustomization in the copy. */
+type Copier = (part: LocatedValue) => Value;
+/** Prints a file with sentinels; undefined if the copy has none. */
+type PrintTraced = (file: ReferencedFile) => string | undefined;
+
+const keepValue: Copier = ({ value }) => value;
+
+function copyList(copyItem: Copier): Copier {
+  return (list) => listItems(list).map(copyItem);
+}
+
+function copyMap(copiers: Readonly<Record<string, Copier>>, copyOtherField = keepValue): Copier {
+  return (map) =>
+    isMap(map.value)
+      ? new Map([...getFields(map)].map(([name, field]) => [name, (getOwnProperty(copiers, name) ?? copyOtherField)(field)]))
+      : map.value;
 }
 
 /** Collects the fields and delimiters that sentinels must preserve because the tree matches on them. */
-export function collectFieldsUsedInSelectors(layers: Iterable<KustomizeLayer>): {
-  readonly preservedFields: ReadonlySet<string>;
-  readonly delimiters: readonly string[];
-} {
-  const keptFields = new Set<string>();
+export function collectFieldsUsedInSelectors(layers: Iterable<KustomizeLayer>): Omit<SentinelOptions, "addsSentinelKeys"> {
+  const preservedFields = new Set<string>();
   const delimiters = new Set<string>();
-  const scanValue = (value: Value): void => {
-    const scanField = (name: string, fieldValue: Value): void => {
-      if (name === "labelSelector" && fieldValue !== "") keptFields.add("labels");
-      if (name === "annotationSelector" && fieldValue !== "") keptFields.add("annotations");
-      if (name === "delimiter" && typeof fieldValue === "string" && fieldValue !== "") delimiters.add(fieldValue);
-      if (typeof fieldValue === "string") for (const [, key = ""] of fieldValue.matchAll(/\[([\w./-]+)=/g)) keptFields.add(key);
-      scanValue(fieldValue);
-    };
-    if (isMap(value)) for (const [name, child] of value) scanField(name, child);
-    else if (Array.isArray(value)) for (const item of value as readonly Value[]) scanField("", item);
+  const scanField = (value: Value, name: string): void => {
+    if (name === "labelSelector" && value !== "") preservedFields.add("labels");
+    if (name === "annotationSelector" && value !== "") preservedFields.add("annotations");
+    if (name === "delimiter" && typeof value === "string" && value !== "") delimiters.add(value);
+    if (typeof value === "string") for (const [, key = ""] of value.matchAll(/\[([\w./-]+)=/g)) preservedFields.add(key);
+    scanChildren(value);
+  };
+  const scanChildren = (value: Value | undefined): void => {
+    if (isMap(value) || isList(value)) for (const [key, child] of value.entries()) scanField(child, String(key));
   };
   for (const { fields, inputs } of layers) {
-    for (const name of ["patches", "patchesJson6902", "replacements"]) scanValue(fields.get(name)?.value ?? null);
-    for (const { documents } of inputs.values())
-      for (const { value } of documents) if (stringAt(value, "kind") === undefined) scanValue(value);
+    for (const name of ["patches", "patchesJson6902", "replacements"]) scanChildren(fields.get(name)?.value);
+    for (const { value } of listDocuments(inputs.values())) if (stringAt(value, "kind") === undefined) scanChildren(value);
   }
-  return { preservedFields: keptFields, delimiters: [...delimiters] };
+  return { preservedFields, delimiters: [...delimiters] };
 }

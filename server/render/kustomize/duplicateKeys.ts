@@ -2,7 +2,7 @@
  * kustomize keeps both of two equal keys of an object, and fails when it prints them. So a duplicate does no harm if it never reaches the
  * output: kustomize rewrites annotations, and a patch or a generator may merge the map or delete the object.
  */
-import { getFields, type LocatedValue } from "../locatedValues.ts";
+import { type LocatedValue, listFieldsAt } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 
 interface DuplicateKey {
@@ -15,8 +15,7 @@ interface DuplicateKey {
 export function listDuplicateKeys(document: LocatedValue): readonly DuplicateKey[] {
   const { overriddenKeys = [], text } = document;
   if (overriddenKeys.length === 0) return [];
-  const metadata = getFields(document).get("metadata");
-  const annotations = metadata && getFields(metadata).get("annotations")?.node;
+  const annotations = listFieldsAt(document, "metadata").get("annotations")?.node;
   return overriddenKeys.map(({ name, entry }) => {
     const key = entry.key ?? entry.value;
     const isAnnotation =

@@ -3,7 +3,7 @@
  * so the rest is built without it.
  */
 import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { extractEmbeddedText, type LocatedValue, locateValue, parseLocatedDocuments } from "../locatedValues.ts";
+import { type LocatedValue, locateValueOnly, parseInlineDocuments } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type RenderProblem } from "../model.ts";
 import { isInlinePatch, parseGeneratorFileEntry } from "./kustomizationFields.ts";
 import type { ReferencedFile } from "./layerModel.ts";
@@ -16,15 +16,12 @@ type ReadInput = (name: string, role: "yaml" | "raw") => Promise<ReferencedFile>
 export async function replaceGenerator(entry: LocatedValue, readInput: ReadInput): Promise<readonly (ReferencedFile | RenderProblem)[]> {
   const tryToRead = (...args: Parameters<ReadInput>): Promise<ReferencedFile | undefined> =>
     readInput(...args).catch((error: unknown) => (error instanceof RenderError ? undefined : Promise.reject(error)));
-  const { file, value: range } = locateValue(entry);
   const describeUnknown = (name: string): RenderProblem => ({
     code: "plugin",
     message: `the generator ${name.slice(0, 100)} is a plugin, which is never run, so objects and deletions may be missing`,
-    file,
-    range,
+    ...locateValueOnly(entry),
   });
-  const inline = isInlinePatch(entry.value) ? extractEmbeddedText(entry) : undefined;
-  const configs = inline ? parseLocatedDocuments(inline.text, inline.location) : (await tryToRead(String(entry.value), "yaml"))?.documents;
+  const configs = isInlinePatch(entry.value) ? parseInlineDocuments(entry) : (await tryToRead(String(entry.value), "yaml"))?.documents;
   if (configs === undefined) return [describeUnknown(String(entry.value))];
   const results: (ReferencedFile | RenderProblem)[] = [];
   for (const { value: config } of configs) {

@@ -1,10 +1,10 @@
 /** Renders `helmCharts` with our own Helm renderer; kustomize gets only the objects. Counterpart in Go: `HelmChartInflationGenerator`. */
 import path from "node:path";
-import { isMap, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { asMap, isMap, stringAt, stringsAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
 import { pathExists } from "../../files/repository.ts";
 import type { Release, ValuesSource } from "../helm/release.ts";
 import type { ChartOptions } from "../helm/renderer.ts";
-import { assembleLocatedMap, getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
+import { assembleLocatedMap, getFields, type LocatedValue, listItems, locateValue, locateValueOnly } from "../locatedValues.ts";
 import type { RenderedObject, Rendering } from "../model.ts";
 import { throwRenderError, throwRenderErrorAt } from "../refusals.ts";
 import type { Renderer } from "../renderer.ts";
@@ -82,10 +82,8 @@ interface InflatedChart {
   readonly generatedFile: InMemoryManifestFile;
 }
 
-function restoreSourcesOfChart(
-  builtRendering: Rendering,
-  { rendering: { files, leftOut, errors, notes }, generatedFile }: InflatedChart,
-): Rendering {
+function restoreSourcesOfChart(builtRendering: Rendering, { rendering, generatedFile }: InflatedChart): Rendering {
+  const { files, leftOut, errors, notes } = rendering;
   return {
     ...builtRendering,
     objects: builtRendering.objects.map((object) =>
@@ -139,18 +137,15 @@ async function locateChart({ entry, text, chartHome }: HelmChartsEntry): Promise
       "Add repo, or correct helmGlobals.chartHome",
       "helm",
     );
-  const { file, value: range } = locateValue(fields.get("version") ?? fields.get("name") ?? entry);
-  return {
-    chart: "",
-    remote: { source: { kind: "chart", repository, chart, ...(version && { version }) }, declaredAt: { file, range, text } },
-  };
+  const declaredAt = { ...locateValueOnly(fields.get("version") ?? fields.get("name") ?? entry), text };
+  return { chart: "", remote: { source: { kind: "chart", repository, chart, ...(version && { version }) }, declaredAt } };
 }
 
 async function listValuesSources({ entry, text, resolveValuesFile }: HelmChartsEntry): Promise<readonly ValuesSource[]> {
   const fields = getFields(entry);
   const [valuesFile, valuesInline, additionalFiles] = ["valuesFile", "valuesInline", "additionalValuesFiles"].map((key) => fields.get(key));
   const mainValuesPaths = valuesFile?.value ? [await resolveValuesFile(valuesFile)] : [];
-  const additionalPaths = await Promise.all((additionalFiles === undefined ? [] : listItems(additionalFiles)).map(resolveValuesFile));
+  const additionalPaths = await Promise.all(listItems(additionalFiles).map(resolveValuesFile));
   if (valuesInline === undefined || getFields(valuesInline).size === 0) return [...mainValuesPaths, ...additionalPaths];
   const mergeMode = stringAt(entry.value, "valuesMerge");
   if (mergeMode === "replace") return [{ part: valuesInline, text }, ...additionalPaths];
@@ -170,12 +165,9 @@ function withoutNulls(locatedValue: LocatedValue): LocatedValue {
 
 /** Adds or removes the `helm-generated` annotation. Removal is needed because older versions of kustomize leave it on the object. */
 function setHelmGeneratedAnnotation(object: Value, isMarked: boolean): Value {
-  const [originalMetadata, originalAnnotations] = [valueAt(object, "metadata"), valueAt(object, "metadata", "annotations")];
-  const annotations = new Map(isMap(originalAnnotations) ? originalAnnotations : []);
-  if (!isMap(object) || !isMap(originalMetadata) || annotations.has(helmGeneratedAnnotation) === isMarked) return object;
-  if (isMarked) annotations.set(helmGeneratedAnnotation, "true");
-  else annotations.delete(helmGeneratedAnnotation);
-  const metadata = new Map(originalMetadata).set("annotations", annotations);
-  if (annotations.size === 0) metadata.delete("annotations");
-  return new Map(object).set("metadata", metadata);
+  const metadata = valueAt(object, "metadata");
+  const oldAnnotations = asMap(valueAt(metadata, "annotations"));
+  if (!isMap(object) || !isMap(metadata) || oldAnnotations.has(helmGeneratedAnnotation) === isMarked) return object;
+  const annotations = withEntry(oldAnnotations, helmGeneratedAnnotation, isMarked ? "true" : undefined);
+  return withEntry(object, "metadata", withEntry(metadata, "annotations", annotations.size > 0 ? annotations : undefined));
 }

@@ -5,7 +5,7 @@
  */
 import path from "node:path";
 import { appendToPointer, splitJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
@@ -13,9 +13,9 @@ import { type FieldSource, RenderError, type RenderedObject, type RenderProblem 
 import { throwRenderError } from "../refusals.ts";
 import { listDuplicateKeys } from "./duplicateKeys.ts";
 import { isKnownKustomization, isKnownManifest } from "./knownShapes.ts";
-import { isLayer, type KustomizeLayer } from "./layerModel.ts";
+import { isLayer, type KustomizeLayer, listDocuments, listEntries, listKustomizeLayers } from "./layerModel.ts";
 import { getImageName } from "./sentinels.ts";
-import { toValueSource } from "./sources.ts";
+import { mapFieldSourcesAsWritten, toValueSource } from "./sources.ts";
 
 /** Fields that don't affect CRDs unless they target one. */
 const fieldsNotAffectingCrds: ReadonlySet<string> = new Set([
@@ -33,6 +33,8 @@ export interface TransformedObject extends Pick<RenderedObject, "locateInSchema"
   readonly problem?: RenderProblem | undefined;
 }
 
+type RenderScope = Readonly<Record<"onlyCrds" | "tracesSchemas", boolean>>;
+
 /** Thrown to abandon in-process rendering and fall back to running kustomize. */
 const needsKustomizeError = new Error("kustomize is needed");
 
@@ -41,19 +43,15 @@ const needsKustomizeError = new Error("kustomize is needed");
  * CRD's schema are located on demand.
  */
 export function renderWithoutKustomize(root: KustomizeLayer, tracesSchemas = true): readonly RenderedObject[] | undefined {
-  return tryRender(() => renderLayer(root, [], false, tracesSchemas));
+  return tryRender(root, { onlyCrds: false, tracesSchemas });
 }
 
 /**
  * Renders only the files that hold nothing but CRDs. They are large and rarely modified, and kustomize is several times faster
  * without them. Returns undefined if one needs kustomize.
  */
-export function renderCrdFiles(
-  root: KustomizeLayer,
-  layers: readonly KustomizeLayer[],
-  tracesSchemas: boolean,
-): readonly RenderedObject[] | undefined {
-  return layers.some(mayTargetCrds) ? undefined : tryRender(() => renderLayer(root, [], true, tracesSchemas));
+export function renderCrdFiles(root: KustomizeLayer, tracesSchemas: boolean): readonly RenderedObject[] | undefined {
+  return [...listKustomizeLayers(root)].some(mayTargetCrds) ? undefined : tryRender(root, { onlyCrds: true, tracesSchemas });
 }
 
 /** Whether a file contains only CRDs. */
@@ -68,30 +66,22 @@ function isCrd(object: Value): boolean {
 /** Whether a patch or replacement may target a CRD: it names that kind, or no kind. */
 function mayTargetCrds({ fields, inputs }: KustomizeLayer): boolean {
   const mayMatchCrd = (target: Value | undefined): boolean => /^$|Custom|[^A-Za-z]/.test(stringAt(target, "kind") ?? "");
-  const documents = [...inputs.values()].flatMap((file) => file.documents.map(({ value }) => value));
-  const patchEntries = ["patches", "patchesJson6902"].flatMap((name) => listAt(fields, name));
-  const inlinePatches = [...listAt(fields, "patchesStrategicMerge"), ...patchEntries.map((entry) => valueAt(entry, "patch"))];
-  const replacements = [...listAt(fields, "replacements"), ...documents.flat()];
-  const targets = replacements.flatMap((replacement) => {
-    const replacementTargets = valueAt(replacement, "targets");
-    return isList(replacementTargets) ? replacementTargets.map((target) => valueAt(target, "select")) : [];
-  });
+  const listValues = (...names: readonly string[]): readonly Value[] => listEntries(fields, ...names).map(({ value }) => value);
+  const documents = listDocuments(inputs.values()).map(({ value }) => value);
+  const patchEntries = listValues("patches", "patchesJson6902");
+  const inlinePatches = [...listValues("patchesStrategicMerge"), ...patchEntries.map((entry) => valueAt(entry, "patch"))];
+  const targets = [...listValues("replacements"), ...documents.flat()].flatMap((replacement) => listAt(replacement, "targets"));
   return (
     documents.some(isCrd) ||
     inlinePatches.some((text) => typeof text === "string" && text.includes("CustomResourceDefinition")) ||
     patchEntries.some((entry) => isMap(valueAt(entry, "target")) && mayMatchCrd(valueAt(entry, "target"))) ||
-    targets.some(mayMatchCrd)
+    targets.some((target) => mayMatchCrd(valueAt(target, "select")))
   );
 }
 
-function listAt(fields: ReadonlyMap<string, LocatedValue>, name: string): readonly Value[] {
-  const value = fields.get(name)?.value;
-  return isList(value) ? value : [];
-}
-
-function tryRender(renderObjects: () => readonly TransformedObject[]): readonly RenderedObject[] | undefined {
+function tryRender(root: KustomizeLayer, scope: RenderScope): readonly RenderedObject[] | undefined {
   try {
-    const objects = renderObjects();
+    const objects = renderLayer(root, [], scope);
     assertNoDuplicateObjects(objects);
     for (const { problem } of objects) if (problem !== undefined) throwRenderError(problem);
     if (hasReferenceToRewrite(objects)) throw needsKustomizeError;
@@ -114,8 +104,8 @@ function assertNoDuplicateObjects(objects: readonly TransformedObject[]): void {
         earlierFile === file ? `twice in ${path.basename(file)}` : `in ${path.basename(earlierFile)} and ${path.basename(file)}`;
       const message = `${name} is defined ${locationText}, which kustomize refuses`;
       const nameSource = sources.get("/metadata/name");
-      const range = nameSource?.file === file ? (nameSource.key ?? nameSource.value) : undefined;
-      throw new RenderError("failed", message, file, range, "Remove or rename one of them", undefined, {});
+      const range = nameSource?.file === file ? (nameSource.key ?? nameSource.value) : { start: 0, end: 0 };
+      throw new RenderError("failed", message, { file, range }, { nextStep: "Remove or rename one of them", failure: {} });
     }
     filesByObjectId.set(id, file);
   }
@@ -128,21 +118,17 @@ function getResourceId(object: Value): string {
 }
 
 /** Renders one kustomization. For a component, `parentObjects` are the including layer's objects, which the component also modifies. */
-function renderLayer(
-  layer: KustomizeLayer,
-  parentObjects: readonly TransformedObject[],
-  onlyCrds: boolean,
-  tracesSchemas: boolean,
-): readonly TransformedObject[] {
+function renderLayer(layer: KustomizeLayer, parentObjects: readonly TransformedObject[], scope: RenderScope): readonly TransformedObject[] {
+  const { onlyCrds, tracesSchemas } = scope;
   if (!isKnownKustomization(layer, onlyCrds ? fieldsNotAffectingCrds : new Set())) throw needsKustomizeError;
   const ownObjects = layer.resources.flatMap((resource) => {
-    if (isLayer(resource)) return renderLayer(resource, [], onlyCrds, tracesSchemas);
+    if (isLayer(resource)) return renderLayer(resource, [], scope);
     return onlyCrds && !containsOnlyCrds(resource.documents)
       ? []
       : resource.documents.map((document) => toTransformedObject(document, tracesSchemas));
   });
   let objects: readonly TransformedObject[] = [...parentObjects, ...ownObjects];
-  for (const component of layer.components) objects = renderLayer(component, objects, onlyCrds, tracesSchemas);
+  for (const component of layer.components) objects = renderLayer(component, objects, scope);
   for (const [name, field] of layer.fields) {
     if (name === "namespace" && field.value) for (const object of objects) setNamespace(object, field);
     if (name === "labels") for (const entry of listItems(field)) setLabels(objects, entry, onlyCrds);
@@ -158,30 +144,22 @@ function toTransformedObject(document: LocatedValue, tracesSchemas: boolean): Tr
   const duplicateKeys = listDuplicateKeys(document);
   const problem = duplicateKeys.find(({ isRefused }) => isRefused)?.problem;
   if (!isKnownDocument(document) || (duplicateKeys.length > 0 && problem === undefined)) throw needsKustomizeError;
-  const sources = new Map<string, FieldSource>();
   const skipsSchemas = !tracesSchemas && isCrd(document.value);
-  recordFieldSources(document, "", sources, skipsSchemas ? "openAPIV3Schema" : undefined);
+  const sources = mapFieldSourcesAsWritten(document, skipsSchemas ? "openAPIV3Schema" : undefined);
   const locateInSchema = (pointer: string): FieldSource | undefined => locatePointer(document, pointer);
   return { value: dropEmptyAnnotations(document.value), sources, problem, ...(skipsSchemas && { locateInSchema }) };
 }
 
 function locatePointer(document: LocatedValue, pointer: string): FieldSource | undefined {
   let field: LocatedValue | undefined = document;
-  for (const segment of splitJsonPointer(pointer)) field = field && (getFields(field).get(segment) ?? listItems(field)[Number(segment)]);
+  for (const segment of splitJsonPointer(pointer)) field = getFields(field).get(segment) ?? listItems(field)[Number(segment)];
   return field && toValueSource(field, field.value);
 }
 
 function dropEmptyAnnotations(object: Value): Value {
   const [metadata, annotations] = [valueAt(object, "metadata"), valueAt(object, "metadata", "annotations")];
   if (!isMap(object) || !isMap(metadata) || annotations === undefined || (isMap(annotations) && annotations.size > 0)) return object;
-  return new Map([...object, ["metadata", new Map([...metadata].filter(([name]) => name !== "annotations"))]]);
-}
-
-function recordFieldSources(locatedValue: LocatedValue, pointer: string, sources: Map<string, FieldSource>, skippedKey?: string): void {
-  sources.set(pointer, toValueSource(locatedValue, locatedValue.value));
-  for (const [name, field] of getFields(locatedValue))
-    if (name !== skippedKey) recordFieldSources(field, appendToPointer(pointer, name), sources, skippedKey);
-  for (const [index, item] of listItems(locatedValue).entries()) recordFieldSources(item, `${pointer}/${index}`, sources, skippedKey);
+  return withEntry(object, "metadata", withEntry(metadata, "annotations", undefined));
 }
 
 /** The kinds that kustomize knows to have no namespace. It sets one on all others, which the API server ignores where there is none. */
@@ -221,10 +199,10 @@ function setNamespace(object: TransformedObject, namespaceField: LocatedValue): 
 /** Lists an object's references whose namespace kustomize may rewrite. */
 function listReferences(object: Value): readonly Value[] {
   const kind = stringAt(object, "kind") ?? "";
-  const listItemsOf = (name: string): readonly Value[] => [valueAt(object, name) ?? []].flat();
   const referenceAt = (parent: Value, ...names: readonly string[]): readonly Value[] => [valueAt(parent, ...names) ?? []].flat();
-  if (kind.endsWith("RoleBinding")) return listItemsOf("subjects");
-  if (kind.endsWith("WebhookConfiguration")) return listItemsOf("webhooks").flatMap((hook) => referenceAt(hook, "clientConfig", "service"));
+  if (kind.endsWith("RoleBinding")) return referenceAt(object, "subjects");
+  if (kind.endsWith("WebhookConfiguration"))
+    return referenceAt(object, "webhooks").flatMap((hook) => referenceAt(hook, "clientConfig", "service"));
   if (kind === "CustomResourceDefinition") return referenceAt(object, "spec", "conversion", "webhook", "clientConfig", "service");
   if (kind === "Node") return referenceAt(object, "spec", "configSource", "configMap");
   return kind === "APIService" ? referenceAt(object, "spec", "service") : [];
@@ -248,43 +226,32 @@ function hasReferenceToRewrite(objects: readonly TransformedObject[]): boolean {
 function setLabels(objects: readonly TransformedObject[], entry: LocatedValue, onlyCrds: boolean): void {
   const fields = getFields(entry);
   if (!onlyCrds && [...fields.values()].some(({ value }) => value === true)) throw needsKustomizeError;
-  const pairs = fields.get("pairs");
-  if (pairs === undefined) return;
-  for (const [name, label] of getFields(pairs))
+  for (const [name, label] of getFields(fields.get("pairs")))
     for (const object of objects) setFieldWithSource(object, ["metadata", "labels", name], label.value, toValueSource(label, label.value));
 }
 
 function setImage(object: TransformedObject, entry: LocatedValue): void {
   if (isCrd(object.value)) return;
   const fields = getFields(entry);
-  const readStringField = (name: string): string => stringAt(entry.value, name) ?? "";
-  const [name, newName, newTag, digest] = [
-    readStringField("name"),
-    readStringField("newName"),
-    readStringField("newTag"),
-    readStringField("digest"),
-  ];
+  const [name = "", newName = "", newTag = "", digest = ""] = ["name", "newName", "newTag", "digest"].map((key) =>
+    stringAt(entry.value, key),
+  );
   // kustomize treats the name as a regular expression, which may also match a tag.
   if (!/^[\w./:-]+$/.test(name) || getImageName(name) !== name) throw needsKustomizeError;
   const namePattern = new RegExp(`^${name}(?:[:@]|$)`);
   for (const { path, image } of listImages(object.value, [], "")) {
     if (!namePattern.test(image)) continue;
-    const currentName = getImageName(image);
-    if (currentName !== name || !/^(?::[\w.-]+)?(?:@sha256:\w+)?$/.test(image.slice(name.length))) throw needsKustomizeError;
-    const version = newTag + digest === "" ? image.slice(currentName.length) : `${newTag && ":"}${newTag}${digest && "@"}${digest}`;
-    const finalName = newName || currentName;
+    const oldVersion = image.slice(name.length);
+    if (getImageName(image) !== name || !/^(?::[\w.-]+)?(?:@sha256:\w+)?$/.test(oldVersion)) throw needsKustomizeError;
+    const version = newTag + digest === "" ? oldVersion : `${newTag && ":"}${newTag}${digest && "@"}${digest}`;
     const sourceField = fields.get(newTag !== "" ? "newTag" : digest !== "" ? "digest" : "newName");
-    const value = finalName + version;
+    const value = (newName || name) + version;
     if (sourceField !== undefined && value !== image) setFieldWithSource(object, path, value, toValueSource(sourceField, value));
   }
 }
 
 /** Yields the images of all containers at any depth. `name` is the value's key in its parent map. */
-function* listImages(
-  value: Value,
-  path: readonly string[],
-  name: string,
-): Generator<{ readonly path: readonly string[]; readonly image: string }> {
+function* listImages(value: Value, path: readonly string[], name: string): Generator<{ path: readonly string[]; image: string }> {
   const isContainers = isList(value) && (name === "containers" || name === "initContainers");
   // kustomize fills in an empty value on its way to an image.
   if (value === null && /^(?:spec|template|containers|initContainers|volumes)$/.test(name)) throw needsKustomizeError;

@@ -10,7 +10,7 @@ import { isWithin } from "../../files/findFiles.ts";
 import { findReadRefusal } from "../../files/readPolicy.ts";
 import { findStats, getErrorCode, readRegularFile, resolveRealPath } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
-import { type LocatedValue, locateValue, locateWholeFile, parseLocatedDocuments, refuseLockedFile } from "../locatedValues.ts";
+import { type LocatedValue, locateValueOnly, locateWholeFile, parseLocatedDocuments, refuseLockedFile } from "../locatedValues.ts";
 import { type CertainFailure, RenderError, type RenderProblem } from "../model.ts";
 import { throwRenderError, toReadProblem } from "../refusals.ts";
 import type { KustomizeReadOptions, ReferencedFile } from "./layerModel.ts";
@@ -45,21 +45,19 @@ export async function createKustomizeInputReader(
   async function readInputFile(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<ReferencedFile> {
     const unsavedText = open.get(file);
     const scope = { root: findFetchedRoot(file) ?? top, gitSource };
-    const refusal = await findReadRefusal(file, scope).catch((error: unknown) => throwReadError(error, referrer, file));
+    const onReadError = (error: unknown): never => throwReadError(error, referrer, file);
+    const refusal = await findReadRefusal(file, scope).catch(onReadError);
     if (refusal !== undefined) throwRenderError(toReadProblem(refusal, file, referrer));
-    const content =
-      unsavedText === undefined
-        ? await readRegularFile(file, maxInputBytes).catch((error: unknown) => throwReadError(error, referrer, file))
-        : Buffer.from(unsavedText);
+    const content = unsavedText === undefined ? await readRegularFile(file, maxInputBytes).catch(onReadError) : Buffer.from(unsavedText);
     totalBytes += content.length;
     if (totalBytes > maxInputBytes || readCache.size > maxInputFiles)
-      throwInputFileError("tooLarge", "the files of this kustomization are too many or too large", referrer, file);
+      throwInputError("tooLarge", "the files of this kustomization are too many or too large", referrer ?? file);
     const text = unsavedText ?? decodeText(content);
     texts.set(file, text);
     refuseLockedFile(file, text);
     const documents = isYaml ? parseInput(file, text) : [];
     for (const { value } of documents) totalValues += countExpandedYamlValues(value, maxExpandedValues - totalValues);
-    if (totalValues >= maxExpandedValues) throwInputFileError("tooLarge", "with its aliases this file is too large", undefined, file);
+    if (totalValues >= maxExpandedValues) throwInputError("tooLarge", "with its aliases this file is too large", file);
     return { file, content, text, documents };
   }
 
@@ -95,28 +93,15 @@ function parseInput(file: string, text: string): readonly LocatedValue[] {
   return documents;
 }
 
-export function throwInputFileError(
-  code: RenderProblem["code"],
-  message: string,
-  referrer: LocatedValue | undefined,
-  file?: string,
-  failure?: CertainFailure,
-): never {
-  const location = referrer && locateValue(referrer);
-  throw new RenderError(
-    code,
-    message,
-    location?.file ?? file ?? "",
-    location?.value,
-    failure?.missingPath && "Restore it, or correct the entry",
-    undefined,
-    failure,
-  );
+/** `at` is the entry at which the error is reported, or else a file. */
+export function throwInputError(code: RenderProblem["code"], reason: string, at: LocatedValue | string, failure?: CertainFailure): never {
+  const nextStep = failure?.missingPath && "Restore it, or correct the entry";
+  throw new RenderError(code, reason, typeof at === "string" ? at : locateValueOnly(at), { nextStep, failure });
 }
 
 export function throwReadError(error: unknown, referrer: LocatedValue | undefined, file: string): never {
   const failure = isMissingFileError(error) ? { missingPath: file } : undefined;
-  throwInputFileError("broken", `${path.basename(file)} ${describeReadError(error)}`, referrer, file, failure);
+  throwInputError("broken", `${path.basename(file)} ${describeReadError(error)}`, referrer ?? file, failure);
 }
 
 function isMissingFileError(error: unknown): boolean {

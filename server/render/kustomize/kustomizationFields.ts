@@ -6,7 +6,8 @@ import path from "node:path";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
-import { throwInputFileError } from "./inputFiles.ts";
+import { throwInputError } from "./inputFiles.ts";
+import { listEntries } from "./layerModel.ts";
 
 /** A path that a kustomization references. */
 export interface PathReference {
@@ -54,16 +55,22 @@ const chartKeys: readonly string[] = [
 ];
 const patchKeys: readonly string[] = ["path", "patch", "target", "options"];
 
-/**
- * The allowlist of kustomization keys, with the sub-keys of entries that reference files. kustomize matches keys
- * case-insensitively (`Path` is a path too), so any key not spelled exactly as here refuses the build.
- */
-const allowedSubKeysByKey: ReadonlyMap<string, readonly string[] | undefined> = new Map([
-  ...["apiVersion", "kind", "metadata", "namespace", "namePrefix", "nameSuffix", "sortOptions", "buildMetadata"].map(withoutSubKeys),
-  ...["resources", "bases", "components", "crds", "configurations", "patchesStrategicMerge", "transformers", "generators"].map(
-    withoutSubKeys,
-  ),
-  ...["commonLabels", "commonAnnotations", "labels", "images", "imageTags", "replicas", "vars", "generatorOptions"].map(withoutSubKeys),
+/** The fields that hold lists. */
+export const listFieldNames: readonly string[] = [
+  ...["resources", "bases", "components", "crds", "configurations", "transformers", "generators", "validators", "buildMetadata"],
+  ...["patches", "patchesStrategicMerge", "patchesJson6902", "replacements", "configMapGenerator", "secretGenerator"],
+  ...["labels", "images", "imageTags", "replicas", "vars", "helmCharts"],
+];
+
+/** kustomize matches keys case-insensitively (`Path` is a path too), so any key not spelled exactly as here refuses the build. */
+const allowedKeys: ReadonlySet<string> = new Set([
+  ...listFieldNames,
+  ...["apiVersion", "kind", "metadata", "namespace", "namePrefix", "nameSuffix", "sortOptions"],
+  ...["commonLabels", "commonAnnotations", "generatorOptions", "helmGlobals", "openapi"],
+]);
+
+/** The same for the entries that reference files. */
+const allowedSubKeysByKey: ReadonlyMap<string, readonly string[]> = new Map([
   ["helmGlobals", ["chartHome", "configHome"]],
   ["helmCharts", chartKeys],
   ["openapi", ["path", "version"]],
@@ -74,41 +81,29 @@ const allowedSubKeysByKey: ReadonlyMap<string, readonly string[] | undefined> = 
   ["secretGenerator", generatorKeys],
 ]);
 
-function withoutSubKeys(name: string): [string, undefined] {
-  return [name, undefined];
-}
-
 export function assertOnlySupportedKeys(fields: ReadonlyMap<string, LocatedValue>): void {
   for (const [name, field] of fields) {
     const refusal = unsupportedKeyErrors.get(name);
-    if (refusal !== undefined && !isEmpty(field.value)) throwInputFileError(...refusal, field);
-    if (!allowedSubKeysByKey.has(name) && refusal === undefined)
-      throwInputFileError("broken", `"${name}" is not a key of a kustomization`, field);
+    if (refusal !== undefined && !isEmpty(field.value)) throwInputError(...refusal, field);
+    if (!allowedKeys.has(name) && refusal === undefined) throwInputError("broken", `"${name}" is not a key of a kustomization`, field);
     // The other buildMetadata options would record paths of our temporary copy.
     if (name === "buildMetadata" && isList(field.value) && field.value.some((option) => option !== "managedByLabel"))
-      throwInputFileError("broken", "its buildMetadata would write into each object where it comes from", field);
+      throwInputError("broken", "its buildMetadata would write into each object where it comes from", field);
     const allowedSubKeys = allowedSubKeysByKey.get(name);
     if (allowedSubKeys === undefined) continue;
     for (const entry of isMap(field.value) ? [field] : listItems(field)) {
       for (const [key, subField] of getFields(entry))
-        if (!allowedSubKeys.includes(key)) throwInputFileError("broken", `"${key}" is not a key of ${name}`, subField);
+        if (!allowedSubKeys.includes(key)) throwInputError("broken", `"${key}" is not a key of ${name}`, subField);
     }
   }
 }
-
-/** The fields that hold lists. */
-export const listFieldNames: readonly string[] = [
-  ...["resources", "bases", "components", "crds", "configurations", "transformers", "generators", "validators", "buildMetadata"],
-  ...["patches", "patchesStrategicMerge", "patchesJson6902", "replacements", "configMapGenerator", "secretGenerator"],
-  ...["labels", "images", "imageTags", "replicas", "vars", "helmCharts"],
-];
 
 /** Refuses what kustomize would reject but never sees, because the copy on which it runs has its lists regenerated. */
 export function refuseMalformedLists(fields: ReadonlyMap<string, LocatedValue>): void {
   const refuseNonLists = (mapFields: ReadonlyMap<string, LocatedValue>, names: readonly string[]): void => {
     for (const [name, field] of mapFields)
       if (names.includes(name) && field.value !== null && !isList(field.value))
-        throwInputFileError("broken", `${name} must be a list`, field, undefined, {});
+        throwInputError("broken", `${name} must be a list`, field, {});
   };
   refuseNonLists(fields, listFieldNames);
   for (const [name, field] of fields) {
@@ -116,7 +111,7 @@ export function refuseMalformedLists(fields: ReadonlyMap<string, LocatedValue>):
       if (name === "configMapGenerator" || name === "secretGenerator") refuseNonLists(getFields(entry), ["literals", "files", "envs"]);
       const isPathList = name === "resources" || name === "bases" || name === "components";
       if (isPathList && (typeof entry.value !== "string" || entry.value === ""))
-        throwInputFileError("broken", `each entry of ${name} must be a path`, entry);
+        throwInputError("broken", `each entry of ${name} must be a path`, entry);
     }
   }
 }
@@ -134,11 +129,6 @@ function isEmpty(value: Value): boolean {
 }
 
 export function listPathReferences(fields: ReadonlyMap<string, LocatedValue>): readonly PathReference[] {
-  const listEntries = (...names: readonly string[]): readonly LocatedValue[] =>
-    names.flatMap((name) => {
-      const field = fields.get(name);
-      return field === undefined ? [] : listItems(field);
-    });
   const toReferences = (
     role: PathReference["role"],
     entries: readonly (LocatedValue | undefined)[],
@@ -147,25 +137,19 @@ export function listPathReferences(fields: ReadonlyMap<string, LocatedValue>): r
     entries.flatMap((entry) =>
       typeof entry?.value === "string" && entry.value !== "" ? { path: extractPath(entry.value), role, entry } : [],
     );
-  const pickField = (name: string, entries: readonly LocatedValue[]): readonly (LocatedValue | undefined)[] =>
+  const pickField = (name: string, entries: readonly (LocatedValue | undefined)[]): readonly (LocatedValue | undefined)[] =>
     entries.map((entry) => getFields(entry).get(name));
-  const generators = listEntries("configMapGenerator", "secretGenerator");
-  const listGeneratorItems = (name: string): readonly LocatedValue[] =>
-    pickField(name, generators).flatMap((field) => (field === undefined ? [] : listItems(field)));
-  const openapi = fields.get("openapi");
+  const generators = listEntries(fields, "configMapGenerator", "secretGenerator");
+  const mergePatchPaths = listEntries(fields, "patchesStrategicMerge").filter(({ value }) => !isInlinePatch(value));
   return [
-    ...toReferences("resource", listEntries("resources", "bases")),
-    ...toReferences("component", listEntries("components")),
+    ...toReferences("resource", listEntries(fields, "resources", "bases")),
+    ...toReferences("component", listEntries(fields, "components")),
     // Raw inputs come first, so that a file that is also a patch is read as a patch.
-    ...toReferences("raw", openapi === undefined ? [] : [getFields(openapi).get("path")]),
-    ...toReferences("raw", [...listGeneratorItems("envs"), ...pickField("env", generators)]),
-    ...toReferences("raw", listGeneratorItems("files"), (text) => parseGeneratorFileEntry(text).path),
-    ...toReferences("yaml", listEntries("crds", "configurations", "transformers")),
-    ...toReferences(
-      "yaml",
-      listEntries("patchesStrategicMerge").filter(({ value }) => !isInlinePatch(value)),
-    ),
-    ...toReferences("yaml", pickField("path", listEntries("patches", "patchesJson6902", "replacements"))),
+    ...toReferences("raw", pickField("path", [fields.get("openapi")])),
+    ...toReferences("raw", [...pickField("envs", generators).flatMap(listItems), ...pickField("env", generators)]),
+    ...toReferences("raw", pickField("files", generators).flatMap(listItems), (text) => parseGeneratorFileEntry(text).path),
+    ...toReferences("yaml", [...listEntries(fields, "crds", "configurations", "transformers"), ...mergePatchPaths]),
+    ...toReferences("yaml", pickField("path", listEntries(fields, "patches", "patchesJson6902", "replacements"))),
   ];
 }
 

@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import type { GitSource } from "../../files/readPolicy.ts";
-import type { LocatedValue } from "../locatedValues.ts";
+import { type LocatedValue, listItems } from "../locatedValues.ts";
 
 export type KustomizationFields = ReadonlyMap<string, LocatedValue>;
 
@@ -56,6 +56,16 @@ export interface DeployerBuildOptions extends Pick<KustomizeReadOptions, "loadsO
 
 export function isLayer(resource: KustomizeLayer | ReferencedFile): resource is KustomizeLayer {
   return "inputs" in resource;
+}
+
+/** The items of these list fields. */
+export function listEntries(fields: KustomizationFields, ...names: readonly string[]): readonly LocatedValue[] {
+  return names.flatMap((name) => listItems(fields.get(name)));
+}
+
+/** The documents of the files among these resources or inputs. */
+export function listDocuments(parts: Iterable<KustomizeLayer | ReferencedFile>): readonly LocatedValue[] {
+  return [...parts].flatMap((part) => (isLayer(part) ? [] : part.documents));
 }
 
 /** All layers, each once, the outermost first. */

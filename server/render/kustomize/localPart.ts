@@ -5,18 +5,11 @@
  */
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import {
-  assembleLocatedList,
-  extractEmbeddedText,
-  getFields,
-  type LocatedValue,
-  listItems,
-  locateValue,
-  parseLocatedDocuments,
-} from "../locatedValues.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
+import { assembleLocatedList, getFields, type LocatedValue, listItems, locateValueOnly, parseInlineDocuments } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 import { isInlinePatch } from "./kustomizationFields.ts";
-import { isLayer, type KustomizeLayer } from "./layerModel.ts";
+import { isLayer, type KustomizeLayer, listDocuments, listEntries, listKustomizeLayers } from "./layerModel.ts";
 
 export interface TreeWithoutRemotes {
   readonly root: KustomizeLayer;
@@ -38,7 +31,8 @@ const treeWideFieldNames: readonly string[] = [
 ];
 
 /** Extracts the part of the tree that needs no remote resource. Returns undefined if every local object may depend on a remote one. */
-export function extractTreeWithoutRemotes(root: KustomizeLayer, layers: readonly KustomizeLayer[]): TreeWithoutRemotes | undefined {
+export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemotes | undefined {
+  const layers = [...listKustomizeLayers(root)];
   if (layers.some(({ fields }) => treeWideFieldNames.some((name) => !isUnset(fields.get(name)?.value)))) return undefined;
   const localNames = new Set(layers.flatMap(listLocalObjectNames));
   const isLocal = (object: Value): boolean => localNames.has(`${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`);
@@ -63,7 +57,12 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer, layers: readonly
         if (!objectTargetingFields.includes(name)) return [name, field];
         const keptEntries = listItems(field).filter((entry) => {
           const isKept = shouldKeepEntry(layer, name, entry);
-          if (!isKept) leftOut.push(createRemoteResourceProblem(entry, "it is for an object that lies elsewhere, which is not read"));
+          if (!isKept)
+            leftOut.push({
+              code: "remote",
+              message: "it is for an object that lies elsewhere, which is not read",
+              ...locateValueOnly(entry),
+            });
           return isKept;
         });
         return [name, assembleLocatedList(keptEntries, field)];
@@ -71,17 +70,12 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer, layers: readonly
     );
   }
 
-  const localLayerCache = new Map<KustomizeLayer, KustomizeLayer>();
-  const toLocalLayer = (layer: KustomizeLayer): KustomizeLayer => {
-    const localLayer = localLayerCache.get(layer) ?? {
-      ...layer,
-      fields: dropEntriesForRemoteObjects(layer),
-      resources: layer.resources.map((resource) => (isLayer(resource) ? toLocalLayer(resource) : resource)),
-      components: layer.components.map(toLocalLayer),
-    };
-    localLayerCache.set(layer, localLayer);
-    return localLayer;
-  };
+  const toLocalLayer: (layer: KustomizeLayer) => KustomizeLayer = memoize((layer) => ({
+    ...layer,
+    fields: dropEntriesForRemoteObjects(layer),
+    resources: layer.resources.map((resource) => (isLayer(resource) ? toLocalLayer(resource) : resource)),
+    components: layer.components.map(toLocalLayer),
+  }));
   const localRoot = toLocalLayer(root);
   return hasLocalAndRemotePatch
     ? undefined
@@ -90,36 +84,23 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer, layers: readonly
 
 const objectTargetingFields: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];
 
-export function createRemoteResourceProblem(entry: LocatedValue, reason: string): RenderProblem {
-  const { file, value } = locateValue(entry);
-  return { code: "remote", message: reason, file, range: value };
-}
-
 function isUnset(value: Value | undefined): boolean {
   return value === undefined || value === null || value === "" || (isList(value) && value.length === 0);
 }
 
 function listPatches({ inputs }: KustomizeLayer, entry: LocatedValue): readonly LocatedValue[] {
   const inlinePatch = isMap(entry.value) ? getFields(entry).get("patch") : isInlinePatch(entry.value) ? entry : undefined;
-  if (inlinePatch !== undefined) {
-    const { text, location } = extractEmbeddedText(inlinePatch);
-    return parseLocatedDocuments(text, location);
-  }
+  if (inlinePatch !== undefined) return parseInlineDocuments(inlinePatch);
   const file = isMap(entry.value) ? stringAt(entry.value, "path") : entry.value;
   return (typeof file === "string" && inputs.get(file)?.documents) || [];
 }
 
 /** Names the objects that a layer itself lists or generates, such as "ConfigMap settings". */
 function listLocalObjectNames({ resources, fields }: KustomizeLayer): readonly string[] {
-  const listedDocuments = resources.flatMap((resource) => (isLayer(resource) ? [] : resource.documents));
-  const listGeneratedNames = (name: string, kind: string): readonly string[] => {
-    const generatorField = fields.get(name);
-    const entries =
-      generatorField === undefined ? [] : listItems(generatorField).filter(({ value }) => isUnset(valueAt(value, "behavior")));
-    return entries.map(({ value }) => `${kind} ${stringAt(value, "name")}`);
-  };
+  const listGeneratedNames = (name: string, kind: string): readonly string[] =>
+    listEntries(fields, name).flatMap(({ value }) => (isUnset(valueAt(value, "behavior")) ? `${kind} ${stringAt(value, "name")}` : []));
   return [
-    ...listedDocuments.map(({ value }) => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`),
+    ...listDocuments(resources).map(({ value }) => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`),
     ...listGeneratedNames("configMapGenerator", "ConfigMap"),
     ...listGeneratedNames("secretGenerator", "Secret"),
   ];

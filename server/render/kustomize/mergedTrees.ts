@@ -8,13 +8,13 @@
  */
 
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../common/maps.ts";
-import { listItems } from "../locatedValues.ts";
+import type { LocatedValue } from "../locatedValues.ts";
 import type { KustomizeFiles } from "./copies.ts";
 import { isClusterScoped } from "./inProcess.ts";
 import { isSafeText } from "./knownShapes.ts";
-import { isLayer, type KustomizeLayer, type ReferencedFile } from "./layerModel.ts";
+import { isLayer, type KustomizeLayer, listEntries, type ReferencedFile } from "./layerModel.ts";
 
 const marker = "ownmember";
 const markedNamespace = new RegExp(`^${marker}(\\d+)-(.*)$`, "s");
@@ -35,20 +35,19 @@ export function countMergeableObjects(
     valueAt(object, "metadata", "namespace") === undefined || Boolean(stringAt(object, "metadata", "namespace"));
   if (layers[0]?.isComponent || !layers.every(isMergeableLayer)) return undefined;
   if (!objects.every((object) => staysInNamespace(object) && hasPlainNamespace(object))) return undefined;
-  const generators = layers.flatMap(({ fields }) => ["configMapGenerator", "secretGenerator"].flatMap((name) => fields.get(name) ?? []));
-  return objects.length + generators.flatMap(listItems).length;
+  return objects.length + layers.flatMap(({ fields }) => listEntries(fields, "configMapGenerator", "secretGenerator")).length;
 }
 
 /** A patch could set an empty namespace, which looks like none once it has the prefix. */
 function isMergeableLayer({ fields, inputs }: KustomizeLayer): boolean {
   const patchTexts = [
     ...["patches", "patchesJson6902", "replacements"].map((name) => printJson(fields.get(name)?.value ?? null)),
-    ...[...inputs.values()].flatMap(({ documents, text }) => (documents.some(({ value }) => isPatchList(value)) ? text : [])),
+    ...[...inputs.values()].flatMap(({ documents, text }) => (documents.some(isPatchList) ? text : [])),
   ];
   return !buildWideFields.some((name) => fields.has(name)) && !patchTexts.some((text) => /metadata[./]namespace/.test(text));
 }
 
-function isPatchList(value: Value): boolean {
+function isPatchList({ value }: LocatedValue): boolean {
   return stringAt(value, "kind") === undefined;
 }
 
@@ -93,8 +92,7 @@ export function splitObjects(objects: readonly Value[]): ReadonlyMap<number, rea
     const [, member, namespace = ""] = markedNamespace.exec(stringAt(metadata, "namespace") ?? "") ?? [];
     // A patch has changed a kind, so the members may have seen each other.
     if (member === undefined || !isMap(object) || !isMap(metadata) || !staysInNamespace(object)) return new Map();
-    const restoredMetadata = new Map(metadata).set("namespace", namespace);
-    if (namespace === "") restoredMetadata.delete("namespace");
+    const restoredMetadata = withEntry(metadata, "namespace", namespace || undefined);
     getOrCompute(objectsByMember, Number(member), (): Value[] => []).push(new Map(object).set("metadata", restoredMetadata));
   }
   return new Map([...objectsByMember].filter(([, memberObjects]) => isUnaffectedByPrefix(memberObjects)));

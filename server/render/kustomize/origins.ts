@@ -5,11 +5,11 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isList, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../common/groupBy.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import type { FieldSource, RenderedObject } from "../model.ts";
-import { isLayer, type KustomizeLayer, type ReferencedFile } from "./layerModel.ts";
+import { type KustomizeLayer, listDocuments, listEntries, type ReferencedFile } from "./layerModel.ts";
 
 /**
  * Locates objects by kustomize's origin annotations. `annotatedObjects` are the same objects built with those annotations; empty if that
@@ -26,8 +26,8 @@ export function locateByOriginAnnotation(
     const [, path = ""] = /^(?:path|configuredIn): (.*)$/m.exec(originAnnotation) ?? [];
     const origin = findOriginal(path) ?? root;
     const sources = new Map<string, FieldSource>([["", { ...unknownSource, file: origin.file }]]);
-    const sourceDocument = isLayer(origin) ? undefined : findSourceDocument(value, origin.documents);
-    if (sourceDocument !== undefined) recordUnchangedFieldSources(value, sourceDocument, "", sources);
+    const [declaration] = rankDeclarations(value, listDocuments([origin]).map(toDeclaration));
+    if (declaration !== undefined) recordUnchangedFieldSources(value, declaration.locatedValue, "", sources);
     return { value, sources };
   });
 }
@@ -44,10 +44,7 @@ export function locateObjectsByKindAndName(
   const usedDeclarations = new Set<ObjectDeclaration>();
   const matchedObjects: RenderedObject[] = [];
   for (const value of objects) {
-    // Match by substring, since kustomize may add a prefix, a suffix or a hash to the declared name.
-    const name = stringAt(value, "metadata", "name") ?? "";
-    const candidates = (declarationsByKind.get(stringAt(value, "kind")) ?? []).filter((declaration) => name.includes(declaration.name));
-    const [bestMatch, secondBestMatch] = candidates.sort((a, b) => b.name.length - a.name.length);
+    const [bestMatch, secondBestMatch] = rankDeclarations(value, declarationsByKind.get(stringAt(value, "kind")) ?? []);
     if (bestMatch === undefined || secondBestMatch?.name.length === bestMatch.name.length || usedDeclarations.has(bestMatch))
       return undefined;
     usedDeclarations.add(bestMatch);
@@ -65,19 +62,9 @@ interface ObjectDeclaration {
 
 function listObjectDeclarations({ resources, fields }: KustomizeLayer): readonly ObjectDeclaration[] {
   const listGeneratorDeclarations = (field: string, kind: string): readonly ObjectDeclaration[] =>
-    [fields.get(field) ?? []]
-      .flat()
-      .flatMap(listItems)
-      .map((entry) => ({ kind, name: stringAt(entry.value, "name") ?? "", locatedValue: entry }));
-  const manifestDeclarations = resources
-    .flatMap((resource) => (isLayer(resource) ? [] : resource.documents))
-    .map((document) => ({
-      kind: stringAt(document.value, "kind"),
-      name: stringAt(document.value, "metadata", "name") ?? "",
-      locatedValue: document,
-    }));
+    listEntries(fields, field).map((entry) => ({ kind, name: stringAt(entry.value, "name") ?? "", locatedValue: entry }));
   return [
-    ...manifestDeclarations,
+    ...listDocuments(resources).map(toDeclaration),
     ...listGeneratorDeclarations("configMapGenerator", "ConfigMap"),
     ...listGeneratorDeclarations("secretGenerator", "Secret"),
   ];
@@ -86,24 +73,24 @@ function listObjectDeclarations({ resources, fields }: KustomizeLayer): readonly
 /** A non-editable source, for fields that a patch may also set. */
 const unknownSource = { value: { start: 0, end: 0 }, key: undefined, isText: false, around: undefined };
 
-/** Finds an object's source document. The rendered name may have a prefix and a suffix. */
-function findSourceDocument(object: Value, documents: readonly LocatedValue[]): LocatedValue | undefined {
-  const name = stringAt(object, "metadata", "name") ?? "";
-  const getName = ({ value }: LocatedValue): string => stringAt(value, "metadata", "name") ?? "";
-  return documents
-    .filter((document) => stringAt(document.value, "kind") === stringAt(object, "kind") && name.includes(getName(document)))
-    .toSorted((a, b) => getName(b).length - getName(a).length)[0];
+function toDeclaration(document: LocatedValue): ObjectDeclaration {
+  return { kind: stringAt(document.value, "kind"), name: stringAt(document.value, "metadata", "name") ?? "", locatedValue: document };
+}
+
+/** Lists the matches, the longest name first. They match by substring, since kustomize may add a prefix, a suffix or a hash to a name. */
+function rankDeclarations(object: Value, declarations: readonly ObjectDeclaration[]): readonly ObjectDeclaration[] {
+  const [objectKind, objectName = ""] = [stringAt(object, "kind"), stringAt(object, "metadata", "name")];
+  return declarations
+    .filter(({ kind, name }) => kind === objectKind && objectName.includes(name))
+    .sort((a, b) => b.name.length - a.name.length);
 }
 
 function recordUnchangedFieldSources(value: Value, locatedValue: LocatedValue, pointer: string, sources: Map<string, FieldSource>): void {
-  const isCollection = isMap(value) || isList(value);
-  if (!isCollection && !equalValues(value, locatedValue.value)) return;
+  if (!isCollection(value) && !equalValues(value, locatedValue.value)) return;
   sources.set(pointer, { ...locateValue(locatedValue), isText: false, around: undefined });
-  if (isMap(value)) {
-    for (const [name, field] of getFields(locatedValue)) {
-      const childValue = value.get(name);
-      if (childValue !== undefined) recordUnchangedFieldSources(childValue, field, appendToPointer(pointer, name), sources);
-    }
+  for (const [name, field] of getFields(locatedValue)) {
+    const childValue = valueAt(value, name);
+    if (childValue !== undefined) recordUnchangedFieldSources(childValue, field, appendToPointer(pointer, name), sources);
   }
   if (!isList(value)) return;
   const items = listItems(locatedValue);

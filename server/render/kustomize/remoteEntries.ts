@@ -3,9 +3,10 @@ import { isWithin } from "../../files/findFiles.ts";
 import { joinWithin } from "../../files/repository.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import { type LocatedValue, locateValue } from "../locatedValues.ts";
-import { type FieldSource, RenderError, type Rendering, type RenderProblem } from "../model.ts";
+import type { FieldSource, Rendering, RenderProblem } from "../model.ts";
 import { throwRenderErrorAt } from "../refusals.ts";
 import type { RenderContext } from "../renderer.ts";
+import { throwInputError } from "./inputFiles.ts";
 
 export interface RemoteResourceResolver {
   /** Returns the path of a remote address's file or folder in the download cache. Throws `RenderError`. */
@@ -23,10 +24,8 @@ export function createRemoteResourceResolver({ sources, signal }: RenderContext)
     async resolve(address, entry) {
       const { source, folder } = parseRemoteResourceUrl(address);
       const resolvedSource = await sources?.resolve(source, signal);
-      if (resolvedSource === undefined) {
-        const { file, value } = locateValue(entry);
-        throw new RenderError("remote", `${address} is elsewhere, and nothing is fetched. Copy it into the repository`, file, value);
-      }
+      if (resolvedSource === undefined)
+        throwInputError("remote", `${address} is elsewhere, and nothing is fetched. Copy it into the repository`, entry);
       if (resolvedSource.state === "missing") throwRenderErrorAt(entry, resolvedSource.reason, resolvedSource.nextStep, "remote");
       if (resolvedSource.note !== undefined) notes.add(resolvedSource.note);
       if (!entriesByFetchedPath.has(resolvedSource.path)) entriesByFetchedPath.set(resolvedSource.path, entry);

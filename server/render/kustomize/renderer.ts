@@ -6,7 +6,7 @@
 
 import { createHash } from "node:crypto";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { isCollection, type Value } from "../../../shared/fieldpath/value.ts";
 import { createLatestResultCache } from "../../common/lruCache.ts";
 import { createChartRenderer } from "../helm/renderer.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
@@ -19,8 +19,8 @@ import { createBuildQueue } from "./buildQueue.ts";
 import { markGeneratedReferences } from "./generators.ts";
 import { createChartInflater } from "./helmCharts.ts";
 import { renderWithoutKustomize } from "./inProcess.ts";
-import { type KustomizeLayer, type KustomizeReadOptions, listKustomizeLayers } from "./layerModel.ts";
-import { type ExternalInputs, readKustomizationTree } from "./layers.ts";
+import { type KustomizationFields, type KustomizeLayer, type KustomizeReadOptions, listKustomizeLayers } from "./layerModel.ts";
+import { type ExternalInputs, type KustomizationTree, readKustomizationTree } from "./layers.ts";
 import { extractTreeWithoutRemotes, type TreeWithoutRemotes } from "./localPart.ts";
 import { createRemoteResourceResolver } from "./remoteEntries.ts";
 
@@ -39,23 +39,22 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
   const queueBuild = createBuildQueue();
 
   async function renderTree(folder: string, options: KustomizeRenderOptions, external: ExternalInputs): Promise<Rendering> {
-    const { generatorGaps, ...tree } = await readKustomizationTree(folder, options, external);
-    const [firstGap] = generatorGaps;
+    const tree = await readKustomizationTree(folder, options, external);
+    const [firstGap] = tree.generatorGaps;
     if (firstGap === undefined) return buildTree(folder, options, tree);
     // The build may fail only because a patch or replacement misses a generated object.
     const rendering = await buildTree(folder, options, tree).catch((error: unknown) => {
       if (error instanceof RenderError && error.refusal.code === "failed") throwRenderError(firstGap);
       throw error;
     });
-    return addRenderOmissions({ ...rendering, objects: markGeneratedReferences(rendering.objects) }, generatorGaps);
+    return addRenderOmissions({ ...rendering, objects: markGeneratedReferences(rendering.objects) }, tree.generatorGaps);
   }
 
   async function buildTree(
     folder: string,
     options: KustomizeRenderOptions,
-    { root, files, leftOut }: Omit<Awaited<ReturnType<typeof readKustomizationTree>>, "generatorGaps">,
+    { root, files, leftOut }: KustomizationTree,
   ): Promise<Rendering> {
-    const layers = [...listKustomizeLayers(root)];
     const toRendering = (objects: readonly RenderedObject[], extraGaps: readonly RenderProblem[] = []): Rendering => ({
       objects,
       files,
@@ -65,8 +64,7 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
       }),
     });
     const inProcessObjects = renderWithoutKustomize(root, options.trace === undefined);
-    const treeWithoutRemotes =
-      leftOut === undefined || inProcessObjects !== undefined ? undefined : extractTreeWithoutRemotes(root, layers);
+    const treeWithoutRemotes = leftOut === undefined || inProcessObjects !== undefined ? undefined : extractTreeWithoutRemotes(root);
     if (leftOut !== undefined && (inProcessObjects ?? []).length === 0 && treeWithoutRemotes === undefined) throw leftOut;
     if (inProcessObjects !== undefined) return toRendering(inProcessObjects);
     if (!options.trusted)
@@ -75,7 +73,7 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
     // Units that build a folder without deployer edits share one cached build.
     const buildKey = root.isEditedByDeployer ? `${folder}\n${options.cacheKey}` : folder;
     const { trace = "fields", top } = options;
-    const digest = hashBuildInputs(layers, files, top);
+    const digest = hashBuildInputs([...listKustomizeLayers(root)], files, top);
     const buildAndLocate = (depth: typeof trace): Promise<readonly RenderedObject[]> =>
       getLocatedBuild(`${buildKey}\n${depth}`, digest, async () => {
         const build = createKustomizeBuild(rootToBuild, queueBuild, options, digest);
@@ -101,11 +99,8 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
       const toRefusedRendering = (error: unknown): Rendering => {
         const problem = toRenderProblem(error);
         // A chart may render other objects for the real cluster, and kustomize may accept those.
-        return {
-          objects: [],
-          files: new Map(),
-          refusal: problem.code === "failed" && charts.hasInflated() ? withoutCertainty(problem) : problem,
-        };
+        const isUncertain = problem.code === "failed" && charts.hasInflated();
+        return { objects: [], files: new Map(), refusal: isUncertain ? withoutCertainty(problem) : problem };
       };
       return remotes.relocateFetchedSources(
         await renderTree(folder, options, { remoteResolver: remotes, charts }).then(charts.restoreChartSources, toRefusedRendering),
@@ -116,7 +111,7 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
 
 /** Whether any local objects can be rendered without the remote resources. */
 export function canRenderWithoutRemotes(root: KustomizeLayer): boolean {
-  return (renderWithoutKustomize(root) ?? []).length > 0 || extractTreeWithoutRemotes(root, [...listKustomizeLayers(root)]) !== undefined;
+  return (renderWithoutKustomize(root) ?? []).length > 0 || extractTreeWithoutRemotes(root) !== undefined;
 }
 
 /** Explains why an object's rendering is uncertain, if it depends on a remote object. */
@@ -144,20 +139,18 @@ function hashBuildInputs(layers: readonly KustomizeLayer[], files: ReadonlyMap<s
   // Hash the raw bytes too, since inputs may be binary.
   for (const { inputs } of layers)
     for (const { file, content } of inputs.values()) hash.update(`${shorten(file)}\0${content.length}\0`).update(content);
-  const hashLocatedValue = (locatedValue: LocatedValue): void => {
-    const { file, value } = locateValue(locatedValue);
-    hash.update(
-      `${shorten(file)}\0${value.start}\0${isMap(locatedValue.value) || isList(locatedValue.value) ? "" : printJson(locatedValue.value)}\0`,
-    );
-    for (const [name, field] of getFields(locatedValue)) {
+  const hashFields = (fields: KustomizationFields): void => {
+    for (const [name, field] of fields) {
       hash.update(`${name}\0`);
       hashLocatedValue(field);
     }
+  };
+  const hashLocatedValue = (locatedValue: LocatedValue): void => {
+    const { file, value } = locateValue(locatedValue);
+    hash.update(`${shorten(file)}\0${value.start}\0${isCollection(locatedValue.value) ? "" : printJson(locatedValue.value)}\0`);
+    hashFields(getFields(locatedValue));
     for (const item of listItems(locatedValue)) hashLocatedValue(item);
   };
-  for (const [name, field] of layers[0]?.fields ?? []) {
-    hash.update(`${name}\0`);
-    hashLocatedValue(field);
-  }
+  hashFields(layers[0]?.fields ?? new Map());
   return hash.digest("base64");
 }

@@ -3,17 +3,17 @@
 import { isList, listAt, listScalars, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { hasSecretKind } from "../../../shared/ownership/secrets.ts";
-import { isLayer, type KustomizeLayer } from "./layerModel.ts";
+import { type KustomizeLayer, listDocuments } from "./layerModel.ts";
 
 const patchFieldNames = ["patches", "patchesStrategicMerge", "patchesJson6902"];
 
 export function listSecretTexts(layers: readonly KustomizeLayer[]): readonly string[] {
   return layers.flatMap(({ fields, resources, inputs }) => {
-    const secrets = listDocuments(resources).filter(hasSecretKind);
+    const secrets = listDocuments(resources).flatMap(({ value }) => (hasSecretKind(value) ? [value] : []));
     const inlinePatches = patchFieldNames
       .flatMap((fieldName) => listScalarTexts(fields.get(fieldName)?.value))
       .flatMap((text) => readDocumentsAsKubectl(text).documents);
-    const patches = [...inlinePatches, ...listDocuments([...inputs.values()])];
+    const patches = [...inlinePatches, ...listDocuments(inputs.values()).map(({ value }) => value)];
     const generators = listAt(fields.get("secretGenerator")?.value ?? null);
     const generatorFiles = generators.flatMap((generator) =>
       ["files", "envs", "env"].flatMap((key) => listScalarTexts(valueAt(generator, key))),
@@ -29,16 +29,8 @@ export function listSecretTexts(layers: readonly KustomizeLayer[]): readonly str
 /** The names by which kustomize's errors refer to objects. */
 export function listNonSecretObjectNames(layers: readonly KustomizeLayer[]): readonly string[] {
   const objects = layers.flatMap(({ resources, inputs }) => listDocuments([...resources, ...inputs.values()]));
-  return objects.flatMap((object) =>
-    [stringAt(object, "kind"), stringAt(object, "metadata", "name"), stringAt(object, "metadata", "namespace")].flatMap(
-      (name) => name ?? [],
-    ),
-  );
-}
-
-/** The documents of the files among these entries. */
-function listDocuments(entries: KustomizeLayer["resources"]): readonly Value[] {
-  return entries.flatMap((entry) => (isLayer(entry) ? [] : entry.documents.map(({ value }) => value)));
+  const namePaths = [["kind"], ["metadata", "name"], ["metadata", "namespace"]];
+  return objects.flatMap(({ value }) => namePaths.flatMap((keys) => stringAt(value, ...keys) ?? []));
 }
 
 /**

@@ -54,20 +54,18 @@ const maxSentinels = 2_000_000;
 
 /** The merge keys by which kustomize identifies list items. */
 const mergeKeys: ReadonlySet<string> = new Set([
-  ...[
-    "name",
-    "containerPort",
-    "port",
-    "protocol",
-    "mountPath",
-    "devicePath",
-    "ip",
-    "type",
-    "topologyKey",
-    "whenUnsatisfiable",
-    "key",
-    "uid",
-  ],
+  "name",
+  "containerPort",
+  "port",
+  "protocol",
+  "mountPath",
+  "devicePath",
+  "ip",
+  "type",
+  "topologyKey",
+  "whenUnsatisfiable",
+  "key",
+  "uid",
 ]);
 const typeIdentityKeys: ReadonlySet<string> = new Set(["apiVersion", "kind", "apiGroup"]);
 const metadataNameKeys: ReadonlySet<string> = new Set(["name", "namespace", "generateName"]);
@@ -138,16 +136,13 @@ export function createSentinels({ addsSentinelKeys, preservedFields, delimiters 
   }
 
   return {
-    printWithSentinels: (documents, documentRole) =>
-      documents
-        .map((document) => {
-          const isMerged = documentRole === "patches";
-          return isList(document.value)
-            ? listItems(document).flatMap(addSentinelsToJsonPatchOp)
-            : addSentinelsToTree(document, { name: "", parentKey: "", isInListItem: false, isMerged });
-        })
-        .map((value) => `${printJson(value)}\n`)
-        .join("---\n"),
+    printWithSentinels(documents, documentRole) {
+      const position = { name: "", parentKey: "", isInListItem: false, isMerged: documentRole === "patches" };
+      const tracedDocuments = documents.map((document) =>
+        isList(document.value) ? listItems(document).flatMap(addSentinelsToJsonPatchOp) : addSentinelsToTree(document, position),
+      );
+      return tracedDocuments.map((value) => `${printJson(value)}\n`).join("---\n");
+    },
     createValueSentinel: (locatedValue) => replaceScalarWithSentinel(locatedValue),
     createSentinelKey: (collection) => formatSentinel(registerLocatedValue(collection)),
     createLiteralSentinel(literalEntry) {

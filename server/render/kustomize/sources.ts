@@ -3,7 +3,7 @@
  * each sentinel identifies the location that set the corresponding value.
  */
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { ScalarNode, ScalarStyle } from "../../../shared/yaml/node.ts";
 import {
@@ -50,6 +50,16 @@ function getBuildIndependentObjectId(object: Value, withoutHash: boolean): strin
   return [...parts, withoutHash ? name.replace(/-[a-z0-9]{10}$/, "") : name].join(" ");
 }
 
+/** A field of the plain build, with its counterpart in the sentinel build. */
+interface TracedField {
+  readonly value: Value;
+  readonly traced: Value | undefined;
+  readonly pointer: string;
+  readonly name: string;
+  /** The sources of the enclosing map. */
+  readonly parents: readonly SentinelSource[];
+}
+
 function collectFieldSources(
   object: Value,
   tracedObject: Value,
@@ -66,77 +76,45 @@ function collectFieldSources(
   const isNamespace = stringAt(object, "kind") === "Namespace";
   const origin = listSentinelKeys(tracedObject)[0] ?? generatorSources[0];
 
-  /** Records the source of a field and of its children. `parentSources` are the sources of the enclosing map. */
-  function recordSource(
-    value: Value,
-    tracedValue: Value | undefined,
-    pointer: string,
-    name: string,
-    parentSources: readonly SentinelSource[],
-  ): FieldSource | undefined {
-    const source =
-      isMap(value) || isList(value)
-        ? findCollectionSource(value, tracedValue, pointer, name, parentSources)
-        : findScalarSource(value, tracedValue, pointer, name, parentSources);
-    if (source !== undefined) sources.set(pointer, source);
+  /** Records the source of a field and of its children. */
+  function recordSource(field: TracedField): FieldSource | undefined {
+    const source = isCollection(field.value) ? findCollectionSource(field) : findScalarSource(field);
+    if (source !== undefined) sources.set(field.pointer, source);
     return source;
   }
 
-  function findCollectionSource(
-    value: Exclude<Value, null | boolean | number | bigint | string>,
-    tracedValue: Value | undefined,
-    pointer: string,
-    name: string,
-    parentSources: readonly SentinelSource[],
-  ): FieldSource | undefined {
-    const ownSources = listSentinelKeys(tracedValue);
-    let firstChildSource: FieldSource | undefined;
-    if (isMap(value)) {
-      const mapSources = ownSources.length > 0 ? ownSources : pointer === "" || pointer === "/metadata" ? generatorSources : [];
-      for (const [key, child] of value) {
-        const source = recordSource(
-          child,
-          isMap(tracedValue) ? tracedValue.get(key) : undefined,
-          appendToPointer(pointer, key),
-          key,
-          mapSources,
-        );
-        firstChildSource ??= source;
-      }
-    } else {
-      const tracedItems = isList(tracedValue) && tracedValue.length === value.length ? tracedValue : [];
-      for (const [index, child] of value.entries()) {
-        const source = recordSource(child, tracedItems[index], `${pointer}/${index}`, "", []);
-        firstChildSource ??= source;
-      }
-    }
+  function recordChildSources({ value, traced, pointer }: TracedField, parents: readonly SentinelSource[]): (FieldSource | undefined)[] {
+    if (isMap(value))
+      return Array.from(value, ([name, child]) =>
+        recordSource({ value: child, traced: valueAt(traced, name), pointer: appendToPointer(pointer, name), name, parents }),
+      );
+    const items = listAt(value);
+    const tracedItems = listAt(traced).length === items.length ? listAt(traced) : [];
+    return items.map((item, index) =>
+      recordSource({ value: item, traced: tracedItems[index], pointer: `${pointer}/${index}`, name: "", parents: [] }),
+    );
+  }
+
+  function findCollectionSource(field: TracedField): FieldSource | undefined {
+    const { traced, pointer, name, parents } = field;
+    const ownSources = listSentinelKeys(traced);
+    const mapSources = ownSources.length > 0 ? ownSources : pointer === "" || pointer === "/metadata" ? generatorSources : [];
+    const firstChildSource = recordChildSources(field, mapSources).find((source) => source !== undefined);
     const [definingSource] = ownSources;
     if (definingSource !== undefined) return locateSentinel(definingSource);
-    const candidateSources = parentSources.flatMap(({ locatedValue }) => {
-      const field = locatedValue && getFields(locatedValue).get(name);
-      return field === undefined ? [] : toValueSource(field, field.value);
-    });
+    const candidateSources = listWrittenFields(parents, name).map((written) => toValueSource(written, written.value));
     const enclosingSource = candidateSources.find(
       (candidate) =>
-        firstChildSource !== undefined &&
-        candidate.file === firstChildSource.file &&
+        candidate.file === firstChildSource?.file &&
         candidate.value.start <= firstChildSource.value.start &&
         firstChildSource.value.end <= candidate.value.end,
     );
     return enclosingSource ?? candidateSources.at(-1) ?? firstChildSource;
   }
 
-  function findScalarSource(
-    value: Value,
-    tracedValue: Value | undefined,
-    pointer: string,
-    name: string,
-    parentSources: readonly SentinelSource[],
-  ): FieldSource | undefined {
-    const isEncoded = isSecret && pointer.startsWith("/data/") && typeof tracedValue === "string";
-    const foundSentinels = sentinels.findSentinelsInValue(
-      isEncoded ? Buffer.from(tracedValue, "base64").toString("utf8") : (tracedValue ?? null),
-    );
+  function findScalarSource({ value, traced, pointer, name, parents }: TracedField): FieldSource | undefined {
+    const isEncoded = isSecret && pointer.startsWith("/data/") && typeof traced === "string";
+    const foundSentinels = sentinels.findSentinelsInValue(isEncoded ? Buffer.from(traced, "base64").toString("utf8") : (traced ?? null));
     const [sentinel] = foundSentinels;
     if ((name === "namespace" && sentinel?.originalValue !== value) || (isNamespace && pointer === "/metadata/name")) {
       const namespaceSetting = namespaces.find(
@@ -148,11 +126,8 @@ function collectFieldSources(
       return foundSentinels.every((foundSentinel) => foundSentinel === sentinel)
         ? findValueSource(sentinel, value)
         : { ...locateSentinel(sentinel), around: undefined };
-    const candidateSources = parentSources.flatMap(({ locatedValue }) => {
-      const field = locatedValue && getFields(locatedValue).get(name);
-      return field === undefined ? [] : toValueSource(field, value);
-    });
-    const [generatorSource] = generatorSources.length > 0 ? parentSources : [];
+    const candidateSources = listWrittenFields(parents, name).map((written) => toValueSource(written, value));
+    const [generatorSource] = generatorSources.length > 0 ? parents : [];
     return (
       candidateSources.find((candidate) => candidate.around?.before === "" && candidate.around.after === "") ??
       candidateSources.find((candidate) => candidate.around !== undefined) ??
@@ -161,8 +136,12 @@ function collectFieldSources(
     );
   }
 
-  recordSource(object, tracedObject, "", "", []);
+  recordSource({ value: object, traced: tracedObject, pointer: "", name: "", parents: [] });
   return sources;
+}
+
+function listWrittenFields(maps: readonly SentinelSource[], name: string): readonly LocatedValue[] {
+  return maps.flatMap(({ locatedValue }) => getFields(locatedValue).get(name) ?? []);
 }
 
 /** Converts a rendered object to a located value that keeps the source of each field. */
@@ -180,19 +159,12 @@ export function toLocatedValue({ value, sources }: RenderedObject, files: Render
         new Map([...fieldValue].map(([name, field]) => [name, buildLocatedValue(field, appendToPointer(pointer, name), locatedField)])),
         locatedField,
       );
-    return isList(fieldValue)
-      ? assembleLocatedList(
-          [...fieldValue.entries()].map(([index, item]) => buildLocatedValue(item, `${pointer}/${index}`, locatedField)),
-          locatedField,
-        )
-      : locatedField;
+    if (!isList(fieldValue)) return locatedField;
+    const items = fieldValue.map((item, index) => buildLocatedValue(item, `${pointer}/${index}`, locatedField));
+    return assembleLocatedList(items, locatedField);
   };
-  return buildLocatedValue(value, "", {
-    value,
-    node: createScalarNode({ start: 0, end: 0 }),
-    key: undefined,
-    text: locateWholeFile("", ""),
-  });
+  const nowhere = { value, node: createScalarNode({ start: 0, end: 0 }), key: undefined, text: locateWholeFile("", "") };
+  return buildLocatedValue(value, "", nowhere);
 }
 
 function locateAtSource(
@@ -238,12 +210,12 @@ export function toValueSource(locatedValue: LocatedValue, renderedValue: Value):
   return findValueSource({ ...locateValue(locatedValue), originalValue: locatedValue.value, locatedValue }, renderedValue);
 }
 
-/** Returns the source of each field of an object that is applied exactly as written. */
-export function mapFieldSourcesAsWritten(object: LocatedValue): ReadonlyMap<string, FieldSource> {
+/** Returns the source of each field of an object that is applied exactly as written, except at and below `skippedKey`. */
+export function mapFieldSourcesAsWritten(object: LocatedValue, skippedKey?: string): Map<string, FieldSource> {
   const sources = new Map<string, FieldSource>();
   const visit = (locatedValue: LocatedValue, pointer: string): void => {
     sources.set(pointer, toValueSource(locatedValue, locatedValue.value));
-    for (const [name, field] of getFields(locatedValue)) visit(field, appendToPointer(pointer, name));
+    for (const [name, field] of getFields(locatedValue)) if (name !== skippedKey) visit(field, appendToPointer(pointer, name));
     for (const [index, item] of listItems(locatedValue).entries()) visit(item, `${pointer}/${index}`);
   };
   visit(object, "");
