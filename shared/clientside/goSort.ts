@@ -166,21 +166,13 @@ function heapSort<T>(items: T[], from: number, to: number, less: LessThan<T>): v
 /** Merges the two adjacent sorted ranges [from, middle) and [middle, to) in place. */
 function mergeAdjacentRanges<T>(items: T[], from: number, middle: number, to: number, less: LessThan<T>): void {
   if (middle - from === 1) {
-    swapAdjacentRanges(
-      items,
-      from,
-      middle,
-      binarySearch(middle, to, (index) => !less(items[index] as T, items[from] as T)),
-    );
+    const end = binarySearch(middle, to, (index) => !less(items[index] as T, items[from] as T));
+    swapAdjacentRanges(items, from, middle, end);
     return;
   }
   if (to - middle === 1) {
-    swapAdjacentRanges(
-      items,
-      binarySearch(from, middle, (index) => less(items[middle] as T, items[index] as T)),
-      middle,
-      to,
-    );
+    const start = binarySearch(from, middle, (index) => less(items[middle] as T, items[index] as T));
+    swapAdjacentRanges(items, start, middle, to);
     return;
   }
   const midpoint = Math.floor((from + to) / 2);

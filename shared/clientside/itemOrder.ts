@@ -3,6 +3,8 @@
  * Invariant: the same order as Go's for every input, also where Go compares inconsistently; in nearly linear time.
  * Counterpart in Go: strategicpatch `normalizeElementOrder` and what it calls, and parts of the package `sort`.
  */
+
+import { groupByKey } from "../fieldpath/collections.ts";
 import { isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import { sortLikeGoSliceStable } from "./goSort.ts";
 import { findByMergeKey, type PatchTraversal, patchDirectiveKey, requireMergeKey } from "./patching.ts";
@@ -34,18 +36,17 @@ export function orderMergedItems(
   }
   const patchItems: Value[] = [];
   const liveOnlyItems: Value[] = [];
-  for (const item of mergedItems) {
-    const key = mergeKey === "" ? item : requireMergeKey(walk, item, mergeKey);
-    (orderedKeys.has(key) ? patchItems : liveOnlyItems).push(item);
-  }
-  const [sortedLiveOnlyItems, sortedPatchItems] = [
-    sortItemsByOrderList(walk, liveOnlyItems, liveItems, identity),
-    sortItemsByOrderList(walk, patchItems, patchOrder, identity),
-  ];
+  for (const item of mergedItems) (orderedKeys.has(getItemKey(walk, item, mergeKey)) ? patchItems : liveOnlyItems).push(item);
+  const sortedLiveOnlyItems = sortItemsByOrderList(walk, liveOnlyItems, liveItems, identity);
+  const sortedPatchItems = sortItemsByOrderList(walk, patchItems, patchOrder, identity);
   if (sortedLiveOnlyItems.length === 0) return sortedPatchItems;
   return sortedPatchItems.length === 0
     ? sortedLiveOnlyItems
     : interleaveLiveAndPatchItems(sortedLiveOnlyItems, sortedPatchItems, createIndexLookup(walk, liveItems, identity));
+}
+
+export function getItemKey(walk: PatchTraversal, item: Value, mergeKey: string): Value {
+  return mergeKey === "" ? item : requireMergeKey(walk, item, mergeKey);
 }
 
 /** Sorts items by their position in the list `order`. Items with a `$patch: delete` directive come last. */
@@ -87,9 +88,7 @@ function interleaveLiveAndPatchItems(liveOnlyItems: ValueList, patchItems: Value
       (liveOnlyItemIndex >= 0 && patchItemIndex >= 0 && liveOnlyItemIndex < patchItemIndex ? liveOnlyItems[i++] : patchItems[j++]) as Value,
     );
   }
-  for (; i < liveOnlyItems.length; i++) result.push(liveOnlyItems[i] as Value);
-  for (; j < patchItems.length; j++) result.push(patchItems[j] as Value);
-  return result;
+  return result.concat(liveOnlyItems.slice(i), patchItems.slice(j));
 }
 
 /** Deduplicates scalars in place by moving the last item over each duplicate, and returns the new length. */
@@ -97,20 +96,14 @@ export function dedupeScalarsInPlace(items: Value[]): number {
   const distinctCount = new Set(items).size;
   let length = items.length;
   if (length === distinctCount) return length;
-  const indexesByValue = new Map<Value, number[]>();
-  const recordIndex = (index: number): void => {
-    const indexes = indexesByValue.get(items[index] as Value);
-    if (indexes === undefined) indexesByValue.set(items[index] as Value, [index]);
-    else indexes.push(index);
-  };
-  for (const index of items.keys()) recordIndex(index);
+  const indexesByValue = groupByKey(items.keys(), (index) => items[index]);
   for (let i = 0; length > distinctCount; i++) {
     const item = items[i] as Value;
     // Indexes recorded for items that have since moved are stale. They lie beyond the new length, so they are skipped.
     for (const index of (indexesByValue.get(item) ?? []).sort((a, b) => a - b)) {
       if (index <= i || index >= length) continue;
       while (index < length && items[index] === item) items[index] = items[--length] as Value;
-      if (index < length) recordIndex(index);
+      if (index < length) indexesByValue.get(items[index])?.push(index);
     }
   }
   return length;

@@ -103,10 +103,8 @@ export function requireDeclaredField(walk: PatchTraversal, type: TypeRef, name: 
 
 export function failOnUndeclaredField(walk: PatchTraversal, { named, inlined }: TypeRef, name: string): never {
   if (named !== undefined && !named.startsWith("__")) {
-    return failPatch(
-      walk,
-      `unable to find api field in struct ${named.slice(named.lastIndexOf(".") + 1)} for the json field ${quoteAsGo(name)}`,
-    );
+    const structName = named.slice(named.lastIndexOf(".") + 1);
+    return failPatch(walk, `unable to find api field in struct ${structName} for the json field ${quoteAsGo(name)}`);
   }
   if ((inlined?.map?.fields.size ?? 0) > 0) return failPatch(walk, `unable to find api field ${quoteAsGo(name)}`);
   return failPatch(walk, "merging an object in json but data type is not struct, instead is: map");
@@ -122,9 +120,8 @@ export function getPatchStrategy(walk: PatchTraversal, patchMeta: PatchMeta | un
   if (strategyTag === "retainKeys") return { name: "", retainKeys: true };
   if (!strategyTag.includes(",")) return { name: strategyTag, retainKeys: false };
   const names = strategyTag.split(",");
-  const mainStrategyIndex = names.findIndex((name) => name !== "retainKeys");
   if (names.length > 2 || !names.includes("retainKeys")) failPatch(walk, `unexpected patch strategy: ${formatAsGoValue(names)}`);
-  return { name: names[mainStrategyIndex] ?? "retainKeys", retainKeys: true };
+  return { name: names.find((name) => name !== "retainKeys") ?? "retainKeys", retainKeys: true };
 }
 
 /** The name of a value's Go type. */
@@ -175,10 +172,8 @@ export function requireUniformItemType(walk: PatchTraversal, ...lists: readonly 
 /** Returns the value of a list item's merge key. Fails if the item is not a map or lacks the key. */
 export function requireMergeKey(walk: PatchTraversal, item: Value, mergeKey: string): Value {
   if (!isMap(item)) return failPatch(walk, `expected a ${goMapTypeName}, but received a ${getGoTypeName(item)}`);
-  return (
-    item.get(mergeKey) ??
-    (item.has(mergeKey) ? null : failPatch(walk, `map: ${formatAsGoValue(item)} does not contain declared merge key: ${mergeKey}`))
-  );
+  const key = item.get(mergeKey);
+  return key === undefined ? failPatch(walk, `map: ${formatAsGoValue(item)} does not contain declared merge key: ${mergeKey}`) : key;
 }
 
 /** Whether two merge key values identify the same list item. Aborts if both are maps or both are lists, which Go cannot compare. */

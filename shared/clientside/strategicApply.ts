@@ -8,7 +8,7 @@ import { groupByKey } from "../fieldpath/collections.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { isList, isMap, mapItems, mapValues, type Value, type ValueList, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
 import type { SchemaType, StructField, TypeRef } from "../schema/model.ts";
-import { dedupeScalarsInPlace, type ListItemIdentity, orderMergedItems } from "./itemOrder.ts";
+import { dedupeScalarsInPlace, getItemKey, type ListItemIdentity, orderMergedItems } from "./itemOrder.ts";
 import {
   abortAsUnpredictable,
   catchPatchFailure,
@@ -192,10 +192,6 @@ function validateSetElementOrder(walk: MergeTraversal, changes: ValueList, order
   }
 }
 
-function getItemKey(walk: MergeTraversal, item: Value, mergeKey: string): Value {
-  return mergeKey === "" ? item : requireMergeKey(walk, item, mergeKey);
-}
-
 function isDirectiveKey(key: string): boolean {
   return (
     key.startsWith("$") && (key === retainKeysDirectiveKey || key.startsWith(deleteDirectivePrefix) || key.startsWith(orderDirectivePrefix))
@@ -308,10 +304,9 @@ interface MergedList {
 
 function mergeList(walk: MergeTraversal, currentItems: ValueList, patch: ValueList, field: StructField): MergedList {
   if (currentItems.length === 0 && patch.length === 0) return { merged: currentItems, live: currentItems };
-  const mergeKey = field.patch?.mergeKey ?? "";
-  const itemsAreMaps = requireUniformItemType(walk, currentItems, patch) === goMapTypeName;
-  if (!itemsAreMaps) return mergeScalarLists(walk, currentItems, patch, { itemsAreMaps, mergeKey });
-  return mergeKeyedItems(walk, currentItems, patch as readonly ValueMap[], field);
+  return requireUniformItemType(walk, currentItems, patch) === goMapTypeName
+    ? mergeKeyedItems(walk, currentItems, patch as readonly ValueMap[], field)
+    : mergeScalarLists(walk, currentItems, patch, { itemsAreMaps: false, mergeKey: field.patch?.mergeKey ?? "" });
 }
 
 function mergeScalarLists(walk: MergeTraversal, currentItems: ValueList, patch: ValueList, identity: ListItemIdentity): MergedList {
@@ -330,8 +325,7 @@ function mergeKeyedItems(walk: MergeTraversal, currentItems: ValueList, patch: r
   const mergeKey = field.patch?.mergeKey || failPatch(walk, "cannot merge lists without merge key for struct");
   const identity = { itemsAreMaps: true, mergeKey };
   const { deletedKeys, replacesList, changes } = splitChangesFromDirectives(walk, patch, mergeKey);
-  const { rest, vacated } =
-    deletedKeys.length === 0 ? { rest: [...currentItems], vacated: [] } : deleteItemsByKey(walk, currentItems, deletedKeys, mergeKey);
+  const { rest, vacated } = deleteItemsByKey(walk, currentItems, deletedKeys, mergeKey);
   if (replacesList) return { merged: orderMergedItems(walk, changes, [], changes, identity), live: [...rest, ...vacated] };
   const firstIndexByKey = new Map<Value, number>();
   const recordIndex = (item: Value, index: number): void => {
@@ -386,6 +380,7 @@ function deleteItemsByKey(
   deletedKeys: ValueList,
   mergeKey: string,
 ): { readonly rest: Value[]; readonly vacated: ValueList } {
+  if (deletedKeys.length === 0) return { rest: [...list], vacated: [] };
   const indexesByKey = groupByKey(list.keys(), (index) => valueAt(list[index], mergeKey));
   const removedIndexes = new Set<number>();
   const vacatedSlots: Value[] = [];

@@ -49,7 +49,7 @@ export function createStrategicPatch({ original, modified, current }: ThreeWayDi
   });
 }
 
-export interface DiffOptions {
+export interface DiffTraversal extends PatchTraversal {
   /** Whether to include additions and changes. */
   readonly includeChanges: boolean;
   /** Whether to include deletions. */
@@ -57,8 +57,6 @@ export interface DiffOptions {
   /** Whether to include list order directives. */
   readonly includeListOrder: boolean;
 }
-
-export type DiffTraversal = PatchTraversal & DiffOptions;
 
 /** Creates the patch that turns `oldMap` into `newMap`; empty if they match. */
 export function diffMaps(walk: DiffTraversal, oldMap: ValueMap, newMap: ValueMap, type: TypeRef, retainKeys: boolean): Map<string, Value> {
@@ -131,9 +129,9 @@ function diffScalarLists(walk: DiffTraversal, oldItems: ValueList, newItems: Val
   const sortedNewItems = sortByKeyText(newItems, formatAsGoValue);
   const addedItems: Value[] = [];
   const deletedItems: Value[] = [];
-  pairByKeyText(sortedOldItems, sortedNewItems, (oldEntry, newEntry) => {
-    if (oldEntry === undefined && newEntry !== undefined && walk.includeChanges) addedItems.push(newEntry.item);
-    if (newEntry === undefined && oldEntry !== undefined && walk.includeDeletions) deletedItems.push(oldEntry.item);
+  pairByKeyText(sortedOldItems, sortedNewItems, (oldItem, newItem) => {
+    if (oldItem === undefined && newItem !== undefined && walk.includeChanges) addedItems.push(newItem);
+    if (newItem === undefined && oldItem !== undefined && walk.includeDeletions) deletedItems.push(oldItem);
   });
   deletedItems.length = dedupeScalarsInPlace(deletedItems);
   // Go compares the old list after sorting it, so an unsorted list counts as changed.
@@ -151,17 +149,18 @@ function diffKeyedItems(walk: DiffTraversal, oldItems: MapList, newItems: MapLis
   const [mergeKey, type] = [field.patch?.mergeKey ?? "", getListItemType(walk, field)];
   const { retainKeys } = getPatchStrategy(walk, field.patch);
   const printKey = (item: ValueMap): string => formatAsGoValue(requireMergeKey(walk, item, mergeKey));
+  const keepOnlyKey = (item: ValueMap): Map<string, Value> => new Map([[mergeKey, item.get(mergeKey) ?? null]]);
   const changedItems: Value[] = [];
   const deleteDirectives: Value[] = [];
-  pairByKeyText(sortByKeyText(oldItems, printKey), sortByKeyText(newItems, printKey), (oldEntry, newEntry) => {
-    if (newEntry === undefined) {
-      if (oldEntry !== undefined && walk.includeDeletions) deleteDirectives.push(createDeleteDirective(mergeKey, oldEntry.item));
-    } else if (oldEntry === undefined) {
-      if (walk.includeChanges) changedItems.push(newEntry.item);
+  pairByKeyText(sortByKeyText(oldItems, printKey), sortByKeyText(newItems, printKey), (oldItem, newItem) => {
+    if (newItem === undefined) {
+      if (oldItem !== undefined && walk.includeDeletions) deleteDirectives.push(keepOnlyKey(oldItem).set(patchDirectiveKey, "delete"));
+    } else if (oldItem === undefined) {
+      if (walk.includeChanges) changedItems.push(newItem);
     } else {
-      const key = newEntry.item.get(mergeKey) ?? null;
+      const key = newItem.get(mergeKey) ?? null;
       walk.steps.push({ name: mergeKey, value: key });
-      const patch = diffMaps(walk, oldEntry.item, newEntry.item, type, retainKeys);
+      const patch = diffMaps(walk, oldItem, newItem, type, retainKeys);
       walk.steps.pop();
       if (patch.size > 0) changedItems.push(patch.set(mergeKey, key));
     }
@@ -171,18 +170,7 @@ function diffKeyedItems(walk: DiffTraversal, oldItems: MapList, newItems: MapLis
     oldItems.length === newItems.length &&
     newItems.every((item, index) => isSameMergeKey(walk, item.get(mergeKey), oldItems[index]?.get(mergeKey)));
   const needsOrderDirective = walk.includeListOrder && (changes.length > 0 || (walk.includeChanges && !isSameOrder));
-  return {
-    changes,
-    deletedScalars: [],
-    elementOrder: needsOrderDirective ? newItems.map((item) => new Map([[mergeKey, item.get(mergeKey) ?? null]])) : [],
-  };
-}
-
-function createDeleteDirective(mergeKey: string, item: ValueMap): ValueMap {
-  return new Map<string, Value>([
-    [mergeKey, item.get(mergeKey) ?? null],
-    [patchDirectiveKey, "delete"],
-  ]);
+  return { changes, deletedScalars: [], elementOrder: needsOrderDirective ? newItems.map(keepOnlyKey) : [] };
 }
 
 interface ItemWithKeyText<T> {
@@ -190,19 +178,13 @@ interface ItemWithKeyText<T> {
   readonly text: string;
 }
 
-/** Walks two sorted lists, pairing items with the same printed key. */
-function pairByKeyText<T>(
-  left: readonly ItemWithKeyText<T>[],
-  right: readonly ItemWithKeyText<T>[],
-  visit: (left: ItemWithKeyText<T> | undefined, right: ItemWithKeyText<T> | undefined) => void,
-): void {
-  let i = 0;
-  let j = 0;
-  while (i < left.length || j < right.length) {
+/** Walks two sorted lists, pairing items with the same printed key. The side that lacks a key is undefined. */
+function pairByKeyText<T>(left: readonly ItemWithKeyText<T>[], right: readonly ItemWithKeyText<T>[], visit: (a?: T, b?: T) => void): void {
+  for (let i = 0, j = 0; i < left.length || j < right.length; ) {
     const leftEntry = left[i];
     const rightEntry = right[j];
     const order = leftEntry === undefined ? 1 : rightEntry === undefined ? -1 : compareUtf8Strings(leftEntry.text, rightEntry.text);
-    visit(order <= 0 ? leftEntry : undefined, order >= 0 ? rightEntry : undefined);
+    visit(order <= 0 ? leftEntry?.item : undefined, order >= 0 ? rightEntry?.item : undefined);
     if (order <= 0) i++;
     if (order >= 0) j++;
   }

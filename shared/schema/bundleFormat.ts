@@ -47,15 +47,17 @@ export interface EncodedTypeDefinition {
   readonly a?: 1;
 }
 
-/** Decodes one type. `typeNames`: the bundle's type names, by index. */
-export function decodeAtom(encoded: EncodedTypeDefinition, typeNames: readonly string[]): Atom {
+/** Gives the name of the type at an index of the bundle. */
+type GetTypeName = (index: number) => string;
+
+export function decodeAtom(encoded: EncodedTypeDefinition, getName: GetTypeName): Atom {
   const { s, l, m } = encoded;
   return {
     ...(s !== undefined && { scalar: scalarTypesByLetter[s] as NonNullable<Atom["scalar"]> }),
     ...(l !== undefined && {
-      list: { element: decodeRef(l[0], typeNames), relationship: l[1] === undefined ? "atomic" : "associative", keys: l[1] ?? [] },
+      list: { element: decodeRef(l[0], getName), relationship: l[1] === undefined ? "atomic" : "associative", keys: l[1] ?? [] },
     }),
-    ...(m !== undefined && { map: decodeMap(encoded, m, typeNames) }),
+    ...(m !== undefined && { map: decodeMap(encoded, getName) }),
   };
 }
 
@@ -71,15 +73,11 @@ const typeRefsByLetter: ReadonlyMap<string, TypeRef> = new Map<string, TypeRef>(
   ["a", untypedAtomicTypeRef],
 ]);
 
-function decodeMap(
-  encoded: EncodedTypeDefinition,
-  encodedFields: NonNullable<EncodedTypeDefinition["m"]>,
-  typeNames: readonly string[],
-): MapType {
+function decodeMap({ m = {}, e, a }: EncodedTypeDefinition, getName: GetTypeName): MapType {
   const fields = new Map<string, StructField>();
-  for (const [name, entry] of Object.entries(encodedFields)) {
+  for (const [name, entry] of Object.entries(m)) {
     const [ref, defaultJson, required, patchText] = Array.isArray(entry) ? entry : [entry, ""];
-    const type = decodeRef(ref, typeNames);
+    const type = decodeRef(ref, getName);
     const patch = patchText === undefined ? getImpliedPatchMeta(type) : decodePatchMeta(patchText);
     fields.set(name, {
       name,
@@ -89,18 +87,14 @@ function decodeMap(
       ...(patch !== undefined && { patch }),
     });
   }
-  return {
-    fields,
-    ...(encoded.e !== undefined && { element: decodeRef(encoded.e, typeNames) }),
-    relationship: encoded.a === 1 ? "atomic" : "separable",
-  };
+  return { fields, ...(e !== undefined && { element: decodeRef(e, getName) }), relationship: a === 1 ? "atomic" : "separable" };
 }
 
-function decodeRef(ref: EncodedTypeRef, typeNames: readonly string[]): TypeRef {
-  if (typeof ref === "number") return { named: typeNames[ref] as string };
+function decodeRef(ref: EncodedTypeRef, getName: GetTypeName): TypeRef {
+  if (typeof ref === "number") return { named: getName(ref) };
   if (typeof ref === "string") return typeRefsByLetter.get(ref) as TypeRef;
-  if (!("of" in ref)) return { inlined: decodeAtom(ref, typeNames) };
-  const baseRef = decodeRef(ref.of, typeNames);
+  if (!("of" in ref)) return { inlined: decodeAtom(ref, getName) };
+  const baseRef = decodeRef(ref.of, getName);
   return "as" in ref ? { ...baseRef, relationship: ref.as } : { ...baseRef, bounds: parseJson(ref.in).value as ValueMap };
 }
 

@@ -6,7 +6,7 @@
 import data from "./bundled.json" with { type: "json" };
 import { decodeAtom, type EncodedTypeDefinition, type SchemaBundle } from "./bundleFormat.ts";
 import { schemalessTypesByName } from "./deduced.ts";
-import type { Atom, SchemaType, TypeRef } from "./model.ts";
+import type { Atom, SchemaType } from "./model.ts";
 
 export interface BundledKind {
   readonly type: SchemaType;
@@ -32,7 +32,7 @@ export function findBundledKind(apiVersion: string, kind: string): BundledKind |
   const bundledKind = {
     // Most callers only ask whether the kind is built in, or namespaced.
     get type() {
-      type ??= { schema: { types: decodedTypes }, type: decodeTypeWithReferences(index) };
+      type ??= decodeTypeWithReferences(index);
       return type;
     },
     namespaced: namespaced === 1,
@@ -49,8 +49,8 @@ export function isBuiltInKind({ apiVersion, kind }: { readonly apiVersion: strin
 
 /** A type that the bundled schemas define by this name. */
 export function findBundledType(name: string): SchemaType | undefined {
-  const index = getTypeIndexesByName().get(name);
-  return index === undefined ? undefined : { schema: { types: decodedTypes }, type: decodeTypeWithReferences(index) };
+  const index = builtInSchemaBundle.names.indexOf(name);
+  return index < 0 ? undefined : decodeTypeWithReferences(index);
 }
 
 /** Every built-in kind as apiVersion and kind. */
@@ -65,36 +65,19 @@ const decodedKinds = new Map<string, Map<string, BundledKind>>();
 const decodedTypes = new Map<string, Atom>(schemalessTypesByName);
 
 /** Decodes a type and everything that it refers to, each once. */
-function decodeTypeWithReferences(index: number): TypeRef {
-  const indexesByName = getTypeIndexesByName();
-  const pendingIndexes = [index];
-  for (let typeIndex = pendingIndexes.pop(); typeIndex !== undefined; typeIndex = pendingIndexes.pop()) {
-    const name = builtInSchemaBundle.names[typeIndex] as string;
-    if (decodedTypes.has(name)) continue;
-    const atom = decodeAtom(builtInSchemaBundle.types[typeIndex] as EncodedTypeDefinition, builtInSchemaBundle.names);
-    decodedTypes.set(name, atom);
-    for (const referencedName of listTypeNamesUsedByAtom(atom))
-      if (!decodedTypes.has(referencedName)) pendingIndexes.push(indexesByName.get(referencedName) as number);
+function decodeTypeWithReferences(index: number): SchemaType {
+  const { names, types } = builtInSchemaBundle;
+  const reachedIndexes = new Set<number>();
+  const reach = (typeIndex: number): string => {
+    reachedIndexes.add(typeIndex);
+    return names[typeIndex] as string;
+  };
+  const type = { named: reach(index) };
+  for (const typeIndex of reachedIndexes) {
+    const name = names[typeIndex] as string;
+    if (!decodedTypes.has(name)) decodedTypes.set(name, decodeAtom(types[typeIndex] as EncodedTypeDefinition, reach));
   }
-  return { named: builtInSchemaBundle.names[index] as string };
-}
-
-let cachedIndexesByName: ReadonlyMap<string, number> | undefined;
-
-function getTypeIndexesByName(): ReadonlyMap<string, number> {
-  cachedIndexesByName ??= new Map(builtInSchemaBundle.names.map((name, index) => [name, index]));
-  return cachedIndexesByName;
-}
-
-function* listTypeNamesUsedByAtom({ list, map }: Atom): Generator<string, void, undefined> {
-  if (list !== undefined) yield* listReferencedTypeNames(list.element);
-  if (map?.element !== undefined) yield* listReferencedTypeNames(map.element);
-  for (const { type } of map?.fields.values() ?? []) yield* listReferencedTypeNames(type);
-}
-
-function* listReferencedTypeNames(ref: TypeRef): Generator<string, void, undefined> {
-  if (ref.named !== undefined) yield ref.named;
-  else if (ref.inlined !== undefined) yield* listTypeNamesUsedByAtom(ref.inlined);
+  return { schema: { types: decodedTypes }, type };
 }
 
 /** Looks up an own property, ignoring inherited ones. */

@@ -4,21 +4,17 @@
  * keywords that CRDs do not support are dropped, as on the server.
  * Counterpart in Go: apiextensions-apiserver's OpenAPI builder and custom resource handler.
  */
-import { isList, isMap, listAt, mapChildren, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import { asMap, isMap, listAt, mapChildren, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { constraintKeywords } from "./bounds.ts";
-import { findBundledType } from "./bundled.ts";
+import { type BundledKind, findBundledType } from "./bundled.ts";
 import { deducedType } from "./deduced.ts";
 import { schemaFromDefinitions } from "./fromOpenApi.ts";
 import { detectCelRules, readImmutabilityRules } from "./immutableRules.ts";
 import type { Atom, SchemaType } from "./model.ts";
 
-export interface CustomKind {
+export interface CustomKind extends BundledKind {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly type: SchemaType;
-  readonly namespaced: boolean;
-  readonly resource: string;
-  readonly subresources: readonly string[];
   /** The CRD lists this version with `served: false`. */
   readonly isUnserved?: true;
   /** The CRD lies among tests or examples, so nothing deploys it. */
@@ -34,7 +30,7 @@ export function readCrdKinds(crd: Value): readonly CustomKind[] {
     type: convertVersionSchema(valueAt(version, "schema", "openAPIV3Schema"), preservesUnknownFields),
     namespaced: stringAt(crd, "spec", "scope") !== "Cluster",
     resource: stringAt(crd, "spec", "names", "plural") ?? "",
-    subresources: listSubresources(version),
+    subresources: ["scale", "status"].filter((name) => isMap(valueAt(version, "subresources", name))),
     ...(valueAt(version, "served") === false && { isUnserved: true }),
   }));
 }
@@ -43,9 +39,8 @@ export function readCrdKinds(crd: Value): readonly CustomKind[] {
 export function readCrdKindNames(crd: Value): readonly { readonly apiVersion: string; readonly kind: string; readonly version: Value }[] {
   const group = stringAt(crd, "spec", "group");
   const kind = stringAt(crd, "spec", "names", "kind");
-  const versions = valueAt(crd, "spec", "versions");
-  if (group === undefined || kind === undefined || !isList(versions)) return [];
-  return versions.map((version) => ({ apiVersion: `${group}/${stringAt(version, "name") ?? ""}`, kind, version }));
+  if (group === undefined || kind === undefined) return [];
+  return listAt(crd, "spec", "versions").map((version) => ({ apiVersion: `${group}/${stringAt(version, "name") ?? ""}`, kind, version }));
 }
 
 const objectMetaTypeName = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
@@ -100,10 +95,5 @@ function toSchemaAsServerPublishes(schema: Value, depth: number): Value {
   if (depth > 0 && schema.get("x-kubernetes-embedded-resource") !== true) return servedSchema;
   // Unlike the root, an embedded resource requires apiVersion and kind.
   if (depth > 0) servedSchema.set("required", [...listAt(schema, "required"), "apiVersion", "kind"]);
-  const declaredProperties = servedSchema.get("properties");
-  return servedSchema.set("properties", new Map([...(isMap(declaredProperties) ? declaredProperties : []), ...standardObjectProperties]));
-}
-
-function listSubresources(version: Value): readonly string[] {
-  return ["scale", "status"].filter((name) => isMap(valueAt(version, "subresources", name)));
+  return servedSchema.set("properties", new Map([...asMap(servedSchema.get("properties")), ...standardObjectProperties]));
 }

@@ -4,7 +4,7 @@
  * definition and path, and replaced by the closest harmless type.
  * Counterpart in Go: kube-openapi schemaconv `ToSchemaFromOpenAPI`.
  */
-import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { asMap, isList, isMap, listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { constraintKeywords } from "./bounds.ts";
 import { deducedTypeRef, schemalessTypesByName, untypedAtomicTypeRef } from "./deduced.ts";
 import { detectCelRules, readImmutabilityRules } from "./immutableRules.ts";
@@ -38,11 +38,11 @@ export function schemaFromDefinitions(definitions: Value, preservesUnknownFields
   const schema: Schema = { types };
   const typesByKindKey = new Map<string, SchemaType>();
   const problems: SchemaConversionProblem[] = [];
-  for (const [name, definition] of isMap(definitions) ? definitions : []) {
+  for (const [name, definition] of asMap(definitions)) {
     const report: ProblemReporter = (steps, message) =>
       problems.push({ definitionName: name, message: `${formatSchemaPath([name, ...steps])}: ${message}` });
     const isMalformed = reportMalformedKeywords(definition, report);
-    if (isReference(definition)) continue;
+    if (stringAt(definition, "$ref")) continue;
     if (isMalformed) types.set(name, { scalar: "untyped" });
     else types.set(name, atomOverridesByName.get(name) ?? convertDefinition(definition, preservesUnknownFields, report));
     for (const kind of listKindKeys(definition))
@@ -99,65 +99,46 @@ function convertDefinition(root: Value, rootPreservesUnknownFields: boolean, rep
 
   function convertChildTypeRef(step: string, definition: Value, preservesUnknownFields: boolean): TypeRef {
     schemaPath.push(step);
-    const ref = convertTypeRef(definition, preservesUnknownFields);
-    schemaPath.pop();
-    return ref;
-  }
-
-  function convertTypeRef(definition: Value, preservesUnknownFields: boolean): TypeRef {
     const named = findReferencedTypeName(definition);
+    const relationship = named === undefined ? undefined : readMapRelationship(definition, reportProblem);
     const bounds = new Map([...(isMap(definition) ? definition : [])].filter(([keyword]) => constraintKeywords.has(keyword)));
-    const constraints = {
+    const ref = {
+      ...(named === undefined ? { inlined: convertAtom(definition, preservesUnknownFields) } : { named }),
+      ...(relationship !== undefined && { relationship }),
       ...(valueAt(definition, "nullable") === true && { nullable: true }),
       ...(bounds.size > 0 && { bounds }),
       ...readImmutabilityRules(definition),
     };
-    if (named === undefined) return { inlined: convertAtom(definition, preservesUnknownFields), ...constraints };
-    const relationship = readMapRelationship(definition, reportProblem);
-    return { named, ...(relationship !== undefined && { relationship }), ...constraints };
+    schemaPath.pop();
+    return ref;
   }
 
   function convertMapType(definition: Value, preservesUnknownFields: boolean): MapType {
     const fields = new Map<string, StructField>();
-    const properties = valueAt(definition, "properties") ?? null;
     const requiredNames = new Set(listAt(definition, "required"));
-    for (const [name, property] of isMap(properties) ? properties : []) {
-      const defaultValue = valueAt(property, "default");
-      const hasDefault = defaultValue !== undefined && defaultValue !== null;
+    for (const [name, property] of asMap(valueAt(definition, "properties"))) {
+      const defaultValue = valueAt(property, "default") ?? null;
       const type = convertChildTypeRef(`properties.${name}`, property, preservesUnknownFields);
       const patch = readPatchMeta(property);
       fields.set(name, {
         name,
         type,
-        ...(hasDefault && { default: defaultValue }),
+        ...(defaultValue !== null && { default: defaultValue }),
         ...(requiredNames.has(name) && { required: true }),
         ...(patch !== undefined && { patch }),
       });
     }
-    const element = convertAdditionalProperties(definition, preservesUnknownFields || fields.size === 0, preservesUnknownFields);
-    return {
-      fields,
-      ...(element !== undefined && { element }),
-      relationship: readMapRelationship(definition, reportProblem) ?? "separable",
-    };
-  }
-
-  function convertAdditionalProperties(
-    definition: Value,
-    allowsUndeclaredKeys: boolean,
-    preservesUnknownFields: boolean,
-  ): TypeRef | undefined {
-    const additionalProperties = valueAt(definition, "additionalProperties");
-    if (isMap(additionalProperties)) return convertChildTypeRef("additionalProperties", additionalProperties, preservesUnknownFields);
-    if (typeof additionalProperties === "boolean") return additionalProperties ? deducedTypeRef : undefined;
-    return allowsUndeclaredKeys ? deducedTypeRef : undefined;
+    const additional = valueAt(definition, "additionalProperties");
+    const allowsUndeclaredKeys = typeof additional === "boolean" ? additional : preservesUnknownFields || fields.size === 0;
+    const element = isMap(additional)
+      ? convertChildTypeRef("additionalProperties", additional, preservesUnknownFields)
+      : allowsUndeclaredKeys && deducedTypeRef;
+    return { fields, ...(element && { element }), relationship: readMapRelationship(definition, reportProblem) ?? "separable" };
   }
 
   function convertListType(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): ListType {
-    return {
-      element: convertItemType(definition, preservesUnknownFields, itemsRequired),
-      ...readListRelationship(definition, reportProblem),
-    };
+    const element = convertItemType(definition, preservesUnknownFields, itemsRequired);
+    return { element, ...readListRelationship(definition, reportProblem) };
   }
 
   function convertItemType(definition: Value, preservesUnknownFields: boolean, itemsRequired: boolean): TypeRef {
@@ -182,16 +163,11 @@ function readTypeKeyword(definition: Value): string | undefined {
   return typeof firstType === "string" && firstType !== "" ? firstType : undefined;
 }
 
-function isReference(definition: Value): boolean {
-  return (stringAt(definition, "$ref") ?? "") !== "";
-}
-
 /** The name in a `$ref`, which may be wrapped in an `allOf`. */
 function findReferencedTypeName(definition: Value): string | undefined {
-  const directRef = stringAt(definition, "$ref") ?? "";
-  const allOf = valueAt(definition, "allOf");
-  const soleAllOfRef = isList(allOf) && allOf.length === 1 ? stringAt(allOf[0], "$ref") : undefined;
-  return getTypeNameFromRef(directRef || (soleAllOfRef ?? ""));
+  const allOf = listAt(definition, "allOf");
+  const soleAllOfRef = allOf.length === 1 ? stringAt(allOf[0], "$ref") : undefined;
+  return getTypeNameFromRef(stringAt(definition, "$ref") || soleAllOfRef || "");
 }
 
 /** Whether a string format is stored exactly as written. Other formats, such as date-time, may be stored in a different notation. */

@@ -79,15 +79,8 @@ function chooseCheckByType(checkObject: KeywordCheck, checkList: KeywordCheck, c
   return (value, walk) => (isMap(value) ? checkObject : isList(value) ? checkList : checkOther)(value, walk);
 }
 
-const checkSchemaOrBoolean: KeywordCheck = (value, walk) => {
-  if (isMap(value)) checkSchema(value, walk);
-  else if (typeof value !== "boolean") walk.report("must be an object, true or false");
-};
-
-const checkTypeNames: KeywordCheck = (value, walk) => {
-  if (isList(value)) createListCheck(checkString)(value, walk);
-  else if (typeof value !== "string") walk.report("must be a string or a list of strings");
-};
+const checkFlag = createScalarCheck((value) => typeof value === "boolean", "must be an object, true or false");
+const checkTypeName = createScalarCheck((value) => typeof value === "string", "must be a string or a list of strings");
 
 const checkExternalDocs: KeywordCheck = (value, walk) => {
   if (!isMap(value)) return walk.report("must be an object");
@@ -115,8 +108,8 @@ const checksByKeyword: ReadonlyMap<string, KeywordCheck> = new Map([
   ...assignCheckToKeywords(createListCheck(checkSchema), "allOf", "oneOf", "anyOf"),
   ...assignCheckToKeywords(createMapCheck(checkSchema), "properties", "patternProperties", "definitions"),
   ...assignCheckToKeywords(createMapCheck(chooseCheckByType(checkSchema, createListCheck(checkString), acceptAnything)), "dependencies"),
-  ...assignCheckToKeywords(checkSchemaOrBoolean, "additionalProperties", "additionalItems"),
-  ["type", checkTypeNames],
+  ...assignCheckToKeywords(chooseCheckByType(checkSchema, checkFlag, checkFlag), "additionalProperties", "additionalItems"),
+  ["type", chooseCheckByType(checkTypeName, createListCheck(checkString), checkTypeName)],
   ["items", chooseCheckByType(checkSchema, createListCheck(checkSchema), acceptAnything)],
   ["not", checkSchema],
   ["externalDocs", checkExternalDocs],

@@ -54,10 +54,9 @@ function compileNode(instructions: NfaInstruction[], node: RegexpSyntaxNode, nex
   if (instructions.length > maxNfaInstructions) throw new UnsupportedPatternError();
   switch (node.kind) {
     case "character":
-      return instructions.push({ ...node, next: nextIndex }) - 1;
     case "start":
     case "end":
-      return instructions.push({ kind: node.kind, next: nextIndex }) - 1;
+      return instructions.push({ ...node, next: nextIndex }) - 1;
     case "all":
       return node.children.reduceRight((successorIndex, child) => compileNode(instructions, child, successorIndex), nextIndex);
     case "any":

@@ -18,7 +18,7 @@ export function resolveTypeRef(schema: Schema, ref: TypeRef): Atom | undefined {
   const atomsByRef = overriddenAtomsBySchema.get(schema) ?? new WeakMap<TypeRef, { readonly atom: Atom | undefined }>();
   const cached = atomsByRef.get(ref);
   if (cached !== undefined) return cached.atom;
-  const atom = applyRelationshipOverride(schema, ref);
+  const atom = applyRelationshipOverride(ref.named === undefined ? ref.inlined : schema.types.get(ref.named), ref.relationship);
   overriddenAtomsBySchema.set(schema, atomsByRef.set(ref, { atom }));
   return atom;
 }
@@ -69,11 +69,8 @@ const emptyAtom: Atom = {};
 const overriddenAtomsBySchema = new WeakMap<Schema, WeakMap<TypeRef, { readonly atom: Atom | undefined }>>();
 
 /** Applies a reference's relationship override to the referenced map, or else list. It is invalid for scalars. */
-function applyRelationshipOverride(schema: Schema, ref: TypeRef): Atom | undefined {
-  const atom = ref.named === undefined ? ref.inlined : schema.types.get(ref.named);
-  const relationship = ref.relationship;
-  if (atom === undefined || relationship === undefined) return atom;
-  if (atom.map !== undefined) return { ...atom, map: { ...atom.map, relationship: relationship === "atomic" ? "atomic" : "separable" } };
-  if (atom.list !== undefined) return { ...atom, list: { ...atom.list, relationship } };
+function applyRelationshipOverride(atom: Atom | undefined, relationship: ListType["relationship"]): Atom | undefined {
+  if (atom?.map !== undefined) return { ...atom, map: { ...atom.map, relationship: relationship === "atomic" ? "atomic" : "separable" } };
+  if (atom?.list !== undefined) return { ...atom, list: { ...atom.list, relationship } };
   return undefined;
 }
