@@ -1,7 +1,7 @@
 /** Parses YAML into documents, fields and items that carry their source locations. */
 
 import path from "node:path";
-import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
+import { isCollection, isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { evaluateTrees, parseDocumentTrees, splitDocuments } from "../../shared/manifest/documents.ts";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { fetchLfsAdvice, isLfsPointer } from "../../shared/manifest/gitLfs.ts";
@@ -62,19 +62,18 @@ export function assembleLocatedMap(fields: ReadonlyMap<string, LocatedValue>, an
   return { ...anchor, value: new Map([...fields].map(([name, { value }]) => [name, value])), children: fields };
 }
 
+/** Gives each child of a map or list its own location. A scalar is returned as it is. */
+export function locateChildren(parent: LocatedValue, locate: (child: Value, key: string | number) => LocatedValue): LocatedValue {
+  const { value } = parent;
+  if (isMap(value)) return assembleLocatedMap(new Map([...value].map(([name, child]) => [name, locate(child, name)])), parent);
+  return isList(value) ? assembleLocatedList(value.map(locate), parent) : parent;
+}
+
 /** Gives the value that results from expanding a template the source locations of the template's matching fields. */
 export function attachTemplateLocations(template: LocatedValue, value: Value): LocatedValue {
-  if (isMap(value)) {
-    const fields = getFields(template);
-    const children = new Map([...value].map(([name, child]) => [name, attachTemplateLocations(fields.get(name) ?? template, child)]));
-    return assembleLocatedMap(children, template);
-  }
-  if (isList(value)) {
-    const items = listItems(template);
-    const children = value.map((child, index) => attachTemplateLocations(items[index] ?? template, child));
-    return assembleLocatedList(children, template);
-  }
-  return value === template.value ? template : { ...template, value, text: locateGeneratedText(template) };
+  if (!isCollection(value)) return value === template.value ? template : { ...template, value, text: locateGeneratedText(template) };
+  const parts = new Map<string | number, LocatedValue>(isMap(value) ? getFields(template) : listItems(template).entries());
+  return locateChildren({ ...template, value }, (child, key) => attachTemplateLocations(parts.get(key) ?? template, child));
 }
 
 /** Parses a text's documents. Throws if they are not valid YAML. Of two equal keys the last counts, as in kubectl and Helm. */

@@ -187,16 +187,16 @@ const listSourceFiles = memoize(({ sources }: RenderedObject) => new Set(Array.f
 export interface RenderProblem {
   readonly code: "remote" | "plugin" | "helm" | "outside" | "tooLarge" | "broken" | "encrypted" | "kubectl" | "failed";
   /** Set if the real tool fails too, whatever the unknown inputs are. Otherwise the problem is a gap. */
-  readonly failure?: CertainFailure | undefined;
+  readonly failure?: CertainFailure;
   /** The cause of the refusal, without a verdict such as "not checked". Each output format adds its own. */
   readonly message: string;
   /** Stands for `message` in a summary, if that quotes a tool's error: "helm fails". */
-  readonly shortMessage?: string | undefined;
+  readonly shortMessage?: string;
   /** The file at which the refusal is reported: the kustomization, or a file that it references. */
   readonly file: string;
   /** The range in `file`. */
   readonly range: Range;
-  readonly nextStep?: string | undefined;
+  readonly nextStep?: string;
   /** If known, the only kinds whose objects may be missing because of this refusal. Deletions of other kinds can still be predicted. */
   readonly kinds?: readonly string[];
   /** Set if the problem does not affect the first install of a release. */
@@ -230,16 +230,18 @@ export const gapCauseByRefusalCode: Readonly<Record<RenderProblem["code"], GapCa
   failed: "render-failed",
 };
 
-type RenderErrorDetails = Pick<RenderProblem, "nextStep" | "shortMessage" | "failure">;
+type RenderErrorDetails = { readonly [Key in "nextStep" | "shortMessage" | "failure"]?: RenderProblem[Key] | undefined };
 
 /** An error that carries a `RenderProblem`. Thrown during rendering and caught by `Renderer.render`. */
 export class RenderError extends Error {
   readonly refusal: RenderProblem;
 
   /** `at` is a range in a file, or a file's path for its start. */
-  constructor(code: RenderProblem["code"], message: string, at: FileRange | string, details?: RenderErrorDetails) {
+  constructor(code: RenderProblem["code"], message: string, at: FileRange | string, details: RenderErrorDetails = {}) {
     super(message);
     const { file, range } = typeof at === "string" ? { file: at, range: { start: 0, end: 0 } } : at;
-    this.refusal = { code, message, file, range, ...details };
+    // An undefined detail would override a default where a problem is spread over one.
+    const givenDetails = Object.entries(details).filter(([, detail]) => detail !== undefined);
+    this.refusal = { code, message, file, range, ...Object.fromEntries(givenDetails) };
   }
 }

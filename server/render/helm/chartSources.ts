@@ -43,12 +43,8 @@ export function locateFieldSources(
 
   function findValueBySentinel({ value, valueTracedValues, pointer }: TracedField): ChartValueMatch | undefined {
     const isEncoded = isSecret && pointer.startsWith("/data/");
-    const matches = valueTracedValues.flatMap(
-      (tracedValue) =>
-        (isEncoded
-          ? values.findValueOfField(decodeBase64(tracedValue), decodeBase64(value))
-          : values.findValueOfField(tracedValue, value)) ?? [],
-    );
+    const decode = (text: Value): Value => (isEncoded && typeof text === "string" ? Buffer.from(text, "base64").toString("utf8") : text);
+    const matches = valueTracedValues.flatMap((tracedValue) => values.findValueOfField(decode(tracedValue), decode(value)) ?? []);
     const [firstMatch] = matches;
     // In "repository:tag" an empty tag is still the value to change.
     const bestMatch =
@@ -65,11 +61,7 @@ export function locateFieldSources(
    * Finds the chart value that a scalar field came from. `sibling` is the value with the same key in the values map that the field's parent
    * came from.
    */
-  function findScalarSource(
-    field: TracedField,
-    line: TemplateLine | undefined,
-    sibling: ChartValueNode | undefined,
-  ): ChartValueMatch | undefined {
+  function findScalarSource(field: TracedField, line?: TemplateLine, sibling?: ChartValueNode): ChartValueMatch | undefined {
     const { value, name } = field;
     const sentinelMatch = findValueBySentinel(field);
     if (sentinelMatch !== undefined) return sentinelMatch;
@@ -91,7 +83,7 @@ export function locateFieldSources(
     return undefined;
   }
 
-  function locateFieldTree(field: TracedField, parentLine: TemplateLine | undefined, sibling: ChartValueNode | undefined): void {
+  function locateFieldTree(field: TracedField, parentLine?: TemplateLine, sibling?: ChartValueNode): void {
     const { value, lineTracedValue, pointer } = field;
     const ownLine =
       lineTracedValue && lineTracedObject && lineSentinels.findLineBySentinel(readRestOfFieldLine(lineTracedObject.text, lineTracedValue));
@@ -127,11 +119,7 @@ export function locateFieldSources(
   }
 
   const valueTracedValues = valueTracedObjects.map((tracedObject) => tracedObject.locatedValue.value);
-  locateFieldTree(
-    { pointer: "", name: "", value: locatedValue.value, lineTracedValue: lineTracedObject?.locatedValue, valueTracedValues },
-    undefined,
-    undefined,
-  );
+  locateFieldTree({ pointer: "", name: "", value: locatedValue.value, lineTracedValue: lineTracedObject?.locatedValue, valueTracedValues });
   return sources;
 }
 
@@ -155,8 +143,4 @@ function listChildFields({ pointer, value, lineTracedValue, valueTracedValues }:
 
 function toChartValueMatch(writtenValue: ChartValueNode | undefined, renderedValue: Value): ChartValueMatch | undefined {
   return writtenValue && { written: writtenValue, around: toValueSource(writtenValue.locatedValue, renderedValue).around };
-}
-
-function decodeBase64(value: Value): Value {
-  return typeof value === "string" ? Buffer.from(value, "base64").toString("utf8") : value;
 }

@@ -4,7 +4,7 @@ import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";
 import type { TaintedTemplateBody } from "./taint.ts";
 import type { TemplateAction } from "./templateSyntax.ts";
-import { lookupCallPattern, replaceInActions, type UnknownChartInput } from "./unknownInputs.ts";
+import { listLookupTaintedBodies, lookupCallPattern, replaceInActions, type UnknownChartInput } from "./unknownInputs.ts";
 
 export interface LookupGuard {
   /** The template's name in the chart. */
@@ -15,11 +15,11 @@ export interface LookupGuard {
 export async function findLookupGuard(
   inputs: HelmInputs,
   taintedInputs: readonly UnknownChartInput[],
-  objects: readonly (ObjectWithUnknownInputs & { readonly template: string })[],
+  objects: readonly ObjectWithUnknownInputs[],
   edits: TemplateEdits,
   runHelm: HelmRunner,
 ): Promise<LookupGuard | undefined> {
-  const bodies = taintedInputs.find(({ kind }) => kind === "lookup")?.bodies ?? [];
+  const bodies = listLookupTaintedBodies(taintedInputs);
   // A demand for an existing password is judged by the keys of the live Secret instead.
   const passwordTemplates = new Set(
     objects

@@ -83,10 +83,8 @@ function listAnswerableCalls({ templates }: HelmInputs): readonly LookupCall[] {
     (file.content.includes("lookup") ? listTemplateActions(file) : []).flatMap((action) => {
       const matches = [...action.code.matchAll(lookupCallPattern)];
       if (matches.length > maxRequests || matches.some(({ index }) => /^lookup +"v1" +"Secret"/.test(action.text.slice(index)))) return [];
-      return matches.map(({ index }) => ({
-        ...{ name, action },
-        ...{ start: action.start + index, end: action.start + findCommandEnd(action.code, index) },
-      }));
+      const { start, code } = action;
+      return matches.map(({ index }) => ({ name, action, start: start + index, end: start + findCommandEnd(code, index) }));
     }),
   );
 }

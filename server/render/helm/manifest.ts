@@ -2,7 +2,7 @@
 
 import type { Range } from "../../../shared/manifest/model.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import type { Rendering, RenderProblem } from "../model.ts";
+import type { FileRange, Rendering, RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
 import { type Chart, type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplate, listChartFilesInFolder } from "./chart.ts";
@@ -13,7 +13,6 @@ import { selectHooks } from "./hooks.ts";
 import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import { markUnknownFields, type ObjectWithUnknownInputs, runHelmWithMarkers } from "./probe.ts";
-import type { DeclarationLocation } from "./release.ts";
 import { maskSecretStoredValues } from "./storedValues.ts";
 import type { TaintedTemplateBody } from "./taint.ts";
 import {
@@ -26,10 +25,10 @@ import {
   type UnknownChartInput,
 } from "./unknownInputs.ts";
 import { isValuesSchemaFailure, isValuesSchemaFile, makeOfflineSchema, parseValuesSchemaViolations } from "./valuesSchema.ts";
-import { type HelmObject, parseHelmOutput } from "./yaml.ts";
+import { parseHelmOutput } from "./yaml.ts";
 
 export interface ReleaseManifest extends RenderedOutput {
-  readonly objects: readonly (ObjectWithUnknownInputs & Pick<HelmObject, "template">)[];
+  readonly objects: readonly ObjectWithUnknownInputs[];
 }
 
 interface RenderedOutput extends Required<Pick<Rendering, "errors" | "leftOut" | "notes">> {
@@ -55,15 +54,14 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
   if (inputs.release.refusesDuplicateKeys) throwIfDuplicateKey(objects, inputs);
   const probedObjects = maskSecretStoredValues(markUnknownFields(objects, probe, inputs), inputs.layers);
   const { declaredAt } = inputs.chart;
-  const objectsWithTemplate = probedObjects.map((object, index) => ({ ...object, template: objects[index]?.template ?? "" }));
-  const guard = await findLookupGuard(inputs, probe.taintedInputs, objectsWithTemplate, renderedOutput.edits, runHelm);
+  const guard = await findLookupGuard(inputs, probe.taintedInputs, probedObjects, renderedOutput.edits, runHelm);
   return {
     ...renderedOutput,
-    objects: objectsWithTemplate,
+    objects: probedObjects,
     leftOut: [
       ...renderedOutput.leftOut,
       ...unparsableTemplates.map((template) => createRenderGap(declaredAt, `the output of ${template} cannot be parsed`)),
-      ...listConditionalObjectGaps(inputs, probe.taintedInputs, objectsWithTemplate),
+      ...listConditionalObjectGaps(inputs, probe.taintedInputs, probedObjects),
       ...(guard === undefined || renderedOutput.leftOut.length > 0 ? [] : [createLookupGuardGap(inputs, guard)]),
       ...reportUnservedLookup(inputs),
     ],
@@ -99,7 +97,7 @@ function reportUnservedLookup(inputs: HelmInputs): readonly RenderProblem[] {
 }
 
 /** A place in a packed or fetched chart is reported where that chart is declared. `name` counts from the template's own chart. */
-function locateInTemplate(chart: Chart, template: string, range: Range): Omit<DeclarationLocation, "text"> & { readonly name: string } {
+function locateInTemplate(chart: Chart, template: string, range: Range): FileRange & { readonly name: string } {
   const [[scope], file] = [findChartScopesOfFile(chart, template), chart.files.get(template)];
   const location = file === undefined || scope?.isReadOnly ? (scope ?? chart).declaredAt : { file: file.file, range };
   return { ...location, name: template.slice(scope?.folder.length) };
@@ -176,13 +174,8 @@ async function renderOutput(inputs: HelmInputs, taintedInputs: readonly UnknownC
     const reason =
       attemptEdits === installLikeEdits ? "the upgrade may fail" : "the chart demands something that is only known at apply time";
     const gap = createRenderGap(chart.declaredAt, `${reason}; ${explainHelmFailure(result.stderr, inputs).message}`);
-    return {
-      ...retryResult,
-      edits: attemptEdits,
-      errors,
-      notes,
-      leftOut: [{ ...gap, kinds: [], ...(attemptEdits === installLikeEdits && { isUpgradeOnly: true }) }],
-    };
+    const leftOut = [{ ...gap, kinds: [], ...(attemptEdits === installLikeEdits && { isUpgradeOnly: true as const }) }];
+    return { ...retryResult, edits: attemptEdits, errors, notes, leftOut };
   }
   return throwRenderError(judgeHelmFailure(result, lastFailure, inputs, taintedInputs));
 }
@@ -249,10 +242,6 @@ function listKinds(template: ChartFile): readonly string[] {
   return [...getChartFileText(template).matchAll(/^kind:(.*)/gm)].map(([, kind = ""]) => kind.trim());
 }
 
-function createRenderGap(
-  { file, range }: Omit<DeclarationLocation, "text">,
-  reason: string,
-  nextStep = "Compare with helm upgrade --dry-run=server",
-): RenderProblem {
-  return { code: "helm", message: reason, file, range, nextStep };
+function createRenderGap({ file, range }: FileRange, message: string, nextStep?: string): RenderProblem {
+  return { code: "helm", message, file, range, nextStep: nextStep ?? "Compare with helm upgrade --dry-run=server" };
 }

@@ -21,7 +21,7 @@ import {
 import { unknownValuePlaceholder } from "./values.ts";
 import { type HelmObject, matchObjectsAcrossRuns, parseHelmOutput, readRestOfFieldLine } from "./yaml.ts";
 
-export type ObjectWithUnknownInputs = Pick<RenderedObject, "value" | "unknownInputs">;
+export type ObjectWithUnknownInputs = Pick<RenderedObject, "value" | "unknownInputs"> & Pick<HelmObject, "template">;
 
 const randomCallPattern = /(?<![\w.$])(?:rand[A-Z]\w+|gen[A-Z]\w+|uuidv4|htpasswd|bcrypt|encryptAES|shuffle)\b/;
 const markerCommentPattern = /[#+_]own(value|children)(\d+)/g;
@@ -100,7 +100,6 @@ export function markUnknownFields(
   inputs: HelmInputs,
 ): readonly ObjectWithUnknownInputs[] {
   const { taintedInputs, output, areMarkersUsable, hasRandomValues } = probe;
-  const templates = objects.map(({ template }) => findTemplate(inputs.chart, template));
   const topLevelBodiesPerInput = taintedInputs.map(
     ({ bodies }) => new Map(bodies.filter((body) => body.isTopLevel).map((body) => [body.name, body])),
   );
@@ -110,27 +109,24 @@ export function markUnknownFields(
   const bodiesWithLookupChecks = findBodiesValidatingLookups(taintedInputs);
 
   return objects.map((object, index) => {
-    const [counterpart, template] = [counterparts[index], templates[index]];
+    const [counterpart, template] = [counterparts[index], findTemplate(inputs.chart, object.template)];
+    const bodiesPerInput = topLevelBodiesPerInput.map((bodies) => bodies.get(template?.name ?? ""));
     const dependentFieldsPerInput = taintedInputs.map(({ name, kind }, inputIndex): InputDependentFields => {
-      const body = topLevelBodiesPerInput[inputIndex]?.get(template?.name ?? "");
+      const body = bodiesPerInput[inputIndex];
       const isUntraced = body?.hasTaintedOutput === true && (!areMarkersUsable || counterpart === undefined);
       const mayBeDisabled = kind === "values" && hasUnknownValueKeys && template?.scope.canBeDisabledByValues === true;
       const isWholeObject = isUntraced || mayBeDisabled || body?.topLevelTaintExtent === "value";
       return { name, fields: isWholeObject ? [""] : [], incomplete: body?.topLevelTaintExtent === "children" ? [""] : [] };
     });
     const randomValueFields: InputDependentFields = { name: randomInputName, fields: [], incomplete: [] };
+    const randomFields = hasRandomValues ? randomValueFields : undefined;
     const value =
       counterpart === undefined || counterpart === object
         ? object.locatedValue.value
-        : compareWithMarkerRun(
-            object.locatedValue.value,
-            counterpart,
-            dependentFieldsPerInput,
-            hasRandomValues ? randomValueFields : undefined,
-          );
+        : compareWithMarkerRun(object.locatedValue.value, counterpart, dependentFieldsPerInput, randomFields);
     const unknownInputs = [...dependentFieldsPerInput, randomValueFields]
       .map((input, inputIndex): UnknownTemplateInput => {
-        const body = topLevelBodiesPerInput[inputIndex]?.get(template?.name ?? "");
+        const body = bodiesPerInput[inputIndex];
         const kind = taintedInputs[inputIndex]?.kind;
         const demandedKeys = body && bodiesWithLookupChecks.has(body) ? listSecretKeys(value, input.fields) : [];
         return {
@@ -143,7 +139,7 @@ export function markUnknownFields(
         };
       })
       .filter(({ fields, incomplete }) => fields.length + incomplete.length > 0);
-    return { value, ...(unknownInputs.length > 0 && { unknownInputs }) };
+    return { value, template: object.template, ...(unknownInputs.length > 0 && { unknownInputs }) };
   });
 }
 

@@ -105,7 +105,7 @@ export function maskSecretStoredValues(
     }
     const value = hasSecretKind(object.value) ? object.value : hideSecrets(object.value, "");
     const input = { name: "a stored value that may be secret", fields: hiddenPointers, incomplete: incompletePointers };
-    return hiddenPointers.length === 0 ? object : { value, unknownInputs: [...(object.unknownInputs ?? []), input] };
+    return hiddenPointers.length === 0 ? object : { ...object, value, unknownInputs: [...(object.unknownInputs ?? []), input] };
   });
 }
 

@@ -60,7 +60,7 @@ const maxIncludeDepth = 100;
 export function analyzeTaint(
   templates: ChartFiles,
   isTaintSource: TemplateActionPredicate,
-  isConditionFalse?: TemplateActionPredicate,
+  isConditionFalse: TemplateActionPredicate = () => false,
 ): readonly TaintedTemplateBody[] {
   const bodies = [...templates].flatMap(([name, file]) => splitTemplateBodies(file).map((body) => ({ ...body, name, file })));
   const bodiesByName = groupBy(bodies, ({ definedName, name }) => definedName ?? getBaseName(name));
@@ -89,13 +89,7 @@ export function analyzeTaint(
         .flatMap((literal) => bodiesByName.get(literal) ?? bodiesByName.get(getBaseName(literal)) ?? [])
         .map((includedBody) => analyzeBody(includedBody, depth + 1));
     };
-    propagateTaint(
-      body,
-      taintedBody,
-      (action) => isTaintSource(action, body.name),
-      (action) => isConditionFalse?.(action, body.name) === true,
-      findIncludedBodies,
-    );
+    propagateTaint(body, taintedBody, isTaintSource, isConditionFalse, findIncludedBodies);
     return taintedBody;
   }
 
@@ -149,14 +143,14 @@ interface ControlBlock {
 const verbatimIncludePattern = /^\{\{-?\s*(?:include|template) [^|]*(?:\| *(?:n?indent \d+|trim) *){0,3}-?\}\}$/;
 
 function propagateTaint(
-  { tokens, file }: TemplateBodyInFile,
+  { tokens, file, name: fileName }: TemplateBodyInFile,
   taintedBody: TaintedTemplateBody,
-  isTaintSource: (action: TemplateAction) => boolean,
-  isConditionFalse: (action: TemplateAction) => boolean,
+  isTaintSource: TemplateActionPredicate,
+  isConditionFalse: TemplateActionPredicate,
   findIncludedBodies: (action: TemplateAction) => readonly TaintedTemplateBody[],
 ): void {
   const readsInput = (action: TemplateAction): boolean =>
-    isTaintSource(action) || findIncludedBodies(action).some(({ hasTaintedOutput }) => hasTaintedOutput);
+    isTaintSource(action, fileName) || findIncludedBodies(action).some(({ hasTaintedOutput }) => hasTaintedOutput);
   if (!tokens.some(({ action }) => action && readsInput(action))) return;
   const keyLines = findYamlKeyLines(file);
   const taintedVariables = new Set<string>();
@@ -193,14 +187,14 @@ function propagateTaint(
     const keyword = readControlKeyword(action);
     if (keyword === "end" || keyword === "else") innermostKeyLine = openBlocks.pop()?.parent;
     if (keyword === "end") continue;
-    if (openBlocks.at(-1)?.isSkipped || isConditionFalse(action)) {
+    if (openBlocks.at(-1)?.isSkipped || isConditionFalse(action, fileName)) {
       if (keyword !== undefined) openBlocks.push({ isTainted: inTaintedBlock, isSkipped: true, parent: innermostKeyLine });
       continue;
     }
     const taintedIncludes = findIncludedBodies(action).filter(({ hasTaintedOutput }) => hasTaintedOutput);
     const isDirectlyTainted =
       inTaintedBlock ||
-      isTaintSource(action) ||
+      isTaintSource(action, fileName) ||
       (action.code.match(/\$\w+|\.Values[.\w]*/g) ?? []).some((name) => taintedVariables.has(name));
     const isTainted = isDirectlyTainted || taintedIncludes.length > 0;
     if (isTainted) {
@@ -227,11 +221,7 @@ function findAssignedNames({ code, text }: TemplateAction): readonly string[] {
   const assignedVariables = code.slice(0, Math.max(code.indexOf("="), 0)).match(/\$\w+/g) ?? [];
   const modifiedVariable = /\b(?:set|unset|merge|mergeOverwrite|mustMerge|mustMergeOverwrite) +(\$\w+)/.exec(code)?.[1];
   const [, map, key] = /\bset +\$?(\.Values[.\w]*) +"(\w+)"/.exec(text) ?? [];
-  return [
-    ...assignedVariables,
-    ...(modifiedVariable === undefined ? [] : [modifiedVariable]),
-    ...(map === undefined ? [] : [`${map}.${key}`]),
-  ];
+  return [...assignedVariables, modifiedVariable, map && `${map}.${key}`].filter((name) => name !== undefined);
 }
 
 /** The indentation of a line's output. A list item counts as deeper than a key in the same column, which is its parent. */

@@ -99,11 +99,6 @@ export function findValueReferences(code: string): readonly (readonly string[])[
   return [...code.matchAll(/\.Values\b([.\w]*)/g)].map(([, keys = ""]) => keys.split(".").slice(1));
 }
 
-/** Edits that replace the matches of a global pattern in an action's code. */
-export function replaceInAction({ start, code }: TemplateAction, pattern: RegExp, text: string): readonly TextReplacement[] {
-  return [...code.matchAll(pattern)].map(({ index, 0: match }) => ({ start: start + index, end: start + index + match.length, text }));
-}
-
 /** Applies edits to a template's text. If edits overlap, only the first is applied. */
 export function editTemplate(text: string, edits: readonly TextReplacement[]): string {
   let [editedText, copiedUpTo] = ["", 0];

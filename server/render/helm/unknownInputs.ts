@@ -8,7 +8,7 @@ import { findChartScopesOfFile } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 import { analyzeTaint, type TaintedTemplateBody, type TemplateActionPredicate } from "./taint.ts";
-import { findValueReferences, listTemplateActions, replaceInAction, type TemplateAction } from "./templateSyntax.ts";
+import { findValueReferences, listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
 import {
   type ChartValueNode,
   findEffectiveChartValue,
@@ -157,7 +157,9 @@ type ActionsInTemplate = { readonly name: string; readonly actions: Iterable<Tem
 /** Edits that replace the matches of a global pattern in these actions. */
 export function replaceInActions(bodies: readonly ActionsInTemplate[], pattern: RegExp, text: string): TemplateEdits {
   return bodies.flatMap(({ name, actions }) =>
-    [...actions].flatMap((action) => replaceInAction(action, pattern, text)).map((edit) => ({ name, ...edit })),
+    [...actions].flatMap(({ start, code }) =>
+      [...code.matchAll(pattern)].map(({ index, 0: match }) => ({ name, start: start + index, end: start + index + match.length, text })),
+    ),
   );
 }
 
@@ -178,7 +180,7 @@ export function disableLookupValidations(taintedInputs: readonly UnknownChartInp
   return listLookupTaintedBodies(taintedInputs).flatMap(disableLookupValidationsInBody);
 }
 
-function listLookupTaintedBodies(taintedInputs: readonly UnknownChartInput[]): readonly TaintedTemplateBody[] {
+export function listLookupTaintedBodies(taintedInputs: readonly UnknownChartInput[]): readonly TaintedTemplateBody[] {
   return taintedInputs.find(({ kind }) => kind === "lookup")?.bodies ?? [];
 }
 
@@ -193,16 +195,12 @@ function disableLookupValidationsInBody(body: TaintedTemplateBody): TemplateEdit
   const skippedIncludes = [...body.actions].filter(({ text }) =>
     skippedHelperNames.has(/^\{\{-? *include "([^"]*)"/.exec(text)?.[1] ?? ""),
   );
+  const printingHelpers = upgradeHelpers.filter((helper) => !isValidationOnlyTemplate(helper));
   return [
-    ...skippedIncludes
-      .flatMap((action) => replaceInAction(action, /\binclude\b/g, 'and ""').slice(0, 1))
-      .map((edit) => ({ name: body.name, ...edit })),
-    ...disableFailAndRequiredCalls([
-      body,
-      ...upgradeHelpers
-        .filter((helper) => !isValidationOnlyTemplate(helper))
-        .map(({ name, allActions }) => ({ name, actions: allActions() })),
-    ]),
+    ...skippedIncludes.flatMap((action) =>
+      replaceInActions([{ name: body.name, actions: [action] }], /\binclude\b/g, 'and ""').slice(0, 1),
+    ),
+    ...disableFailAndRequiredCalls([body, ...printingHelpers.map(({ name, allActions }) => ({ name, actions: allActions() }))]),
   ];
 }
 

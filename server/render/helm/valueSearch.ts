@@ -44,6 +44,10 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
   const scalarsByName = groupBy(layers.flatMap(listRootValues).flatMap(listScalars), ({ name }) => name);
   const getQualifiedKeys = (value: ChartValueNode): readonly string[] => toReleaseKeyPath(value.layer.scope, getValueKeyPath(value));
 
+  function findReferencedValues(code: string, scope: ChartScope | undefined): readonly ChartValueNode[] {
+    return findValueReferences(code).flatMap((keys) => findEffectiveChartValue(layers, toReleaseKeyPath(scope, keys)) ?? []);
+  }
+
   function findEffectiveValues(name: string, scope: ChartScope | undefined): readonly ChartValueNode[] {
     const valuesInScope = (scalarsByName.get(name) ?? [])
       .slice(-maxCandidates)
@@ -78,9 +82,7 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
       const code = readLineActions(line).join(" ");
       const isEqual = ({ locatedValue }: ChartValueNode): boolean =>
         !isList(locatedValue.value) && String(locatedValue.value) === String(renderedValue);
-      const referencedValue = findValueReferences(code)
-        .flatMap((keys) => findEffectiveChartValue(layers, toReleaseKeyPath(scope, keys)) ?? [])
-        .find(isEqual);
+      const referencedValue = findReferencedValues(code, scope).find(isEqual);
       if (referencedValue !== undefined) return referencedValue;
       const relativeReferences = (code.match(/[$.][\w.]*/g) ?? []).filter((chain) => !/\.[A-Z]/.test(chain) && chain.includes("."));
       const names = relativeReferences.map((chain) => chain.slice(chain.lastIndexOf(".") + 1));
@@ -110,14 +112,11 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
     },
     findEnablingValue({ file, key }, scope) {
       const template = templatesByFile.get(file);
-      const testedKeyPaths = template === undefined ? [] : readConditionsBefore(template, key.start).flatMap(findValueReferences);
-      return testedKeyPaths
-        .flatMap((keys) => findEffectiveChartValue(layers, toReleaseKeyPath(scope, keys)) ?? [])
-        .find(
-          (testedValue) =>
-            !isMap(testedValue.locatedValue.value) &&
-            (testedValue.layer.scope === undefined || mayBeSetByFlag(release, getQualifiedKeys(testedValue))),
-        );
+      const conditions = template === undefined ? [] : readConditionsBefore(template, key.start);
+      return findReferencedValues(conditions.join(" "), scope).find(
+        (value) =>
+          !isMap(value.locatedValue.value) && (value.layer.scope === undefined || mayBeSetByFlag(release, getQualifiedKeys(value))),
+      );
     },
     findValueByLastKey(name, scope) {
       const [firstMatch, secondMatch] = name === "" ? [] : findEffectiveValues(name, scope);

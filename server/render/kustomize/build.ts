@@ -48,21 +48,22 @@ export function createKustomizeBuild(
     return { sentinels, ...(await build(`traced ${addsSentinelKeys}`, createSanitizedTree(root, isOmittedFromCopy, sentinels))) };
   }
 
-  async function locateByOriginAnnotations(objects: readonly Value[]): Promise<readonly RenderedObject[]> {
+  async function runWithOrigins() {
     const copy = createSanitizedTree(root, isOmittedFromCopy, "origins");
-    const buildOutput = await queueBuild(copy, undefined, options);
-    return locateByOriginAnnotation(objects, "objects" in buildOutput ? buildOutput.objects : [], copy.findOriginal, root);
+    return { findOriginal: copy.findOriginal, ...(await queueBuild(copy, undefined, options)) };
   }
 
   async function locateFields(plainObjects: Promise<readonly Value[]>): Promise<readonly RenderedObject[]> {
     const [objects, firstAttempt] = await Promise.all([plainObjects, runWithSentinels(true)]);
     // Some transformers reject the sentinel keys added to maps, so retry without them.
     const tracedBuild = "objects" in firstAttempt ? firstAttempt : await runWithSentinels(false);
-    const locatedObjects =
-      "objects" in tracedBuild
-        ? attachFieldSources(objects, tracedBuild.objects, tracedBuild.sentinels, listNamespaceSettings(layers))
-        : await locateByOriginAnnotations(objects);
-    return [...(crds ?? []), ...locatedObjects];
+    if ("objects" in tracedBuild)
+      return [...(crds ?? []), ...attachFieldSources(objects, tracedBuild.objects, tracedBuild.sentinels, listNamespaceSettings(layers))];
+    const annotated = await runWithOrigins();
+    return [
+      ...(crds ?? []),
+      ...locateByOriginAnnotation(objects, "objects" in annotated ? annotated.objects : [], annotated.findOriginal, root),
+    ];
   }
 
   return {
@@ -71,17 +72,12 @@ export function createKustomizeBuild(
       if ("objects" in plainOutput) return plainOutput.objects;
       // The plain copy concatenates files, so build the copy with origin annotations, which keeps them separate, to learn which file is
       // broken.
-      const perFileOutput = /object\d+\.yaml/.test(plainOutput.problem)
-        ? await queueBuild(createSanitizedTree(root, isOmittedFromCopy, "origins"), undefined, options)
-        : plainOutput;
+      const perFileOutput = /object\d+\.yaml/.test(plainOutput.problem) ? await runWithOrigins() : plainOutput;
       if (root.isComponent && !plainOutput.isToolUnavailable)
         throw new RenderError("failed", "no kustomization uses this component", root.file);
       const { problem, shortProblem } = "problem" in perFileOutput ? perFileOutput : plainOutput;
-      const maskedError = maskSecretsInError(
-        problem,
-        plainOutput.isToolUnavailable ? [] : listSecretTexts(layers),
-        listNonSecretObjectNames(layers),
-      );
+      const secrets = plainOutput.isToolUnavailable ? [] : listSecretTexts(layers);
+      const maskedError = maskSecretsInError(problem, secrets, listNonSecretObjectNames(layers));
       const code = plainOutput.isToolUnavailable ? "kubectl" : "failed";
       const message = restoreFileNames(maskedError, layers, repositoryRoot);
       const { refusal } = new RenderError(code, message, root.file, { shortMessage: shortProblem });

@@ -86,13 +86,11 @@ export function createBuildQueue(): QueueBuild {
     if (builds.length === 1) return void (await runAlone(first));
     const output = await runKustomize(mergeTrees(builds.map(({ copy }) => copy)), first.options);
     const failingBuild = "stderr" in output ? builds[findFailingMember(output.stderr ?? "") ?? -1] : undefined;
-    if (failingBuild !== undefined) {
-      // Only one retry, so that a tree that many builds share and that is broken does not cost two runs for each.
-      void runAlone(failingBuild);
-      const others = builds.filter((build) => build !== failingBuild);
-      return distribute(others, await runKustomize(mergeTrees(others.map(({ copy }) => copy)), first.options));
-    }
-    distribute(builds, output);
+    if (failingBuild === undefined) return distribute(builds, output);
+    // Only one retry, so that a tree that many builds share and that is broken does not cost two runs for each.
+    void runAlone(failingBuild);
+    const others = builds.filter((build) => build !== failingBuild);
+    distribute(others, await runKustomize(mergeTrees(others.map(({ copy }) => copy)), first.options));
   }
 
   function distribute(builds: readonly WaitingBuild[], output: KustomizeOutput): void {

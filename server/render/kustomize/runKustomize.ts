@@ -32,12 +32,8 @@ async function runFirstWorkingTool(folder: string, layerFolder: string, options:
       if (tool.isConfigured) return { problem: tool.problem, isToolUnavailable: true };
       continue;
     }
-    const { output, stderr, exitCode, failureCode } = await runIsolated(
-      tool,
-      [name === "kubectl" ? "kustomize" : "build", layerFolder],
-      folder,
-      options,
-    );
+    const args = [name === "kubectl" ? "kustomize" : "build", layerFolder];
+    const { output, stderr, exitCode, failureCode } = await runIsolated(tool, args, folder, options);
     if (exitCode === 0 && failureCode === undefined) {
       const { documents, error } = readDocumentsAsKubectl(output.toString("utf8"));
       return { objects: documents, isComplete: error === undefined };

@@ -3,15 +3,14 @@
  * each sentinel identifies the location that set the corresponding value.
  */
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import { isCollection, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { ScalarNode, ScalarStyle } from "../../../shared/yaml/node.ts";
 import {
-  assembleLocatedList,
-  assembleLocatedMap,
   getFields,
   type LocatedValue,
   listItems,
+  locateChildren,
   locateGeneratedText,
   locateValue,
   locateWholeFile,
@@ -154,25 +153,14 @@ export function toLocatedValue({ value, sources }: RenderedObject, files: Render
       source === undefined || location === undefined
         ? { ...parent, value: fieldValue, text: locateGeneratedText(parent) }
         : locateAtSource(fieldValue, source, location, files.get(source.file) ?? "");
-    if (isMap(fieldValue))
-      return assembleLocatedMap(
-        new Map([...fieldValue].map(([name, field]) => [name, buildLocatedValue(field, appendToPointer(pointer, name), locatedField)])),
-        locatedField,
-      );
-    if (!isList(fieldValue)) return locatedField;
-    const items = fieldValue.map((item, index) => buildLocatedValue(item, `${pointer}/${index}`, locatedField));
-    return assembleLocatedList(items, locatedField);
+    return locateChildren(locatedField, (child, key) => buildLocatedValue(child, appendToPointer(pointer, String(key)), locatedField));
   };
   const nowhere = { value, node: createScalarNode({ start: 0, end: 0 }), key: undefined, text: locateWholeFile("", "") };
   return buildLocatedValue(value, "", nowhere);
 }
 
-function locateAtSource(
-  value: Value,
-  { value: range, key, isText, around }: FieldSource,
-  text: TextLocation,
-  content: string,
-): LocatedValue {
+function locateAtSource(value: Value, source: FieldSource, text: TextLocation, content: string): LocatedValue {
+  const { value: range, key, isText, around } = source;
   const style = scalarStyleByIndicator.get(content[range.start] ?? "") ?? "plain";
   const locatedValue: LocatedValue = { value, node: createScalarNode(range, style, value), key: key && createScalarNode(key), text };
   if (!isText && around?.before === "" && around.after === "") return locatedValue;
