@@ -13,9 +13,7 @@ export interface IsolationOptions extends Pick<ToolSearchOptions, "roots" | "env
   readonly maxMs?: number;
 }
 
-interface RunOptions extends Pick<ProgramOptions, "signal" | "input"> {
-  readonly maxMs?: number | undefined;
-}
+type RunOptions = Pick<IsolationOptions, "signal" | "maxMs"> & Pick<ProgramOptions, "input">;
 
 const defaultTimeoutMs = 60_000;
 const maxOutputBytes = 64 * 1024 * 1024;

@@ -32,10 +32,10 @@ export function withoutNulls(value: Value): Value {
 
 /** Creates a three-way JSON merge patch. */
 export function createJsonMergePatch({ original, modified, current }: ThreeWayDiffInputs): PatchResult {
-  const desiredObject = roundMapNumbersToFloat64(modified);
+  const desiredObject = mapValues(modified, roundNumbersToFloat64);
   const patch = applyJsonMergePatch(
-    filterPatch(createTwoWayPatch(roundMapNumbersToFloat64(original), desiredObject), "deletions"),
-    filterPatch(createTwoWayPatch(roundMapNumbersToFloat64(current), desiredObject), "changes"),
+    filterPatch(createTwoWayPatch(mapValues(original, roundNumbersToFloat64), desiredObject), "deletions"),
+    filterPatch(createTwoWayPatch(mapValues(current, roundNumbersToFloat64), desiredObject), "changes"),
   );
   const changedIdentityPath = objectIdentityPaths.find((path) => valueAt(patch, ...path) !== undefined);
   if (changedIdentityPath === undefined) return { value: patch };
@@ -68,13 +68,9 @@ function filterPatch(patch: ValueMap, selection: "deletions" | "changes"): Value
   });
 }
 
-function roundMapNumbersToFloat64(map: ValueMap): ValueMap {
-  return mapValues(map, roundNumbersToFloat64);
-}
-
 /** Round-trips all numbers through float64. */
 function roundNumbersToFloat64(value: Value): Value {
-  if (isMap(value)) return roundMapNumbersToFloat64(value);
+  if (isMap(value)) return mapValues(value, roundNumbersToFloat64);
   if (isList(value)) return value.map(roundNumbersToFloat64);
   const isLarge = typeof value === "bigint" || (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER);
   return isLarge ? parseJson(printJsonNumber(Number(value))).value : value;

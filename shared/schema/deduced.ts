@@ -3,7 +3,7 @@
  * Invariant: a deduced map is granular, declares no fields and has deduced values; a deduced list is atomic.
  * Counterpart in Go: typed `DeducedParseableType`, schemaconv's common types.
  */
-import type { Atom, Schema, SchemaType, TypeRef } from "./model.ts";
+import type { Atom, SchemaType, TypeRef } from "./model.ts";
 
 const untypedAtomicTypeName = "__untyped_atomic_";
 const deducedTypeName = "__untyped_deduced_";
@@ -20,11 +20,7 @@ const untypedAtom: Atom = {
   map: { fields: new Map(), element: untypedAtomicTypeRef, relationship: "atomic" },
 };
 
-const deducedAtom: Atom = {
-  scalar: "untyped",
-  list: { element: untypedAtomicTypeRef, relationship: "atomic", keys: [] },
-  map: { fields: new Map(), element: deducedTypeRef, relationship: "separable" },
-};
+const deducedAtom: Atom = { ...untypedAtom, map: { fields: new Map(), element: deducedTypeRef, relationship: "separable" } };
 
 /** The definitions that `untypedAtomicTypeRef` and `deducedTypeRef` refer to; every schema made from OpenAPI holds them. */
 export const schemalessTypesByName: ReadonlyMap<string, Atom> = new Map([
@@ -32,7 +28,5 @@ export const schemalessTypesByName: ReadonlyMap<string, Atom> = new Map([
   [deducedTypeName, deducedAtom],
 ]);
 
-const deducedSchema: Schema = { types: schemalessTypesByName };
-
 /** The type of an object whose kind has no schema. */
-export const deducedType: SchemaType = { schema: deducedSchema, type: deducedTypeRef };
+export const deducedType: SchemaType = { schema: { types: schemalessTypesByName }, type: deducedTypeRef };

@@ -41,9 +41,10 @@ export function schemaFromDefinitions(definitions: Value, preservesUnknownFields
   for (const [name, definition] of asMap(definitions)) {
     const report: ProblemReporter = (steps, message) =>
       problems.push({ definitionName: name, message: `${formatSchemaPath([name, ...steps])}: ${message}` });
-    const isMalformed = reportMalformedKeywords(definition, report);
+    const earlierProblemCount = problems.length;
+    reportMalformedKeywords(definition, report);
     if (stringAt(definition, "$ref")) continue;
-    if (isMalformed) types.set(name, { scalar: "untyped" });
+    if (problems.length > earlierProblemCount) types.set(name, { scalar: "untyped" });
     else types.set(name, atomOverridesByName.get(name) ?? convertDefinition(definition, preservesUnknownFields, report));
     for (const kind of listKindKeys(definition))
       typesByKindKey.set(kind, { schema, type: { named: name, ...readImmutabilityRules(definition), ...detectCelRules(definition) } });

@@ -10,18 +10,10 @@ import { isMalformedReference } from "./reference.ts";
 /** Receives each problem with its path. */
 export type ProblemReporter = (steps: readonly string[], message: string) => void;
 
-/** Reports all malformed keywords of a definition, and returns whether there were any. */
-export function reportMalformedKeywords(definition: Value, report: ProblemReporter): boolean {
-  let hasProblems = false;
-  const walk: KeywordCheckContext = {
-    schemaPath: [],
-    report(message) {
-      hasProblems = true;
-      report(walk.schemaPath, message);
-    },
-  };
-  if (definition !== null) checkSchema(definition, walk);
-  return hasProblems;
+/** Reports all malformed keywords of a definition. */
+export function reportMalformedKeywords(definition: Value, report: ProblemReporter): void {
+  const schemaPath: string[] = [];
+  if (definition !== null) checkSchema(definition, { schemaPath, report: (message) => void report(schemaPath, message) });
 }
 
 interface KeywordCheckContext {

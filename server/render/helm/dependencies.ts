@@ -43,13 +43,12 @@ export function readChartMetadata(files: ChartFiles, folder: string): ChartMetad
     }),
   );
   const [root] = parseChartYamlFile(chartYaml);
-  const value = root?.value ?? null;
   const declaredAt = toDeclaration(chartYaml, getFields(root).get("name"));
-  return { name: readFieldAsString(value, "name"), version: readFieldAsString(value, "version"), declaredAt, dependencies };
+  return { name: readFieldAsString(root?.value, "name"), version: readFieldAsString(root?.value, "version"), declaredAt, dependencies };
 }
 
 /** Reads a scalar field as a string. Like Helm, it turns an unquoted `1.10` into "1.1". */
-function readFieldAsString(value: Value, key: string): string {
+function readFieldAsString(value: Value | undefined, key: string): string {
   return String(valueAt(value, key) ?? "");
 }
 

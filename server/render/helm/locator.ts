@@ -3,12 +3,11 @@
  * that chart.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { toValueSource } from "../kustomize/sources.ts";
+import { locateDeclaration, toValueSource } from "../kustomize/sources.ts";
 import type { FieldSource } from "../model.ts";
 import { type ChartScope, findChartScopesOfFile, findTemplate } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
-import type { DeclarationLocation } from "./release.ts";
 import type { TemplateLine } from "./templateLines.ts";
 import type { ChartValueMatch } from "./valueSentinels.ts";
 import { getValueKeyPath, startsWithKeys, toReleaseKeyPath } from "./values.ts";
@@ -66,10 +65,6 @@ export function createTemplateSourceLocator({ chart }: HelmInputs): (template: s
       },
     };
   };
-}
-
-function locateDeclaration({ file, range }: DeclarationLocation): FieldSource {
-  return { file, key: range, value: range, isText: false, around: undefined, isDeclaration: true };
 }
 
 /** Finds a template's first `apiVersion` or `kind` line, or else its first line that is not a comment. */

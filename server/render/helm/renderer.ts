@@ -70,10 +70,15 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     const manifestPromise = getManifest(key, digest, async () =>
       markNullDependentFields(await renderManifest(inputs, run), inputs, options),
     );
+    const traceObjects = async (): Promise<readonly RenderedObject[]> => {
+      const output = manifestPromise.then(({ output }) => output);
+      const sources = await runAlongsideFirstHelmRun(inputs, manifestPromise, run, (runner) => traceFieldSources(output, inputs, runner));
+      return locateObjects(await manifestPromise, inputs, sources);
+    };
     const objectsPromise =
       options.trace === "objects"
         ? manifestPromise.then((manifest) => locateObjects(manifest, inputs, []))
-        : getTracedObjects(key, digest, () => traceObjectFieldSources(manifestPromise, inputs, run));
+        : getTracedObjects(key, digest, traceObjects);
     const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
     const { errors, crds = [] } = manifest;
     const isInSecret = release.deployer !== undefined || (options.env ?? process.env).HELM_DRIVER !== "sql";
@@ -147,16 +152,6 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
       }
     },
   };
-}
-
-async function traceObjectFieldSources(
-  manifestPromise: Promise<ReleaseManifest>,
-  inputs: HelmInputs,
-  plainRun: HelmRunner,
-): Promise<readonly RenderedObject[]> {
-  const output = manifestPromise.then(({ output }) => output);
-  const tracedSources = await runAlongsideFirstHelmRun(inputs, manifestPromise, plainRun, (run) => traceFieldSources(output, inputs, run));
-  return locateObjects(await manifestPromise, inputs, tracedSources);
 }
 
 /** Attaches source locations to the objects. An object that was not traced is located at the start of its template. */

@@ -1,6 +1,6 @@
 /** Tells what a chart knows of the user's values, and proves by rendering whether one of them has any effect. */
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isList, isMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isList, isMap, mapChildren, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import { locateKey } from "../locatedValues.ts";
 import type { GivenValue, ValuesProbe } from "../model.ts";
@@ -82,8 +82,7 @@ function changeAt(value: Value, [key, ...innerKeys]: readonly string[], change: 
 
 /** Removing a value is not enough, since it may equal the chart's default. */
 function alterValue(value: Value): Value {
-  if (isMap(value)) return new Map([...value].map(([key, child]) => [key, alterValue(child)]));
-  if (isList(value)) return value.length === 0 ? ["x"] : value.map(alterValue);
+  if (isCollection(value)) return isList(value) && value.length === 0 ? ["x"] : mapChildren(value, alterValue);
   if (typeof value === "boolean") return !value;
   if (typeof value === "bigint") return value + 1n;
   return typeof value === "number" ? value + 1 : `${String(value ?? "")}x`;

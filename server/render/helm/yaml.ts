@@ -1,5 +1,5 @@
 /** Parses the YAML that Helm reads and prints. Like Helm, it accepts duplicate keys. Invalid input is left for Helm to report. */
-import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { evaluateTrees, parseDocumentTrees, splitDocuments } from "../../../shared/manifest/documents.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { YamlError } from "../../../shared/yaml/node.ts";
@@ -78,7 +78,7 @@ function hasNestedList({ value }: LocatedValue): boolean {
 }
 
 function flattenList(locatedValue: LocatedValue): readonly LocatedValue[] {
-  const value: Value = locatedValue.value;
+  const { value } = locatedValue;
   if (!isMap(value)) return [];
   if (!isList(value.get("items")) && value.get("kind") !== "List") return [locatedValue];
   return listItems(getFields(locatedValue).get("items")).flatMap(flattenList);

@@ -15,7 +15,7 @@ import type { KustomizeOutput, KustomizeRunOptions } from "./runKustomize.ts";
 import { listNonSecretObjectNames, listSecretTexts } from "./secretTexts.ts";
 import { createSentinels } from "./sentinels.ts";
 import { reuseOrBuild } from "./sharedOutputs.ts";
-import { attachFieldSources, type NamespaceSetting } from "./sources.ts";
+import { attachFieldSources } from "./sources.ts";
 
 export interface KustomizeBuild {
   /** Runs kustomize without sentinels. Rejects with `RenderError`, whose message names files relative to `repositoryRoot`. */
@@ -58,7 +58,7 @@ export function createKustomizeBuild(
     // Some transformers reject the sentinel keys added to maps, so retry without them.
     const tracedBuild = "objects" in firstAttempt ? firstAttempt : await runWithSentinels(false);
     if ("objects" in tracedBuild)
-      return [...(crds ?? []), ...attachFieldSources(objects, tracedBuild.objects, tracedBuild.sentinels, listNamespaceSettings(layers))];
+      return [...(crds ?? []), ...attachFieldSources(objects, tracedBuild.objects, tracedBuild.sentinels, layers)];
     const annotated = await runWithOrigins();
     return [
       ...(crds ?? []),
@@ -89,14 +89,4 @@ export function createKustomizeBuild(
     },
     locateFields,
   };
-}
-
-function listNamespaceSettings(layers: readonly KustomizeLayer[]): readonly NamespaceSetting[] {
-  return layers.flatMap((layer) => {
-    const namespaceField = layer.fields.get("namespace");
-    if (namespaceField === undefined) return [];
-    const files = new Set([...listKustomizeLayers(layer)].flatMap((part) => [part, ...part.resources].map(({ file }) => file)));
-    // A component also modifies resources that other layers list.
-    return [{ namespaceField, appliesTo: (file: string) => layer.isComponent || files.has(file) }];
-  });
 }

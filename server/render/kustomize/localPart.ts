@@ -6,6 +6,7 @@
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
+import { formatKindAndName } from "../../files/indexedFile.ts";
 import { assembleLocatedList, getFields, type LocatedValue, listItems, locateValueOnly, parseInlineDocuments } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 import { isInlinePatch } from "./kustomizationFields.ts";
@@ -35,7 +36,6 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemo
   const layers = [...listKustomizeLayers(root)];
   if (layers.some(({ fields }) => treeWideFieldNames.some((name) => !isUnset(fields.get(name)?.value)))) return undefined;
   const localNames = new Set(layers.flatMap(listLocalObjectNames));
-  const isLocal = (object: Value): boolean => localNames.has(`${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`);
   const namesWithoutKind = new Set([...localNames].map((kindAndName) => kindAndName.replace(/^\S* /, "")));
   const isLocalName = (name: Value | undefined): boolean => namesWithoutKind.has(String(name));
   const leftOut: RenderProblem[] = [];
@@ -46,7 +46,7 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemo
     if (name === "replicas") return isLocalName(valueAt(entry.value, "name"));
     if (name.endsWith("Generator")) return isUnset(valueAt(entry.value, "behavior")) || isLocalName(valueAt(entry.value, "name"));
     if (isMap(valueAt(entry.value, "target"))) return true;
-    const patchLocalFlags = listPatches(layer, entry).map(({ value }) => isLocal(value));
+    const patchLocalFlags = listPatches(layer, entry).map(({ value }) => localNames.has(formatKindAndName(value)));
     if (patchLocalFlags.includes(true) && patchLocalFlags.includes(false)) hasLocalAndRemotePatch = true;
     return !patchLocalFlags.includes(false);
   }
@@ -100,7 +100,7 @@ function listLocalObjectNames({ resources, fields }: KustomizeLayer): readonly s
   const listGeneratedNames = (name: string, kind: string): readonly string[] =>
     listEntries(fields, name).flatMap(({ value }) => (isUnset(valueAt(value, "behavior")) ? `${kind} ${stringAt(value, "name")}` : []));
   return [
-    ...listDocuments(resources).map(({ value }) => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`),
+    ...listDocuments(resources).map(({ value }) => formatKindAndName(value)),
     ...listGeneratedNames("configMapGenerator", "ConfigMap"),
     ...listGeneratedNames("secretGenerator", "Secret"),
   ];

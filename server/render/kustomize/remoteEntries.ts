@@ -50,17 +50,11 @@ export function createRemoteResourceResolver({ sources, signal }: RenderContext)
 export function relocateSourcesToEntry(rendering: Rendering, root: string, entry: LocatedValue, isBase = false): Rendering {
   const location = locateValue(entry);
   const fetchedFiles = new Set([...rendering.files.keys()].filter((file) => isWithin(file, root)));
-  const moveSource = (source: FieldSource): FieldSource =>
-    fetchedFiles.has(source.file)
-      ? {
-          ...location,
-          isText: false,
-          around: undefined,
-          isDeclaration: true,
-          writtenBy: source.writtenBy ?? source,
-          ...(isBase && { remoteBaseSource: source.remoteBaseSource ?? source }),
-        }
-      : source;
+  const declaration = { ...location, isText: false, around: undefined, isDeclaration: true } as const;
+  const moveSource = (source: FieldSource): FieldSource => {
+    const { file, writtenBy = source, remoteBaseSource = source } = source;
+    return fetchedFiles.has(file) ? { ...declaration, writtenBy, ...(isBase && { remoteBaseSource }) } : source;
+  };
   const moveRefusal = (refusal: RenderProblem): RenderProblem =>
     isWithin(refusal.file, root) ? { ...refusal, file: location.file, range: location.value } : refusal;
   const { objects, refusal, leftOut } = rendering;

@@ -5,6 +5,7 @@
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { ScalarNode, ScalarStyle } from "../../../shared/yaml/node.ts";
 import {
   getFields,
@@ -16,29 +17,23 @@ import {
   locateWholeFile,
   type TextLocation,
 } from "../locatedValues.ts";
-import type { FieldSource, RenderedObject, Rendering } from "../model.ts";
+import type { FieldSource, FileRange, RenderedObject, Rendering } from "../model.ts";
+import { type KustomizeLayer, listKustomizeLayers } from "./layerModel.ts";
 import type { SentinelSource, Sentinels } from "./sentinels.ts";
-
-/** A kustomization's `namespace` field. It cannot be replaced by a sentinel, since objects are matched by namespace. */
-export interface NamespaceSetting {
-  readonly namespaceField: LocatedValue;
-  /** Whether the namespace applies to a file's objects. */
-  appliesTo(file: string): boolean;
-}
 
 export function attachFieldSources(
   plainObjects: readonly Value[],
   sentinelBuildObjects: readonly Value[],
   sentinels: Sentinels,
-  /** The `namespace` settings of all layers, outermost first. */
-  namespaces: readonly NamespaceSetting[],
+  /** Outermost first. */
+  layers: readonly KustomizeLayer[],
 ): readonly RenderedObject[] {
   const tracedById = new Map(sentinelBuildObjects.map((object) => [getBuildIndependentObjectId(object, false), object]));
   const tracedByUnhashedId = new Map(sentinelBuildObjects.map((object) => [getBuildIndependentObjectId(object, true), object]));
   return plainObjects.map((value) => {
     const tracedObject =
       tracedById.get(getBuildIndependentObjectId(value, false)) ?? tracedByUnhashedId.get(getBuildIndependentObjectId(value, true));
-    return { value, sources: tracedObject === undefined ? new Map() : collectFieldSources(value, tracedObject, sentinels, namespaces) };
+    return { value, sources: tracedObject === undefined ? new Map() : collectFieldSources(value, tracedObject, sentinels, layers) };
   });
 }
 
@@ -63,7 +58,7 @@ function collectFieldSources(
   object: Value,
   tracedObject: Value,
   sentinels: Sentinels,
-  namespaces: readonly NamespaceSetting[],
+  layers: readonly KustomizeLayer[],
 ): ReadonlyMap<string, FieldSource> {
   const sources = new Map<string, FieldSource>();
   const listSentinelKeys = (value: Value | undefined): readonly SentinelSource[] =>
@@ -116,10 +111,8 @@ function collectFieldSources(
     const foundSentinels = sentinels.findSentinelsInValue(isEncoded ? Buffer.from(traced, "base64").toString("utf8") : (traced ?? null));
     const [sentinel] = foundSentinels;
     if ((name === "namespace" && sentinel?.originalValue !== value) || (isNamespace && pointer === "/metadata/name")) {
-      const namespaceSetting = namespaces.find(
-        ({ namespaceField, appliesTo }) => namespaceField.value === value && origin !== undefined && appliesTo(origin.file),
-      );
-      if (namespaceSetting !== undefined) return toValueSource(namespaceSetting.namespaceField, value);
+      const namespaceField = origin && findNamespaceField(layers, value, origin.file);
+      if (namespaceField !== undefined) return toValueSource(namespaceField, value);
     }
     if (sentinel !== undefined)
       return foundSentinels.every((foundSentinel) => foundSentinel === sentinel)
@@ -138,6 +131,17 @@ function collectFieldSources(
   recordSource({ value: object, traced: tracedObject, pointer: "", name: "", parents: [] });
   return sources;
 }
+
+/** Finds the `namespace` that applies to a file's objects. It cannot be replaced by a sentinel, since objects are matched by namespace. */
+function findNamespaceField(layers: readonly KustomizeLayer[], namespace: Value, file: string): LocatedValue | undefined {
+  // A component also modifies resources that other layers list.
+  const appliesToFile = (layer: KustomizeLayer): boolean => layer.isComponent || listFilesBelow(layer).has(file);
+  return layers.find((layer) => layer.fields.get("namespace")?.value === namespace && appliesToFile(layer))?.fields.get("namespace");
+}
+
+const listFilesBelow = memoize(
+  (root: KustomizeLayer) => new Set([...listKustomizeLayers(root)].flatMap((layer) => [layer, ...layer.resources].map(({ file }) => file))),
+);
 
 function listWrittenFields(maps: readonly SentinelSource[], name: string): readonly LocatedValue[] {
   return maps.flatMap(({ locatedValue }) => getFields(locatedValue).get(name) ?? []);
@@ -196,6 +200,11 @@ function findValueSource(sentinel: SentinelSource, renderedValue: Value): FieldS
 /** Returns the source of a rendered value, given the located value that produced it. */
 export function toValueSource(locatedValue: LocatedValue, renderedValue: Value): FieldSource {
   return findValueSource({ ...locateValue(locatedValue), originalValue: locatedValue.value, locatedValue }, renderedValue);
+}
+
+/** Returns a source that only names where a value comes from, and that no fix may edit. */
+export function locateDeclaration({ file, range }: FileRange): FieldSource {
+  return { file, key: range, value: range, isText: false, around: undefined, isDeclaration: true };
 }
 
 /** Returns the source of each field of an object that is applied exactly as written, except at and below `skippedKey`. */
