@@ -80,7 +80,7 @@ export const platformKustomizationSteps: readonly Step[] = toSteps(withOverlays,
     ],
   },
   "component-misspelt": { edits: [append(apps, "  components: [../components/autoscale]\n")] },
-  "patch-in-spec": {
+  "node-selector-in-spec": {
     edits: [
       append(
         apps,
@@ -150,7 +150,7 @@ patches:
     edits: [replace(apps, "name: apps", "name: workloads")],
   },
   "dependency-renamed": { edits: [replace(infrastructure, "name: configs", "name: policies"), bump] },
-  "overlay-folder-renamed": { edits: [move("apps/prod/", "apps/production/"), replace(apps, "apps/prod", "apps/production"), bump] },
+  "overlay-folder-renamed": { edits: [bump, move("apps/prod/", "apps/production/"), replace(apps, "apps/prod", "apps/production")] },
   "namespace-moves-to-apps": {
     edits: [
       replace(namespaces, printObject("v1", "Namespace", "name: @id-shop"), ""),
