@@ -13,10 +13,10 @@ import type { FeatureHost } from "../feature.ts";
 export interface TreeModel {
   getChildren(parent?: OwnershipTreeNode): Promise<OwnershipTreeNode[]>;
   /** Fetches the nodes for the open files, and returns whether they changed, so that the tree must be reloaded. */
-  update(openFiles: OpenFilesParams): Promise<boolean>;
+  update(): Promise<boolean>;
 }
 
-export function createTreeModel(host: FeatureHost): TreeModel {
+export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFilesParams): TreeModel {
   let unitNodes: readonly OwnershipTreeNode[] = [];
   let managerNodesByObject = new Map<string, readonly OwnershipTreeNode[]>();
   /** The ids of the objects whose managers VS Code has asked for since the last reload. */
@@ -28,6 +28,11 @@ export function createTreeModel(host: FeatureHost): TreeModel {
 
   return {
     async getChildren(parent) {
+      // An empty tree fetches its own nodes, so that it does not depend on a reload that arrives while VS Code is still loading it.
+      if (parent === undefined && unitNodes.length === 0 && host.isServerStarted()) {
+        const firstUnits = await host.request(applyUnitTreeRequest, listOpenFiles());
+        if (unitNodes.length === 0) unitNodes = firstUnits;
+      }
       if (parent === undefined) return [...unitNodes];
       if (parent.children !== undefined) return prefixIdsWithParent(parent, parent.children);
       expandedObjectIds.add(parent.id);
@@ -35,9 +40,9 @@ export function createTreeModel(host: FeatureHost): TreeModel {
       managerNodesByObject.set(parent.id, children);
       return prefixIdsWithParent(parent, children);
     },
-    async update(openFiles) {
+    async update() {
       const updateId = ++latestUpdateId;
-      const newUnits = await host.request(applyUnitTreeRequest, openFiles);
+      const newUnits = await host.request(applyUnitTreeRequest, listOpenFiles());
       const newManagers = new Map<string, readonly OwnershipTreeNode[]>();
       for (const object of newUnits.flatMap((unit) => prefixIdsWithParent(unit, unit.children ?? []))) {
         if (expandedObjectIds.has(object.id)) newManagers.set(object.id, await fetchManagerNodes(object));

@@ -28,7 +28,7 @@ export function registerUnitView(
   /** Identifies the check whose results are shown or awaited. */
   let workspaceCheck: { isRunning: boolean } | undefined;
 
-  const model = createTreeModel(host);
+  const model = createTreeModel(host, listOpenFiles);
   const view = vscode.window.createTreeView<OwnershipTreeNode>(viewId, {
     treeDataProvider: {
       getChildren: model.getChildren,
@@ -39,7 +39,7 @@ export function registerUnitView(
   });
 
   async function refreshTree(): Promise<void> {
-    if (view.visible && host.isServerStarted() && (await model.update(listOpenFiles()))) treeChangeEmitter.fire(undefined);
+    if (view.visible && host.isServerStarted() && (await model.update())) treeChangeEmitter.fire(undefined);
   }
 
   async function refresh(isCurrent: () => boolean): Promise<void> {
