@@ -8,7 +8,7 @@ import type { WorkspaceFiles } from "../files/files.ts";
 import { listFolderAndAncestors } from "../files/findFiles.ts";
 import type { InputFileText } from "../model/plan.ts";
 
-interface Workspace {
+export interface Workspace {
   readonly files: WorkspaceFiles;
   readonly catalog: UnitCatalog;
 }
@@ -21,8 +21,7 @@ export function isUnusedInput(
 ): boolean {
   if (file === undefined || isNamed) return false;
   const units = catalog.findUnitsUsing(file);
-  const isDisabled = (unit: ApplyUnit): boolean =>
-    listUnitAndAncestors(unit).some(({ declaredAt }) => files.index.findDisablingKustomization(declaredAt.file) !== undefined);
+  const isDisabled = (unit: ApplyUnit): boolean => findDisabledEntry(files, unit) !== undefined;
   if (units.length > 0) return !isInNamedFolder && units.every((unit) => isDisabled(unit) || isUnusedBase(catalog, unit, inputPaths));
   if (files.index.findDisablingKustomization(file) !== undefined) return true;
   // A deployer object beside the kustomization that it deploys is usually applied by hand.
@@ -32,6 +31,18 @@ export function isUnusedInput(
     files.index.findDeclaredIn(file).length === 0 &&
     couldBeManifest(text)
   );
+}
+
+/** Returns the file that declares the unit or an ancestor, and the kustomization that has commented out its entry. */
+export function findDisabledEntry(
+  files: WorkspaceFiles,
+  unit: ApplyUnit,
+): { readonly file: string; readonly disabledIn: string } | undefined {
+  for (const { declaredAt } of listUnitAndAncestors(unit)) {
+    const disabledIn = files.index.findDisablingKustomization(declaredAt.file);
+    if (disabledIn !== undefined) return { file: declaredAt.file, disabledIn };
+  }
+  return undefined;
 }
 
 /** A kustomization in `base/` that no overlay includes is not one for kubectl, if Flux or Argo CD deploys those beside it. */

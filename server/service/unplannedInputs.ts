@@ -2,7 +2,7 @@
 import path from "node:path";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import { getUnitEntryFile } from "../catalog/units.ts";
-import { locateFileStart } from "../deployers/applyUnit.ts";
+import { getRepositoryRelativeName, locateFileStart } from "../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import type { InputFileText, Plan, RuleSettings } from "../model/plan.ts";
 import { assemblePlan } from "../plan/fragment.ts";
@@ -10,6 +10,7 @@ import { describeUnexpectedError } from "../render/refusals.ts";
 import { unusedFile } from "../rules/deployment/unusedFile.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
 import type { UnitSelection } from "./selectUnits.ts";
+import { findDisabledEntry, type Workspace } from "./unappliedInputs.ts";
 
 /**
  * Returns an error plan if the unit's `.field-ownership.yaml` is invalid. The unit is then not rendered, since that file could name any
@@ -25,14 +26,21 @@ export function createConfigErrorPlan(files: WorkspaceFiles, { unit }: UnitSelec
 }
 
 /** Creates the plan of a file that no kustomization uses, which has only a note. */
-export function createUnusedFilePlan({ unit, inputs }: UnitSelection, planner: { getRuleConfig(file: string): RuleSettings }): Plan {
+export function createUnusedFilePlan(
+  { unit, inputs }: UnitSelection,
+  planner: Workspace & { getRuleConfig(file: string): RuleSettings },
+): Plan {
   const [{ file }, text] = [unit.declaredAt, inputs.find((input) => input.path === unit.declaredAt.file)?.text ?? ""];
   const line = /^apiVersion:.*/m.exec(text);
   const range = { start: line?.index ?? 0, end: (line?.index ?? 0) + (line?.[0].length ?? 0) };
+  const { files, catalog } = planner;
+  const [entry] = [...catalog.findUnitsUsing(file), unit].flatMap((user) => findDisabledEntry(files, user) ?? []);
+  const getName = (name: string): string => getRepositoryRelativeName(name, files.getWorkspaceScope().repositoryRoots);
+  const subject = entry === undefined || entry.file === file ? "it" : `${getName(entry.file)}, which deploys it,`;
   const statement = {
     verdict: "notChecked",
-    detail: "no kustomization uses this file",
-    advice: "List it if it should be applied",
+    detail: entry ? `${subject} is commented out in ${getName(entry.disabledIn)}` : "no kustomization uses this file",
+    advice: entry ? "Restore that entry if it should be applied" : "List it if it should be applied",
   } as const;
   const finding = createUnitFinding({ rule: unusedFile, ...statement, file, range }, planner.getRuleConfig(file), text);
   return assemblePlan(unit, [{ findings: finding === undefined ? [] : [finding], texts: new Map([[file, text]]) }]);

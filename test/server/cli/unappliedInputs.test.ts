@@ -65,6 +65,7 @@ test("an edit below a commented-out Flux object is told that it will not arrive"
   const { findings, units } = JSON.parse((await cli("check -R -f . --base HEAD --changed-since HEAD -o json", { cwd: root })).stdout);
   expect(units).toMatchObject([{ objects: [] }]);
   expect(findings).toMatchObject([{ code: "unused-file", file: "apps/old/app/data.yaml" }]);
+  expect(findings[0].message).toContain("apps/old/ks.yaml, which deploys it, is commented out in apps/kustomization.yaml");
 });
 
 test("sources that are never rendered are named with their pipe, and vendor/ is skipped", async () => {
