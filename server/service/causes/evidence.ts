@@ -63,8 +63,12 @@ export function createFailureWeigher(
     // What the unit needs, such as a Namespace, may come from any other.
     if (!isOwnDocument && dropsDocument(edit) && isQuoted(stringAt(edit.document, "kind")) && isQuoted(getDocumentName(edit))) return 2;
     // The advice on a project's refusal names the list that decides.
-    if (isProjectEdit(edit) && `${detail} `.includes(`AppProject ${getDocumentName(edit)} `))
-      return advice.includes(` ${edit.keys[1]} `) || (edit.keys[1] === "syncWindows" && isWord("window")) ? 0.5 : 0;
+    if (isProjectEdit(edit) && `${detail} `.includes(`AppProject ${getDocumentName(edit)} `)) {
+      const namespace = edit.keys.at(-1) === "namespace" ? edit.before : valueAt(edit.before, "namespace");
+      const wasForOtherNamespace = typeof namespace === "string" && /^[a-z0-9-]+$/.test(namespace) && !isQuoted(namespace);
+      if (edit.keys[1] === "syncWindows") return isWord("window") ? 0.5 : 0;
+      return advice.includes(` ${edit.keys[1]} `) && !wasForOtherNamespace ? 0.5 : 0;
+    }
     if (!canReach(edit)) return 0;
     if (isOwnDocument && fieldKeys.length > 1 && fieldKeys.every((key, index) => key === edit.keys[index])) return 4;
     if (isQuoted(edit.before) && isQuoted(edit.after)) return 3;

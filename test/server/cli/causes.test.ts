@@ -67,6 +67,12 @@ spec:
     const change = { "argo/project.yaml": text.replace("all teams", "some teams") };
     expect(await listBlamedLines(tree, change)).toEqual([`argo/project.yaml:${line}`]);
   });
+
+  test("is not blamed at the destination of another namespace", async () => {
+    const refusing = project.replace("namespace: shop", "namespace: store");
+    const change = { "argo/project.yaml": refusing.replace("namespace: store", "namespace: depot") };
+    expect((await listBlamedLines({ ...tree, "argo/project.yaml": refusing }, change)).join()).not.toContain("project.yaml");
+  });
 });
 
 describe("an ignore comment at the blamed line", () => {
