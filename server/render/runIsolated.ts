@@ -103,7 +103,12 @@ export function describeProgramFailure(failure: string | undefined, maxMs: numbe
 
 /** Describes a tool's error from the last line of its stderr, which has the root cause. Paths of the temporary folder are removed. */
 export function describeLastStderrLine(stderr: string): string {
-  const lastLine = stderr.trim().split("\n").at(-1) ?? "";
+  // kubectl's logger closes an error of several lines with a line that has only ">".
+  const lastLine =
+    stderr
+      .split("\n")
+      .findLast((line) => !/^\s*>?\s*$/.test(line))
+      ?.trim() ?? "";
   if (lastLine === "") return "said nothing";
   const fullReason = lastLine.replace(/^error: |^.*"command failed" err=/i, "");
   // Truncate at a word boundary, because secret masking recognizes only whole words.
