@@ -40,7 +40,7 @@ export interface ApplyStep {
   readonly isUncertain: boolean;
   /** Whether the cluster is known to have the object. */
   readonly exists: boolean;
-  /** Whether another manager may have changed a field that Helm sends. Only a server-side apply shows that one has not. */
+  /** Whether another manager has written to the object. An edited list key shows no conflict, so any write counts. */
   readonly mayHaveDrifted: boolean;
   /** See `ObjectOutcome`. */
   readonly hasCorrectedDrift: boolean;
@@ -65,6 +65,8 @@ export interface UnitSteps {
   readonly isFromChart: boolean;
   /** See `Rendering.assumesHelmEnabled`. */
   readonly assumesHelmEnabled?: boolean;
+  /** See `Rendering.editedHooks`. */
+  readonly editedHooks?: readonly string[] | undefined;
   /** The time of the prediction, in epoch milliseconds. */
   readonly now: number;
 }

@@ -52,7 +52,7 @@ export function isDecidedByComparison({ deployers }: OpenFile): boolean {
 }
 
 /** What the plan does not show of its unit. `hasAllObjects`: whether it has every object that the unit sends. */
-export type UnitFacts = Pick<UnitSteps, "hasAllObjects" | "assumesHelmEnabled">;
+export type UnitFacts = Pick<UnitSteps, "hasAllObjects" | "assumesHelmEnabled" | "editedHooks">;
 
 /** What a deployer that compares first reads from the unit's session. */
 interface ComparisonInputs extends UnitFacts, Pick<UnitSteps, "now"> {
@@ -94,7 +94,7 @@ function describeUnit({ unit: { name, parent }, gaps }: PredictedUnit, steps: St
 }
 
 function toStep(planned: PlannedObject, getLiveObject?: ComparisonInputs["getLiveObject"]): ApplyStep {
-  const { object, action, removal, unnamed, comparison, live, hook, otherWrites, applier } = planned;
+  const { object, action, removal, unnamed, comparison, live, hook, otherWrites } = planned;
   const isHook = hook !== undefined || (unnamed !== undefined && action !== "notChecked" && comparison?.hasHookAnnotation === true);
   return {
     object,
@@ -102,7 +102,7 @@ function toStep(planned: PlannedObject, getLiveObject?: ComparisonInputs["getLiv
     role: removal !== undefined ? "removal" : isHook ? "hook" : "member",
     isUncertain: isUncertain(planned) || planned.isFailureWaived === true,
     exists: live?.state === "live" || removal !== undefined,
-    mayHaveDrifted: otherWrites === "displaced" || (otherWrites !== undefined && !(applier?.decided && applier.with === "server-side")),
+    mayHaveDrifted: otherWrites !== undefined,
     hasCorrectedDrift: planned.hasCorrectedDrift === true,
     isKindMissing: live?.state === "noSuchKind",
     sharedWith: planned.sharedWith,
