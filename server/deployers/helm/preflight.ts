@@ -1,7 +1,7 @@
 /** What Helm checks or discards before it applies any object of a release. Counterpart in Go: `prepareUpgrade` and `performUpgrade`. */
 
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { composeCommandLine, getCommandContext } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../shared/ownership/words.ts";
 import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../rules/deployment/helmRelease.ts";
 import type { PreflightFinding, PreflightRequest } from "../preflight.ts";
@@ -97,7 +97,7 @@ function buildHelmCommand(
   args: readonly string[],
   namespace = release.namespace,
 ): AdvisedCommand | undefined {
-  const { kubeconfig, context } = source?.from === "cluster" ? source : {};
+  const { kubeconfig, context } = getCommandContext(source);
   const line = composeCommandLine([
     ...["helm", ...args, `--namespace=${namespace}`],
     ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),

@@ -3,7 +3,12 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { getForceConflictsOption } from "../../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { composeCommandLine, composeKubectlCommand, formatResourceArgument } from "../../../shared/ownership/text/kubectlCommands.ts";
+import {
+  composeCommandLine,
+  composeKubectlCommand,
+  formatResourceArgument,
+  toAdvisedCommand,
+} from "../../../shared/ownership/text/kubectlCommands.ts";
 
 /** The flag or option that overrides conflicts, on one line; undefined where none is known. */
 export function getForceOption({ applier }: Snapshot): string | undefined {
@@ -32,5 +37,5 @@ export function buildKubectlPipeline(
   const line = commands.join(" | ");
   // Messages are shown with their whitespace collapsed, and a backtick would end the quotation early.
   if (resource.startsWith("-") || commands.includes(undefined) || /`|\s\s/.test(line)) return undefined;
-  return { line, purpose, lacksContext: live.source.from === "file" };
+  return toAdvisedCommand(live.source, purpose, line);
 }

@@ -45,9 +45,14 @@ export function findCommonKubectlTarget(objects: readonly Pick<Snapshot, "live">
   return { source, namespace };
 }
 
+/** The cluster that a command must name. Empty for a saved object and for the base of a change, whose cluster is not known. */
+export function getCommandContext(source: LiveSource | undefined): { readonly kubeconfig?: string | undefined; readonly context?: string } {
+  return source?.from === "cluster" && !source.isSimulated ? source : {};
+}
+
 /** Builds a kubectl command line, or returns undefined if it contains unsafe characters. */
 export function composeKubectlCommand({ source, namespace }: KubectlTarget, args: readonly string[]): string | undefined {
-  const { kubeconfig, context } = source.from === "cluster" ? source : {};
+  const { kubeconfig, context } = getCommandContext(source);
   const targetFlags = [
     ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
     ...(context === undefined ? [] : [`--context=${context}`]),
@@ -58,7 +63,7 @@ export function composeKubectlCommand({ source, namespace }: KubectlTarget, args
 
 /** A finding's command; undefined if no safe line could be built. */
 export function toAdvisedCommand(source: LiveSource, purpose: string, line: string | undefined): AdvisedCommand | undefined {
-  return line === undefined ? undefined : { line, purpose, lacksContext: source.from === "file" };
+  return line === undefined ? undefined : { line, purpose, lacksContext: getCommandContext(source).context === undefined };
 }
 
 /** Builds the server-side apply command for a field manager. `source`: kubectl's input flag and its argument. */
