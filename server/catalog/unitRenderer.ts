@@ -192,7 +192,12 @@ export function createUnitRenderer(
       const builtObject = listRenderedDeployerObjects(parentRendering).find(isDeclaringObject);
       const refusal = parentRendering.refusal ?? (builtObject === undefined ? parentRendering.leftOut?.[0] : undefined);
       // The parent's own plan reports its failure.
-      if (refusal !== undefined) throwRenderError(withoutCertainty(refusal));
+      if (refusal?.failure !== undefined)
+        throwRenderError({
+          ...withoutCertainty(refusal),
+          message: `${unit.parent?.name}, which applies it, does not build: ${refusal.message}`,
+        });
+      if (refusal !== undefined) throwRenderError(refusal);
       if (builtObject !== undefined) recordSourceTexts(builtObject.object, parentRendering, texts);
       return renderFromDeployerObject(builtObject?.locate());
     }

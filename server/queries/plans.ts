@@ -78,7 +78,8 @@ export async function planUnit(
   const sentCount = plan.objects.filter(({ removal }) => removal === undefined).length;
   const rendering = typeof wholeUnit === "object" ? wholeUnit.rendering : undefined;
   const hasAllObjects = rendering !== undefined && sentCount >= rendering.objects.length;
-  return placeAndDecide(context, plan, builtFile, { hasAllObjects, assumesHelmEnabled: rendering?.assumesHelmEnabled === true });
+  const { assumesHelmEnabled = false, editedHooks } = rendering ?? {};
+  return placeAndDecide(context, plan, builtFile, { hasAllObjects, assumesHelmEnabled, editedHooks });
 }
 
 /** Adds the results of the target and decide stages. `appliedFile` is the build or manifest whose deployer applies the plan's unit. */

@@ -30,6 +30,8 @@ export interface Rendering {
   readonly hasKnownSource?: boolean;
   /** Set if kustomize inflated a chart, although the repository does not configure the deployer with `--enable-helm`. */
   readonly assumesHelmEnabled?: true;
+  /** The kinds and names of the sync hooks that are new or edited. Known only against a simulated base, since no hook is compared. */
+  readonly editedHooks?: readonly string[];
   /** Why rendering failed and `objects` is empty. */
   readonly refusal?: RenderProblem;
   /** Reasons and locations for omitted objects. The omissions don't affect the other objects. */

@@ -9,7 +9,8 @@ import type { UnitRule } from "../rule.ts";
  * sync starts outside the sync windows, with `skip-reconcile`, or for an edit that `manifest-generate-paths` does not cover.
  *
  * A warning if templates in Git changed and the version in `Chart.yaml` did not: even an upgrade for other values then uses the old
- * templates. Also a warning if the unit stays blocked until somebody acts.
+ * templates. Also a warning if the unit stays blocked until somebody acts, or if a comparison with the base shows that only an Argo CD hook
+ * changes.
  *
  * What to do: resume the unit, correct the one that it waits for, raise the chart's version, or follow the advice in the message.
  */

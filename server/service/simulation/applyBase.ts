@@ -11,7 +11,6 @@ import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
 import { predictStoredObject } from "../../../shared/ownership/comparison/storedObject.ts";
-import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
@@ -26,7 +25,7 @@ import { planSelectedUnit } from "../planSelection.ts";
 import type { UnitSelection } from "../selectUnits.ts";
 import type { UnitTree } from "../unitTree.ts";
 import { describeUnrendered, listMissingObjects } from "./baseGaps.ts";
-import { type AppliedObject, type AppliedUnit, emptyClusterView, withSimulatedCluster } from "./simulatedCluster.ts";
+import { type AppliedObject, type AppliedUnit, emptyClusterView, isSyncHook, withSimulatedCluster } from "./simulatedCluster.ts";
 
 /** Stands in a removed unit's inventory for the objects that are not known. It cannot be read, so the cascade is reported as incomplete. */
 const unknownObjectKey: ObjectKey = { apiVersion: "v1", kind: "Unknown", namespace: undefined, name: "unknown" };
@@ -51,9 +50,7 @@ export async function applyUnit(
   const { unit = selection.unit, release, rendering } = rendered ?? {};
   const readableObjects = plan.objects.flatMap(({ object: key, snapshot, hook }): readonly AppliedObject[] => {
     // An object whose name is not known yet is never looked up.
-    if (snapshot?.live.state !== "absent" || hook !== undefined) return [];
-    // Argo CD keeps a hook out of its inventory.
-    if (unit.tool === "argo" && describeHelmOrArgoHook(snapshot.object.value) !== undefined) return [];
+    if (snapshot?.live.state !== "absent" || hook !== undefined || isSyncHook(unit, snapshot.object.value)) return [];
     const { source } = snapshot.live;
     const storedKey = { ...key, namespace: snapshot.kind.namespaced && source.from === "cluster" ? source.namespace : undefined };
     return [{ key: storedKey, value: storeObject(snapshot, storedKey, listTrackingMetadata(unit, release, storedKey)) }];
@@ -79,6 +76,7 @@ export async function applyUnit(
     objects: [...objects, ...chartCrds],
     outcome,
     gaps,
+    hooks: new Set(rendering?.objects.flatMap(({ value }) => (isSyncHook(unit, value) ? printJson(value) : []))),
     controller: deployer && {
       ...storeAsWritten(withMetadata(deployer.value, describeGenerated(deployer))),
       status: isComplete || isRemoved ? createAppliedStatus(unit.tool, deployer, keys, release) : undefined,

@@ -103,6 +103,8 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       const object = ownObjects.get(id) ?? objectsById.get(id)?.find(({ applied }) => isInSameCluster(applied))?.object;
       const candidates = unitsByControllerId.get(id) ?? [];
       const { controller } = candidates.find((other) => other === own) ?? candidates.find(hasSameRoot) ?? {};
+      // What a parent without a build would have made of a child's written object is not known.
+      if (object === undefined && own !== undefined && own.outcome !== "built" && controller !== own.controller) return undefined;
       if (controller !== undefined) return withStatus(object?.value === undefined ? controller : object, controller.status);
       if (object?.value === undefined || !isApplicationSet(object.value)) return object;
       if (unexpandedNames.has(key.name)) return { key, value: undefined };

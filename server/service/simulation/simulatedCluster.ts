@@ -2,8 +2,10 @@
  * The cluster that one unit is planned against in a run with `--base`. It has what the base applied. An object that the unit sends and the
  * base lacks is absent; anything else is unknown, since a real cluster has more than the repository shows.
  */
+import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
 import type { Cluster, ObjectKey, StoredRelease, StoredReleaseResult } from "../../cluster/ports.ts";
@@ -29,6 +31,8 @@ export interface AppliedUnit {
   readonly outcome: "built" | "fails" | "unknown";
   /** Why it may have applied further objects. */
   readonly gaps: readonly BaseGap[];
+  /** Its sync hooks as JSON. They are no part of `objects`. */
+  readonly hooks?: ReadonlySet<string>;
   /** Says that an earlier commit stands in for the base. */
   readonly note?: string;
   /** Its deployer object. `status` is undefined if its inventory is unknown. */
@@ -61,7 +65,7 @@ export const emptyClusterView: ClusterView = {
 export function withSimulatedCluster(planner: Planner, selection: UnitSelection, view: ClusterView): Planner {
   return {
     ...planner,
-    render: async (unit, context) => addBaseGaps(await planner.render(unit, context), view.own),
+    render: async (unit, context) => markEditedHooks(addBaseGaps(await planner.render(unit, context), view.own), view.own),
     prefetchRelease: async () => undefined,
     readLastRelease: async (_unit, { name }) => view.own?.release && { name: undefined, answer: findRelease(view, name) },
     openSession: (rendered, options) =>
@@ -83,6 +87,18 @@ function addBaseGaps(rendered: RenderedUnit, own: AppliedUnit | undefined): Rend
   }));
   const noted = own.note === undefined ? rendering : { ...rendering, notes: [...(rendering.notes ?? []), own.note] };
   return noted === rendering && omissions.length === 0 ? rendered : { ...rendered, rendering: addRenderOmissions(noted, omissions) };
+}
+
+/** Argo CD keeps a hook out of its inventory. */
+export function isSyncHook({ tool }: ApplyUnit, object: Value): boolean {
+  return tool === "argo" && describeHelmOrArgoHook(object) !== undefined;
+}
+
+function markEditedHooks(rendered: RenderedUnit, own: AppliedUnit | undefined): RenderedUnit {
+  const { unit, rendering } = rendered;
+  const hooks = rendering.objects.filter(({ value }) => isSyncHook(unit, value) && own?.hooks?.has(printJson(value)) === false);
+  const editedHooks = hooks.map(({ value }) => formatKindAndName(value));
+  return hooks.length > 0 ? { ...rendered, rendering: { ...rendering, editedHooks } } : rendered;
 }
 
 /** A chart or generator that is missing on both sides is one gap of the unit, and does not hide the new objects beside it. */

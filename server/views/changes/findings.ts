@@ -11,6 +11,8 @@ import type { ShownFinding } from "../../model/session.ts";
 import { foldProblems } from "../../plan/foldProblems.ts";
 import { isForOtherCluster } from "../../plan/otherCluster.ts";
 import { hasIgnoreComment } from "../../rules/check.ts";
+import { undeployedFile } from "../../rules/deployment/undeployedFile.ts";
+import { unusedFile } from "../../rules/deployment/unusedFile.ts";
 import { removesObject } from "../../rules/removals/removesObject.ts";
 import { serverWarning } from "../../rules/validity/serverWarning.ts";
 import { listFindingsForEditor, listOccurrences } from "../findings.ts";
@@ -61,6 +63,7 @@ export function reviseFindings(ownFindings: readonly ShownFinding[], plans: read
   const keptFindings = ownFindings.filter((own) => !overruled.has(identifyFinding(own)));
   const isSaid = (finding: PlanFinding): boolean =>
     shown.has(finding) ||
+    (finding.code === unusedFile.code && keptFindings.some(({ code }) => code === undeployedFile.code)) ||
     (finding.object === undefined && keptFindings.some(({ range, severity }) => severity === "error" && rangesTouch(range, finding.range)));
   const added = planned.flatMap(({ plan, finding }) => (finding.file === file && !isSaid(finding) ? toShownFinding(finding, plan) : []));
   return { text, added, overruled };

@@ -8,6 +8,7 @@ import { cli } from "../../support/cli.ts";
 import { application, claim, fluxKustomization, repositoryUrl, toYaml } from "../../support/environments.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
+import { deployment, printObjects } from "../../support/linkedObjects.ts";
 import { type Repository, repositoryWith } from "../../support/repository.ts";
 
 /** The texts of files; undefined deletes one. */
@@ -162,6 +163,23 @@ describe("a parent", () => {
   test("that was broken has not kept its child from applying later commits", async () => {
     const withoutDb = { ...root("typo.yaml"), "cluster/db.yaml": undefined, "db/claim.yaml": toYaml(claim("fast", "other")) };
     expect(await plan(createHistory(tree, withoutDb, root()))).toContainEqual(incompleteCascade);
+  });
+
+  test("that never built gives no change of a child", async () => {
+    const failing = { ...tree, ...root("db.yaml", "typo.yaml") };
+    expect(await plan(createHistory(failing, root("db.yaml")))).toContain("root: notChecked Kustomization db");
+  });
+
+  test("that does not build is named in the gap of its child", async () => {
+    const failing = { "cluster/kustomization.yaml": "namespace: flux-system\nresources: [root.yaml, db.yaml, typo.yaml]\n" };
+    expect((await plan(createHistory(tree, failing), "-R -f .")).join()).toContain("db: root, which applies it, does not build: typo.yaml");
+  });
+
+  test("whose child fails gets no command with the base as its context", async () => {
+    const selector = (app: string) => ({ "db/web.yaml": printObjects(deployment()).replaceAll("app: web", `app: ${app}`), ...list("web") });
+    const { stdout } = await run(createHistory({ ...tree, ...(selector("a") as object) }, selector("b")), "-R -f .");
+    expect(stdout).toMatch(/kubectl delete .* against its cluster/);
+    expect(stdout).not.toContain("--context");
   });
 
   test("that never built leaves unknown whether a child is new", async () => {

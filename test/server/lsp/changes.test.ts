@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { type ApplyPreview, previewApplyRequest } from "../../../shared/protocol/preview.ts";
 import { changesStatusUri } from "../../../shared/protocol/units.ts";
 import { editRepository } from "../../support/changes.ts";
+import { job, printObjects } from "../../support/linkedObjects.ts";
 import { repositoryWith } from "../../support/repository.ts";
 import type { WireOptions } from "../../support/wire.ts";
 
@@ -90,6 +91,26 @@ describe.each([
     const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, { uri: uriOf("wiki/deployment.yaml") });
     expect(diffs).toMatchObject([{ before: expect.stringContaining("wiki:5"), after: expect.stringContaining("wiki:6") }]);
   });
+});
+
+test("an edit of only a hook is told that it waits for a sync", async () => {
+  const hook = printObjects(job({ args: ["--old"] }, { "argocd.argoproj.io/hook": "PreSync" })).replace("shop", "wiki");
+  const kustomization = `${applications["wiki/kustomization.yaml"]}`.replace("  - claim.yaml\n", "  - claim.yaml\n  - hook.yaml\n");
+  const files = { ...applications, "wiki/kustomization.yaml": kustomization, "wiki/hook.yaml": hook };
+  const { type, viewWith, getSquiggles } = await start({}, files);
+  await type("wiki/hook.yaml", "--old", "--new");
+  await viewWith("1 warning");
+  expect(await getSquiggles("wiki/hook.yaml")).toEqual([expect.stringContaining("This edit waits for the next sync")]);
+  await type("wiki/claim.yaml", "  name:", "  labels: {team: docs}\n  name:");
+  expect((await viewWith("1 to update")).join()).not.toContain("warning");
+});
+
+test("a file that is no longer listed says so once", async () => {
+  const { type, viewWith, getSquiggles } = await start();
+  await type("wiki/claim.yaml", "wiki-data", "pages");
+  await type("wiki/kustomization.yaml", "  - claim.yaml\n", "");
+  await viewWith("Data loss");
+  expect(await getSquiggles("wiki/claim.yaml")).toEqual([expect.stringContaining("Nothing deploys this file")]);
 });
 
 test("a folder that loses its Application is not taken for a new one", async () => {

@@ -113,13 +113,16 @@ function predictOutcome(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
 const maxRefusals = 20;
 
 /** Undefined if a sync starts. Where that is not known, the plan is that of a sync, without a decision. */
-function findReasonNotToSync(config: DeployerConfig, { steps, hasAllObjects, hasGaps }: UnitSteps): SyncOutcome | undefined {
+function findReasonNotToSync(config: DeployerConfig, unit: UnitSteps): SyncOutcome | undefined {
+  const { steps, hasAllObjects, hasGaps } = unit;
   const members = steps.filter(({ role }) => role === "member");
   const extraSteps = listExtraSteps(config, steps);
   const hasOutOfSyncMember = members.some(isOutOfSync);
   const isKnown = hasAllObjects && !hasGaps && config.liveController !== undefined && members.every(isSynced);
   if (!hasOutOfSyncMember && extraSteps.length === 0 && !hasChangedNamespaceMetadata(config))
-    return isKnown ? startNothing("unchanged", "no-sync", "Argo CD sees no difference") : undefined;
+    return isKnown
+      ? { ...startNothing("unchanged", "no-sync", "Argo CD sees no difference"), findings: reportEditedHooks(config, unit) }
+      : undefined;
   if (!hasAutomatedSync(config)) return undefined;
   if (!hasAutomatedOption(config, "prune") && isKnown) {
     const reason = extraSteps.length > 0 ? describeExtraSteps(extraSteps) : "a change of managedNamespaceMetadata alone starts no sync";
@@ -134,6 +137,21 @@ function findReasonNotToSync(config: DeployerConfig, { steps, hasAllObjects, has
     return undefined;
   const nextStep = "To delete them all, sync by hand with prune, or set automated.allowEmpty";
   return block("would-empty", "automated sync refuses to delete all of its objects", nextStep);
+}
+
+/** Without automated sync every edit waits for a sync by hand, and that runs the hooks. */
+function reportEditedHooks(config: DeployerConfig, { steps, editedHooks = [] }: UnitSteps): readonly StepFinding[] {
+  if (!hasAutomatedSync(config)) return [];
+  return steps
+    .filter(({ role, object }) => role === "hook" && editedHooks.includes(`${object.kind} ${object.name}`))
+    .map((step) => ({
+      rule: deferredApply,
+      step,
+      severity: "warning",
+      verdict: "note",
+      detail: "This edit waits for the next sync: Argo CD does not compare hooks, and nothing else changes",
+      advice: "To run it now, start a sync by hand",
+    }));
 }
 
 /** The dry run is client-side, so it finds only what keeps a request from being built. */
