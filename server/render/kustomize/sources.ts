@@ -61,8 +61,13 @@ function collectFieldSources(
   layers: readonly KustomizeLayer[],
 ): ReadonlyMap<string, FieldSource> {
   const sources = new Map<string, FieldSource>();
+  // kustomize's order of keys that mix letters and digits varies between runs, so they are put into the order of their numbers.
   const listSentinelKeys = (value: Value | undefined): readonly SentinelSource[] =>
-    isMap(value) ? [...value.keys()].flatMap((name) => sentinels.findSourceOfSentinelKey(name) ?? []) : [];
+    isMap(value)
+      ? [...value.keys()]
+          .sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
+          .flatMap((name) => sentinels.findSourceOfSentinelKey(name) ?? [])
+      : [];
   // An object from a ConfigMap or Secret generator has sentinels only in its `data`.
   const generatorSources = listSentinelKeys(valueAt(tracedObject, "data"));
   const isSecret = stringAt(object, "kind") === "Secret";
