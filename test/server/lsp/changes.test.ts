@@ -102,7 +102,7 @@ test("an edit of only a hook is told that it waits for a sync", async () => {
   await viewWith("1 warning");
   expect(await getSquiggles("wiki/hook.yaml")).toEqual([expect.stringContaining("This edit waits for the next sync")]);
   await type("wiki/claim.yaml", "  name:", "  labels: {team: docs}\n  name:");
-  expect((await viewWith("1 to update")).join()).not.toContain("warning");
+  expect(await viewWith("1 to update")).not.toContain("warning");
 });
 
 test("a file that is no longer listed says so once", async () => {
