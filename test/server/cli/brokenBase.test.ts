@@ -171,8 +171,10 @@ describe("a parent", () => {
   });
 
   test("that does not build is named in the gap of its child", async () => {
-    const failing = { "cluster/kustomization.yaml": "namespace: flux-system\nresources: [root.yaml, db.yaml, typo.yaml]\n" };
-    expect((await plan(createHistory(tree, failing), "-R -f .")).join()).toContain("db: root, which applies it, does not build: typo.yaml");
+    const failing = { "cluster/kustomization.yaml": "namespace: flux-system\nresources: [db.yaml, typo.yaml]\n" };
+    const { "cluster/root.yaml": parent, ...rest } = { ...tree, ...failing };
+    const lines = await plan(createHistory({ ...rest, "root.yaml": parent }, list("account")));
+    expect(lines.join()).toContain("db: root, which applies it, does not build: typo.yaml");
   });
 
   test("whose child fails gets no command with the base as its context", async () => {

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { type ApplyPreview, previewApplyRequest } from "../../../shared/protocol/preview.ts";
 import { changesStatusUri } from "../../../shared/protocol/units.ts";
 import { editRepository } from "../../support/changes.ts";
-import { job, printObjects } from "../../support/linkedObjects.ts";
+import { configMap, job, printObjects } from "../../support/linkedObjects.ts";
 import { repositoryWith } from "../../support/repository.ts";
 import type { WireOptions } from "../../support/wire.ts";
 
@@ -105,12 +105,11 @@ test("an edit of only a hook is told that it waits for a sync", async () => {
   expect(await viewWith("1 to update")).not.toContain("warning");
 });
 
-test("a file that is no longer listed says so once", async () => {
-  const { type, viewWith, getSquiggles } = await start();
-  await type("wiki/claim.yaml", "wiki-data", "pages");
-  await type("wiki/kustomization.yaml", "  - claim.yaml\n", "");
-  await viewWith("Data loss");
-  expect(await getSquiggles("wiki/claim.yaml")).toEqual([expect.stringContaining("Nothing deploys this file")]);
+test("an edited file that is not listed says so once", async () => {
+  const { type, viewWith, getSquiggles } = await start({}, { ...applications, "wiki/extra.yaml": printObjects(configMap("extra")) });
+  await type("wiki/extra.yaml", "info", "debug");
+  await viewWith("No object changes");
+  expect(await getSquiggles("wiki/extra.yaml")).toEqual([expect.stringContaining("Nothing deploys this file")]);
 });
 
 test("a folder that loses its Application is not taken for a new one", async () => {
