@@ -37,7 +37,7 @@ export const relatedObjectErrors: readonly KnownApplyError[] = [
     ...missingTarget,
   },
   {
-    pattern: /\/scale\.[\w.-]{1,253} "(?<target>[\w.-]{1,253})" not found/g,
+    pattern: /(?:\/scale\.|current scale: \w{1,63}\.)[\w.-]{1,253} "(?<target>[\w.-]{1,253})" not found/g,
     reason: "Nothing is scaled, because the workload {target} does not exist",
     ...missingTarget,
   },
