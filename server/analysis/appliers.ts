@@ -15,7 +15,7 @@ import { findTrackingController, getControllerKey, readDeployerConfig, readLiveC
 import { adjustApplierForDeployer, findUnitApplier } from "../deployers/policy.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, ObjectSummary, OpenFile } from "../documents/openFile.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/index/gitOps.ts";
 import type { SessionSources } from "../live/sources.ts";
 import type { PlacementResolver } from "./placements.ts";
 

@@ -20,7 +20,7 @@ import type { Destination, OtherCluster, Placement } from "../deployers/destinat
 import { findDestination } from "../deployers/registry.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { getTargetId } from "../documents/targets.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/index/gitOps.ts";
 import type { SessionSources } from "../live/sources.ts";
 
 export interface PlacementResolver {

@@ -22,7 +22,7 @@ import { resolvePrunedObjects } from "../deployers/policy.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { type ClusterObjectKey, getTargetId } from "../documents/targets.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/index/gitOps.ts";
 import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
 import { belongsToRelease, type Inventory } from "../live/inventories.ts";
 import type { SessionSources } from "../live/sources.ts";

@@ -4,7 +4,7 @@ import type { Range } from "../../shared/manifest/model.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { createNameDeduplicator, getOrCompute } from "../common/maps.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
-import { findIndexedObjects, formatKindNamespaceName, type IndexedObject } from "../files/indexedFile.ts";
+import { findIndexedObjects, formatKindNamespaceName, type IndexedObject } from "../files/index/indexedFile.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { RenderedObject, Rendering } from "../render/model.ts";

@@ -5,7 +5,7 @@ import { groupBy } from "../common/groupBy.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
-import { findIndexedObjects } from "../files/indexedFile.ts";
+import { findIndexedObjects } from "../files/index/indexedFile.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import type { RemoteSourceResolver } from "../sources/model.ts";
 import { createOpenFileUnitQueries } from "./fileRenderings.ts";

@@ -1,6 +1,6 @@
 /** Finds the units that a file configures without declaring them or being one of their manifests. */
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { formatKindAndName } from "../files/indexedFile.ts";
+import { formatKindAndName } from "../files/index/indexedFile.ts";
 import type { RenderedObject } from "../render/model.ts";
 import { listRenderedDeployerObjects } from "./builtObjects.ts";
 import type { UnitCatalog } from "./model.ts";

@@ -1,8 +1,8 @@
 /** Keeps a render failure certain only if it does not come from this checkout. */
 import path from "node:path";
 import { isWithin, toSlashes } from "../files/findFiles.ts";
-import { listMissingSubmodules, mayBeMissingOnlyHere } from "../files/partialCheckout.ts";
-import { readTextWithin } from "../files/repository.ts";
+import { listMissingSubmodules, mayBeMissingOnlyHere } from "../files/git/partialCheckout.ts";
+import { readTextWithin } from "../files/git/repository.ts";
 import type { Rendering, RenderProblem } from "../render/model.ts";
 import { withoutCertainty } from "../render/refusals.ts";
 

@@ -1,5 +1,5 @@
 import { unitDiscoveries } from "../deployers/registry.ts";
-import { findIndexedObjects, type IndexedObject } from "../files/indexedFile.ts";
+import { findIndexedObjects, type IndexedObject } from "../files/index/indexedFile.ts";
 import type { Rendering } from "../render/model.ts";
 import { listRenderedDeployerObjects } from "./builtObjects.ts";
 

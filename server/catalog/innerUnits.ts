@@ -5,7 +5,7 @@ import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
-import type { InnerOverlay } from "../files/innerOverlays.ts";
+import type { InnerOverlay } from "../files/index/innerOverlays.ts";
 import type { Rendering } from "../render/model.ts";
 import { createKustomizationUnit } from "./units.ts";
 

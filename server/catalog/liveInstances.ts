@@ -5,7 +5,7 @@
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
 import { findDestination } from "../deployers/registry.ts";
-import type { ApplyDeclaration } from "../files/declarations.ts";
+import type { ApplyDeclaration } from "../files/index/declarations.ts";
 
 export function isTemplate(declaration: ApplyDeclaration | undefined): boolean {
   return declaration?.deployer?.generatedBy !== undefined && `${declaration.name} ${findDestination(declaration.value)?.id}`.includes("{{");

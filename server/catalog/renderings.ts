@@ -4,7 +4,7 @@ import type { HelmCapabilities, HelmRelease } from "../cluster/ports.ts";
 import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
 import type { PreflightFinding } from "../deployers/preflight.ts";
 import type { FileRole } from "../files/files.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/index/gitOps.ts";
 import type { LookupRequest } from "../render/helm/lookups.ts";
 import type { Release } from "../render/helm/release.ts";
 import { readKustomizationTree } from "../render/kustomize/layers.ts";

@@ -5,10 +5,10 @@ import { memoize } from "../../shared/ownership/memoize.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { createConfiguredUnit, findChartWithoutRelease } from "../deployers/helm/discovery.ts";
-import { type AppliedFolder, findChartDeclarations } from "../files/appliedFolders.ts";
-import type { ApplyDeclaration } from "../files/declarations.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin } from "../files/findFiles.ts";
+import { type AppliedFolder, findChartDeclarations } from "../files/index/appliedFolders.ts";
+import type { ApplyDeclaration } from "../files/index/declarations.ts";
 import type { UnitCatalog } from "./model.ts";
 import { createDeclaredUnit, createKustomizationUnit, createUnusedValuesUnit, isSameDeclaration, withDeclaration } from "./units.ts";
 

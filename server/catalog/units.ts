@@ -10,10 +10,10 @@ import {
   type UnitSource,
 } from "../deployers/applyUnit.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
-import type { ApplyDeclaration } from "../files/declarations.ts";
+import type { ApplyDeclaration } from "../files/index/declarations.ts";
+import type { UnindexedPath } from "../files/index/unindexedPaths.ts";
 import type { ReadRefusal } from "../files/readPolicy.ts";
 import { limitExceededCode } from "../files/regularFile.ts";
-import type { UnindexedPath } from "../files/unindexedPaths.ts";
 
 /** The unit of `kubectl apply -k FOLDER`. */
 export function createKustomizationUnit(folder: string, repositoryRoots: readonly string[]): ApplyUnit {

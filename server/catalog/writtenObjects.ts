@@ -4,8 +4,8 @@ import { printJson } from "../../shared/fieldpath/json.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { parseLocatedObjects } from "../deployers/locatedFields.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
-import type { ApplyDeclaration } from "../files/declarations.ts";
-import { findIndexedObjects, type IndexedObject } from "../files/indexedFile.ts";
+import type { ApplyDeclaration } from "../files/index/declarations.ts";
+import { findIndexedObjects, type IndexedObject } from "../files/index/indexedFile.ts";
 import { type LocatedValue, locateWholeFile, parseLocatedDocuments } from "../render/locatedValues.ts";
 import { RenderError } from "../render/model.ts";
 

@@ -2,12 +2,12 @@
 
 import path from "node:path";
 import { findRepositoryRoot } from "../files/findFiles.ts";
-import { createIgnoreLookup } from "../files/ignoredFiles.ts";
+import { createIgnoreLookup } from "../files/git/ignoredFiles.ts";
+import { listSubmodules } from "../files/git/partialCheckout.ts";
+import { openRevision } from "../files/git/revision.ts";
 import { toMountPath, toWorkingTreePath } from "../files/mounts.ts";
-import { listSubmodules } from "../files/partialCheckout.ts";
 import { confineReads } from "../files/readPolicy.ts";
 import { pathExistsSync } from "../files/regularFile.ts";
-import { openRevision } from "../files/revision.ts";
 import type { BaseOfChange } from "../model/plan.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { splitAtCommas } from "./inputs.ts";

@@ -8,7 +8,7 @@ import { Socket } from "node:net";
 import path from "node:path";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
-import { type CrdWithFile, parseCrds } from "../files/customKinds.ts";
+import { type CrdWithFile, parseCrds } from "../files/index/customKinds.ts";
 import { isInputName, manifestExtensions } from "../files/inputNames.ts";
 import { readStream } from "../files/readStream.ts";
 import { getErrorCode, listFolder, pathExistsSync, readRegularFile, statPath } from "../files/regularFile.ts";

@@ -3,7 +3,7 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { UnitHistory } from "../deployers/deployer.ts";
-import type { CommitView } from "../files/gitOps.ts";
+import type { CommitView } from "../files/index/gitOps.ts";
 import type { Plan, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import type { Prerequisite } from "./prerequisites.ts";
 import type { StoredControllers } from "./storedControllers.ts";

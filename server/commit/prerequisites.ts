@@ -5,8 +5,8 @@ import { findTemplateKeys, isPodPolicy, type PodPolicyChange, toPodPolicyChange 
 import { enforceLabel } from "../../shared/ownership/admission/podSecurity.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import type { CommitView } from "../files/gitOps.ts";
-import { formatKindAndName } from "../files/indexedFile.ts";
+import type { CommitView } from "../files/index/gitOps.ts";
+import { formatKindAndName } from "../files/index/indexedFile.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { createObjectFinding, markRefused, withFinding } from "../plan/linkedObjects.ts";
 import { runUnit } from "../plan/runUnit.ts";

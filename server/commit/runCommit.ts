@@ -2,7 +2,7 @@
 
 import { createSemaphore } from "../common/semaphore.ts";
 import { compareWithLastSync, isApplication } from "../deployers/registry.ts";
-import type { CommitView } from "../files/gitOps.ts";
+import type { CommitView } from "../files/index/gitOps.ts";
 import type { Plan, PredictedUnit } from "../model/plan.ts";
 import { runUnit } from "../plan/runUnit.ts";
 import { findBlockedUnits, findMissingDependencies } from "./blockedUnits.ts";

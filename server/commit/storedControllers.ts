@@ -8,7 +8,7 @@ import { isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/val
 import { getOrCompute } from "../common/maps.ts";
 import { getObjectId, type ObjectId } from "../deployers/objectId.ts";
 import { getSettingsObjectKeys, listValueSources } from "../deployers/registry.ts";
-import type { CommitView } from "../files/gitOps.ts";
+import type { CommitView } from "../files/index/gitOps.ts";
 import type { Plan } from "../model/plan.ts";
 import { projectRefuses } from "../rules/deployment/projectRefuses.ts";
 

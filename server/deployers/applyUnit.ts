@@ -5,9 +5,9 @@
 
 import type { GapCause } from "../../shared/manifest/gapCause.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import type { ApplyDeclaration } from "../files/declarations.ts";
 import { getDisplayName, toSlashes } from "../files/findFiles.ts";
-import type { GitOpsObject } from "../files/gitOps.ts";
+import type { ApplyDeclaration } from "../files/index/declarations.ts";
+import type { GitOpsObject } from "../files/index/gitOps.ts";
 import type { Release } from "../render/helm/release.ts";
 
 export interface ApplyUnit {

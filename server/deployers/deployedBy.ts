@@ -8,7 +8,7 @@ import { listAt, stringAt, type Value, valueAt } from "../../shared/fieldpath/va
 import { getUpToDateLiveObject, type LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { isSameJson } from "../common/graph.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/index/gitOps.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
 import { type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";
 import { findDeployer, getSettingsObjectKeys, hasSameTarget } from "./registry.ts";

@@ -6,7 +6,7 @@ import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../shared/ow
 import type { ComparisonPolicy } from "../../shared/ownership/comparison/model.ts";
 import type { ApplyMethod, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { CommitView, DeployerObject } from "../files/gitOps.ts";
+import type { CommitView, DeployerObject } from "../files/index/gitOps.ts";
 import type { ChartIdentity } from "../render/chartIdentity.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { NotCheckedReason } from "./applyUnit.ts";

@@ -1,7 +1,7 @@
 /** The interfaces through which a deployer finds its apply units and passes them to the renderers. */
 
 import type { Value } from "../../shared/fieldpath/value.ts";
-import type { ApplyDeclaration, ApplyDeclarationReader, Repository } from "../files/declarations.ts";
+import type { ApplyDeclaration, ApplyDeclarationReader, Repository } from "../files/index/declarations.ts";
 import type { GitSource } from "../files/readPolicy.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { DeployerBuildOptions } from "../render/kustomize/layerModel.ts";

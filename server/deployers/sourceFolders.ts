@@ -3,12 +3,12 @@
 import path from "node:path";
 import { getOrCompute } from "../common/maps.ts";
 import { isWithin, toSlashes } from "../files/findFiles.ts";
-import { hasSameRepositoryName, isSameRepository } from "../files/gitUrls.ts";
-import { kustomizationNames } from "../files/kustomization.ts";
-import { listMissingSubmodules } from "../files/partialCheckout.ts";
+import { hasSameRepositoryName, isSameRepository } from "../files/git/gitUrls.ts";
+import { listMissingSubmodules } from "../files/git/partialCheckout.ts";
+import { joinWithin, pathExists } from "../files/git/repository.ts";
+import { kustomizationNames } from "../files/index/kustomization.ts";
 import type { GitSource } from "../files/readPolicy.ts";
 import { listFolder } from "../files/regularFile.ts";
-import { joinWithin, pathExists } from "../files/repository.ts";
 import { relocateSourcesToEntry } from "../render/kustomize/remoteEntries.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";

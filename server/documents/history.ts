@@ -5,7 +5,7 @@ import { memoize } from "../../shared/ownership/memoize.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
 import { getOrCompute } from "../common/maps.ts";
-import { readCommittedTexts } from "../files/gitHistory.ts";
+import { readCommittedTexts } from "../files/git/gitHistory.ts";
 import type { DocumentCache } from "./documentCache.ts";
 import { type ObjectSummary, type OpenFile, splitIntoDocuments, type YamlDocument } from "./openFile.ts";
 import type { SessionConfig } from "./targets.ts";

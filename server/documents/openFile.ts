@@ -16,7 +16,7 @@ import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { Derived, GraphInput, IncrementalGraph } from "../common/graph.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { FileRole } from "../files/files.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/index/gitOps.ts";
 import type { SourceFile } from "../model/session.ts";
 
 /** One YAML document of an open file. It keeps its identity across edits unless the content to analyze changes. */

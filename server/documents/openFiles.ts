@@ -5,7 +5,7 @@ import { groupBy } from "../common/groupBy.ts";
 import { getControllerKey, listNamesakeAncestors } from "../deployers/deployedBy.ts";
 import { getSettingsObjectKeys } from "../deployers/registry.ts";
 import type { FileRole, WorkspaceFiles } from "../files/files.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/index/gitOps.ts";
 import type { ResolvedProjectConfig } from "../files/projectConfig.ts";
 import type { SourceFile } from "../model/session.ts";
 import { type FileConfig, OpenFile } from "./openFile.ts";

@@ -7,19 +7,19 @@ import type { UndeployedFile } from "../../shared/manifest/undeployedFile.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../common/graph.ts";
 import { getOrCompute } from "../common/maps.ts";
-import { type AppliedFolder, findAppliedFolders, findChartDeclarations } from "./appliedFolders.ts";
-import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds } from "./customKinds.ts";
-import type { ApplyDeclaration, ApplyDeclarationReader } from "./declarations.ts";
 import { findGlobProblem, getDisplayName, isWithin, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";
-import { createKustomizationIndex, kustomizationNames } from "./kustomization.ts";
+import { type AppliedFolder, findAppliedFolders, findChartDeclarations } from "./index/appliedFolders.ts";
+import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds } from "./index/customKinds.ts";
+import type { ApplyDeclaration, ApplyDeclarationReader } from "./index/declarations.ts";
+import { createKustomizationIndex, kustomizationNames } from "./index/kustomization.ts";
+import { createRepositoryIndex, type RepositoryIndex } from "./index/repositoryIndex.ts";
+import { explainUndeployedFile } from "./index/undeployedFiles.ts";
+import { createUnindexedPaths, type UnindexedPath, type UnindexedPaths } from "./index/unindexedPaths.ts";
 import { createParsedFileCache } from "./parsedFiles.ts";
 import { createProjectConfigs, type ProjectConfigs, projectConfigName } from "./projectConfig.ts";
 import { limitExceededCode, readRegularFile, resolveRealPath, type UnreadableFileHandler } from "./regularFile.ts";
-import { createRepositoryIndex, type RepositoryIndex } from "./repositoryIndex.ts";
 import { createSavedLiveObjectIndex, type SavedLiveObject, type SavedLiveObjectIndex, type SavedLiveObjectQuery } from "./savedObjects.ts";
 import { decodeText } from "./textEncoding.ts";
-import { explainUndeployedFile } from "./undeployedFiles.ts";
-import { createUnindexedPaths, type UnindexedPath, type UnindexedPaths } from "./unindexedPaths.ts";
 
 /** How a file is used, which decides whether it is compared directly with live objects. */
 export type FileRole =

@@ -9,7 +9,7 @@
 import { readlink } from "node:fs/promises";
 import path from "node:path";
 import { findRepositoryRoot, isWithin, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
-import type { IsIgnored } from "./ignoredFiles.ts";
+import type { IsIgnored } from "./git/ignoredFiles.ts";
 import { findMountedPath, findWorkingTree } from "./mounts.ts";
 import { findStats, getErrorCode, resolveRealPath, withDiskTimeout } from "./regularFile.ts";
 

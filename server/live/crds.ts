@@ -7,8 +7,8 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import { type CustomKind, readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { createDiskScanner } from "../documents/diskScanner.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
-import type { CommitView } from "../files/gitOps.ts";
-import { expandableClassKind } from "../files/providedNames.ts";
+import type { CommitView } from "../files/index/gitOps.ts";
+import { expandableClassKind } from "../files/index/providedNames.ts";
 import type { SessionEnvironment } from "./environment.ts";
 
 export interface CrdLookup {

@@ -4,7 +4,7 @@ import type { Cluster, ClusterTarget, DeployersHelm, ObjectKey } from "../cluste
 import { createLruCache } from "../common/lruCache.ts";
 import { findDeployersHelm } from "../deployers/helmMajor.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/index/gitOps.ts";
 
 type FindDeployersHelm = (
   controller: DeployerObject,

@@ -11,7 +11,7 @@ import { isSameJson } from "../common/graph.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { getControllerKey, isTrackedBy, readLiveController } from "../deployers/deployedBy.ts";
 import { type Deployer, describeController, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../deployers/deployer.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/index/gitOps.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import { getGapCauseOfRead } from "./gapCauseOfRead.ts";
 import type { LiveObjectStore } from "./liveStore.ts";

@@ -6,7 +6,7 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
 import { getObjectId } from "../deployers/objectId.ts";
-import { toolPathEnvVariables } from "../files/findTool.ts";
+import { toolPathEnvVariables } from "../files/programs/findTool.ts";
 import type { Gap, Plan, PlannedObject, PlanOptions, RuleSettings, UnitFinding } from "../model/plan.ts";
 import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../render/model.ts";
 import { buildFails } from "../rules/deployment/buildFails.ts";

@@ -5,7 +5,7 @@
 import path from "node:path";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
-import { kustomizationNames } from "../files/kustomization.ts";
+import { kustomizationNames } from "../files/index/kustomization.ts";
 import type { PlannedFinding } from "../model/plan.ts";
 import { redactSecrets } from "./redactSource.ts";
 

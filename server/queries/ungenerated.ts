@@ -18,7 +18,7 @@ import {
   isApplicationSet,
 } from "../deployers/registry.ts";
 import { getTargetId } from "../documents/targets.ts";
-import { formatKindNamespaceName } from "../files/indexedFile.ts";
+import { formatKindNamespaceName } from "../files/index/indexedFile.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import type { UnitPlanner } from "../model/session.ts";
 import { assemblePlan } from "../plan/fragment.ts";

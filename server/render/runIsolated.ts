@@ -3,9 +3,15 @@ import { readdir } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { createSemaphore } from "../common/semaphore.ts";
-import type { Tool, ToolSearchOptions } from "../files/findTool.ts";
+import type { Tool, ToolSearchOptions } from "../files/programs/findTool.ts";
+import {
+  createFailedStartResult,
+  hasSucceeded,
+  type ProgramOptions,
+  type ProgramResult,
+  runProgram,
+} from "../files/programs/runProgram.ts";
 import { getErrorCode } from "../files/regularFile.ts";
-import { createFailedStartResult, hasSucceeded, type ProgramOptions, type ProgramResult, runProgram } from "../files/runProgram.ts";
 import { withTemporaryFolder, writeFiles } from "../files/temporaryFolder.ts";
 import { createIsolatedEnvironment, createWrapperEnvironment } from "./isolatedEnvironment.ts";
 

@@ -6,7 +6,7 @@ import { readObjectKey } from "../live/liveStore.ts";
 import type { PlanningSession } from "../model/session.ts";
 import { findLiveController } from "./liveController.ts";
 import type { Planner } from "./planSelection.ts";
-import type { UnitSelection } from "./selectUnits.ts";
+import type { UnitSelection } from "./selection/selectUnits.ts";
 import { createUnitHistories } from "./unitHistories.ts";
 
 /** `getSession` returns a session that all units share, so that each kind is listed only once. `getPlanner` has the cluster as one unit sees it. */

@@ -6,9 +6,9 @@ import { createSharedKustomizeOutputs } from "../render/kustomize/sharedOutputs.
 import type { RemoteSourceResolver } from "../sources/model.ts";
 import { withChanges } from "./background/changeSession.ts";
 import { createLiveReads } from "./background/liveReads.ts";
-import { createEditorRemoteSources, type EditorRemoteSources } from "./editorSources.ts";
 import { createOwnershipService } from "./ownershipService.ts";
-import { createSession } from "./session.ts";
+import { createEditorRemoteSources, type EditorRemoteSources } from "./session/editorSources.ts";
+import { createSession } from "./session/session.ts";
 import { openServiceWorkspaces, openWorkspace, type WorkspaceOptions } from "./workspaces.ts";
 
 interface EditorOptions extends WorkspaceOptions {

@@ -13,7 +13,7 @@ import type { Plan, PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { PlanningSession } from "../model/session.ts";
 import { isDeferred } from "../plan/fate.ts";
 import type { Planner } from "./planSelection.ts";
-import type { UnitSelection } from "./selectUnits.ts";
+import type { UnitSelection } from "./selection/selectUnits.ts";
 
 /**
  * Plans the deletions that a unit's generators cause. `getSession` returns a session shared by all units, so that the cluster is listed

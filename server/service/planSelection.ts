@@ -22,10 +22,16 @@ import { type CertainFailure, hasFieldSetInFile, type RenderedObject } from "../
 import type { RenderContext } from "../render/renderer.ts";
 import { buildFails } from "../rules/deployment/buildFails.ts";
 import { fetchLiveController } from "./liveController.ts";
-import { withRefusedDocuments } from "./namedFiles.ts";
 import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";
-import type { UnitSelection, Workspace } from "./selectUnits.ts";
-import { createConfigErrorPlan, createCrashPlan, createUnusedFilePlan, isUnusedComponent, withUnusedInputs } from "./unplannedInputs.ts";
+import { withRefusedDocuments } from "./selection/namedFiles.ts";
+import type { UnitSelection, Workspace } from "./selection/selectUnits.ts";
+import {
+  createConfigErrorPlan,
+  createCrashPlan,
+  createUnusedFilePlan,
+  isUnusedComponent,
+  withUnusedInputs,
+} from "./selection/unplannedInputs.ts";
 
 export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher {
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;

@@ -3,13 +3,13 @@ import type { Target } from "../../shared/ownership/references.ts";
 import type { ReferenceContext } from "../commit/brokenReferences.ts";
 import { groupBy } from "../common/groupBy.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { generatedSourceKind } from "../files/providedNames.ts";
+import { generatedSourceKind } from "../files/index/providedNames.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import type { PredictedUnit } from "../model/plan.ts";
 import { listWrittenLinks, type WrittenLink } from "../queries/writtenLinks.ts";
-import { createRootFinder, getDestinationId } from "./environments.ts";
-import type { UnitSelection } from "./selectUnits.ts";
-import type { UnitTree } from "./unitTree.ts";
+import { createRootFinder, getDestinationId } from "./placement/environments.ts";
+import type { UnitSelection } from "./selection/selectUnits.ts";
+import type { UnitTree } from "./selection/unitTree.ts";
 
 /** Limit the work for a commit that removes much, or whose targets many units share. */
 const [maxTargets, maxOtherUnits] = [100, 10];

@@ -9,8 +9,15 @@ import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds, isCrd, namespacePattern, parseCrds } from "../files/customKinds.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
+import {
+  type CrdWithFile,
+  createWorkspaceCrdIndex,
+  findKindInCrds,
+  isCrd,
+  namespacePattern,
+  parseCrds,
+} from "../files/index/customKinds.ts";
 import type { InputFileText } from "../model/plan.ts";
 
 /**

@@ -4,7 +4,7 @@ import { getOrCompute } from "../common/maps.ts";
 import type { UnitHistory } from "../deployers/deployer.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin, toSlashes } from "../files/findFiles.ts";
-import { listChangedNames } from "../files/revision.ts";
+import { listChangedNames } from "../files/git/revision.ts";
 import type { Plan } from "../model/plan.ts";
 import type { PlanningSession } from "../model/session.ts";
 import { listRefs, type Refs } from "../sources/localRevisions.ts";

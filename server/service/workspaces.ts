@@ -1,13 +1,13 @@
 /** Opens the indexes and the catalog of a working tree and of its revisions. */
 import { type CatalogOptions, createCatalog } from "../catalog/catalog.ts";
 import { createWorkspaceFiles, type WorkspaceFilesOptions } from "../files/files.ts";
-import { removeWorkspaceFromPath } from "../files/findProgram.ts";
+import type { Revision } from "../files/git/revision.ts";
 import { toMountPath } from "../files/mounts.ts";
-import type { Revision } from "../files/revision.ts";
+import { removeWorkspaceFromPath } from "../files/programs/findProgram.ts";
 import type { SessionOptions } from "../model/session.ts";
 import { createSharedKustomizeOutputs } from "../render/kustomize/sharedOutputs.ts";
-import type { ServiceOptions } from "./openUnitTree.ts";
-import type { Workspace } from "./selectUnits.ts";
+import type { ServiceOptions } from "./selection/openUnitTree.ts";
+import type { Workspace } from "./selection/selectUnits.ts";
 
 export interface WorkspaceOptions extends Omit<SessionOptions, "files" | "renderings" | "openService"> {
   readonly disk: WorkspaceFilesOptions;

@@ -9,8 +9,8 @@
 import { mkdir, readdir, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { createSemaphore } from "../common/semaphore.ts";
+import { pathExists } from "../files/git/repository.ts";
 import { readRegularFile } from "../files/regularFile.ts";
-import { pathExists } from "../files/repository.ts";
 import { withTemporaryFolder } from "../files/temporaryFolder.ts";
 import type { SourceAddress } from "./address.ts";
 import { FetchError } from "./fetchError.ts";

@@ -1,7 +1,7 @@
 /** Fetches one commit with the user's own git into a bare repository. Nothing is checked out, so no hook, filter or submodule runs. */
 import path from "node:path";
-import { findProgramOutsideRoots, removeWorkspaceFromPath } from "../files/findProgram.ts";
-import { gitSafetySettings, toGitConfigArgs, withoutGitHookVariables } from "../files/git.ts";
+import { gitSafetySettings, toGitConfigArgs, withoutGitHookVariables } from "../files/git/git.ts";
+import { findProgramOutsideRoots, removeWorkspaceFromPath } from "../files/programs/findProgram.ts";
 import type { SourceAddress } from "./address.ts";
 import { FetchError, parseFetchToolError } from "./fetchError.ts";
 import { type FetchContext, type FetchResult, runFetchProgram, toSafeFileName } from "./fetcher.ts";

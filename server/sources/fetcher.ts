@@ -1,6 +1,6 @@
 /** Types, limits and helpers shared by the chart, Git and file fetchers. */
 import { createHash } from "node:crypto";
-import { type ProgramOptions, type ProgramResult, runProgram } from "../files/runProgram.ts";
+import { type ProgramOptions, type ProgramResult, runProgram } from "../files/programs/runProgram.ts";
 import type { ArchiveLimits } from "./archive.ts";
 import { FetchError, networkAdvice, vendorSourceAdvice } from "./fetchError.ts";
 import type { FetchPolicy } from "./policy.ts";

@@ -1,7 +1,7 @@
 /** Writes the files of a commit into a folder: regular files only, within limits that are checked before anything is written. */
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
-import { readBlobs } from "../files/git.ts";
+import { readBlobs } from "../files/git/git.ts";
 import { writeFiles } from "../files/temporaryFolder.ts";
 import type { ArchiveLimits } from "./archive.ts";
 import { FetchError, vendorSourceAdvice } from "./fetchError.ts";

@@ -9,7 +9,7 @@ import { type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import { getOrCompute } from "../common/maps.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { FileApplyContext, OpenFiles } from "../documents/openFiles.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/index/gitOps.ts";
 import type { RenderedObject, Rendering } from "../render/model.ts";
 import { collectRenderFacts } from "./renderFacts.ts";
 

@@ -8,7 +8,7 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import { isSameJson } from "../common/graph.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/index/gitOps.ts";
 import { hasFieldSetInFile, type RenderedObject } from "../render/model.ts";
 import { applyEditToRendering } from "../render/typing.ts";
 import { buildUriPrefix, createBuildFiles, isBuildFile, partialBuildUriPrefix, showRendering } from "./buildFiles.ts";

@@ -13,7 +13,7 @@ import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { SkippedCrd } from "../deployers/preflight.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
-import { parseCrds } from "../files/customKinds.ts";
+import { parseCrds } from "../files/index/customKinds.ts";
 import { readObjectKey } from "../live/liveStore.ts";
 import { installsCrds } from "../render/helm/release.ts";
 import type { UnitBuild } from "./builds.ts";

@@ -7,7 +7,7 @@ import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/valu
 import { memoize } from "../../shared/ownership/memoize.ts";
 import type { ObjectInCluster } from "../catalog/innerUnits.ts";
 import { isTrackedBy } from "../deployers/deployedBy.ts";
-import type { DeployerObject } from "../files/gitOps.ts";
+import type { DeployerObject } from "../files/index/gitOps.ts";
 
 /** A unit's objects with their live state. */
 export interface UnitEvidence {

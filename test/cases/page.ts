@@ -19,7 +19,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { Cluster, ClusterKind, ObjectKey } from "../../server/cluster/ports.ts";
-import { findKindInCrds, parseCrds } from "../../server/files/customKinds.ts";
+import { findKindInCrds, parseCrds } from "../../server/files/index/customKinds.ts";
 import type { LocatedFix, Session, ShownFinding } from "../../server/model/session.ts";
 import type { ManagerIdentity, ObjectWithManagedFields } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";

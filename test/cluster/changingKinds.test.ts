@@ -10,7 +10,7 @@ import { createSchemaDiskCache } from "../../server/cluster/schemas/schemaFiles.
 import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { Session } from "../../server/model/session.ts";
-import { createSession } from "../../server/service/session.ts";
+import { createSession } from "../../server/service/session/session.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { listObjectReports } from "../support/objectReports.ts";

@@ -6,7 +6,7 @@ import { createCluster } from "../../server/cluster/cluster.ts";
 import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { Session } from "../../server/model/session.ts";
-import { createSession } from "../../server/service/session.ts";
+import { createSession } from "../../server/service/session/session.ts";
 import { listObjectReports } from "../support/objectReports.ts";
 import type { ClusterClient } from "./connect.ts";
 import { startServer } from "./server.ts";

@@ -11,7 +11,7 @@ import { createCluster } from "../../server/cluster/cluster.ts";
 import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { LocatedFix, Session, ShownFinding } from "../../server/model/session.ts";
-import { createSession } from "../../server/service/session.ts";
+import { createSession } from "../../server/service/session/session.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
 import { waitForCrd } from "./play.ts";

@@ -8,7 +8,7 @@ import { type CliEnvironment, exitCodes } from "../../server/cli/model.ts";
 import { planInputs } from "../../server/cli/planInputs.ts";
 import { parseCommandLine } from "../../server/cli/program.ts";
 import type { Cluster } from "../../server/cluster/ports.ts";
-import { toolPathEnvVariables } from "../../server/files/findTool.ts";
+import { toolPathEnvVariables } from "../../server/files/programs/findTool.ts";
 import type { Plan } from "../../server/model/plan.ts";
 import { withFiles } from "./folders.ts";
 import { printGitDirectory } from "./gitRepository.ts";

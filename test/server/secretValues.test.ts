@@ -12,7 +12,7 @@ import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import { toBeforeAfterPreview } from "../../server/lsp/protocol.ts";
 import type { Session } from "../../server/model/session.ts";
-import { createSession } from "../../server/service/session.ts";
+import { createSession } from "../../server/service/session/session.ts";
 import { type ApiServer, startApiServer } from "../support/apiServer.ts";
 import { folderWith } from "../support/folder.ts";
 import { listObjectReports } from "../support/objectReports.ts";

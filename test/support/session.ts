@@ -5,7 +5,7 @@ import type { Cluster, Log } from "../../server/cluster/ports.ts";
 import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import type { Session } from "../../server/model/session.ts";
-import { createSession } from "../../server/service/session.ts";
+import { createSession } from "../../server/service/session/session.ts";
 import { folderWith } from "./folder.ts";
 
 export interface SessionFixture {

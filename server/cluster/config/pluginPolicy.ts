@@ -6,7 +6,7 @@
 import path from "node:path";
 import { isList, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { findProgram } from "../../files/findProgram.ts";
+import { findProgram } from "../../files/programs/findProgram.ts";
 import { readTextSync } from "./fileContents.ts";
 import { findHomeFolder } from "./homeFolder.ts";
 

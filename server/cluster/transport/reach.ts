@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { findProgram } from "../../files/findProgram.ts";
+import { findProgram } from "../../files/programs/findProgram.ts";
 import type { ClusterEntry, ContextEntry, UserEntry } from "../config/kubeconfigFile.ts";
 import type { ValueOrErrorMessage } from "../model.ts";
 import type { ConnectionDetails } from "../ports.ts";

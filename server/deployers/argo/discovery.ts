@@ -4,8 +4,8 @@
  */
 import path from "node:path";
 import { isMap, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { DeclaredApply, DeclaredSource, Repository } from "../../files/declarations.ts";
-import { isSameRepository } from "../../files/gitUrls.ts";
+import { isSameRepository } from "../../files/git/gitUrls.ts";
+import type { DeclaredApply, DeclaredSource, Repository } from "../../files/index/declarations.ts";
 import { attachTemplateLocations } from "../../render/locatedValues.ts";
 import { throwFailureAt } from "../../render/refusals.ts";
 import type { UnitDiscovery } from "../discovery.ts";

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import path from "node:path";
 import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { joinWithin } from "../../files/repository.ts";
+import { joinWithin } from "../../files/git/repository.ts";
 import type { ChartIdentity } from "../../render/chartIdentity.ts";
 import type { Release } from "../../render/helm/release.ts";
 import { type LocatedValue, locateGeneratedText } from "../../render/locatedValues.ts";

@@ -1,10 +1,10 @@
 /** Resolves the `sourceRef` of a Flux Kustomization or chart to a folder. */
 import path from "node:path";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { Repository } from "../../files/declarations.ts";
 import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
-import { hasSameRepositoryName } from "../../files/gitUrls.ts";
-import { joinWithin } from "../../files/repository.ts";
+import { hasSameRepositoryName } from "../../files/git/gitUrls.ts";
+import { joinWithin } from "../../files/git/repository.ts";
+import type { Repository } from "../../files/index/declarations.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { throwRenderErrorAt } from "../../render/refusals.ts";
 import { readVersionField } from "../../render/versionFields.ts";

@@ -2,9 +2,9 @@
 import path from "node:path";
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import type { DeclaredApply, Repository } from "../../files/declarations.ts";
 import { toSlashes } from "../../files/findFiles.ts";
-import { kustomizationNames } from "../../files/kustomization.ts";
+import type { DeclaredApply, Repository } from "../../files/index/declarations.ts";
+import { kustomizationNames } from "../../files/index/kustomization.ts";
 import type { UnitDiscovery } from "../discovery.ts";
 import { renderRelease } from "./release.ts";
 import { expandReleasePlaceholders, findLocalChart, helmfileBuildAdvice } from "./state.ts";

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { ApplyDeclaration } from "../../files/declarations.ts";
+import type { ApplyDeclaration } from "../../files/index/declarations.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { throwFailureAt, throwRenderErrorAt } from "../../render/refusals.ts";

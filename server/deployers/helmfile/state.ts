@@ -1,8 +1,8 @@
 /** What a helmfile sets for all of its releases: repositories, defaults, bases and locked versions. */
 import path from "node:path";
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { Repository } from "../../files/declarations.ts";
 import { isWithin } from "../../files/findFiles.ts";
+import type { Repository } from "../../files/index/declarations.ts";
 import { type LocatedValue, locateValue } from "../../render/locatedValues.ts";
 import { throwRenderErrorAt, toRenderProblem } from "../../render/refusals.ts";
 import type { UnitWorkspace } from "../discovery.ts";

@@ -4,8 +4,8 @@ import type { UnknownTemplateInput } from "../../../shared/ownership/renderFacts
 import type { DeployersHelm } from "../../cluster/ports.ts";
 import { createLruCache } from "../../common/lruCache.ts";
 import { getOrCompute } from "../../common/maps.ts";
-import { findProgramOutsideRoots } from "../../files/findProgram.ts";
-import { findTool, type Tool, toolPathEnvVariables } from "../../files/findTool.ts";
+import { findProgramOutsideRoots } from "../../files/programs/findProgram.ts";
+import { findTool, type Tool, toolPathEnvVariables } from "../../files/programs/findTool.ts";
 import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 
 /** The program that stands in for the usual one, or else the input that is unknown because none has the deployer's major version. */

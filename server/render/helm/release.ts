@@ -1,7 +1,7 @@
 /** A release is a chart with its name, namespace and values: the arguments of `helm upgrade --install`, as plain data. */
 
 import type { HelmCapabilities } from "../../cluster/ports.ts";
-import type { DeployerObject } from "../../files/gitOps.ts";
+import type { DeployerObject } from "../../files/index/gitOps.ts";
 import type { ResolvedProjectConfig } from "../../files/projectConfig.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import type { ChartIdentity } from "../chartIdentity.ts";

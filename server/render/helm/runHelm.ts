@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from "../../common/groupBy.ts";
-import { findTool } from "../../files/findTool.ts";
+import { findTool } from "../../files/programs/findTool.ts";
 import { packTgzArchive } from "../../sources/archive.ts";
 import { describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 import { createCapabilityFlags, hideUnservedApiVersions } from "./capabilities.ts";

@@ -6,7 +6,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
-import { pathExists } from "../../files/repository.ts";
+import { pathExists } from "../../files/git/repository.ts";
 import { getFields, type LocatedValue, listItems, refuseLockedFile } from "../locatedValues.ts";
 import { RenderError } from "../model.ts";
 import type { Chart, ChartLoadOptions, ChartScope } from "./chart.ts";

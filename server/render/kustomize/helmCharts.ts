@@ -1,7 +1,7 @@
 /** Renders `helmCharts` with our own Helm renderer; kustomize gets only the objects. Counterpart in Go: `HelmChartInflationGenerator`. */
 import path from "node:path";
 import { asMap, isMap, stringAt, stringsAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
-import { pathExists } from "../../files/repository.ts";
+import { pathExists } from "../../files/git/repository.ts";
 import type { Release, ValuesSource } from "../helm/release.ts";
 import type { ChartOptions } from "../helm/renderer.ts";
 import { assembleLocatedMap, getFields, type LocatedValue, listItems, locateValue, locateValueOnly } from "../locatedValues.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt } from "../../../shared/fieldpath/value.ts";
 import { isWithin } from "../../files/findFiles.ts";
-import { kustomizationNames } from "../../files/kustomization.ts";
+import { kustomizationNames } from "../../files/index/kustomization.ts";
 import { isLackedByDeployer } from "../../files/readPolicy.ts";
 import { statPath } from "../../files/regularFile.ts";
 import { getFields, type LocatedValue, locateGeneratedText, parseLocatedDocuments } from "../locatedValues.ts";

@@ -6,7 +6,7 @@
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { formatKindAndName } from "../../files/indexedFile.ts";
+import { formatKindAndName } from "../../files/index/indexedFile.ts";
 import { assembleLocatedList, getFields, type LocatedValue, listItems, locateValueOnly, parseInlineDocuments } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 import { isInlinePatch } from "./kustomizationFields.ts";

@@ -1,6 +1,6 @@
 /** Resolves the remote entries of a kustomization from the download cache, so that kustomize itself never sees a remote address. */
 import { isWithin } from "../../files/findFiles.ts";
-import { joinWithin } from "../../files/repository.ts";
+import { joinWithin } from "../../files/git/repository.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import { type LocatedValue, locateValue } from "../locatedValues.ts";
 import type { FieldSource, Rendering, RenderProblem } from "../model.ts";

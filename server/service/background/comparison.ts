@@ -4,11 +4,11 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
-import { findBaseRef, listCommittedFiles } from "../../files/changeBase.ts";
 import { isWithin } from "../../files/findFiles.ts";
+import { findBaseRef, listCommittedFiles } from "../../files/git/changeBase.ts";
+import { openRevision, type Revision } from "../../files/git/revision.ts";
 import { toMountPath } from "../../files/mounts.ts";
 import type { ResolvedProjectConfig } from "../../files/projectConfig.ts";
-import { openRevision, type Revision } from "../../files/revision.ts";
 import type { ChangesQueries, Comparison } from "../../model/changes.ts";
 import type { Plan, PlanOptions, PredictionCache } from "../../model/plan.ts";
 import { createOwnershipService } from "../ownershipService.ts";

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { listScalars, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
-import { kustomizationNames } from "../../files/kustomization.ts";
+import { kustomizationNames } from "../../files/index/kustomization.ts";
 import type { PlanFinding } from "../../model/plan.ts";
 import type { Edit } from "./edits.ts";
 

@@ -13,7 +13,7 @@ import { readObjectKey } from "../../live/liveStore.ts";
 import type { PlanFinding, PlannedObject, PredictedUnit } from "../../model/plan.ts";
 import { removesObject } from "../../rules/removals/removesObject.ts";
 import { listIncludingFolders, type Sides } from "../changes/changedInputs.ts";
-import type { FormerTexts } from "../unitEvidence.ts";
+import type { FormerTexts } from "../placement/unitEvidence.ts";
 import { type Edit, locateSourcePath } from "./edits.ts";
 import {
   createFailureWeigher,

@@ -11,7 +11,7 @@ import { isUnitFailure, listFindings } from "../../plan/summary.ts";
 import { hasIgnoreComment } from "../../rules/check.ts";
 import { predecessorCollision } from "../../rules/deployment/references.ts";
 import { removesObject } from "../../rules/removals/removesObject.ts";
-import type { UnitTree } from "../unitTree.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
 import { type Edit, listEdits, listSpecEdits } from "./edits.ts";
 import { type Cause, type ChangeSinceBase, createCauseFinder, isAt } from "./findCause.ts";
 

@@ -10,10 +10,10 @@ import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { getSettingsObjectKeys } from "../../deployers/registry.ts";
 import { isWithin } from "../../files/findFiles.ts";
-import { formatKindNamespaceName } from "../../files/indexedFile.ts";
+import { formatKindNamespaceName } from "../../files/index/indexedFile.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
 import { projectConfigName } from "../../files/projectConfig.ts";
-import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../unitTree.ts";
+import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";
 import {
   haveOtherComments,

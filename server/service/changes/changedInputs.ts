@@ -9,13 +9,13 @@ import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { hasKustomization } from "../../deployers/sourceFolders.ts";
 import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
-import { kustomizationNames } from "../../files/kustomization.ts";
+import { joinWithin, pathExists } from "../../files/git/repository.ts";
+import type { Revision } from "../../files/git/revision.ts";
+import { kustomizationNames } from "../../files/index/kustomization.ts";
+import { listDeclaredPaths } from "../../files/index/repositoryIndex.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
 import { resolveRealPath, statPath } from "../../files/regularFile.ts";
-import { joinWithin, pathExists } from "../../files/repository.ts";
-import { listDeclaredPaths } from "../../files/repositoryIndex.ts";
-import type { Revision } from "../../files/revision.ts";
-import type { UnitTree } from "../unitTree.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
 
 /** The two sides of a change. Unless stated otherwise, paths are those of the working tree. */
 export interface Sides {

@@ -4,8 +4,8 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { randomInputName } from "../../../shared/ownership/renderFacts.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
+import type { Revision } from "../../files/git/revision.ts";
 import { toMountPath } from "../../files/mounts.ts";
-import type { Revision } from "../../files/revision.ts";
 import type { RenderedObject, Rendering } from "../../render/model.ts";
 
 /** Whether the two renderings would give different plans. */

@@ -3,9 +3,9 @@
 import { basename } from "node:path";
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { getRepositoryRelativeName } from "../../deployers/applyUnit.ts";
-import { kustomizationNames } from "../../files/kustomization.ts";
+import { readTextWithin } from "../../files/git/repository.ts";
+import { kustomizationNames } from "../../files/index/kustomization.ts";
 import { toMountPath } from "../../files/mounts.ts";
-import { readTextWithin } from "../../files/repository.ts";
 import type { InputChange, Plan } from "../../model/plan.ts";
 import { locateWholeFile, parseLocatedDocuments } from "../../render/locatedValues.ts";
 import type { Sides } from "./changedInputs.ts";

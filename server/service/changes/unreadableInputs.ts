@@ -3,8 +3,8 @@ import path from "node:path";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { toSlashes } from "../../files/findFiles.ts";
+import type { UnreadableFile } from "../../files/git/revision.ts";
 import { toWorkingTreePath } from "../../files/mounts.ts";
-import type { UnreadableFile } from "../../files/revision.ts";
 import type { RenderProblem } from "../../render/model.ts";
 import { createFileClosure, hasChangedInput, type LoadTexts, type Sides } from "./changedInputs.ts";
 

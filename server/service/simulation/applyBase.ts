@@ -22,8 +22,8 @@ import { readObjectKey } from "../../live/liveStore.ts";
 import { listRenderProblems } from "../../units/buildFailures.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 import { planSelectedUnit } from "../planSelection.ts";
-import type { UnitSelection } from "../selectUnits.ts";
-import type { UnitTree } from "../unitTree.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
 import { describeUnrendered, listMissingObjects } from "./baseGaps.ts";
 import { type AppliedObject, type AppliedUnit, emptyClusterView, isSyncHook, withSimulatedCluster } from "./simulatedCluster.ts";
 

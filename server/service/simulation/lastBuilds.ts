@@ -3,17 +3,17 @@
  * base for it, and applies the unit as it was then.
  */
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
+import type { Revision } from "../../files/git/revision.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
 import { findInputRefusal } from "../../files/readPolicy.ts";
 import { readRegularFile } from "../../files/regularFile.ts";
-import type { Revision } from "../../files/revision.ts";
 import { decodeText } from "../../files/textEncoding.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, type Sides } from "../changes/changedInputs.ts";
 import { printDeclaration } from "../changes/reach.ts";
 import { type BaseGap, createUnreadableInputFinder } from "../changes/unreadableInputs.ts";
-import type { UnitSelection } from "../selectUnits.ts";
-import { buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../unitTree.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
+import { buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { applyUnit } from "./applyBase.ts";
 import type { AppliedUnit } from "./simulatedCluster.ts";
 

@@ -10,11 +10,11 @@ import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
 import type { Cluster, ObjectKey, StoredRelease, StoredReleaseResult } from "../../cluster/ports.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
-import { formatKindAndName } from "../../files/indexedFile.ts";
+import { formatKindAndName } from "../../files/index/indexedFile.ts";
 import { addRenderOmissions } from "../../render/refusals.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 import type { Planner } from "../planSelection.ts";
-import type { UnitSelection } from "../selectUnits.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
 import { selectNewGaps } from "./baseGaps.ts";
 
 export interface AppliedObject {

@@ -16,7 +16,7 @@ import {
 import { createPatchOperation } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { listValueChildren, typeAtPath } from "../../../shared/typed/atPath.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
-import { kustomizationNames } from "../../files/kustomization.ts";
+import { kustomizationNames } from "../../files/index/kustomization.ts";
 import { fitFieldIntoTitle } from "../../fixes/titles.ts";
 import type { FieldSource, RenderedObject } from "../../render/model.ts";
 import { jsonPointerToFieldPath } from "../sourceLocations.ts";

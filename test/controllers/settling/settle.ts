@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { createCluster } from "../../../server/cluster/cluster.ts";
-import { toolPathEnvVariables } from "../../../server/files/findTool.ts";
+import { toolPathEnvVariables } from "../../../server/files/programs/findTool.ts";
 import { readSettings } from "../../../server/lsp/editorSettings.ts";
 import type { LocatedFix } from "../../../server/model/session.ts";
 import { openSession } from "../../../server/service/factory.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import type { Cluster } from "../../../server/cluster/ports.ts";
-import { formatKindAndName } from "../../../server/files/indexedFile.ts";
+import { formatKindAndName } from "../../../server/files/index/indexedFile.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { cli } from "../../support/cli.ts";
 import { createFakeCluster, liveCluster } from "../../support/cluster.ts";

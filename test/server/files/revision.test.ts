@@ -3,8 +3,8 @@ import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, symlinkSync, 
 import path from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { findMatchingFiles } from "../../../server/files/findFiles.ts";
+import { openRevision, type Revision } from "../../../server/files/git/revision.ts";
 import { getErrorCode, readRegularFile, resolveRealPath } from "../../../server/files/regularFile.ts";
-import { openRevision, type Revision } from "../../../server/files/revision.ts";
 import { repositoryWith } from "../../support/repository.ts";
 
 const request = { roots: [], env: process.env };

@@ -5,7 +5,7 @@ import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { readSettings } from "../../../server/lsp/editorSettings.ts";
-import { createSession } from "../../../server/service/session.ts";
+import { createSession } from "../../../server/service/session/session.ts";
 import { folderWith } from "../../support/folder.ts";
 import { listSkipped } from "../../support/plans.ts";
 import { startSession } from "../../support/session.ts";

@@ -6,8 +6,8 @@ import { createKustomizationUnit } from "../../../server/catalog/units.ts";
 import type { ClientAbilities } from "../../../server/lsp/abilities.ts";
 import { createEditorResultPublisher } from "../../../server/lsp/display.ts";
 import type { Session } from "../../../server/model/session.ts";
-import { confirmInnerOverlays } from "../../../server/service/confirmInnerOverlays.ts";
 import type { Planner } from "../../../server/service/planSelection.ts";
+import { confirmInnerOverlays } from "../../../server/service/selection/confirmInnerOverlays.ts";
 
 const crash = (): Promise<never> => Promise.reject(new RangeError("planted-secret"));
 

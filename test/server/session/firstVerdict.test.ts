@@ -5,7 +5,7 @@ import { readSettings } from "../../../server/lsp/editorSettings.ts";
 import { withChanges } from "../../../server/service/background/changeSession.ts";
 import { createComparisonPlanner } from "../../../server/service/background/comparison.ts";
 import { createLiveReads } from "../../../server/service/background/liveReads.ts";
-import { createSession } from "../../../server/service/session.ts";
+import { createSession } from "../../../server/service/session/session.ts";
 import { openWorkspace } from "../../../server/service/workspaces.ts";
 import { configMap, deployerObject } from "../../support/catalog.ts";
 import { repositoryWith } from "../../support/repository.ts";

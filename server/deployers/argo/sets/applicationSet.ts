@@ -14,7 +14,7 @@ import {
   valueAt,
 } from "../../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../../shared/ownership/memoize.ts";
-import type { Repository } from "../../../files/declarations.ts";
+import type { Repository } from "../../../files/index/declarations.ts";
 import { parseFirstYamlValue } from "../../locatedFields.ts";
 import { flattenToDottedPaths, type GeneratorContext, generateParameters } from "./generators.ts";
 import { renderGoTemplate, type TemplateData } from "./goTemplate.ts";

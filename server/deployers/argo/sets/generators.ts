@@ -16,8 +16,8 @@ import {
   type Value,
   valueAt,
 } from "../../../../shared/fieldpath/value.ts";
-import type { Repository } from "../../../files/declarations.ts";
-import { listMissingSubmodules } from "../../../files/partialCheckout.ts";
+import { listMissingSubmodules } from "../../../files/git/partialCheckout.ts";
+import type { Repository } from "../../../files/index/declarations.ts";
 import { parsePathGlob, parseSlashMatchingGlob } from "../../globs.ts";
 import { parseFirstYamlValue } from "../../locatedFields.ts";
 import { isDefaultBranch, looksPinned, mayBeThisRepository } from "../../sourceFolders.ts";

@@ -1,10 +1,10 @@
 /** Resolves `helm.valueFiles`. Counterpart in Go: `getResolvedValueFiles` of the repo-server. */
 import path from "node:path";
 import { stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import type { Repository } from "../../../files/declarations.ts";
 import { toSlashes } from "../../../files/findFiles.ts";
-import { isSameRepository } from "../../../files/gitUrls.ts";
-import { joinWithin } from "../../../files/repository.ts";
+import { isSameRepository } from "../../../files/git/gitUrls.ts";
+import { joinWithin } from "../../../files/git/repository.ts";
+import type { Repository } from "../../../files/index/declarations.ts";
 import type { ValuesSource } from "../../../render/helm/release.ts";
 import { attachTemplateLocations, type LocatedValue } from "../../../render/locatedValues.ts";
 import { createRenderProblemAt, throwFailureAt } from "../../../render/refusals.ts";

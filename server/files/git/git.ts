@@ -1,0 +1,76 @@
+/**
+ * Runs the user's git to read a local repository. Callers use plumbing commands only. No hook, file system monitor or transport that the
+ * repository configures is started, and nothing is written.
+ */
+import os from "node:os";
+import { findWorkingTree } from "../mounts.ts";
+import { findProgramOutsideRoots } from "../programs/findProgram.ts";
+import { hasSucceeded, runProgram } from "../programs/runProgram.ts";
+
+/** Runs git and returns its output; undefined if it fails or exceeds a limit. */
+export type LocalGit = (args: readonly string[], input?: string) => Promise<Buffer | undefined>;
+
+export interface GitOptions {
+  /** The workspace folders, from which no program may be run. */
+  readonly roots: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  readonly maxMs: number;
+  readonly maxBytes: number;
+  /** Receives the stderr of a command that fails. */
+  readonly onFailure?: (stderr: string) => void;
+}
+
+/** Settings for every git command, which keep it from starting other programs. */
+export const gitSafetySettings: readonly string[] = [`core.hooksPath=${os.devNull}`, "core.fsmonitor=false"];
+
+const gitHookVariablePattern =
+  /^GIT_(?:DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|NAMESPACE|PREFIX|SHALLOW_FILE|GRAFT_FILE|QUARANTINE_PATH|OBJECT_DIRECTORY|ALTERNATE_OBJECT_DIRECTORIES)$/;
+
+/** Removes the variables that Git sets for its hooks. If inherited, they would point git at the hook's repository. */
+export function withoutGitHookVariables(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(env).filter(([name]) => !gitHookVariablePattern.test(name)));
+}
+
+export function toGitConfigArgs(settings: readonly string[]): readonly string[] {
+  return settings.flatMap((setting) => ["-c", setting]);
+}
+
+/** Returns the runner for the repository at `repositoryRoot`; undefined if git is not installed. */
+export function findLocalGit(repositoryRoot: string, { roots, env, maxMs, maxBytes, onFailure }: GitOptions): LocalGit | undefined {
+  const root = findWorkingTree(repositoryRoot);
+  const program = findProgramOutsideRoots("git", [root, ...roots], env);
+  if (program === undefined) return undefined;
+  const offlineEnv = {
+    ...withoutGitHookVariables(env),
+    GIT_OPTIONAL_LOCKS: "0",
+    GIT_LITERAL_PATHSPECS: "1",
+    // A partial clone would fetch missing objects from a remote that the workspace names.
+    GIT_NO_LAZY_FETCH: "1",
+    GIT_ALLOW_PROTOCOL: "none",
+  };
+  return async (args, input) => {
+    const options = { cwd: root, env: offlineEnv, input, maxMs, maxBytes };
+    const result = await runProgram(program, [...toGitConfigArgs(gitSafetySettings), ...args], options);
+    if (hasSucceeded(result)) return result.output;
+    onFailure?.(result.stderr);
+    return undefined;
+  };
+}
+
+/** Reads blobs, keyed by the given names: ids, or `COMMIT:PATH`. Returns undefined if any cannot be read. */
+export async function readBlobs(git: LocalGit, names: ReadonlySet<string>): Promise<ReadonlyMap<string, Buffer> | undefined> {
+  const contentsByName = new Map<string, Buffer>();
+  if (names.size === 0) return contentsByName;
+  const output = await git(["cat-file", "--batch"], `${[...names].join("\n")}\n`);
+  if (output === undefined) return undefined;
+  // Each blob is printed as a header line, its content and a line break.
+  let offset = 0;
+  for (const name of names) {
+    const start = output.indexOf("\n", offset) + 1;
+    const size = Number(/ blob (\d+)\n$/.exec(output.toString("utf8", offset, start))?.[1]);
+    if (Number.isNaN(size)) return undefined;
+    contentsByName.set(name, output.subarray(start, start + size));
+    offset = start + size + 1;
+  }
+  return contentsByName;
+}

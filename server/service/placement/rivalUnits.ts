@@ -1,0 +1,49 @@
+/** Finds the units that may be another environment's variant of a planned unit. Reads only the index and the input texts. */
+
+import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import { memoize } from "../../../shared/ownership/memoize.ts";
+import { uniqueById } from "../../catalog/units.ts";
+import { groupBy } from "../../common/groupBy.ts";
+import { groupByEachKey } from "../../common/maps.ts";
+import type { ApplyUnit } from "../../deployers/applyUnit.ts";
+import type { PlannedObject } from "../../model/plan.ts";
+import type { UnitSelection, Workspace } from "../selection/selectUnits.ts";
+
+/** Each rival is planned, so only those with the most objects in common are compared. */
+const maxRivals = 10;
+/** A file or an object's name that more units share, such as a common component, tells nothing about environments. */
+const maxUnitsPerObject = 100;
+
+/** Returns a function that lists a unit's rivals: they use the files of its objects, declare objects of those names, or track them. */
+export function createRivalFinder(
+  { catalog }: Workspace,
+  selections: readonly UnitSelection[],
+): (unit: ApplyUnit, objects: readonly Pick<PlannedObject, "object" | "file">[], trackers: readonly string[]) => readonly ApplyUnit[] {
+  const indexByObjectName = memoize((all: readonly UnitSelection[]) =>
+    groupByEachKey(all, ({ inputs }) => [...new Set(inputs.flatMap(listObjectNames))]),
+  );
+  return (unit, objects, trackers) => {
+    const ownObjects = objects.filter(({ object }) => object.kind !== "Namespace");
+    const hits = ownObjects.flatMap(({ object, file }) => {
+      const namesakes = (indexByObjectName(selections).get(`${object.kind} ${object.name}`) ?? []).map((selection) => selection.unit);
+      return uniqueById([catalog.findAllUnitsUsing(file), namesakes].filter(({ length }) => length <= maxUnitsPerObject).flat());
+    });
+    const byCommonObjects = [...groupBy(hits, ({ id }) => id).values()]
+      .filter(({ length }) => 4 * length > ownObjects.length)
+      .sort((a, b) => b.length - a.length)
+      .map(([other]) => other);
+    const rivals = [...trackers.flatMap(catalog.findDeployedUnitsNamed), ...byCommonObjects].filter(({ id }) => id !== unit.id);
+    return uniqueById(rivals).slice(0, maxRivals);
+  };
+}
+
+/** Lists "Deployment web" for each document, by pattern, since parsing every input again would double the time. A false match is harmless. */
+const listObjectNames = memoize(({ text }: { readonly text: string }): readonly string[] =>
+  splitDocuments(text).flatMap((document) => {
+    const kind = /^kind:[ \t]*["']?(\w+)/m.exec(document.text)?.[1];
+    const start = document.text.search(/^metadata:/m);
+    if (kind === undefined || start < 0) return [];
+    const [metadata = ""] = document.text.slice(start).split(/\n\w/, 1);
+    return [...metadata.matchAll(/[\s{,]name:[ \t]*["']?([\w.:-]+)/g)].map(([, name]) => `${kind} ${name}`);
+  }),
+);
