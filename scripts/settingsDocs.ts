@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { groupBy } from "../server/common/groupBy.ts";
+import { groupBy } from "../shared/fieldpath/collections.ts";
 import { type SettingDefinition, settings } from "../shared/settings.ts";
 
 const root = path.resolve(import.meta.dirname, "..");

@@ -1,7 +1,7 @@
 /** Finds the apply units of a workspace and renders them. */
 
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
-import { groupBy } from "../common/groupBy.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import type { WorkspaceFiles } from "../files/files.ts";

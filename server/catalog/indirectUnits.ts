@@ -4,9 +4,9 @@
  */
 import { availableParallelism } from "node:os";
 import path from "node:path";
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { groupBy } from "../common/groupBy.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";

@@ -2,9 +2,10 @@
  * Resolves the references of a commit against what all its units leave. A reference is broken if it is new and its target is missing, or if
  * the commit takes the target away. Whatever cannot be seen counts as present.
  */
+
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { isOperated, type Offer, type Target } from "../../shared/ownership/references.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { groupBy } from "../common/groupBy.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { describeController } from "../deployers/deployer.ts";
 import type { PredictedUnit } from "../model/plan.ts";

@@ -1,11 +1,11 @@
 /** The order in which controllers apply the units of one commit, as far as their objects guarantee it. */
 
 import path from "node:path";
+import { collectReachable, groupBy } from "../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { memoize } from "../../shared/ownership/memoize.ts";
 import { listUnitAndAncestors } from "../catalog/unitFinder.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { groupBy } from "../common/groupBy.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { describeController, type UnitOrdering } from "../deployers/deployer.ts";
 import { getObjectId, type ObjectId } from "../deployers/objectId.ts";
@@ -137,13 +137,6 @@ const indexEntries = memoize((plans: readonly Plan[]) =>
 export function getObjectIdInPlan({ unit: { source } }: Plan, planned: PlannedObject): ObjectId {
   const namespace = planned.object.namespace ?? (source.kind === "chart" ? source.release.namespace : undefined);
   return getObjectId(getStoredKey({ ...planned, object: { ...planned.object, namespace } }));
-}
-
-function collectReachable(starts: readonly Plan[], listNext: (plan: Plan) => readonly Plan[]): ReadonlySet<Plan> {
-  const reached = new Set(starts);
-  // A Set also visits the items that are added during the loop.
-  for (const plan of reached) for (const next of listNext(plan)) reached.add(next);
-  return reached;
 }
 
 /** The ID of the object that declares the unit. */

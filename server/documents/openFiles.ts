@@ -1,7 +1,7 @@
 /** Tracks the open files and each one's configuration: role, target cluster and applier. */
 
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
-import { groupBy } from "../common/groupBy.ts";
 import { getControllerKey, listNamesakeAncestors } from "../deployers/deployedBy.ts";
 import { getSettingsObjectKeys } from "../deployers/registry.ts";
 import type { FileRole, WorkspaceFiles } from "../files/files.ts";

@@ -7,7 +7,7 @@ import { extractAppliedConfiguration } from "../../shared/apply/extractApplied.t
 import { serializeManagerIdentity } from "../../shared/apply/identity.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
-import { groupByKey } from "../../shared/fieldpath/collections.ts";
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow, pathsOverlap } from "../../shared/fieldpath/pathElement.ts";
 import { difference, emptySet, type FieldSet, iteratePaths, leaves, listTopmostPaths, union } from "../../shared/fieldpath/set.ts";
@@ -136,7 +136,7 @@ export function describeChangedFields({ names }: Pick<Snapshot, "names">, fields
     const [namesAfter, namesBefore] = [formatNames(ownersAfter), formatNames(ownersBefore)];
     return `${namesAfter === "" ? "" : `, set by ${namesAfter}`}${namesBefore === "" || namesBefore === namesAfter ? "" : ` (before: ${namesBefore})`}`;
   };
-  const unchangedByOwnerText = groupByKey(fields.filter(isValueUnchanged), describeOwners);
+  const unchangedByOwnerText = groupBy(fields.filter(isValueUnchanged), describeOwners);
   return [
     ...fields
       .filter((field) => !isValueUnchanged(field))

@@ -10,9 +10,9 @@ import {
   Range,
 } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { type StatusBarParams, type StatusBarState, statusNotification } from "../../shared/messages.ts";
 import { composeMessageWithCommand } from "../../shared/ownership/finding.ts";
-import { groupBy } from "../common/groupBy.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import { limitInformationFindings } from "../features/foldFindings.ts";
 import type { Session, ShownFinding } from "../model/session.ts";

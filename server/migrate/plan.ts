@@ -4,6 +4,7 @@
  */
 
 import path from "node:path";
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import {
   conflictsOnlyWithMigratedEntries,
@@ -16,7 +17,6 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { composeCommandLine } from "../../shared/ownership/text/kubectlCommands.ts";
 import { formatCount, formatObjectKey, pluralize, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { groupBy } from "../common/groupBy.ts";
 import { describeMigrationEffects } from "../features/migration.ts";
 import type { Plan } from "../model/plan.ts";
 import { listSentObjects, type SentObject } from "../plan/summary.ts";

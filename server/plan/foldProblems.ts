@@ -1,7 +1,8 @@
 /** Shows one cause as one problem. This is for people: the plans, the counts and the JSON report keep every finding. */
+
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeMessageWithCommand, rewordFinding } from "../../shared/ownership/finding.ts";
 import { formatCount, formatList, formatObjectKey } from "../../shared/ownership/words.ts";
-import { groupBy } from "../common/groupBy.ts";
 import type { Plan, PlannedFinding } from "../model/plan.ts";
 import { reinstallsRelease } from "../rules/removals/reinstallsRelease.ts";
 import { removesObject } from "../rules/removals/removesObject.ts";

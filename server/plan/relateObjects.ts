@@ -1,6 +1,6 @@
 /** Relates the objects of one unit to each other. It reports what the order of the apply breaks, and keeps the links for the commit. */
 
-import { groupBy } from "../common/groupBy.ts";
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { type ApplySequence, createArgoSequence, createHelmSequence } from "../deployers/applySequence.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import { startsNothing } from "../deployers/deployer.ts";

@@ -2,6 +2,8 @@
  * Reads what a unit's objects need and offer, before and after the apply. The cluster is asked only for the target of a new reference that
  * the unit does not offer itself. An answer that is refused counts as unseen, and is no gap.
  */
+
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import {
   hasLinks,
@@ -16,7 +18,6 @@ import {
 } from "../../shared/ownership/references.ts";
 import { getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
-import { groupBy } from "../common/groupBy.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
 import type { LinkedReference, ObjectLinks, UnitLinks } from "../model/links.ts";
 import type { LinkedObject } from "./linkedObjects.ts";

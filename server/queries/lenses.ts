@@ -3,9 +3,9 @@
  * and one for each release of a chart or values file.
  */
 
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { shiftRange } from "../../shared/manifest/ranges.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
-import { groupBy } from "../common/groupBy.ts";
 import { startsNothing } from "../deployers/deployer.ts";
 import { findDocumentAt, type OpenFile } from "../documents/openFile.ts";
 import type { Plan, PlanAction, PlannedObject } from "../model/plan.ts";

@@ -1,7 +1,8 @@
 /** Answers what resolving a commit's references asks of the repository, whose other units may offer or need the same objects. */
+
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import type { Target } from "../../shared/ownership/references.ts";
 import type { ReferenceContext } from "../commit/brokenReferences.ts";
-import { groupBy } from "../common/groupBy.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { generatedSourceKind } from "../files/index/providedNames.ts";
 import { readObjectKey } from "../live/liveStore.ts";

@@ -5,7 +5,7 @@
  * compared. All values match `type`, and inputs are never mutated.
  * Counterpart in Go: merge `Updater` (update.go).
  */
-import { groupByKey } from "../fieldpath/collections.ts";
+import { groupBy } from "../fieldpath/collections.ts";
 import { compareUtf8Strings, equalValues } from "../fieldpath/compare.ts";
 import { difference, emptySet, type FieldSet, intersection, isEmpty, union } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
@@ -201,7 +201,7 @@ function prune(
 
 /** Groups the managers' sets by API version, starting with that of the previous apply. */
 function groupSetsByVersion(owners: Iterable<VersionedSet>, firstVersion: string): readonly (readonly FieldSet[])[] {
-  const setsByVersion = groupByKey([...owners], ({ apiVersion }) => apiVersion);
+  const setsByVersion = groupBy([...owners], ({ apiVersion }) => apiVersion);
   const versions = [...setsByVersion].sort(([a], [b]) => (a === firstVersion ? -1 : b === firstVersion ? 1 : compareUtf8Strings(a, b)));
   return versions.map(([, sets]) => sets.map(({ set }) => set));
 }

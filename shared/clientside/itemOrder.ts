@@ -4,7 +4,7 @@
  * Counterpart in Go: strategicpatch `normalizeElementOrder` and what it calls, and parts of the package `sort`.
  */
 
-import { groupByKey } from "../fieldpath/collections.ts";
+import { groupBy } from "../fieldpath/collections.ts";
 import { isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import { sortLikeGoSliceStable } from "./goSort.ts";
 import { findByMergeKey, type PatchTraversal, patchDirectiveKey, requireMergeKey } from "./patching.ts";
@@ -96,7 +96,7 @@ export function dedupeScalarsInPlace(items: Value[]): number {
   const distinctCount = new Set(items).size;
   let length = items.length;
   if (length === distinctCount) return length;
-  const indexesByValue = groupByKey(items.keys(), (index) => items[index]);
+  const indexesByValue = groupBy(items.keys(), (index) => items[index]);
   for (let i = 0; length > distinctCount; i++) {
     const item = items[i] as Value;
     // Indexes recorded for items that have since moved are stale. They lie beyond the new length, so they are skipped.

@@ -4,7 +4,7 @@
  * Counterpart in Go: strategicpatch `mergeMap`, `mergeSlice`, `mergePatchIntoOriginal`.
  */
 
-import { groupByKey } from "../fieldpath/collections.ts";
+import { groupBy } from "../fieldpath/collections.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { isList, isMap, mapItems, mapValues, type Value, type ValueList, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
 import type { SchemaType, StructField, TypeRef } from "../schema/model.ts";
@@ -381,7 +381,7 @@ function deleteItemsByKey(
   mergeKey: string,
 ): { readonly rest: Value[]; readonly vacated: ValueList } {
   if (deletedKeys.length === 0) return { rest: [...list], vacated: [] };
-  const indexesByKey = groupByKey(list.keys(), (index) => valueAt(list[index], mergeKey));
+  const indexesByKey = groupBy(list.keys(), (index) => valueAt(list[index], mergeKey));
   const removedIndexes = new Set<number>();
   const vacatedSlots: Value[] = [];
   let lastKeptIndex = list.length - 1;

@@ -11,11 +11,13 @@ export function binarySearch(from: number, to: number, predicate: (index: number
   return low;
 }
 
-export function groupByKey<T, Key>(items: Iterable<T>, getKey: (item: T) => Key): Map<Key, [T, ...T[]]> {
-  const groups = new Map<Key, [T, ...T[]]>();
+/** `Map.groupBy`, which Node 20 lacks. Groups and their items keep their order. */
+export function groupBy<Item, Key>(items: Iterable<Item>, getKey: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
+  const groups = new Map<Key, [Item, ...Item[]]>();
   for (const item of items) {
-    const group = groups.get(getKey(item));
-    if (group === undefined) groups.set(getKey(item), [item]);
+    const key = getKey(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
     else group.push(item);
   }
   return groups;
@@ -29,4 +31,12 @@ export function compareLists<T>(a: readonly T[], b: readonly T[], compareItems: 
     if (order !== 0) return order;
   }
   return a.length - b.length;
+}
+
+/** Collects the starts and all that can be reached from them, in the order of their discovery. */
+export function collectReachable<T>(starts: Iterable<T>, listNext: (item: T) => Iterable<T>): ReadonlySet<T> {
+  const reached = new Set(starts);
+  // A Set also visits the items that are added during the loop.
+  for (const item of reached) for (const next of listNext(item)) reached.add(next);
+  return reached;
 }

@@ -3,7 +3,7 @@
  * sets it. Later map entries win, and merged entries count at the position of the `<<`.
  * Invariant: results depend only on the text and the schema.
  */
-import { groupByKey } from "../fieldpath/collections.ts";
+import { groupBy } from "../fieldpath/collections.ts";
 import { printJson } from "../fieldpath/json.ts";
 import { comparePathElements, equalPaths, type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
 import type { ValueList } from "../fieldpath/value.ts";
@@ -193,7 +193,7 @@ function listEntriesThatMaySetKey(map: MapNode, name: string): readonly Collecti
   if (map.entries.length < 16 || map.value === undefined) return map.entries;
   let entriesByKey = mapEntryIndexCache.get(map);
   if (entriesByKey === undefined) {
-    entriesByKey = map.entries.some(({ merge }) => merge === true) ? undefined : groupByKey(map.entries, (entry) => entry.name ?? "");
+    entriesByKey = map.entries.some(({ merge }) => merge === true) ? undefined : groupBy(map.entries, (entry) => entry.name ?? "");
     mapEntryIndexCache.set(map, entriesByKey ?? null);
   }
   return entriesByKey == null ? map.entries : (entriesByKey.get(name) ?? []);
@@ -211,7 +211,7 @@ function findListItems(list: ListNode, element: PathElement, type: SchemaType | 
   if (itemElements.length < 16) return list.entries.filter((_, index) => isMatch(itemElements[index] as PathElement));
   let itemsByLookupKey = listItemIndexCache.get(itemElements);
   if (itemsByLookupKey === undefined) {
-    itemsByLookupKey = groupByKey([...itemElements.entries()], ([, itemElement]) => toLookupKey(itemElement));
+    itemsByLookupKey = groupBy([...itemElements.entries()], ([, itemElement]) => toLookupKey(itemElement));
     listItemIndexCache.set(itemElements, itemsByLookupKey);
   }
   const candidates = itemsByLookupKey.get(toLookupKey(element)) ?? [];

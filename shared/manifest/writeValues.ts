@@ -4,7 +4,7 @@
  * masked value of a Secret is never written.
  */
 
-import { groupByKey } from "../fieldpath/collections.ts";
+import { groupBy } from "../fieldpath/collections.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { printJson, printJsonString } from "../fieldpath/json.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
@@ -231,7 +231,7 @@ function reuseOrPrintItemTexts(
   getText: (entry: CollectionEntry) => string,
   printNewItem: (item: Value) => string,
 ): readonly string[] {
-  const unusedIndexesByJson = groupByKey([...list.entries.keys()], (index) => printJson(list.value?.[index] ?? null));
+  const unusedIndexesByJson = groupBy([...list.entries.keys()], (index) => printJson(list.value?.[index] ?? null));
   return items.map((item) => {
     const existingEntry = list.entries[unusedIndexesByJson.get(printJson(item))?.shift() ?? -1];
     return existingEntry === undefined ? printNewItem(item) : getText(existingEntry);

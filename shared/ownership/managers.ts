@@ -5,7 +5,7 @@
  * identify such tools, and that controllers, operators and backup tools apply no manifests.
  */
 import type { ManagerIdentity } from "../apply/model.ts";
-import { groupByKey } from "../fieldpath/collections.ts";
+import { groupBy } from "../fieldpath/collections.ts";
 import type { ApplyMethod, ManagerNameSettings } from "./snapshot.ts";
 
 /** The behaviour of a known field manager. */
@@ -247,7 +247,7 @@ const knownManagerProfiles: readonly ManagerProfile[] = [
 /**
  * The rows without wildcards, indexed because the same few manager names are looked up repeatedly. They take precedence over the patterns.
  */
-const profilesByExactManagerName = groupByKey(
+const profilesByExactManagerName = groupBy(
   knownManagerProfiles.filter(({ name }) => !name.includes("*")),
   ({ name }) => name,
 );

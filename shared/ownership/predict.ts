@@ -10,7 +10,7 @@ import { withoutManagedFields } from "../apply/liveObject.ts";
 import type { ApplyOutcome, Conflict, ManagedFieldsEntry, PredictionCertainty } from "../apply/model.ts";
 import { predictApply } from "../apply/predictApply.ts";
 import { isListMergedByPatch } from "../clientside/mergesInPatch.ts";
-import { groupByKey } from "../fieldpath/collections.ts";
+import { groupBy } from "../fieldpath/collections.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
@@ -282,7 +282,7 @@ function predictConflict(
   const entriesById = new Map(entries.toReversed().map((entry) => [serializeManagerIdentity(entry), entry]));
   const toEntry = ({ manager }: Conflict): ManagedFieldsEntry =>
     entriesById.get(serializeManagerIdentity(manager)) ?? { ...manager, time: undefined, fields: emptySet };
-  const groups = [...groupByKey(serverConflicts, ({ path }) => printPath(path)).values()];
+  const groups = [...groupBy(serverConflicts, ({ path }) => printPath(path)).values()];
   const conflicts = groups.flatMap((group) => buildConflict(snapshot, group[0].path, group.map(toEntry)) ?? []);
   const caveats = [...reasons, ...listSchemaCaveats(snapshot)];
   const hasUncertainConflict = conflicts.length < groups.length;

@@ -4,9 +4,9 @@
  */
 import { createCatalog } from "../../server/catalog/catalog.ts";
 import { readInputs } from "../../server/cli/inputs.ts";
-import { groupBy } from "../../server/common/groupBy.ts";
 import { createWorkspaceFiles } from "../../server/files/files.ts";
 import { openUnitTree } from "../../server/service/selection/openUnitTree.ts";
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { defaultSettings } from "../../shared/settings.ts";
 import type { ClusterClient, ClusterObject } from "../cluster/connect.ts";

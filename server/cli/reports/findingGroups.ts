@@ -1,5 +1,6 @@
 /** Groups the findings that have one cause, such as a missing CRD, so that reports for people show each cause once. */
-import { groupBy } from "../../common/groupBy.ts";
+
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import type { Plan, PlanFinding } from "../../model/plan.ts";
 import { type FindingOccurrence, listOccurrences } from "../../views/findings.ts";
 

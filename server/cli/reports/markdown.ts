@@ -3,9 +3,9 @@
  * Text from files and clusters appears only as code, where it cannot become markup or a mention.
  */
 
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { composeAdviceWithCommand, composeFindingHeadline } from "../../../shared/ownership/finding.ts";
 import { formatCount, formatObjectKey } from "../../../shared/ownership/words.ts";
-import { groupBy } from "../../common/groupBy.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
 import { losesData } from "../../plan/dataLoss.ts";
 import { describeOtherClusters } from "../../plan/otherCluster.ts";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../common/groupBy.ts";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { sanitizeLine } from "../printable.ts";
 
 /** An object or unit, and the cluster that it is in if the repository has several. */

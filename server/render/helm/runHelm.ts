@@ -3,7 +3,7 @@
  * cluster.
  */
 
-import { groupBy } from "../../common/groupBy.ts";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { findTool } from "../../files/programs/findTool.ts";
 import { packTgzArchive } from "../../sources/archive.ts";
 import { describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";

@@ -2,8 +2,9 @@
  * Taint analysis of templates: finds the lines that depend on an input that is unknown offline, such as the result of `lookup`. It follows
  * variables, blocks and named templates, and treats a line as tainted when in doubt.
  */
+
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
-import { groupBy } from "../../common/groupBy.ts";
 import type { ChartFile, ChartFiles } from "./chartFiles.ts";
 import { findYamlKeyLines, type YamlKeyLine } from "./templateLines.ts";
 import { type ParsedTemplateLine, parseTemplate, readControlKeyword, type TemplateAction } from "./templateSyntax.ts";

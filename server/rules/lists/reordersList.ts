@@ -1,4 +1,4 @@
-import { groupByKey } from "../../../shared/fieldpath/collections.ts";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
@@ -26,7 +26,7 @@ export const reordersList: Rule = {
     const lists = live.live.managedFields
       .filter((entry) => entry.operation === "Apply" && !isApplyEntryOf(applier.manager, entry) && entry.apiVersion === object.apiVersion)
       .flatMap((entry) => [...findListsWithSeveralItems(entry.fields)].map((path) => ({ path, entry })));
-    for (const group of groupByKey(lists, ({ path }) => printPath(path)).values()) {
+    for (const group of groupBy(lists, ({ path }) => printPath(path)).values()) {
       const [{ path }] = group;
       const [written, before, after] = [object.value, live.live.object, result.object].map((value) => valueAtPath(value, path, kind.type));
       if (!isList(written) || written.length < 2 || hasPlaceholderAtOrBelow(object, path, kind.type) || !isReordered(before, after))

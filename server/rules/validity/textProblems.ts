@@ -1,6 +1,6 @@
 /** Rules about the YAML text itself. They do not depend on the live object. */
 
-import { groupByKey } from "../../../shared/fieldpath/collections.ts";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { fieldPathAtOffset } from "../../../shared/manifest/locate.ts";
 import type { ManifestDocument, ManifestProblem } from "../../../shared/manifest/model.ts";
@@ -66,5 +66,5 @@ function listYamlProblemFindings(snapshot: Snapshot, code: ManifestProblem["code
 /** Groups a document's problems by the offset of the object that contains them, falling back to the first object. */
 const groupProblemsByObject = memoize(({ objects, problems }: ManifestDocument) => {
   const findObject = ({ range: { start } }: ManifestProblem) => objects.find(({ range }) => range.start <= start && start <= range.end);
-  return groupByKey(problems, (problem) => String((findObject(problem) ?? objects[0])?.range.start));
+  return groupBy(problems, (problem) => String((findObject(problem) ?? objects[0])?.range.start));
 });

@@ -4,8 +4,8 @@
  */
 
 import path from "node:path";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
-import { groupBy } from "../../common/groupBy.ts";
 import { chooseOverlayByCluster, compareWithRival } from "../../units/clusterEvidence.ts";
 import type { Planner } from "../planSelection.ts";
 import { confirmInnerOverlays } from "../selection/confirmInnerOverlays.ts";

@@ -1,8 +1,8 @@
 /** Decides which apply units the input files belong to, and whether to plan all of each unit or only some of its objects. */
 import path from "node:path";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { findInnerUnits, type InnerUnit } from "../../catalog/innerUnits.ts";
 import type { UnitCatalog } from "../../catalog/model.ts";
-import { groupBy } from "../../common/groupBy.ts";
 import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName } from "../../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../../files/files.ts";
 import type { InputFileText } from "../../model/plan.ts";

@@ -1,8 +1,9 @@
 /** What cannot be known, but has the same inputs in base and head, is no part of the change. */
+
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
-import { groupBy } from "../../common/groupBy.ts";
 import type { Revision } from "../../files/git/revision.ts";
 import { formatKindAndName } from "../../files/index/indexedFile.ts";
 import type { Gap, PlannedObject, PredictedUnit } from "../../model/plan.ts";

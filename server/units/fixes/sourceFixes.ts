@@ -2,6 +2,8 @@
  * Translates the fixes for a rendered unit into edits of the user's files: the file that sets the field, an overlay's patch, or the chart's
  * values.
  */
+
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
@@ -9,7 +11,6 @@ import { rangesTouch } from "../../../shared/manifest/ranges.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findSafeFix, listFixesInRange } from "../../analysis/fileFixes.ts";
-import { groupBy } from "../../common/groupBy.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
 import { addDrawbackToTitle } from "../../fixes/drawbacks.ts";
 import type { SavedFile } from "../../fixes/fix.ts";

@@ -1,8 +1,7 @@
 /** The lenses of a file that the user's changes affect: one for each YAML document, with the verdict of all that follows from it. */
 
-import { binarySearch } from "../../../shared/fieldpath/collections.ts";
+import { binarySearch, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { findDocumentStarts } from "../../../shared/manifest/documents.ts";
-import { groupBy } from "../../common/groupBy.ts";
 import type { SourceLocation } from "../../deployers/applyUnit.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
 import type { LocatedLens } from "../../model/session.ts";

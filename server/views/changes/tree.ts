@@ -1,10 +1,10 @@
 /** The Changes view: the verdict, then failures and data loss, then what each unit deletes, replaces, updates and creates. */
 
 import path from "node:path";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeShortHeadline } from "../../../shared/ownership/finding.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { ChangesTree, OwnershipTreeNode } from "../../../shared/protocol/units.ts";
-import { groupBy } from "../../common/groupBy.ts";
 import type { Changes } from "../../model/changes.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../../model/plan.ts";
 import { describeDataLoss, findDataLoss, losesData } from "../../plan/dataLoss.ts";

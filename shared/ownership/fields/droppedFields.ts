@@ -6,7 +6,7 @@
  */
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { groupByKey } from "../../fieldpath/collections.ts";
+import { groupBy } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -303,7 +303,7 @@ function computeRekeyedItems(snapshot: Snapshot): readonly RekeyedListItem[] {
     ...removed.map(({ path, live, others }) => ({ from: path, old: live, keepers: [], losers: others })),
     ...keptByOtherOwners.map(({ path, live, remainingOwners }) => ({ from: path, old: live, keepers: remainingOwners, losers: [] })),
   ].filter(({ from }) => from.at(-1)?.kind === "key");
-  const itemsByListPath = groupByKey(droppedItems, ({ from }) => printPath(from.slice(0, -1)));
+  const itemsByListPath = groupBy(droppedItems, ({ from }) => printPath(from.slice(0, -1)));
   return [...itemsByListPath.values()].flatMap((items) => {
     return listItemsOnlyInManifest(snapshot, items[0].from.slice(0, -1)).flatMap(({ path, value, keys }) => {
       const similarItems = items.filter(({ old: candidate }) => sharesNonKeyField(candidate, value, keys));

@@ -2,7 +2,7 @@
  * Groups fields that are missing from the manifest. A finding for such a field is shown at its nearest existing ancestor, and fields with
  * the same ancestor share one finding.
  */
-import { groupByKey } from "../../fieldpath/collections.ts";
+import { groupBy } from "../../fieldpath/collections.ts";
 import { equalPaths, type FieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value } from "../../fieldpath/value.ts";
@@ -16,7 +16,7 @@ export function groupByExistingAncestor<T extends { readonly path: FieldPath }>(
   missingFields: readonly T[],
 ): readonly NonEmptyArray<T>[] {
   const getAncestor = ({ path }: T): string => printPath(findExistingPathPrefix(object.value, path.slice(0, -1), kind.type));
-  return [...groupByKey(missingFields, getAncestor).values()];
+  return [...groupBy(missingFields, getAncestor).values()];
 }
 
 /** The group that has the field at `path`; empty if none has. */
