@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { binarySearch } from "../../shared/fieldpath/collections.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { copyDocumentText, findDocumentStarts } from "../../shared/manifest/documents.ts";
+import { copyText, findDocumentStarts } from "../../shared/manifest/documents.ts";
 import type { ApplyDirectiveComments, ManifestDocument, ManifestObject, Range } from "../../shared/manifest/model.ts";
 import { parseDirectiveComments } from "../../shared/manifest/parseDocument.ts";
 import type { ConfiguredApplier } from "../../shared/ownership/appliers/applier.ts";
@@ -259,7 +259,8 @@ export function splitIntoDocuments(text: string, previousDocuments: readonly Yam
           ? previousDocuments[index - startOffsets.length + previousDocuments.length]
           : undefined;
     if (reusedDocument === undefined) {
-      const newDocument: YamlDocument = { start, text: copyDocumentText(text, start, startOffsets[index + 1]), isEdited };
+      const slice = text.slice(start, startOffsets[index + 1]);
+      const newDocument: YamlDocument = { start, text: isEdited ? copyText(slice) : slice, isEdited };
       const previousDocument = previousDocuments.length === startOffsets.length ? previousDocuments[index] : undefined;
       // Skip versions that were never parsed, or every keystroke's text would stay in memory.
       if (previousDocument !== undefined)

@@ -18,7 +18,7 @@ export interface DocumentText {
 
 /** Splits a text as kubectl does, at every line that starts with `---`, whatever follows. An empty text has no documents. */
 export function splitDocuments(text: string): DocumentText[] {
-  return findDocumentStarts(text).map((start, index, starts) => ({ start, text: copyDocumentText(text, start, starts[index + 1]) }));
+  return findDocumentStarts(text).map((start, index, starts) => ({ start, text: text.slice(start, starts[index + 1]) }));
 }
 
 /** The start offset of each document. */
@@ -33,9 +33,9 @@ export function findDocumentStarts(text: string): number[] {
   return starts;
 }
 
-/** Copies one document's text. A plain slice would keep the whole file in memory; concatenating and slicing again forces a copy. */
-export function copyDocumentText(text: string, start: number, end?: number): string {
-  return ` ${text.slice(start, end)}`.slice(1);
+/** Copies a document, or a part of one, that must not keep its whole file in memory. Concatenating and slicing again forces a copy. */
+export function copyText(slice: string): string {
+  return ` ${slice}`.slice(1);
 }
 
 /** The parse result of one document. */

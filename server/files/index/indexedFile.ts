@@ -1,7 +1,7 @@
 /** Extracts the data that the repository index stores for one file. */
 import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import { copyText, splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { createWeightedLruCache } from "../../common/lruCache.ts";
@@ -52,7 +52,8 @@ export function indexFile(text: string, file: string, readers: readonly ApplyDec
   const needsBuild = readers.some((reader) => reader.needsBuild?.(text));
   // Reading settings parses every document that mentions one, so large files are left out.
   const settings = text.length > maxParsedLength ? [] : readers.flatMap((reader) => reader.readSettings?.(text) ?? []);
-  if (names.length > 0 || needsBuild || settings.length > 0) return { objects, objectKindsAndNames: names, needsBuild, settings };
+  if (names.length > 0 || needsBuild || settings.length > 0)
+    return { objects, objectKindsAndNames: names.map(copyText), needsBuild, settings };
   return ["Chart.yaml", ...kustomizationNames].includes(path.basename(file)) ? emptyIndexedFile : undefined;
 }
 
@@ -88,7 +89,7 @@ function parseIndexedObjects(text: string, file: string, readers: readonly Apply
   const makeUnique = createNameDeduplicator();
   return splitDocuments(text).flatMap(({ text: document, start }) => {
     if (!matchingReaders.some((reader) => reader.mayDeclareApplies(document, file))) return [];
-    const { documents } = readDocumentsAsKubectl(document);
+    const { documents } = readDocumentsAsKubectl(copyText(document));
     const kindLine = /^kind:.*/m.exec(document);
     const offset = start + (kindLine?.index ?? 0);
     const range = { start: offset, end: offset + (kindLine?.[0].length ?? 0) };
