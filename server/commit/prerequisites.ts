@@ -3,6 +3,7 @@
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { findTemplateKeys, isPodPolicy, type PodPolicyChange, toPodPolicyChange } from "../../shared/ownership/admission/model.ts";
 import { enforceLabel } from "../../shared/ownership/admission/podSecurity.ts";
+import { memoize } from "../../shared/ownership/memoize.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { CommitView } from "../files/index/gitOps.ts";
@@ -83,8 +84,9 @@ export function listNeeds(plan: Plan, prerequisites: readonly ProvidedPrerequisi
     // An independent unit may apply the provider's object in an earlier wave, and try again.
     return order.isAfter(provider, plan) && !getUnitOrdering(plan.unit)?.isIndependent ? "after" : "racing";
   };
+  const sharesCluster = memoize((provider: Plan) => order.sharesCluster(plan, provider));
   const needs = prerequisites
-    .filter(({ provider }) => order.sharesCluster(plan, provider))
+    .filter(({ provider }) => sharesCluster(provider))
     .map((prerequisite) => ({ ...prerequisite, timing: getTiming(prerequisite), isNeededBy: createNeedTest(prerequisite) }))
     .filter(({ isDeferred, timing, isNeededBy }) => !(isDeferred && timing === "racing") && plan.objects.some(isNeededBy));
   const latestFirst = (["after", "racing", "before"] as const).flatMap((timing) => needs.filter((need) => need.timing === timing));

@@ -18,19 +18,21 @@ export interface UnparsableValue {
 }
 
 /** Finds the manifest values that fail when the server converts the merged object to its Go type. */
-export function findUnparsableValues(value: Value, type: SchemaType, path: FieldPath = []): readonly UnparsableValue[] {
+export function findUnparsableValues(value: Value, type: SchemaType): readonly UnparsableValue[] {
   const validator = validatorsByTypeName.get(type.type.named ?? "");
   if (value === null || (validator === undefined && typeof value !== "object")) return [];
   const atom = resolveSchemaType(type);
   if (validator !== undefined) {
     // Schema validation has already reported a map or list of the wrong type.
     const reason = typeof value === "object" && atom?.map === undefined ? undefined : validator(value);
-    return reason === undefined ? [] : [{ path, reason }];
+    return reason === undefined ? [] : [{ path: [], reason }];
   }
   if (atom?.scalar !== undefined) return [];
-  return listValueChildren(value, type).flatMap((child) =>
-    child.type === undefined ? [] : findUnparsableValues(child.value, child.type, [...path, child.element]),
-  );
+  const found: UnparsableValue[] = [];
+  for (const child of listValueChildren(value, type))
+    for (const { path, reason } of child.type ? findUnparsableValues(child.value, child.type) : [])
+      found.push({ path: [child.element, ...path], reason });
+  return found;
 }
 
 function validateQuantity(value: Value): string | undefined {

@@ -3,7 +3,7 @@
  * Invariant: a value without problems can be passed to every other function of this module; null is valid for every type.
  * Counterpart in Go: typed `validatingObjectWalker` (validate.go).
  */
-import { type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
+import { field, type PathElement } from "../fieldpath/pathElement.ts";
 import { printPathElement } from "../fieldpath/printPath.ts";
 import { isList, isMap, maxNestingDepth, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { Atom, ListType, MapType, SchemaType, TypeRef } from "../schema/model.ts";
@@ -43,36 +43,43 @@ function collectErrors(
   continuesAfterError: boolean,
 ): ValidationError[] {
   const errors: ValidationError[] = [];
-  const reportError = (kind: ValidationError["kind"], path: FieldPath, message: string): void => void errors.push({ kind, path, message });
+  /** The path of the value that is being validated. It is copied only for an error, since a CRD has thousands of deep fields. */
+  const path: PathElement[] = [];
+  const reportError = (kind: ValidationError["kind"], message: string): void => void errors.push({ kind, path: [...path], message });
 
-  function validateValue(value: Value, ref: TypeRef, path: FieldPath): void {
+  function validateChild(element: PathElement, value: Value, ref: TypeRef): void {
+    path.push(element);
+    validateValue(value, ref);
+    path.pop();
+  }
+
+  function validateValue(value: Value, ref: TypeRef): void {
     const atom = resolveTypeRef(schema, ref);
     const shape = atom && selectTypeMatchingValue(atom, value);
-    if (path.length > maxNestingDepth) reportError("tooDeep", path, `nested deeper than ${maxNestingDepth} levels`);
-    else if (atom === undefined) reportError("schema", path, `schema error: no type found matching: ${ref.named ?? "inlined"}`);
-    else if (shape === undefined) reportError("schema", path, `schema error: invalid atom: ${ref.named ?? "inlined"}`);
-    else if (shape.kind === "map" && isMap(value)) validateMap(value, shape.map, path);
-    else if (shape.kind === "list" && isList(value)) validateList(value, shape.list, path);
+    if (path.length > maxNestingDepth) reportError("tooDeep", `nested deeper than ${maxNestingDepth} levels`);
+    else if (atom === undefined) reportError("schema", `schema error: no type found matching: ${ref.named ?? "inlined"}`);
+    else if (shape === undefined) reportError("schema", `schema error: invalid atom: ${ref.named ?? "inlined"}`);
+    else if (shape.kind === "map" && isMap(value)) validateMap(value, shape.map);
+    else if (shape.kind === "list" && isList(value)) validateList(value, shape.list);
     else if (value !== null && (shape.kind !== "scalar" || !matchesScalarType(shape.scalar, value))) {
       const expectedType = shape.kind === "scalar" ? scalarTypeDisplayNames[shape.scalar] : shape.kind;
-      reportError("wrongType", path, `expected ${expectedType}, got ${describeValueType(value)}`);
+      reportError("wrongType", `expected ${expectedType}, got ${describeValueType(value)}`);
     }
   }
 
-  function validateMap(value: ValueMap, map: MapType, path: FieldPath): void {
+  function validateMap(value: ValueMap, map: MapType): void {
     for (const [key, child] of value) {
-      const childPath = [...path, field(key)];
       const childType = findValueTypeForKey(map, key);
       if (childType === undefined) {
-        reportError("undeclared", childPath, "field not declared in schema");
+        errors.push({ kind: "undeclared", path: [...path, field(key)], message: "field not declared in schema" });
         if (continuesAfterError) continue;
         return;
       }
-      validateValue(child, childType, childPath);
+      validateChild(field(key), child, childType);
     }
   }
 
-  function validateList(value: ValueList, list: ListType, path: FieldPath): void {
+  function validateList(value: ValueList, list: ListType): void {
     const countsByItemId = new Map<string, number>();
     const elements = list.relationship === "associative" ? identifyListItems(value, list, schema) : [];
     for (const [index, item] of value.entries()) {
@@ -82,7 +89,7 @@ function collectErrors(
         if (isUnidentifiableItem(elementResult)) {
           errors.push({
             kind: "noElement",
-            path,
+            path: [...path],
             message: `element ${index}: ${elementResult.problem}`,
             item: { element, earlierDuplicateCount: 0 },
           });
@@ -93,15 +100,15 @@ function collectErrors(
         const earlierDuplicateCount = countsByItemId.get(elementResult.id) ?? 0;
         if (earlierDuplicateCount > 0 && !allowDuplicates) {
           const message = `duplicate entries for key ${printPathElement(element)}`;
-          errors.push({ kind: "duplicate", path, message, item: { element, earlierDuplicateCount } });
+          errors.push({ kind: "duplicate", path: [...path], message, item: { element, earlierDuplicateCount } });
         }
         countsByItemId.set(elementResult.id, earlierDuplicateCount + 1);
       }
-      validateValue(item, list.element, [...path, element]);
+      validateChild(element, item, list.element);
     }
   }
 
-  validateValue(root, type, []);
+  validateValue(root, type);
   return errors;
 }
 

@@ -107,16 +107,8 @@ export function findLineEnd(text: string, startOffset: number): number {
 
 /** The offset of the first character that YAML forbids, or −1 if there is none. */
 export function findForbiddenCharacter(text: string, startOffset: number): number {
-  for (let offset = startOffset; offset < text.length; offset++) {
-    const code = text.charCodeAt(offset);
-    if (
-      code < spaceCode ? code !== tabCode && code !== lineFeed && code !== carriageReturn : code >= 0x7f && isForbiddenDelOrNonAscii(code)
-    )
-      return offset;
-  }
-  return -1;
+  forbiddenCharacterPattern.lastIndex = startOffset;
+  return forbiddenCharacterPattern.exec(text)?.index ?? -1;
 }
 
-function isForbiddenDelOrNonAscii(code: number): boolean {
-  return (code < 0xa0 && code !== unicodeNextLineCode) || code === 0xfffe || code === 0xffff;
-}
+const forbiddenCharacterPattern = /[^\t\n\r -~\x85\xa0-\ufffd]/g;

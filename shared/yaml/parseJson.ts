@@ -116,10 +116,10 @@ class JsonTreeReader {
   }
 
   private consumeMatch(pattern: RegExp): string {
-    pattern.lastIndex = this.pos;
-    const [matchedText = ""] = pattern.exec(this.text) ?? [];
-    this.pos += matchedText.length;
-    return matchedText;
+    const start = this.pos;
+    pattern.lastIndex = start;
+    if (pattern.test(this.text)) this.pos = pattern.lastIndex;
+    return this.text.slice(start, this.pos);
   }
 
   private consumeCharacter(character: string): boolean {

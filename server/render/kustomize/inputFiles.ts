@@ -1,6 +1,5 @@
 /** Reads the files that kustomizations reference: regular files of bounded size that the read policy allows. */
 
-import { createHash } from "node:crypto";
 import path from "node:path";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { createLruCache } from "../../common/lruCache.ts";
@@ -79,18 +78,23 @@ export async function createKustomizeInputReader(
 }
 
 const minSharedLength = 32 * 1024;
-/** The documents of large files, for as long as a rendering holds them. Every cluster of a repository builds the same bundles of CRDs. */
-const sharedParses = createLruCache<string, { readonly digest: string; readonly documents: readonly WeakRef<LocatedValue>[] }>(256);
+interface SharedParse {
+  readonly text: string;
+  readonly documents: readonly LocatedValue[];
+}
+
+/** The parses of large files, for as long as a rendering holds a document. Every cluster of a repository builds the same bundles of CRDs. */
+const sharedParses = createLruCache<string, WeakRef<SharedParse>>(256);
+const parseByDocument = new WeakMap<LocatedValue, SharedParse>();
 
 function parseInput(file: string, text: string): readonly LocatedValue[] {
-  const parse = (): readonly LocatedValue[] => parseLocatedDocuments(text, locateWholeFile(file, text));
-  if (text.length < minSharedLength) return parse();
-  const [earlier, digest] = [sharedParses.get(file), createHash("sha256").update(text).digest("base64")];
-  const keptDocuments = earlier?.digest === digest ? earlier.documents.map((document) => document.deref()) : undefined;
-  if (keptDocuments?.every((document) => document !== undefined)) return keptDocuments;
-  const documents = parse();
-  sharedParses.set(file, { digest, documents: documents.map((document) => new WeakRef(document)) });
-  return documents;
+  const earlier = sharedParses.get(file)?.deref();
+  if (earlier?.text === text) return earlier.documents;
+  const parse = { text, documents: parseLocatedDocuments(text, locateWholeFile(file, text)) };
+  if (text.length < minSharedLength) return parse.documents;
+  for (const document of parse.documents) parseByDocument.set(document, parse);
+  sharedParses.set(file, new WeakRef(parse));
+  return parse.documents;
 }
 
 /** `at` is the entry at which the error is reported, or else a file. */

@@ -142,6 +142,7 @@ function* walkInvalidFields(node: FieldUnderValidation, isCustomKind: boolean): 
   for (const [key, child] of value) {
     const childType = getFieldType(type, key);
     if (childType === undefined || (path.length === 0 && key === "status")) continue;
+    if (typeof child !== "object" && childType.type.bounds === undefined) continue;
     if (key === "openAPIV3Schema" && !isCustomKind && live === undefined && isMap(child))
       yield* walkNewSchema(createChildField(node, key, child, childType), child);
     else if (path.length > 0 || key !== "metadata") yield* walkInvalidFields(createChildField(node, key, child, childType), isCustomKind);
