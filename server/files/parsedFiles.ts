@@ -1,5 +1,6 @@
 /** A cache of parsed optional files, found by name or glob. Lookups never wait for the disk. */
 
+import { setImmediate } from "node:timers/promises";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { findMatchingFiles, isInSearchScope, resolvesInside } from "./findFiles.ts";
 import { findConfinedRoot, findInputRefusal } from "./readPolicy.ts";
@@ -121,6 +122,8 @@ export function createParsedFileCache<T>({
       if (parsedFile === undefined) continue;
       nextCache.set(file, parsedFile);
       remainingBytes -= parsedFile.size;
+      // The CLI's blocking reads never return to the event loop, where builds wait to start.
+      if (nextCache.size % 8 === 0) await setImmediate();
     }
     const previousCache = cache;
     cache = nextCache;

@@ -123,7 +123,7 @@ export async function resolveRealPath(file: string): Promise<string> {
   return mounted === undefined ? realPath : toMountPath(mounted.mount, realPath);
 }
 
-/** The real paths of responsive folders. `realpath` makes one system call for each segment of a path. */
+/** The CLI's real paths of responsive folders and slow lookups, such as a root's. `realpath` makes a system call for each segment. */
 const realPathByFolder = new Map<string, string>();
 
 async function resolveDiskPath(file: string): Promise<string> {
@@ -131,11 +131,11 @@ async function resolveDiskPath(file: string): Promise<string> {
   if (cachedPath !== undefined) return cachedPath;
   // Elsewhere, `realpath` also corrects the letter case of a name.
   const isPlainPath = process.platform === "linux" && file === path.resolve(file) && file !== path.dirname(file);
-  const realPath =
-    isPlainPath && typeof statWithoutWaiting(file) === "object"
-      ? path.join(await resolveDiskPath(path.dirname(file)), path.basename(file))
-      : await withDiskTimeout(() => realpath(file));
-  if (responsiveFolders?.has(file)) realPathByFolder.set(file, realPath);
+  const isSlow = !isPlainPath || typeof statWithoutWaiting(file) !== "object";
+  const realPath = isSlow
+    ? await withDiskTimeout(() => realpath(file))
+    : path.join(await resolveDiskPath(path.dirname(file)), path.basename(file));
+  if (responsiveFolders?.has(file) || (isSlow && allowsBlocking())) realPathByFolder.set(file, realPath);
   return realPath;
 }
 

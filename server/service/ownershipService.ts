@@ -110,7 +110,9 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
   return {
     async findUnits(namedInputs, { only, whole = false, base, shard } = {}) {
       if (base !== undefined) formerTexts = readFormerTexts(base.revision);
-      const [inputSelections, baseTree] = await Promise.all([planner.selectUnits(namedInputs, only), base && openBaseTree(base, whole)]);
+      const inputSelections = await planner.selectUnits(namedInputs, only);
+      if (base !== undefined) prefetchChangedUnit(planner, inputSelections, new Set(base.revision.changedFiles));
+      const baseTree = base && (await openBaseTree(base, whole));
       const narrowedSelections = base?.isSimulated
         ? await confirmInnerOverlays(planner, inputSelections, false)
         : await narrowByCluster(planner, inputSelections, loadFormerTexts);
@@ -249,4 +251,10 @@ async function addSelections(tree: UnitTree, selections: readonly UnitSelection[
   const configuredSelections = selections.some(({ isRequested }) => isRequested) ? [] : await selectReleasesUsingInputs(tree, selections);
   for (const selection of [...selections, ...configuredSelections])
     tree.selections.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
+}
+
+/** Builds a changed unit and its parent while the base is indexed. Its own children and findings will need its fields traced. */
+function prefetchChangedUnit(head: UnitTree, selections: readonly UnitSelection[], changedFiles: ReadonlySet<string>): void {
+  const child = selections.find(({ unit, inputs }) => unit.parent && inputs.some(({ path: file = "" }) => changedFiles.has(file)))?.unit;
+  if (child?.source.kind === "kustomization") head.render(child, { trace: "fields" }).catch(() => undefined);
 }
