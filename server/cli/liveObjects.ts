@@ -46,9 +46,7 @@ interface LiveObjectsResult {
 }
 
 /** Reads the live objects that the options select, and reports on stderr each one that could not be read. */
-export async function readLiveObjects(options: LiveObjectOptions, baseEnvironment: CliEnvironment): Promise<LiveObjectsResult> {
-  let cachedStdin: Promise<Uint8Array> | undefined;
-  const environment = { ...baseEnvironment, stdin: () => (cachedStdin ??= baseEnvironment.stdin()) };
+export async function readLiveObjects(options: LiveObjectOptions, environment: CliEnvironment): Promise<LiveObjectsResult> {
   const fail = (problem: string): LiveObjectsResult => ({ objects: [], exitCode: failWith(environment, problem) });
   const { inputs, problems } = await readInputs(options.inputs, environment);
   if (problems[0] !== undefined) return fail(problems[0]);

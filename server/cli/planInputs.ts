@@ -47,16 +47,13 @@ export async function planInputs(
   request: PlanRequest = {},
 ): Promise<PlanRun | undefined> {
   const { base } = options;
-  if (base !== undefined) {
-    // The base reads stdin too.
-    let stdin: Promise<Uint8Array> | undefined;
+  if (base !== undefined)
     return planWithSavedLiveFiles(
       { inputs: [], problems: [] },
       { ...options, allowsProjectConfigContext: true, readRelease: false },
-      { ...environment, stdin: () => (stdin ??= environment.stdin()), cluster: async () => createUnknownCluster(base) },
+      { ...environment, cluster: async () => createUnknownCluster(base) },
       { ...request, readReleases: { onRead: () => undefined, onProblem: () => undefined } },
     );
-  }
   const savedLiveFiles = await readInputs(options.live === undefined ? [] : [options.live], {
     ...environment,
     recursive: options.recursive,

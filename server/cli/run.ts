@@ -7,9 +7,11 @@ import { parseCommandLine } from "./program.ts";
 /** Runs one command line. Bad input yields an exit code; only a bug throws. */
 export async function runCommandLine(args: readonly string[], environment: CliEnvironment): Promise<number> {
   const invocation = parseCommandLine(args, commands);
+  // A pipe can be read only once, but the base and a second plan need it too.
+  let stdin: Promise<Uint8Array> | undefined;
   switch (invocation.kind) {
     case "run":
-      return invocation.command.run(invocation.options, environment);
+      return invocation.command.run(invocation.options, { ...environment, stdin: () => (stdin ??= environment.stdin()) });
     case "help":
       environment.stdout(invocation.text);
       return exitCodes.clean;

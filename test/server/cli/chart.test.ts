@@ -38,9 +38,15 @@ spec:
 `,
 };
 
-async function check(flags: string, what = "--helm shop", files = {}): Promise<{ readonly code: number; readonly said: string }> {
+async function check(
+  flags: string,
+  what = "--helm shop",
+  files = {},
+  stdin = "",
+): Promise<{ readonly code: number; readonly said: string }> {
   const { root } = folderWith({ ...chart, ...files });
   const out: string[] = [];
+  const pendingInput = [stdin];
   const print = (text: string): void => void out.push(text);
   const code = await runCommandLine(["check", ...what.split(" "), ...flags.split(" ")], {
     cwd: root,
@@ -48,7 +54,7 @@ async function check(flags: string, what = "--helm shop", files = {}): Promise<{
     isStdoutTerminal: false,
     stdout: print,
     stderr: print,
-    stdin: async () => Buffer.from(""),
+    stdin: async () => Buffer.from(pendingInput.pop() ?? ""),
     now: () => Date.parse("2026-11-30T12:00:00Z"),
     cluster: async () => createFakeCluster().cluster,
     version: () => "1.2.3",
@@ -104,4 +110,11 @@ test("a chart applied by kubectl is treated as a release only if one is named", 
     code: 1,
     said: expect.stringContaining("[release-ownership]"),
   });
+});
+
+test("values from stdin still count after a guessed release name is corrected", async () => {
+  const live = chart["live.yaml"].replace("name: store", "name: shop\n  annotations: {meta.helm.sh/release-name: store}");
+  const files = { ".field-ownership.yaml": "", "live.yaml": `${live}---\n${chart["live.yaml"]}` };
+  const { said } = await check("--values - --live live.yaml --field-manager ci", "--helm shop", files, '{"replicas": 7}');
+  expect(said).toContain("<stdin>:1:2: error: Apply of store will fail: the autoscaler sets replicas (live 5, file 7)");
 });
