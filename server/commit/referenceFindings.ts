@@ -90,12 +90,14 @@ export function wordBrokenReferences(broken: readonly BrokenReference[]): Readon
         : `this change removes ${target}${owner === user ? "" : `, which ${formatList(userNames)} still ${pluralize(userNames.length, "needs", "need")}`}`;
     const remedy = loss ? "Keep it, or remove the reference" : `Add it, or correct the ${reference.user === "pod" ? "name" : "reference"}`;
     const site = owner === loss ? loss.offer.site : getSite(group[0]);
+    // It is the Kustomization or HelmRelease itself that waits. Its parent applies it all the same.
+    const unitName = owner === user && reference.user === "flux" ? user.planned.object.name : owner.run.unit.name;
     const finding = createFindingAt(site, brokenReference, owner.planned.object, {
       verdict: "note",
       detail: `${consequenceByUser[reference.user]}: ${cause}`,
       advice:
         suggestion === undefined ? remedy : loss ? `Change the reference to ${suggestion}` : `Did you mean ${suggestion}? Otherwise add it`,
-      ...(owner.run.unit.source.kind !== "files" && { unitName: owner.run.unit.name }),
+      ...(owner.run.unit.source.kind !== "files" && { unitName }),
     });
     if (finding === undefined) continue;
     const related = sites.flatMap(({ file, range }) =>

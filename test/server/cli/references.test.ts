@@ -253,6 +253,15 @@ describe("without a cluster", () => {
     expect(await check(root, "-R -f . --base HEAD --changed-since HEAD")).toEqual(expected ? [expect.stringMatching(expected)] : []);
   });
 
+  test("a missing dependency is said of the Kustomization that waits, not of its parent", async () => {
+    const folder = folderWith({ "root.yaml": kustomization("cluster") });
+    cpSync(path.join(import.meta.dirname, "../../data/references/dependency"), folder.root, { recursive: true });
+    const { root, write, git } = repositoryIn(folder);
+    git("remote", "add", "origin", "https://git.example.com/team/deploy.git");
+    write("cluster/web.yaml", `${readFileSync(path.join(root, "cluster/web.yaml"), "utf8")}  dependsOn:\n    - name: certs\n`);
+    expect(await check(root, "-R -f . --base HEAD --changed-since HEAD")).toEqual([expect.stringContaining("`: web: Flux will wait")]);
+  });
+
   test.each([
     ["", []],
     ["PruneLast=true", [expect.stringMatching(/^error .*still has node port 30080/)]],
