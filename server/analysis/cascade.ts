@@ -4,7 +4,8 @@ import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
-import { getGroupKind, indexObjectKeys } from "../deployers/inventory.ts";
+import { indexObjectKeys } from "../deployers/inventory.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import { findCascadingDeletion, hasCascadingDeletion, isApplicationSet } from "../deployers/registry.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
 import type { RemovedObject } from "./removalFindings.ts";
@@ -29,7 +30,7 @@ export function findCascadedRemovals(
 ): CascadedRemovals {
   const deletions = removals.filter(({ notPrunedReason }) => notPrunedReason === undefined);
   const directCount = deletions.length;
-  const seenIds = new Set(deletions.map(({ key }) => toIdentityKey(key)));
+  const seenIds = new Set(deletions.map(({ key }) => getObjectId(key)));
   const adoptedKeys = indexObjectKeys(directCount === 0 ? [] : renderedKeys);
   const keysToRead: ObjectKey[] = [];
   const incompleteOwners = new Set<string>();
@@ -42,7 +43,7 @@ export function findCascadedRemovals(
     if (cascade.managedObjectKeys === undefined && isApplicationSet(owner))
       unlistedGenerators.push({ name: ownerKey.name, managedCount: cascade.managedCount ?? 0 });
     for (const key of cascade.managedObjectKeys ?? []) {
-      if (seenIds.has(toIdentityKey(key)) || (!cascade.ignoresTracking && adoptedKeys.has(key))) continue;
+      if (seenIds.has(getObjectId(key)) || (!cascade.ignoresTracking && adoptedKeys.has(key))) continue;
       const answer = keysToRead.length < maxObjects ? live.answer(target, key) : undefined;
       if (answer !== undefined) keysToRead.push(key);
       const object = answer && getUpToDateLiveObject(answer);
@@ -52,7 +53,7 @@ export function findCascadedRemovals(
       const isDeleted = cascade.deletesObject(object);
       if (isDeleted === undefined) incompleteOwners.add(ownerName);
       if (!isDeleted) continue;
-      seenIds.add(toIdentityKey(key));
+      seenIds.add(getObjectId(key));
       deletions.push({
         ...cascade.policy,
         unit: ownerName,
@@ -86,8 +87,4 @@ export async function readUntilNoNewObjects<T>(
     for (const object of unreadObjects) readIds.add(JSON.stringify(object));
     await readObjects(unreadObjects);
   }
-}
-
-function toIdentityKey(key: ObjectKey): string {
-  return [getGroupKind(key), key.namespace, key.name].join("\n");
 }

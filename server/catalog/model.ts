@@ -2,6 +2,7 @@
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ListableCustomResource } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { WorkspaceFiles } from "../files/files.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import type { KeptParents } from "./keptParents.ts";
 import type { ChartClusterLookup, RenderedUnit } from "./renderings.ts";
@@ -51,4 +52,9 @@ export interface UnitCatalog {
    * renderings of parent units.
    */
   render(unit: ApplyUnit, context: UnitRenderContext): Promise<RenderedUnit>;
+}
+
+export interface Workspace {
+  readonly files: WorkspaceFiles;
+  readonly catalog: UnitCatalog;
 }

@@ -1,6 +1,7 @@
 /** Rendered units, and the editor's queries about them. */
 import type { Value } from "../../shared/fieldpath/value.ts";
-import type { HelmCapabilities, HelmRelease } from "../cluster/ports.ts";
+import type { HelmRelease } from "../../shared/manifest/helmMetadata.ts";
+import type { HelmCapabilities } from "../cluster/ports.ts";
 import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
 import type { PreflightFinding } from "../deployers/preflight.ts";
 import type { FileRole } from "../files/files.ts";

@@ -2,8 +2,7 @@
 
 import { styleText } from "node:util";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import type { Severity } from "../../shared/ownership/finding.ts";
-import { composeFindingHeadline, describeAdvisedCommand } from "../../shared/ownership/finding.ts";
+import { composeFindingHeadline, describeAdvisedCommand, type Severity } from "../../shared/ownership/finding.ts";
 import { findMostCommonString, formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../model/plan.ts";

@@ -1,5 +1,6 @@
 /** The cluster module's public interface. Failures are returned as states with a message. */
 import type { Value } from "../../shared/fieldpath/value.ts";
+import type { HelmRelease } from "../../shared/manifest/helmMetadata.ts";
 import type { DryRunOutcome, LiveLookupResult, LiveSource } from "../../shared/ownership/snapshot.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { StoredRelease } from "../files/releaseSecret.ts";
@@ -144,12 +145,6 @@ export interface HelmCapabilities {
 export interface DeployersHelm {
   readonly tool: string;
   readonly major: number;
-}
-
-/** A Helm release, as named in its objects' tracking annotations. */
-export interface HelmRelease {
-  readonly name: string;
-  readonly namespace: string;
 }
 
 /** A release whose objects are in the cluster. */

@@ -1,7 +1,7 @@
 /** What a commit deletes although a unit still needs it. */
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
-import { getGroupKind } from "../deployers/inventory.ts";
+import { getGroupKind } from "../../shared/schema/kindNames.ts";
 import { getObjectId } from "../deployers/objectId.ts";
 import { listValueSources } from "../deployers/registry.ts";
 import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";

@@ -1,4 +1,5 @@
 import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { getGroupKind } from "../../shared/schema/kindNames.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 
 export interface RenderedObjectKey extends ObjectKey {
@@ -77,11 +78,6 @@ export function indexObjectKeys(
       );
     },
   };
-}
-
-/** Returns `GROUP/KIND`, without the version, which is not part of an object's identity. */
-export function getGroupKind({ apiVersion, kind }: ObjectKey): string {
-  return `${apiVersion.slice(0, apiVersion.indexOf("/") + 1)}${kind}`;
 }
 
 /** Returns an object's identity without kustomize's content hash suffix, which changes with each edit. */

@@ -1,5 +1,5 @@
+import { getGroupKind } from "../../shared/schema/kindNames.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { getGroupKind } from "./inventory.ts";
 
 /** Identifies an object in a cluster, in whichever API version it is written. The brand keeps it apart from the other IDs. */
 export type ObjectId = string & { readonly brand: "ObjectId" };

@@ -18,7 +18,7 @@ import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import { createWeightedLruCache, type LruCache } from "../common/lruCache.ts";
-import { groupByEachKey } from "../common/maps.ts";
+import { getOrCompute, groupByEachKey } from "../common/maps.ts";
 import type { FileRole } from "../files/files.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
 import type { DocumentSummary, LastValidParse, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
@@ -85,14 +85,12 @@ export function createDocumentCache(graph: IncrementalGraph, recoversFromSyntaxE
   const parseCache = createPerDocumentCache<YamlDocument, ManifestDocument>(isBatch, ({ text }) => text.length);
 
   function parse(yamlDocument: YamlDocument): ManifestDocument {
-    const cachedParse = parseCache.get(yamlDocument);
-    if (cachedParse !== undefined) return cachedParse;
     const { text, printedValue } = yamlDocument;
-    const newParse = mayHoldObject(text)
-      ? maskDocumentSecrets(printedValue === undefined ? parseDocument(text) : readPrintedDocument(text, printedValue))
-      : summarizeNonManifest(text);
-    parseCache.set(yamlDocument, newParse);
-    return newParse;
+    return getOrCompute(parseCache, yamlDocument, () =>
+      mayHoldObject(text)
+        ? maskDocumentSecrets(printedValue === undefined ? parseDocument(text) : readPrintedDocument(text, printedValue))
+        : summarizeNonManifest(text),
+    );
   }
 
   const holdsObjects = (yamlDocument: YamlDocument): boolean => parse(yamlDocument).objects.length > 0;

@@ -1,5 +1,6 @@
 /** A manifest of the fields that one manager owns in a live object. */
 import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
+import { identityFields } from "../../shared/apply/stripMeta.ts";
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { childAt, createFieldSet, difference, emptySet, type FieldSet, has, iteratePaths, union } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, mapChildren, stringAt, type Value } from "../../shared/fieldpath/value.ts";
@@ -10,12 +11,6 @@ import { formatList, toSanitizedLine } from "../../shared/ownership/words.ts";
 import { listValueChildren, type MapFieldOrListItem } from "../../shared/typed/atPath.ts";
 import { describeMaskedSecrets, isTooLargeToPrint, type LiveObjectWithSchema, orderKeysForDisplay } from "./liveObject.ts";
 
-const identityFields = createFieldSet(
-  fieldPath("apiVersion"),
-  fieldPath("kind"),
-  fieldPath("metadata", "name"),
-  fieldPath("metadata", "namespace"),
-);
 const clientSideOnlyFields = createFieldSet(
   fieldPath("metadata", "annotations"),
   fieldPath("metadata", "annotations", lastAppliedAnnotation),

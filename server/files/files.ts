@@ -1,8 +1,7 @@
 /** Reads a manifest's context from disk: saved live objects, CRDs, and whether the file is applied directly. */
 
 import path from "node:path";
-import type { Value } from "../../shared/fieldpath/value.ts";
-import { stringAt } from "../../shared/fieldpath/value.ts";
+import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { UndeployedFile } from "../../shared/manifest/undeployedFile.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../common/graph.ts";

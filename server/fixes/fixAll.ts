@@ -1,6 +1,8 @@
 /** Implements the fix-all action: combines the preferred fixes of a document's findings into one edit. */
+
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { sortEdits } from "../../shared/manifest/applyEdits.ts";
-import { computeRemovalEdits, type FieldRemoval } from "../../shared/manifest/dropFields.ts";
+import { computeRemovalEdits } from "../../shared/manifest/dropFields.ts";
 import { rangesTouch } from "../../shared/manifest/ranges.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { FindingToFix, OfferedFix } from "./fix.ts";
@@ -47,18 +49,12 @@ function combineIfSafe(chosenFixes: readonly ChosenFix[]): CombinedFix | undefin
  * first wins.
  */
 function combineFixes(chosenFixes: readonly ChosenFix[]): CombinedFix {
-  const removalsBySnapshot = new Map<Snapshot, FieldRemoval[]>();
-  const resolves: OfferedFix["resolves"][number][] = [];
-  for (const { snapshot, offer } of chosenFixes) {
-    if (offer.fieldRemovals === undefined) continue;
-    const objectRemovals = removalsBySnapshot.get(snapshot) ?? [];
-    objectRemovals.push(...offer.fieldRemovals);
-    removalsBySnapshot.set(snapshot, objectRemovals);
-    resolves.push(...offer.resolves);
-  }
-  const edits = [...removalsBySnapshot].flatMap(
-    ([{ object, kind }, objectRemovals]) => computeRemovalEdits(object, objectRemovals, kind.type).edits,
-  );
+  const removingFixes = chosenFixes.filter(({ offer }) => offer.fieldRemovals !== undefined);
+  const resolves = removingFixes.flatMap(({ offer }) => offer.resolves);
+  const edits = [...groupBy(removingFixes, ({ snapshot }) => snapshot)].flatMap(([{ object, kind }, objectFixes]) => {
+    const removals = objectFixes.flatMap(({ offer }) => offer.fieldRemovals ?? []);
+    return computeRemovalEdits(object, removals, kind.type).edits;
+  });
   for (const { offer } of chosenFixes) {
     if (offer.fieldRemovals !== undefined || offer.edits.some(({ range }) => edits.some((edit) => rangesTouch(edit.range, range))))
       continue;

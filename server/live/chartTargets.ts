@@ -5,6 +5,7 @@
 
 import { isList, stringAt, stringsAt, valueAt } from "../../shared/fieldpath/value.ts";
 import {
+  type HelmRelease,
   isSecretOfRelease,
   readReleaseAnnotations,
   releaseNameAnnotation,
@@ -12,7 +13,7 @@ import {
 } from "../../shared/manifest/helmMetadata.ts";
 import type { ChartClusterLookup } from "../catalog/renderings.ts";
 import { getUnitEntryFile } from "../catalog/units.ts";
-import type { HelmCapabilities, HelmRelease, StoredRelease, StoredReleaseResult } from "../cluster/ports.ts";
+import type { HelmCapabilities, StoredRelease, StoredReleaseResult } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "../files/releaseSecret.ts";

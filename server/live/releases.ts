@@ -6,15 +6,22 @@
 
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
-import { isSecretOfRelease, readReleaseAnnotations, releaseSecretPrefix, toReleaseRevisions } from "../../shared/manifest/helmMetadata.ts";
+import {
+  type HelmRelease,
+  isSecretOfRelease,
+  readReleaseAnnotations,
+  releaseSecretPrefix,
+  toReleaseRevisions,
+} from "../../shared/manifest/helmMetadata.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { mayApplyManifests } from "../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import type { ClusterTarget, DiscoveredRelease, HelmRelease, ObjectKey, ReleaseRevision, StoredReleaseResult } from "../cluster/ports.ts";
+import type { ClusterTarget, DiscoveredRelease, ObjectKey, ReleaseRevision, StoredReleaseResult } from "../cluster/ports.ts";
 import { type Derived, isSameJson } from "../common/graph.ts";
 import { getOrCompute } from "../common/maps.ts";
 import { type DeployerConfig, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../deployers/deployer.ts";
 import { helmCliDeployer } from "../deployers/helm/command.ts";
+import { getObjectId, type ObjectId } from "../deployers/objectId.ts";
 import { findHelmStorageNamespace } from "../deployers/registry.ts";
 import { maskDocumentSecrets } from "../documents/documentCache.ts";
 import { type ClusterObjectKey, getClusterObjectId, getTargetId } from "../documents/targets.ts";
@@ -172,19 +179,18 @@ function parseRelease(manifest: string, method: LastHelmRelease["method"]): Last
   const releaseObjects = splitDocuments(manifest).flatMap(({ text }) =>
     maskDocumentSecrets(parseDocument(text)).objects.map(({ value }) => value),
   );
-  // Identify objects by API group without the version, which may have changed since the release.
-  const getVersionlessId = ({ apiVersion, kind, name }: ObjectKey): string =>
-    [apiVersion.slice(0, apiVersion.indexOf("/") + 1), kind, name].join("\n");
-  const objectsById = new Map<string, Map<string | undefined, Value>>();
+  // An object's API version may have changed since the release, and its namespace is matched below.
+  const getIdWithoutNamespace = (key: ObjectKey): ObjectId => getObjectId({ ...key, namespace: undefined });
+  const objectsById = new Map<ObjectId, Map<string | undefined, Value>>();
   for (const value of releaseObjects) {
     const key = readObjectKey(value);
-    getOrCompute(objectsById, getVersionlessId(key), () => new Map()).set(key.namespace, value);
+    getOrCompute(objectsById, getIdWithoutNamespace(key), () => new Map()).set(key.namespace, value);
   }
   return {
     method,
     objectKeys: releaseObjects.map(readObjectKey).filter(({ name }) => name !== ""),
     findManifest(key) {
-      const objectsByNamespace = objectsById.get(getVersionlessId(key));
+      const objectsByNamespace = objectsById.get(getIdWithoutNamespace(key));
       // Either the release's manifest or the requested key may omit the release's own namespace.
       return (
         objectsByNamespace?.get(key.namespace) ??

@@ -2,7 +2,6 @@
  * Builds a hover's last line: command links for our extension, or plain fix names for other editors.
  * Invariant: untrusted text appears in a link only in encoded form.
  */
-import type { Position } from "vscode-languageserver";
 import {
   type ApplyFixParams,
   applyFixCommand,
@@ -19,18 +18,13 @@ import type { LocatedHover } from "../model/session.ts";
 /** The maximum number of fixes linked in a hover. The others remain available in the editor's quick fix menu. */
 const maxLinkedFixes = 3;
 
-export interface HoverPosition {
-  readonly uri: string;
-  readonly position: Position;
-}
-
 /**
  * Formats a hover's line of links; undefined if there are no fixes or actions. `supportsCommands`: the editor implements the extension's
  * commands.
  */
 export function formatHoverLinks(
   { actions, fixes }: Pick<LocatedHover, "actions" | "fixes">,
-  { uri, position }: HoverPosition,
+  { uri, position }: DocumentPositionParams,
   supportsCommands: boolean,
 ): string | undefined {
   const shownFixes = fixes
@@ -40,7 +34,7 @@ export function formatHoverLinks(
     const params: ApplyFixParams = { uri, position, title };
     return supportsCommands ? formatCommandLink(label, applyFixCommand, title, params) : escapeMarkdown(label);
   });
-  const positionParams: DocumentPositionParams = { uri, position };
+  const positionParams = { uri, position };
   const actionLinkTexts = supportsCommands
     ? actions.map((action) => formatCommandLink(linksByAction[action].label, linksByAction[action].command, undefined, positionParams))
     : [];

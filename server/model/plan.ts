@@ -5,6 +5,7 @@
 
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
+import type { HelmRelease } from "../../shared/manifest/helmMetadata.ts";
 import type { LineIndex, Position } from "../../shared/manifest/lineIndex.ts";
 import type { Range, TextEdit } from "../../shared/manifest/model.ts";
 import type { PlannedDryRun } from "../../shared/messages.ts";
@@ -24,7 +25,7 @@ import type {
 import type { DryRunVerification } from "../../shared/ownership/verification.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
-import type { HelmRelease, ObjectKey } from "../cluster/ports.ts";
+import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
 import type { Placement } from "../deployers/destination.ts";

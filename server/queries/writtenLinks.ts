@@ -3,8 +3,7 @@ import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { listOffers, listReferences, type Target } from "../../shared/ownership/references.ts";
-import { getFields, type LocatedValue, listItems, locateValue, locateWholeFile, parseLocatedDocuments } from "../render/locatedValues.ts";
-import { RenderError } from "../render/model.ts";
+import { getFields, type LocatedValue, listItems, locateValue, parseDocumentsIfValid } from "../render/locatedValues.ts";
 
 export interface WrittenLink extends Omit<Target, "pointer"> {
   readonly role: "reference" | "target";
@@ -19,7 +18,7 @@ const maxDocumentLength = 1024 * 1024;
 export function listWrittenLinks(text: string, isWanted: (document: { text: string; start: number }) => boolean): readonly WrittenLink[] {
   const documents = splitDocuments(text).filter((document) => document.text.length <= maxDocumentLength && isWanted(document));
   return documents.flatMap(({ text: documentText, start }) =>
-    parseIfValid(documentText).flatMap((root) => {
+    parseDocumentsIfValid("", documentText).flatMap((root) => {
       const ownNamespace = stringAt(root.value, "metadata", "namespace");
       const toLinks = (role: WrittenLink["role"], targets: readonly Target[]): readonly WrittenLink[] =>
         targets.map(({ kind, name, namespace = ownNamespace, pointer }) => {
@@ -36,15 +35,6 @@ export function listWrittenLinks(text: string, isWanted: (document: { text: stri
 
 export function mayBeSameTarget(a: Omit<Target, "pointer">, b: Omit<Target, "pointer">): boolean {
   return a.kind === b.kind && a.name === b.name && (a.namespace ?? b.namespace) === (b.namespace ?? a.namespace);
-}
-
-function parseIfValid(text: string): readonly LocatedValue[] {
-  try {
-    return parseLocatedDocuments(text, locateWholeFile("", text));
-  } catch (error) {
-    if (error instanceof RenderError) return [];
-    throw error;
-  }
 }
 
 function getChild(parent: LocatedValue, step: string): LocatedValue {

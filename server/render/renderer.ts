@@ -1,6 +1,7 @@
 /** The interface that kustomize and Helm rendering share. */
 
-import type { HelmCapabilities, HelmRelease, StoredRelease } from "../cluster/ports.ts";
+import type { HelmRelease } from "../../shared/manifest/helmMetadata.ts";
+import type { HelmCapabilities, StoredRelease } from "../cluster/ports.ts";
 import type { GitSource } from "../files/readPolicy.ts";
 import type { RemoteSourceResolver } from "../sources/model.ts";
 import type { SharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";

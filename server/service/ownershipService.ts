@@ -1,5 +1,6 @@
 import { setMaxListeners } from "node:events";
 import path from "node:path";
+import type { Workspace } from "../catalog/model.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import { hasOpenReferences, reportBrokenReferences, toLinkedRun } from "../commit/brokenReferences.ts";
 import type { CommitUnit } from "../commit/model.ts";
@@ -33,7 +34,7 @@ import { confirmInnerOverlays } from "./selection/confirmInnerOverlays.ts";
 import { areAllInputsEmpty, withEmptyInputGap } from "./selection/emptyInputs.ts";
 import { listEntryFiles, openUnitTree, type ServiceOptions } from "./selection/openUnitTree.ts";
 import { selectReleasesUsingInputs } from "./selection/selectConfigured.ts";
-import type { UnitSelection, Workspace } from "./selection/selectUnits.ts";
+import type { UnitSelection } from "./selection/selectUnits.ts";
 import { discoverChildUnits, isInShard, listShardContext } from "./selection/shards.ts";
 import type { UnitTree } from "./selection/unitTree.ts";
 import { createCrashPlan } from "./selection/unplannedInputs.ts";

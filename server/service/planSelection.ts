@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
+import type { Workspace } from "../catalog/model.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import { listPrerequisites, type Prerequisite } from "../commit/prerequisites.ts";
@@ -24,7 +25,7 @@ import { buildFails } from "../rules/deployment/buildFails.ts";
 import { fetchLiveController } from "./liveController.ts";
 import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";
 import { withRefusedDocuments } from "./selection/namedFiles.ts";
-import type { UnitSelection, Workspace } from "./selection/selectUnits.ts";
+import type { UnitSelection } from "./selection/selectUnits.ts";
 import {
   createConfigErrorPlan,
   createCrashPlan,

@@ -1,5 +1,6 @@
 /** Opens the indexes and the catalog of a working tree and of its revisions. */
 import { type CatalogOptions, createCatalog } from "../catalog/catalog.ts";
+import type { Workspace } from "../catalog/model.ts";
 import { createWorkspaceFiles, type WorkspaceFilesOptions } from "../files/files.ts";
 import type { Revision } from "../files/git/revision.ts";
 import { toMountPath } from "../files/mounts.ts";
@@ -7,7 +8,6 @@ import { removeWorkspaceFromPath } from "../files/programs/findProgram.ts";
 import type { SessionOptions } from "../model/session.ts";
 import { createSharedKustomizeOutputs } from "../render/kustomize/sharedOutputs.ts";
 import type { ServiceOptions } from "./selection/openUnitTree.ts";
-import type { Workspace } from "./selection/selectUnits.ts";
 
 export interface WorkspaceOptions extends Omit<SessionOptions, "files" | "renderings" | "openService"> {
   readonly disk: WorkspaceFilesOptions;

@@ -4,32 +4,22 @@
  * without managedFields stays untracked until its first apply. Values of the wrong type leave managedFields unchanged.
  * Counterpart in Go: the managedfields package's chain for Update, from FieldManager to StructuredMerge.
  */
-import { emptySet, equalSets, type FieldSet, isEmpty, union } from "../fieldpath/set.ts";
+import { emptySet, equalSets, isEmpty, union } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { getGoZeroValue } from "../schema/goFields.ts";
-import type { SchemaType } from "../schema/model.ts";
 import { capManagers } from "./capManagers.ts";
 import { serializeManagerIdentity } from "./identity.ts";
 import { validateLiveObject, withoutManagedFields } from "./liveObject.ts";
 import { decodeManagedFields, sortManagedFieldsEntries } from "./managedFields.ts";
-import type { ManagedFieldsEntry, ManagerIdentity, ObjectWithManagedFields } from "./model.ts";
+import type { ApplyRequest, ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
 import { toOwnedSets } from "./prepareApply.ts";
 import { createWritableFieldFilter } from "./resetFields.ts";
 import { stripMeta } from "./stripMeta.ts";
 import { update } from "./updater.ts";
 
-export interface UpdateRequest {
-  /** The object in the cluster, or undefined if the write creates it. */
-  readonly live: ObjectWithManagedFields | undefined;
+export interface UpdateRequest extends Pick<ApplyRequest, "live" | "type" | "manager" | "subresource" | "resetFields" | "time"> {
   /** The whole object as it is written, its managedFields included if the writer sent them. */
   readonly object: Value;
-  readonly type: SchemaType;
-  readonly manager: string;
-  /** The subresource to write to, or "" for the main resource. */
-  readonly subresource: string;
-  readonly resetFields: FieldSet;
-  /** The RFC 3339 timestamp for new managedFields entries, if any. */
-  readonly time?: string;
 }
 
 /** The managedFields after the write, in the server's order. */

@@ -121,7 +121,7 @@ function formatObjectIdentity({ config }: ApplyRequest): string {
   return `${namespace}/${name}; ${formatGroupVersionKind(config)}`;
 }
 
-function createRefusal(code: number, message: string): ApplyRefusal {
+export function createRefusal(code: number, message: string): ApplyRefusal {
   return { verdict: "refused", code, message };
 }
 

@@ -4,7 +4,7 @@
  * Counterpart in Go: registry core/service, `patchAllocatedValues` and `dropTypeDependentFields`.
  */
 import { equalValues } from "../fieldpath/compare.ts";
-import { isList, isMap, listAt, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
+import { isBlank, isMap, listAt, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
 
 /** Returns the Service as the API server would store it when `object` replaces `live`. */
 export function withServerSetServiceFields(object: ValueMap, live: ValueMap): ValueMap {
@@ -24,7 +24,7 @@ function patchAllocatedValues(spec: Map<string, Value>, oldSpec: ValueMap): void
   const keepOldIfUnset = (...names: readonly string[]): void => {
     for (const name of names) {
       const oldValue = oldSpec.get(name);
-      if (oldValue !== undefined && isUnset(spec.get(name))) spec.set(name, oldValue);
+      if (oldValue !== undefined && isBlank(spec.get(name))) spec.set(name, oldValue);
     }
   };
   if (needsClusterIp(oldSpec) && needsClusterIp(spec)) keepOldIfUnset("clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy");
@@ -106,8 +106,4 @@ function getNodePort(port: ValueMap): Value | undefined {
 
 function withoutNodePort(port: ValueMap): ValueMap {
   return port.has("nodePort") ? new Map([...port].filter(([name]) => name !== "nodePort")) : port;
-}
-
-function isUnset(value: Value | undefined): boolean {
-  return value === undefined || value === null || value === "" || (isList(value) && value.length === 0);
 }

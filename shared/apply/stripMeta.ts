@@ -18,3 +18,11 @@ const untrackedMetaFields: FieldSet = createFieldSet(
     (name) => fieldPath("metadata", name),
   ),
 );
+
+/** The fields that name an object. No manager owns them. */
+export const identityFields: FieldSet = createFieldSet(
+  fieldPath("apiVersion"),
+  fieldPath("kind"),
+  fieldPath("metadata", "name"),
+  fieldPath("metadata", "namespace"),
+);

@@ -120,3 +120,18 @@ export function mapItems(list: ValueList, transform: (item: Value, index: number
   const items = list.map(transform);
   return items.every((item, index) => item === list[index]) ? list : items.filter((item) => item !== undefined);
 }
+
+/** Whether a string value, at any depth, passes the test. */
+export function someString(value: Value, test: (text: string) => boolean): boolean {
+  if (isCollection(value)) for (const child of value.values()) if (someString(child, test)) return true;
+  return typeof value === "string" && test(value);
+}
+
+/** Whether a value is missing, null, or an empty string or list. */
+export function isBlank(value: Value | undefined): boolean {
+  return value === undefined || value === null || value === "" || (isList(value) && value.length === 0);
+}
+
+export function listScalarTexts(value: Value | undefined): readonly string[] {
+  return listScalars(value).map(String);
+}

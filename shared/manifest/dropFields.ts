@@ -7,7 +7,7 @@
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { CollectionEntry, CollectionNode, YamlNode } from "../yaml/node.ts";
-import { endOfLine, startOfLine } from "./lineIndex.ts";
+import { endOfLine, findNextLineStart, startOfLine } from "./lineIndex.ts";
 import { type FieldOccurrence, findFieldOccurrences, findKeyEntries, getEntryRange } from "./locate.ts";
 import type { ManifestObject, Range, TextEdit } from "./model.ts";
 
@@ -270,11 +270,6 @@ function sliceWithoutEntries(text: string, from: number, to: number, entries: re
 
 function isBlankText(text: string): boolean {
   return !/\S/.test(text);
-}
-
-function findNextLineStart(text: string, offset: number): number {
-  const end = Math.min(endOfLine(text, offset), text.length);
-  return end === text.length ? end : end + (text.startsWith("\r\n", end) ? 2 : 1);
 }
 
 function getLineBreakLengthBefore(text: string, offset: number): number {

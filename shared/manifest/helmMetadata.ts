@@ -6,12 +6,7 @@ export const hookAnnotation = "helm.sh/hook";
 export const releaseNameAnnotation = "meta.helm.sh/release-name";
 export const releaseNamespaceAnnotation = "meta.helm.sh/release-namespace";
 
-interface HelmReleaseRef {
-  readonly name: string;
-  readonly namespace: string;
-}
-
-export function readReleaseAnnotations(object: Value | undefined): HelmReleaseRef | undefined {
+export function readReleaseAnnotations(object: Value | undefined): HelmRelease | undefined {
   const [name, namespace] = [releaseNameAnnotation, releaseNamespaceAnnotation].map((key) =>
     stringAt(object, "metadata", "annotations", key),
   );
@@ -27,7 +22,7 @@ export function readHookEvents(object: Value | undefined): string | undefined {
  * Returns the Helm release that an object belongs to. Undefined for hooks, and for objects such as ReplicaSets onto which a controller
  * copied the release annotations.
  */
-export function findOwningHelmRelease(object: Value): HelmReleaseRef | undefined {
+export function findOwningHelmRelease(object: Value): HelmRelease | undefined {
   if (readHookEvents(object) !== undefined) return undefined;
   const annotationManagers = listAt(object, "metadata", "managedFields")
     .filter((entry) => valueAt(entry, "fieldsV1", "f:metadata", "f:annotations", `f:${releaseNameAnnotation}`) !== undefined)
@@ -52,7 +47,7 @@ export function toReleaseRevisions(secrets: readonly Value[]): readonly { readon
 }
 
 /** Whether an object is one of the Secrets in which Helm stores this release. */
-export function isSecretOfRelease(object: Value, { name, namespace }: HelmReleaseRef): boolean {
+export function isSecretOfRelease(object: Value, { name, namespace }: HelmRelease): boolean {
   const [owner, releaseName] = ["owner", "name"].map((label) => stringAt(object, "metadata", "labels", label));
   return (
     stringAt(object, "kind") === "Secret" &&
@@ -64,3 +59,9 @@ export function isSecretOfRelease(object: Value, { name, namespace }: HelmReleas
 
 /** The start of the name of each release Secret. */
 export const releaseSecretPrefix = "sh.helm.release.v1.";
+
+/** A Helm release, as named in its objects' tracking annotations. */
+export interface HelmRelease {
+  readonly name: string;
+  readonly namespace: string;
+}

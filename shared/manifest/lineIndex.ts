@@ -68,3 +68,8 @@ function findLineStarts(text: string): number[] {
   }
   return starts;
 }
+
+export function findNextLineStart(text: string, offset: number): number {
+  const end = Math.min(endOfLine(text, offset), text.length);
+  return end === text.length ? end : end + (text.startsWith("\r\n", end) ? 2 : 1);
+}

@@ -8,7 +8,7 @@ import { groupBy } from "../fieldpath/collections.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { printJson, printJsonString } from "../fieldpath/json.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
-import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
+import { isList, isMap, someString, type Value, type ValueList } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import type { CollectionEntry, CollectionNode, ListNode, YamlNode } from "../yaml/node.ts";
@@ -47,7 +47,8 @@ export function buildUnverifiedWriteEdits(
   writes: readonly FieldValueWrite[],
   type: SchemaType,
 ): readonly TextEdit[] | undefined {
-  if (object.hasMaskedValues && writes.some(({ value }) => containsMaskedSecretValue(value))) return undefined;
+  // Mask tokens start with a control character, unlike real values.
+  if (object.hasMaskedValues && writes.some(({ value }) => someString(value, (text) => text.startsWith("\u0001")))) return undefined;
   const edits: TextEdit[] = [];
   for (const write of writes) {
     const edit = buildValueWriteEdit(object, write, type);
@@ -58,13 +59,6 @@ export function buildUnverifiedWriteEdits(
     else edits[sameRangeIndex] = { ...existingEdit, newText: existingEdit.newText + edit.newText };
   }
   return edits;
-}
-
-/** Whether a value contains a mask token. Tokens start with a control character, unlike real values. */
-function containsMaskedSecretValue(value: Value): boolean {
-  return isMap(value) || isList(value)
-    ? [...value.values()].some(containsMaskedSecretValue)
-    : typeof value === "string" && value.startsWith("\u0001");
 }
 
 function buildValueWriteEdit(object: ManifestObject, { path, value }: FieldValueWrite, type: SchemaType): TextEdit | undefined {

@@ -65,3 +65,8 @@ const shortNamesByResource: ReadonlyMap<string, readonly string[]> = new Map([
 export function getApiGroup(apiVersion: string): string {
   return apiVersion.includes("/") ? apiVersion.slice(0, apiVersion.indexOf("/")) : "";
 }
+
+/** Returns `GROUP/KIND`, without the version, which is not part of an object's identity. */
+export function getGroupKind({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): string {
+  return `${apiVersion.slice(0, apiVersion.indexOf("/") + 1)}${kind}`;
+}

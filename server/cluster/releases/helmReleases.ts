@@ -4,11 +4,11 @@
  * Counterpart in Go: Helm's storage/driver.
  */
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
+import { type HelmRelease, readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "../../files/releaseSecret.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import { describeSecretFailure, type SizeLimit, type UnsuccessfulAnswer } from "../model.ts";
-import type { DiscoveredRelease, HelmRelease, ReleaseQuery, StoredReleaseResult } from "../ports.ts";
+import type { DiscoveredRelease, ReleaseQuery, StoredReleaseResult } from "../ports.ts";
 
 const maxListedWorkloads = 500;
 

@@ -3,9 +3,9 @@
  * release Secret.
  */
 import { listAt } from "../../../shared/fieldpath/value.ts";
-import { toReleaseRevisions } from "../../../shared/manifest/helmMetadata.ts";
+import { type HelmRelease, toReleaseRevisions } from "../../../shared/manifest/helmMetadata.ts";
 import type { ApiServerConnection } from "../connection.ts";
-import type { HelmRelease, ReleaseRevision } from "../ports.ts";
+import type { ReleaseRevision } from "../ports.ts";
 import { createSingleFlightCache } from "../singleFlightCache.ts";
 import { isValidRelease } from "./helmReleases.ts";
 import { metadataOnlyAccept, type ReleaseObjectFinder } from "./releaseObjects.ts";

@@ -3,14 +3,15 @@
  * Only metadata is requested, and only object names leave this file. All releases of a cluster share the same lists.
  */
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { findOwningHelmRelease } from "../../../shared/manifest/helmMetadata.ts";
+import { findOwningHelmRelease, type HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import { getGroupKind } from "../../../shared/schema/kindNames.ts";
 import { mapConcurrently } from "../../common/mapConcurrently.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import { createListGate } from "../listGate.ts";
-import type { ApiVersionKind, HelmRelease, ObjectKey, ReleaseObjects, ReleaseSearch } from "../ports.ts";
+import type { ObjectKey, ReleaseObjects, ReleaseSearch } from "../ports.ts";
 import type { DiscoveryClient, ListableKind } from "../schemas/discovery.ts";
 import { createSingleFlightCache } from "../singleFlightCache.ts";
 
@@ -139,10 +140,6 @@ export function createReleaseObjectFinder(
       return { objects, ...(hasFailedRequest && { hasFailedRequest }), unlistedKinds };
     },
   };
-}
-
-function getGroupKind({ apiVersion, kind }: ApiVersionKind): string {
-  return apiVersion.slice(0, apiVersion.indexOf("/") + 1) + kind;
 }
 
 function isCommonKind({ apiVersion, kind }: ListableKind): boolean {

@@ -11,19 +11,11 @@ import { getApiGroup, isNameOfKind } from "../../../shared/schema/kindNames.ts";
 import { isGroupVersion, isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import type { UnsuccessfulAnswer } from "../model.ts";
-import type { ApiVersionKind } from "../ports.ts";
+import type { ApiVersionKind, ClusterKind } from "../ports.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "../singleFlightCache.ts";
 
-export interface ApiResource {
-  /** The plural resource name used in REST paths, for example "deployments". */
-  readonly resource: string;
-  readonly namespaced: boolean;
-  /** The verbs that the resource supports, such as "get", "patch" and "watch". */
-  readonly verbs: readonly string[];
-  readonly subresources: readonly string[];
+export interface ApiResource extends Omit<ClusterKind, "type"> {
   readonly shortNames?: readonly string[];
-  /** All served versions of the kind; absent if discovery was incomplete. */
-  readonly served?: readonly string[];
 }
 
 export type ResourceLookup = { readonly state: "found"; readonly resource: ApiResource } | UnsuccessfulAnswer;

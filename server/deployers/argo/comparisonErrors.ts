@@ -1,10 +1,11 @@
 /** Why Argo CD cannot compare an Application that renders here. It then applies nothing of it. */
 import { stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { getGroupKind } from "../../../shared/schema/kindNames.ts";
 import { applyFails } from "../../rules/deployment/applyFails.ts";
 import { buildFails } from "../../rules/deployment/buildFails.ts";
 import type { DeployerConfig } from "../deployer.ts";
-import { getGroupKind, indexObjectKeys } from "../inventory.ts";
+import { indexObjectKeys } from "../inventory.ts";
 import type { ApplyStep, UnitSteps } from "../unitRun.ts";
 import { listStatusResources } from "./cascade.ts";
 import { usesServerSideDiff } from "./comparison.ts";

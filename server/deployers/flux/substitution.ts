@@ -4,7 +4,7 @@
  */
 
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, listAt, someString, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { UnsetVariables } from "../../../shared/ownership/renderFacts.ts";
 import { toValueSource } from "../../render/kustomize/sources.ts";
@@ -90,7 +90,8 @@ function substituteInObject(object: RenderedObject, variables: PostBuildVariable
   const sourcesByPointer = new Map(object.sources);
   const unsetVariables: UnsetVariables[] = [];
   const visit = (value: Value, keys: readonly string[]): Value => {
-    if (!hasVariable(value)) return value;
+    // A part without variables is not copied, since it may be the schema of a CRD.
+    if (!someString(value, (text) => /\$[${]/.test(text))) return value;
     if (isList(value)) return value.map((item, index) => visit(item, [...keys, String(index)]));
     if (isMap(value)) return new Map([...value].map(([name, child]) => [name, visit(child, [...keys, name])]));
     if (typeof value !== "string") return value;
@@ -105,13 +106,6 @@ function substituteInObject(object: RenderedObject, variables: PostBuildVariable
     return substitution.value;
   };
   return { ...object, value: visit(object.value, []), sources: sourcesByPointer, unsetVariables };
-}
-
-/** A part without variables is not copied, since it may be the schema of a CRD. */
-function hasVariable(value: Value): boolean {
-  if (!isMap(value) && !isList(value)) return typeof value === "string" && /\$[${]/.test(value);
-  for (const child of value.values()) if (hasVariable(child)) return true;
-  return false;
 }
 
 function findUnsetVariables(text: string, { values, isIncomplete }: PostBuildVariables): readonly string[] {

@@ -4,7 +4,7 @@
  * Invariant: a file referenced as a patch, transformer or similar input is never applied itself.
  */
 import path from "node:path";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { collectReachable, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { getOrCompute } from "../../common/maps.ts";
@@ -87,9 +87,7 @@ export function createKustomizationIndex(
   const graph: KustomizationGraph = { listDirectIncluders, getSummary: (folder) => kustomizationsByFolder.get(folder) };
 
   function withIncluders(initialFolders: readonly string[]): ReadonlySet<string> {
-    const folders = new Set(initialFolders);
-    for (const folder of folders) for (const includer of listDirectIncluders(folder)) folders.add(includer);
-    return folders;
+    return collectReachable(initialFolders, listDirectIncluders);
   }
 
   const listIncludingFolders: KustomizationIndex["listIncludingFolders"] = (file) => [

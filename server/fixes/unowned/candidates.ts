@@ -4,6 +4,7 @@
  */
 import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import { identityFields } from "../../../shared/apply/stripMeta.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
@@ -77,10 +78,6 @@ export function findUnownedFieldCandidates(snapshot: Snapshot): readonly Unowned
 }
 
 const deletionFields = ["deletionTimestamp", "deletionGracePeriodSeconds"].map((name) => fieldPath("metadata", name));
-const identityFields = fieldSetFromPaths([
-  ...["apiVersion", "kind"].map((name) => fieldPath(name)),
-  ...["name", "namespace"].map((name) => fieldPath("metadata", name)),
-]);
 
 function visitChildren(context: UnownedFieldSearch, parentPath: FieldPath, node: TypedNode): readonly UnownedFieldCandidate[] {
   const defaultedKeys = context.isClusterExport && isMap(node.value) ? findDefaultedKeys(context, parentPath, node.value) : [];

@@ -1,4 +1,6 @@
 /** Finds a `fail` or `required` that depends on an unanswered `lookup`. The real upgrade may stop there, although the chart renders here. */
+
+import { collectReachable } from "../../../shared/fieldpath/collections.ts";
 import { findTemplate } from "./chart.ts";
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";
@@ -47,7 +49,5 @@ function mayStopRendering({ code }: TemplateAction): boolean {
 }
 
 function listWithIncludes(bodies: readonly TaintedTemplateBody[]): ReadonlySet<TaintedTemplateBody> {
-  const reachedBodies = new Set(bodies);
-  for (const body of reachedBodies) for (const includedBody of body.includedTemplates) reachedBodies.add(includedBody);
-  return reachedBodies;
+  return collectReachable(bodies, (body) => body.includedTemplates);
 }

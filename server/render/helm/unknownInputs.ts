@@ -1,6 +1,6 @@
 /** The inputs that a chart gets at apply time and that an offline render lacks, each with the template lines that depend on it. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { collectReachable, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../shared/fieldpath/value.ts";
 import { chartDigestInputName, kubePatchInputName } from "../../../shared/ownership/renderFacts.ts";
@@ -217,9 +217,8 @@ export function findBodiesValidatingLookups(taintedInputs: readonly UnknownChart
     bodies.flatMap((caller) => [...caller.includedTemplates].map((callee) => ({ caller, callee }))),
     ({ callee }) => callee,
   );
-  const checkingBodies = new Set(bodies.filter((body) => disableLookupValidationsInBody(body).length > 0));
-  for (const body of checkingBodies) for (const { caller } of callsByCallee.get(body) ?? []) checkingBodies.add(caller);
-  return checkingBodies;
+  const checkingBodies = bodies.filter((body) => disableLookupValidationsInBody(body).length > 0);
+  return collectReachable(checkingBodies, (body) => callsByCallee.get(body)?.map(({ caller }) => caller) ?? []);
 }
 
 /** Disables the `fail` and `required` calls that depend on `.Release.IsUpgrade` or `.Release.IsInstall`. */

@@ -1,6 +1,7 @@
 /** A tree of kustomizations as it was read from disk. */
 
 import path from "node:path";
+import { collectReachable } from "../../../shared/fieldpath/collections.ts";
 import type { GitSource } from "../../files/readPolicy.ts";
 import { type LocatedValue, listItems } from "../locatedValues.ts";
 
@@ -70,9 +71,7 @@ export function listDocuments(parts: Iterable<KustomizeLayer | ReferencedFile>):
 
 /** All layers, each once, the outermost first. */
 export function listKustomizeLayers(root: KustomizeLayer): ReadonlySet<KustomizeLayer> {
-  const layers = new Set([root]);
-  for (const layer of layers) for (const child of [...layer.resources, ...layer.components]) if (isLayer(child)) layers.add(child);
-  return layers;
+  return collectReachable([root], (layer) => [...layer.resources, ...layer.components].filter(isLayer));
 }
 
 /** The folders and files of a tree. In the sanitized copy each is named by its index, which depends on nothing but the tree. */

@@ -4,7 +4,7 @@
  * dropped.
  */
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isBlank, isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
 import { formatKindAndName } from "../../files/index/indexedFile.ts";
 import { assembleLocatedList, getFields, type LocatedValue, listItems, locateValueOnly, parseInlineDocuments } from "../locatedValues.ts";
@@ -34,7 +34,7 @@ const treeWideFieldNames: readonly string[] = [
 /** Extracts the part of the tree that needs no remote resource. Returns undefined if every local object may depend on a remote one. */
 export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemotes | undefined {
   const layers = [...listKustomizeLayers(root)];
-  if (layers.some(({ fields }) => treeWideFieldNames.some((name) => !isUnset(fields.get(name)?.value)))) return undefined;
+  if (layers.some(({ fields }) => treeWideFieldNames.some((name) => !isBlank(fields.get(name)?.value)))) return undefined;
   const localNames = new Set(layers.flatMap(listLocalObjectNames));
   const namesWithoutKind = new Set([...localNames].map((kindAndName) => kindAndName.replace(/^\S* /, "")));
   const isLocalName = (name: Value | undefined): boolean => namesWithoutKind.has(String(name));
@@ -44,7 +44,7 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemo
   /** Whether to keep a patch: it matches a local object, or has a `target`, which may match nothing. */
   function shouldKeepEntry(layer: KustomizeLayer, name: string, entry: LocatedValue): boolean {
     if (name === "replicas") return isLocalName(valueAt(entry.value, "name"));
-    if (name.endsWith("Generator")) return isUnset(valueAt(entry.value, "behavior")) || isLocalName(valueAt(entry.value, "name"));
+    if (name.endsWith("Generator")) return isBlank(valueAt(entry.value, "behavior")) || isLocalName(valueAt(entry.value, "name"));
     if (isMap(valueAt(entry.value, "target"))) return true;
     const patchLocalFlags = listPatches(layer, entry).map(({ value }) => localNames.has(formatKindAndName(value)));
     if (patchLocalFlags.includes(true) && patchLocalFlags.includes(false)) hasLocalAndRemotePatch = true;
@@ -84,10 +84,6 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemo
 
 const objectTargetingFields: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];
 
-function isUnset(value: Value | undefined): boolean {
-  return value === undefined || value === null || value === "" || (isList(value) && value.length === 0);
-}
-
 function listPatches({ inputs }: KustomizeLayer, entry: LocatedValue): readonly LocatedValue[] {
   const inlinePatch = isMap(entry.value) ? getFields(entry).get("patch") : isInlinePatch(entry.value) ? entry : undefined;
   if (inlinePatch !== undefined) return parseInlineDocuments(inlinePatch);
@@ -98,7 +94,7 @@ function listPatches({ inputs }: KustomizeLayer, entry: LocatedValue): readonly 
 /** Names the objects that a layer itself lists or generates, such as "ConfigMap settings". */
 function listLocalObjectNames({ resources, fields }: KustomizeLayer): readonly string[] {
   const listGeneratedNames = (name: string, kind: string): readonly string[] =>
-    listEntries(fields, name).flatMap(({ value }) => (isUnset(valueAt(value, "behavior")) ? `${kind} ${stringAt(value, "name")}` : []));
+    listEntries(fields, name).flatMap(({ value }) => (isBlank(valueAt(value, "behavior")) ? `${kind} ${stringAt(value, "name")}` : []));
   return [
     ...listDocuments(resources).map(({ value }) => formatKindAndName(value)),
     ...listGeneratedNames("configMapGenerator", "ConfigMap"),

@@ -8,7 +8,7 @@
  */
 
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isList, isMap, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
+import { isMap, someString, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import type { LocatedValue } from "../locatedValues.ts";
 import type { KustomizeFiles } from "./copies.ts";
@@ -106,12 +106,6 @@ function isUnaffectedByPrefix(objects: readonly Value[]): boolean {
     // The prefix turns any scalar into a string, and an unusual first character sorts differently.
     [...namespaces].every((namespace) => namespace === undefined || (/^[a-z$]/.test(namespace) && isSafeText(namespace))) &&
     // A YAML alias of the namespace would have the prefix too.
-    !objects.some(containsMarker)
+    !someString(objects, (text) => text.includes(marker))
   );
-}
-
-function containsMarker(value: Value): boolean {
-  if (typeof value === "string") return value.includes(marker);
-  if (isMap(value) || isList(value)) for (const child of value.values()) if (containsMarker(child)) return true;
-  return false;
 }

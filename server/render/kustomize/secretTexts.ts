@@ -1,6 +1,6 @@
 /** The texts among a kustomization's inputs that may end up in a Secret. */
 
-import { isList, listAt, listScalars, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isList, listAt, listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { hasSecretKind } from "../../../shared/ownership/secrets.ts";
 import { type KustomizeLayer, listDocuments } from "./layerModel.ts";
@@ -45,8 +45,4 @@ function listPossibleSecretData(document: Value): readonly string[] {
 /** Returns the value of a `key=value` entry, or the whole entry if it has no key. */
 function stripKeyPrefix(entry: string): string {
   return entry.slice(entry.indexOf("=") + 1);
-}
-
-function listScalarTexts(value: Value | undefined): readonly string[] {
-  return listScalars(value).map(String);
 }

@@ -2,9 +2,9 @@
 
 import path from "node:path";
 import { createKeptParents } from "../../catalog/keptParents.ts";
+import type { Workspace } from "../../catalog/model.ts";
 import { kustomizationNames } from "../../files/index/kustomization.ts";
 import { projectConfigName } from "../../files/projectConfig.ts";
-import type { Workspace } from "../selection/selectUnits.ts";
 import type { TextsByPath } from "./changedTexts.ts";
 
 export interface KeptWorkspace extends Workspace {

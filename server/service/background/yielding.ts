@@ -1,7 +1,7 @@
 /** The plan of the changes shares its thread with the open files, and must let their keystrokes through. */
 import { setImmediate, setTimeout } from "node:timers/promises";
+import type { Workspace } from "../../catalog/model.ts";
 import type { InputFileText } from "../../model/plan.ts";
-import type { Workspace } from "../selection/selectUnits.ts";
 
 const [sliceMs, keystrokeMs] = [1, 15];
 

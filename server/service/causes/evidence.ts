@@ -1,6 +1,6 @@
 /** Weighs how closely an edit is tied to a deletion or a failure. 0 means not at all, and the more specific tie weighs more. */
 import path from "node:path";
-import { listScalars, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import { kustomizationNames } from "../../files/index/kustomization.ts";
 import type { PlanFinding } from "../../model/plan.ts";
@@ -40,8 +40,8 @@ export function weighForDeletion(edit: Edit, deletion: Deletion): number {
   if (isDeletedOverlay && origins.includes(path.dirname(edit.file))) return 4 + 1 / (1 + origins.indexOf(path.dirname(edit.file)));
   if (newObjects.some(({ name }) => renames(edit, object.name, name))) return 4;
   if (keys[1] === "generators" && before !== undefined) {
-    const keptValues = listStrings(after);
-    return 2 + listStrings(before).reduce((sum, text) => sum + (keptValues.includes(text) ? 0 : getShare(text, object.name)), 0);
+    const keptValues = listScalarTexts(after);
+    return 2 + listScalarTexts(before).reduce((sum, text) => sum + (keptValues.includes(text) ? 0 : getShare(text, object.name)), 0);
   }
   if (before === object.namespace && /^spec\.(?:targetNamespace|destination\.namespace)$/.test(keys.join("."))) return 3;
   const isNewPatch = isDocumentOf(edit, object) && valueAt(after, "$patch") === "delete";
@@ -89,7 +89,9 @@ export function getDocumentName({ document }: Edit): string | undefined {
 /** Whether the edit removes a reference to a file or folder. A deployer's path starts at the repository, and any other at its own file. */
 export function dropsPath({ file, keys, before }: Edit, target: string, repositoryRoot: string | undefined): boolean {
   const folder = isSourcePath(keys) ? repositoryRoot : path.dirname(file);
-  return folder !== undefined && keys.length > 0 && listStrings(before).some((name) => path.resolve(path.join(folder, name)) === target);
+  return (
+    folder !== undefined && keys.length > 0 && listScalarTexts(before).some((name) => path.resolve(path.join(folder, name)) === target)
+  );
 }
 
 function isSourcePath(keys: readonly string[]): boolean {
@@ -115,8 +117,4 @@ function renames({ keys, before, after }: Edit, oldName: string, newName: string
 /** How much of a name a part of it makes up; 0 if it is no part. */
 function getShare(part: string | undefined, name: string): number {
   return part !== undefined && name.includes(part) ? part.length / name.length : 0;
-}
-
-function listStrings(value: Value | undefined): readonly string[] {
-  return listScalars(value).map(String);
 }

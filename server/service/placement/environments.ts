@@ -1,12 +1,11 @@
 /** Tells which cluster or environment of a repository a unit belongs to. */
 import path from "node:path";
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import type { UnitCatalog } from "../../catalog/model.ts";
+import type { UnitCatalog, Workspace } from "../../catalog/model.ts";
 import { getOrCompute } from "../../common/maps.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../../deployers/applyUnit.ts";
 import { findDestination } from "../../deployers/registry.ts";
 import { formatKindNamespaceName } from "../../files/index/indexedFile.ts";
-import type { Workspace } from "../selection/selectUnits.ts";
 
 /** Returns a function that lists the folders of a unit's outermost ancestors. Each such folder stands for one cluster. */
 export function createRootFinder({ catalog }: { readonly catalog: UnitCatalog }): (unit: ApplyUnit) => readonly string[] {

@@ -3,11 +3,12 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { memoize } from "../../../shared/ownership/memoize.ts";
+import type { Workspace } from "../../catalog/model.ts";
 import { uniqueById } from "../../catalog/units.ts";
 import { groupByEachKey } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import type { PlannedObject } from "../../model/plan.ts";
-import type { UnitSelection, Workspace } from "../selection/selectUnits.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
 
 /** Each rival is planned, so only those with the most objects in common are compared. */
 const maxRivals = 10;

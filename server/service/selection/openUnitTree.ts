@@ -2,6 +2,7 @@
 
 import path from "node:path";
 import { isPodPolicy, toPodPolicyChange } from "../../../shared/ownership/admission/model.ts";
+import type { Workspace } from "../../catalog/model.ts";
 import { getUnitEntryFile } from "../../catalog/units.ts";
 import type { Cluster } from "../../cluster/ports.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
@@ -14,7 +15,7 @@ import type { SessionOptions } from "../../model/session.ts";
 import { createOtherClusterTest } from "../placement/environments.ts";
 import { createSession } from "../session/session.ts";
 import { createUnitFilesFactory } from "../unitFiles.ts";
-import { selectUnits, type Workspace } from "./selectUnits.ts";
+import { selectUnits } from "./selectUnits.ts";
 import type { UnitTree } from "./unitTree.ts";
 
 export interface ServiceOptions extends Omit<SessionOptions, "files" | "renderings"> {

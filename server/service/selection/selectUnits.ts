@@ -2,7 +2,7 @@
 import path from "node:path";
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { findInnerUnits, type InnerUnit } from "../../catalog/innerUnits.ts";
-import type { UnitCatalog } from "../../catalog/model.ts";
+import type { Workspace } from "../../catalog/model.ts";
 import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName } from "../../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../../files/files.ts";
 import type { InputFileText } from "../../model/plan.ts";
@@ -27,11 +27,6 @@ export interface UnitSelection {
   readonly runsHere?: boolean;
   /** Tells the user why this unit was selected and others were not. */
   readonly note?: string;
-}
-
-export interface Workspace {
-  readonly files: WorkspaceFiles;
-  readonly catalog: UnitCatalog;
 }
 
 /** Selects the units for the input files. With `isSingleApply`, all plain manifests form one unit; otherwise those of each folder do. */

@@ -1,17 +1,12 @@
 /** Finds the files of a searched folder that kubectl does not apply as they are: unused manifests, and the sources of tools that we never run. */
 import path from "node:path";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
-import type { UnitCatalog } from "../../catalog/model.ts";
+import type { UnitCatalog, Workspace } from "../../catalog/model.ts";
 import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
 import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName, type NotCheckedReason } from "../../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../../files/files.ts";
 import { listFolderAndAncestors } from "../../files/findFiles.ts";
 import type { InputFileText } from "../../model/plan.ts";
-
-export interface Workspace {
-  readonly files: WorkspaceFiles;
-  readonly catalog: UnitCatalog;
-}
 
 /** Whether a file that the user did not name is left out by the kustomizations around it. */
 export function isUnusedInput(

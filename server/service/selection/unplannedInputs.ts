@@ -1,5 +1,6 @@
 /** Accounts for the units and files that yield no planned object, so that none of them goes unreported. */
 import path from "node:path";
+import type { Workspace } from "../../catalog/model.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
 import { getUnitEntryFile } from "../../catalog/units.ts";
 import { getRepositoryRelativeName, locateFileStart } from "../../deployers/applyUnit.ts";
@@ -10,7 +11,7 @@ import { describeUnexpectedError } from "../../render/refusals.ts";
 import { unusedFile } from "../../rules/deployment/unusedFile.ts";
 import { createUnitFinding } from "../../units/unitFindings.ts";
 import type { UnitSelection } from "./selectUnits.ts";
-import { findDisabledEntry, type Workspace } from "./unappliedInputs.ts";
+import { findDisabledEntry } from "./unappliedInputs.ts";
 
 /**
  * Returns an error plan if the unit's `.field-ownership.yaml` is invalid. The unit is then not rendered, since that file could name any

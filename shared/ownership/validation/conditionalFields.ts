@@ -2,7 +2,7 @@
  * Required fields of built-in kinds that the recorded table lacks: they depend on a sibling, or the server reports them at another path.
  * The server's exact text is therefore not predicted.
  */
-import { isList, isMap, stringAt, type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
+import { isBlank, isMap, stringAt, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import {
   createMissingFieldError,
   type FieldUnderValidation,
@@ -19,14 +19,10 @@ function requireField(
   isRequired: (value: ValueMap, node: FieldUnderValidation) => boolean = () => true,
 ): StructValidator {
   return function* (node, value) {
-    if (!isEmpty(valueAt(value, ...keys)) || !isRequired(value, node)) return;
+    if (!isBlank(valueAt(value, ...keys)) || !isRequired(value, node)) return;
     const parent = keys.slice(0, -1).reduce<FieldUnderValidation | undefined>(findChildField, node);
     yield parent === undefined ? createMissingFieldError(node, keys[0] ?? "", "") : createMissingFieldError(parent, keys.at(-1) ?? "", "");
   };
-}
-
-function isEmpty(value: Value | undefined): boolean {
-  return isUnset(value) || (isList(value) && value.length === 0);
 }
 
 function validateChild(key: string, validator: StructValidator): StructValidator {
@@ -75,8 +71,8 @@ export const conditionalValidatorsByStruct: ReadonlyMap<string, readonly StructV
     "api.core.ClusterTrustBundleProjection": [requireAnyOf(["name", "signerName"], "")],
     "api.core.CSIVolumeSource": [validateChild("nodePublishSecretRef", requireField(["name"]))],
     "api.core.FCVolumeSource": [
-      requireField(["targetWWNs"], (source) => isEmpty(source.get("wwids"))),
-      requireField(["lun"], (source) => !isEmpty(source.get("targetWWNs"))),
+      requireField(["targetWWNs"], (source) => isBlank(source.get("wwids"))),
+      requireField(["lun"], (source) => !isBlank(source.get("targetWWNs"))),
     ],
     "api.core.GCEPersistentDiskVolumeSource": [requireField(["pdName"])],
     "api.apps.DeploymentSpec": [requireSelectorTerms],

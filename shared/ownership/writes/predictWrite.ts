@@ -14,6 +14,7 @@ import type { ApplyOutcome } from "../../apply/model.ts";
 import { predictApply } from "../../apply/predictApply.ts";
 import { predictUpdate } from "../../apply/predictUpdate.ts";
 import {
+  createRefusal,
   formatInvalidObjectError,
   formatPreconditionError,
   getQualifiedResourceName,
@@ -105,10 +106,6 @@ type WriteRefusal = Extract<ApplyOutcome, { verdict: "refused" }> & { readonly r
 export type WriteOutcome = Exclude<ApplyOutcome, { verdict: "refused" }> | WriteRefusal;
 
 type RefusedOrUndecidedWrite = Extract<WriteOutcome, { verdict: "refused" | "undecided" }>;
-
-function createRefusal(code: number, message: string): WriteRefusal {
-  return { verdict: "refused", code, message };
-}
 
 /**
  * Predicts a write to an object or its status. If `target` is a view such as Scale, `underlyingTarget` is the real object, whose

@@ -6,10 +6,10 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { getGroupKind } from "../../../../shared/schema/kindNames.ts";
 import { deferredApply } from "../../../rules/deployment/deferredApply.ts";
 import { generateName } from "../../../rules/validity/generateName.ts";
 import type { DeployerConfig, UnitDecision, UnitRun } from "../../deployer.ts";
-import { getGroupKind } from "../../inventory.ts";
 import { looksPinned } from "../../sourceFolders.ts";
 import { type ApplyStep, type Fate, isCertainFailure, isChange, type StepFinding, type UnitSteps } from "../../unitRun.ts";
 import { findComparisonError } from "../comparisonErrors.ts";

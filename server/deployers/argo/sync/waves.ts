@@ -1,6 +1,6 @@
 /** The order of a sync's tasks. Counterparts in Go: `getSyncTasks` and `syncTasks.Sort` of gitops-engine. */
 import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { getGroupKind } from "../../inventory.ts";
+import { getGroupKind } from "../../../../shared/schema/kindNames.ts";
 import type { ApplyStep } from "../../unitRun.ts";
 import { findHookPhase, readList, syncPhases } from "./hooks.ts";
 import { syncOptionsKey } from "./syncOptions.ts";

@@ -1,6 +1,6 @@
 /** Proposes edits that stop a chart from printing a field. Invariant: no file of a fetched or packed chart is edited. */
 import path from "node:path";
-import { endOfLine, startOfLine } from "../../../../shared/manifest/lineIndex.ts";
+import { endOfLine, findNextLineStart, startOfLine } from "../../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
 import { setValueInYamlText } from "../../../../shared/manifest/setValue.ts";
 import { detectNewline } from "../../../../shared/manifest/writeValues.ts";
@@ -113,11 +113,6 @@ function locateEntryLines(text: string, keyOffset: number): Range {
   while (end < text.length && text.slice(end, endOfLine(text, end)).search(/\S/) > keyOffset - start && !isControlLine(text, end))
     end = findNextLineStart(text, end);
   return { start, end };
-}
-
-function findNextLineStart(text: string, offset: number): number {
-  const lineBreak = text.indexOf("\n", offset);
-  return lineBreak < 0 ? text.length : lineBreak + 1;
 }
 
 /** Whether the line at an offset holds nothing but one of these control actions. */
