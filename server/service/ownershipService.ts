@@ -2,18 +2,14 @@ import { setMaxListeners } from "node:events";
 import path from "node:path";
 import type { Workspace } from "../catalog/model.ts";
 import type { Cluster } from "../cluster/ports.ts";
-import { hasOpenReferences, reportBrokenReferences, toLinkedRun } from "../commit/brokenReferences.ts";
+import { createCommit } from "../commit/commit.ts";
 import type { CommitUnit } from "../commit/model.ts";
-import { runCommit } from "../commit/runCommit.ts";
-import { createStoredControllers } from "../commit/storedControllers.ts";
-import { getUnitOrdering } from "../commit/unitOrder.ts";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { CommitView } from "../files/index/gitOps.ts";
 import type { BaseOfChange, OwnershipService, Plan, PlanOptions, PredictedUnit } from "../model/plan.ts";
 import type { PlanningSession } from "../model/session.ts";
 import { isForOtherCluster } from "../plan/otherCluster.ts";
-import { runUnit } from "../plan/runUnit.ts";
 import { applyScope } from "../plan/scope.ts";
 import { createDuplicateCreationCheck } from "../plan/sharedCreations.ts";
 import { toPlan } from "../plan/toPlan.ts";
@@ -173,12 +169,8 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       }
       const predictAlone = (selection: UnitSelection, view: CommitView) =>
         predict(selection.unit, view, (options) => planWithGenerators(selection, options));
-      /** The units whose result depends on others. They are yielded last, once all are predicted. */
-      const commitUnits: CommitUnit[] = [];
-      /** The other units: those that wait for what the rest offers and needs, and those that do not. */
-      const [openRuns, finishedRuns]: [PredictedUnit[], PredictedUnit[]] = [[], []];
+      const commit = createCommit(maxUnitsAtOnce);
       const completeIds = new Set<string>();
-      const { record, findStoredSpecs } = createStoredControllers();
       // Every shard takes the units in the same order, since the second one to create an object gets the warning.
       const positionsById = new Map([...seenUnitIds].map((id, position) => [id, position]));
       const firstLevel = [...units, ...contextUnits].sort((a, b) => (positionsById.get(a.id) ?? 0) - (positionsById.get(b.id) ?? 0));
@@ -196,38 +188,26 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
           if (!isReported(unit.id)) for (const { id } of [...newChildren, ...generated.map((plan) => plan.unit)]) contextIds.add(id);
           totalCount += newChildren.length;
           onProgress?.(++doneCount, totalCount);
-          const ownRun = runUnit(prediction);
           if (selection.isWhole) completeIds.add(unit.id);
           if (findClusterView !== undefined && !affectedIds?.has(unit.id)) {
-            finishedRuns.push(toLinkedRun(ownRun));
+            const ownRun = commit.addUnaffected(prediction);
             if (isReported(unit.id)) yield { ...toPlan(ownRun), isUnaffected: true };
             continue;
           }
-          record(ownRun);
           const predictAgain: CommitUnit["predictAgain"] = async (view) =>
             (await predict(unit, view, (options) => predictInCommit(selection, view, options))).plan;
-          if (getUnitOrdering(prediction.unit) !== undefined && !isForOtherCluster(prediction))
-            commitUnits.push({ prediction, prerequisites, predictAgain });
-          else if (hasOpenReferences(ownRun)) openRuns.push(ownRun);
-          else {
-            finishedRuns.push(toLinkedRun(ownRun));
-            yield* finish(ownRun);
-          }
-          // A generated unit of another name may take over what these delete.
-          for (const deletions of generated)
-            commitUnits.push({ prediction: deletions, prerequisites: [], predictAgain: async () => deletions });
+          const finalRun = commit.add({ prediction, prerequisites, predictAgain }, generated);
+          if (finalRun !== undefined) yield* finish(finalRun);
         }
         currentLevel = nextLevel;
       }
       const commitContext = createCommitContext(planner, getSession, getPlanner, change?.revision.commit);
-      const runs = await runCommit(commitUnits, { ...commitContext, findStoredSpecs }, maxUnitsAtOnce);
       const referenceContext = createReferenceContext(
         planner,
         completeIds,
         async (other) => (await predictAlone(other, otherUnitView)).plan,
       );
-      for (const run of await reportBrokenReferences([...openRuns, ...runs], finishedRuns, referenceContext))
-        if (!signal?.aborted) yield* finish(run);
+      for (const run of await commit.finish(commitContext, referenceContext)) if (!signal?.aborted) yield* finish(run);
     },
     applyScope(plan, accepted = []) {
       const { source } = plan.unit;
