@@ -113,7 +113,7 @@ export function describeLastStderrLine(stderr: string): string {
   const lastLine =
     stderr
       .split("\n")
-      .findLast((line) => !/^\s*>?\s*$/.test(line))
+      .findLast((line) => !["", ">"].includes(line.trim()))
       ?.trim() ?? "";
   if (lastLine === "") return "said nothing";
   const fullReason = lastLine.replace(/^error: |^.*"command failed" err=/i, "");
