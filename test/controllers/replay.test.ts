@@ -19,11 +19,19 @@ const replayed = [
   ...recordings.filter((recording) => !races.includes(recording)),
   ...sampleInShortRun("recorded races", races, races.length),
 ];
+const ofControllers = replayed.filter(({ commit }) => commit.command === undefined);
+const inEachFrontEnd = new Set(sampleInShortRun("recorded commits in each front end", ofControllers, 4));
 
 describe.concurrent("recorded commits", () => {
   for (const recording of replayed) {
     test(`${nameCase(recording)}: ${recording.recipe.steps.join(", ")}`, async ({ expect }) => {
-      const { comparison, answers, answersByFrontEnd } = await replayWithRenderings(recording, recording.renderings ?? {});
+      const others = inEachFrontEnd.has(recording) ? frontEnds : [];
+      const { comparison, answers, answersByFrontEnd } = await replayWithRenderings(
+        recording,
+        recording.renderings ?? {},
+        undefined,
+        others,
+      );
       expect(listDeviations(comparison)).toEqual(known[nameCase(recording)] ?? []);
       expect(comparison.applications.unexplained).toEqual([]);
       const [selection, ...otherSelections] = frontEnds.flatMap(({ name, selects }) => (selects && answersByFrontEnd.get(name)) || []);

@@ -51,8 +51,8 @@ interface Replay {
   readonly renderings: Files;
 }
 
-/** Replays with recorded renderings, or records them if the real programs are given. */
-export async function replayWithRenderings(outcome: Outcome, recorded: Files, real?: Renderers): Promise<Replay> {
+/** Replays with recorded renderings, or records them if the real programs are given. `others`: the front ends besides the whole run. */
+export async function replayWithRenderings(outcome: Outcome, recorded: Files, real?: Renderers, others = frontEnds): Promise<Replay> {
   let renderings = recorded;
   const withContext: WithContext = (work, mayRenderAhead = false) =>
     withFiles(renderings, async (store) => {
@@ -69,7 +69,7 @@ export async function replayWithRenderings(outcome: Outcome, recorded: Files, re
     });
   const prediction = await withContext((context) => predict(outcome.commit, context));
   const answersByFrontEnd = new Map<string, readonly Answers[]>();
-  for (const { name, plan } of outcome.commit.command === undefined ? frontEnds : [])
+  for (const { name, plan } of outcome.commit.command === undefined ? others : [])
     answersByFrontEnd.set(name, await plan(outcome, withContext));
   return { comparison: compareOutcome(outcome, prediction), answers: toAnswers(prediction.plans), answersByFrontEnd, renderings };
 }
