@@ -35,7 +35,7 @@ const { root, write } = folderWith({ "before/Chart.yaml": chart(1), "now/Chart.y
 const programs = programsIn(root, cluster, inject("deployers"));
 const [widget] = readCrdKinds(objectOf(widgets));
 
-const sampled = sampleInShortRun("client-side scenarios", clientSide, 3);
+const sampled = sampleInShortRun("client-side scenarios", clientSide, 5);
 
 /** A tool that applies all scenarios in two calls. */
 interface Tool {

@@ -9,6 +9,7 @@ import { fixes } from "../../server/fixes/fixes.ts";
 import { settlingCases } from "../controllers/settling/cases.ts";
 import { isFix } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
+import { sampleInShortRun } from "../support/shortRun.ts";
 import { type FixResult, findingsFor, fixesFor } from "./ask.ts";
 import { differences } from "./differences.ts";
 import { applyNow, playHistory, readLive } from "./play.ts";
@@ -30,7 +31,7 @@ test("every fix has a scenario", () => {
   expect(fixes.map(({ id }) => id).filter((id) => !tried.has(id))).toEqual([]);
 });
 
-describe.each(fixScenarios)("$fix: $title", (scenario) => {
+describe.each(sampleInShortRun("scenarios of fixes", fixScenarios, 3))("$fix: $title", (scenario) => {
   const { manager, force = false, us = [], code, manifest } = scenario;
   const apply = { force: force ? "on" : "off" } as const;
   const text = manager === undefined ? manifest : `# field-manager: ${manager}\n${manifest}`;

@@ -65,7 +65,7 @@ afterAll(() => server?.stop());
 
 test("preferred fixes do not change the objects created on an empty cluster", async () => {
   const given: Given[] = [...examples(), ...reported(), ...recorded(), ...(await edits())];
-  for (const [index, scenario] of sampleInShortRun("scenarios of preferred fixes", scenarios, 4).entries()) {
+  for (const [index, scenario] of sampleInShortRun("scenarios of preferred fixes", scenarios, 8).entries()) {
     await playHistory(server, scenario);
     const live = await readLive(server, scenario.manifest).catch(() => undefined);
     const force = "force" in scenario && scenario.force ? "on" : "off";

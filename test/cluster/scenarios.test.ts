@@ -22,7 +22,7 @@ import { spellings } from "./scenarios/spellings.ts";
 import { sharedServer } from "./sharedServer.ts";
 import { at } from "./valueAt.ts";
 
-const scenarios = sampleInShortRun("scenarios", [...deployments, ...otherKinds, ...customResources, ...spellings], 3);
+const scenarios = sampleInShortRun("scenarios", [...deployments, ...otherKinds, ...customResources, ...spellings], 5);
 const cluster = sharedServer();
 let editor: LspClient;
 let promisesTried = 0;

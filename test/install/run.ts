@@ -7,6 +7,7 @@ import { pathToFileURL } from "node:url";
 import { parse } from "yaml";
 import { withTemporaryFolder } from "../../server/files/temporaryFolder.ts";
 import { findDocumentedBlock } from "../cluster/documentedRole.ts";
+import { isShortRun } from "../support/shortRun.ts";
 import { assertStandsAlone, installExecutable } from "./executable.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
@@ -75,8 +76,9 @@ async function installAndRun(name: string, install: (folder: string) => string, 
   if (name === "executable") await assertStandsAlone(bin, cwd);
 }
 
-// Arguments select installers by name.
-const selectedInstallers = Object.entries(installers).filter(([name]) => process.argv.length === 2 || process.argv.includes(name));
+// Arguments select installers by name. The short run leaves out "git", since GitLab's recipe builds from a Git URL too.
+const isSelected = (name: string): boolean => (process.argv.length > 2 ? process.argv.includes(name) : !isShortRun || name !== "git");
+const selectedInstallers = Object.entries(installers).filter(([name]) => isSelected(name));
 npm(root, "run", "build");
 let failed = 0;
 for (const [name, install] of selectedInstallers) {

@@ -4,14 +4,16 @@ import { isShortRun } from "./shortRun.ts";
 
 /** The costly files by their n. No test in them may depend on another. A file that is not listed runs whole. */
 const filesByStride: Readonly<Record<number, string>> = {
-  2: `cluster/advice cluster/chartLocations cluster/chartLocks cluster/charts cluster/credentials cluster/flux cluster/remoteBases
-      cluster/remoteCharts hostile/charts hostile/kustomizations hostile/sources`,
-  3: `cluster/exports cluster/faults cluster/fluxReleases cluster/hardCodedFields cluster/kustomize cluster/outcomes
-      hostile/commandLine hostile/consent hostile/kubeconfigs server/fixes/fixes.property`,
-  4: `cluster/chartLookups cluster/chartRelease cluster/dataSafety cluster/helmUpgrades cluster/kustomizeDifferential cluster/migration
-      cluster/randomWrites cluster/releaseState cluster/remoteUnits cluster/verdicts hostile/clusters hostile/shown`,
-  5: "cluster/chartCrds cluster/chartRendering cluster/helmfileServerSide cluster/leaveToOwner hostile/specialFiles hostile/texts",
-  6: "cluster/overlays cluster/overrideFixes cluster/requiredFields",
+  2: `cluster/advice cluster/chartLocations cluster/chartLocks cluster/charts cluster/clientSideAdvice cluster/commandLine
+      cluster/credentials cluster/flux cluster/helmRecorded cluster/languageServer cluster/recipes cluster/refusals cluster/remoteCharts
+      cluster/renderErrors server/cli/brokenBase server/cli/readPolicy`,
+  3: `cluster/exports cluster/faults cluster/fluxReleases cluster/hardCodedFields cluster/helmLimits cluster/kustomize cluster/outcomes
+      hostile/charts hostile/commandLine hostile/consent hostile/kubeconfigs hostile/kustomizations hostile/sources`,
+  4: `cluster/chartLookups cluster/dataSafety cluster/kustomizeDifferential cluster/randomWrites cluster/references cluster/releaseState
+      cluster/remoteBases cluster/remoteUnits hostile/clusters hostile/shown`,
+  5: "cluster/chartCrds cluster/helmfileServerSide hostile/specialFiles hostile/texts server/fixes/fixes.property",
+  8: "cluster/chartRelease cluster/helmUpgrades cluster/leaveToOwner cluster/migration cluster/verdicts",
+  10: "cluster/chartRendering cluster/overlays cluster/overrideFixes cluster/requiredFields",
 };
 
 const strides = new Map(

@@ -106,7 +106,7 @@ function listOddScenarios(): readonly Scenario[] {
 }
 
 function listTrials(cluster: ClusterClient, firstIndex: number, isQuick: boolean): readonly Trial[] {
-  return sampleInShortRun("cases of stays-out-of-sync", settlingCases, 4)
+  return sampleInShortRun("cases of stays-out-of-sync", settlingCases, 7)
     .flatMap((settlingCase, caseIndex) => {
       const { fixes } = settlingCase;
       return fixes.filter((_, index) => !isQuick || index === caseIndex % fixes.length).map((fixId) => ({ settlingCase, fixId }));
