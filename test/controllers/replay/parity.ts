@@ -32,7 +32,7 @@ export function toAnswers(plans: readonly Plan[]): Answers {
 }
 
 /** A way to plan a commit. It gives one set of answers for each time that it reports. `selects`: it leaves units out on purpose. */
-interface FrontEnd {
+export interface FrontEnd {
   readonly name: string;
   readonly selects?: true;
   /** Each function runs with renderers of its own, as a separate process would. */

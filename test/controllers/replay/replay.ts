@@ -6,7 +6,7 @@ import { type Comparison, compareOutcome } from "../compare.ts";
 import { withFiles, writeFiles } from "../folders.ts";
 import type { Files, Outcome } from "../model.ts";
 import { type PlanningContext, predict } from "../predict.ts";
-import { type Answers, frontEnds, toAnswers, type WithContext } from "./parity.ts";
+import { type Answers, type FrontEnd, frontEnds, toAnswers, type WithContext } from "./parity.ts";
 import { withRecordedCluster } from "./recordedCluster.ts";
 
 export type Renderers = Pick<PlanningContext, "helm" | "kubectl">;
@@ -52,7 +52,12 @@ interface Replay {
 }
 
 /** Replays with recorded renderings, or records them if the real programs are given. `others`: the front ends besides the whole run. */
-export async function replayWithRenderings(outcome: Outcome, recorded: Files, real?: Renderers, others = frontEnds): Promise<Replay> {
+export async function replayWithRenderings(
+  outcome: Outcome,
+  recorded: Files,
+  real?: Renderers,
+  others: readonly FrontEnd[] = frontEnds,
+): Promise<Replay> {
   let renderings = recorded;
   const withContext: WithContext = (work, mayRenderAhead = false) =>
     withFiles(renderings, async (store) => {
