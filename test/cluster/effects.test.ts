@@ -2,7 +2,6 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import type { ShownFinding } from "../../server/model/session.ts";
-import { sampleInShortRun } from "../support/shortRun.ts";
 import { findingsFor, fixedText } from "./ask.ts";
 import { applyNow, kubectlApply, playHistory, readLive } from "./play.ts";
 import { type EffectScenario, effects } from "./scenarios/effects.ts";
@@ -16,9 +15,7 @@ import { at } from "./valueAt.ts";
 
 const cluster = sharedServer();
 
-const scenarios = [...effects, ...immutable, ...lockedFields, ...textEffects, ...exportEffects, ...spelledEffects];
-
-describe.each(sampleInShortRun("effects", scenarios, 3))("$title", (scenario) => {
+describe.each([...effects, ...immutable, ...lockedFields, ...textEffects, ...exportEffects, ...spelledEffects])("$title", (scenario) => {
   const text = `# field-manager: ${scenario.manager}\n${scenario.manifest}`;
   const { fix, force = false } = scenario;
   const settings = { force: force ? "on" : "off" } as const;
