@@ -6,14 +6,13 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
+import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { getFinalApplyOutcome } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { getObjectNameWithoutContext } from "../../shared/ownership/words.ts";
 import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { createPerDocumentCache, deferredParseMinLength, isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { isValidDespiteSyntaxErrors } from "../documents/unfinished.ts";

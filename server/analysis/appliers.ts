@@ -3,14 +3,13 @@
  * undecided fall back on a vote among the decided objects of the same folder, so there is no circular dependency.
  */
 
+import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { chooseApplier } from "../../shared/ownership/appliers/applier.ts";
 import { createFolderApplierTally, type MajorityApplier } from "../../shared/ownership/appliers/folderVotes.ts";
 import { inferApplier, inferApplierForFirstApply } from "../../shared/ownership/appliers/inferApplier.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { type Applier, getUpToDateLiveObject, type LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import { type Derived, hasSameElements } from "../common/graph.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { findTrackingController, getControllerKey, readDeployerConfig, readLiveController } from "../deployers/deployedBy.ts";
 import { adjustApplierForDeployer, findUnitApplier } from "../deployers/policy.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";

@@ -3,10 +3,9 @@
  * from document summaries, so unique objects cost nothing.
  */
 import { isDeepStrictEqual } from "node:util";
-import { groupBy } from "../../shared/fieldpath/collections.ts";
+import { getOrCompute, groupBy } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isPodPolicy, type PodPolicyChange, toPodPolicyChange } from "../../shared/ownership/admission/model.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { type DocumentCache, isComparedWithLive, toNamespaceId } from "../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { getVersionedId } from "../documents/targets.ts";

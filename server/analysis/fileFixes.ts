@@ -1,8 +1,8 @@
 /** The fixes of a file's findings, with offsets in the whole file. */
 
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { rangesTouch } from "../../shared/manifest/ranges.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";

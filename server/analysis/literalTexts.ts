@@ -1,8 +1,8 @@
 /** Gathers the evidence that text which looks like a placeholder is sent as it is written. */
 
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";
 import { collectTexts, containsPlaceholder, mayHavePlaceholder } from "../../shared/manifest/placeholders.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { readLastAppliedObject } from "../../shared/ownership/owners.ts";
 import type { LiveLookupResult, LiveObject } from "../../shared/ownership/snapshot.ts";
 import { unknownValuePlaceholder } from "../render/helm/values.ts";

@@ -3,11 +3,10 @@
  * validated as without a cluster, and nothing is compared or pruned.
  */
 
+import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import type { ClusterTarget } from "../cluster/ports.ts";
 import { type Derived, isSameJson } from "../common/graph.ts";
-import { getOrCompute } from "../common/maps.ts";
 import {
   belongsToOtherCluster,
   getControllerKey,

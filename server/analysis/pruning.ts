@@ -4,16 +4,15 @@
  * may protect it. Invariants: no other result waits for this work, and a folder is not rendered until its inventory is known.
  */
 
+import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../shared/manifest/gapCause.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { type Derived, isSameJson } from "../common/graph.ts";
-import { getOrCompute } from "../common/maps.ts";
 import type { ApplyUnit, NotCheckedReason } from "../deployers/applyUnit.ts";
 import { isTrackedBy, readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { Deployer, TrackingOwner } from "../deployers/deployer.ts";

@@ -1,12 +1,12 @@
 /** Chooses source locations for findings about removed objects, which no longer appear in any file. */
 
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { readHookEvents } from "../../shared/manifest/helmMetadata.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { containsOffset } from "../../shared/manifest/ranges.ts";
 import type { PrunedObject } from "../../shared/ownership/applyPolicy.ts";
 import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ObjectKey } from "../cluster/ports.ts";

@@ -1,8 +1,7 @@
 /** Matches the deployer objects in a rendering to the documents that they are built from, whose names an overlay may have changed. */
+import { createNameDeduplicator, getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
-import { createNameDeduplicator, getOrCompute } from "../common/maps.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import { findIndexedObjects, formatKindNamespaceName, type IndexedObject } from "../files/index/indexedFile.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";

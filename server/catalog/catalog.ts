@@ -1,7 +1,6 @@
 /** Finds the apply units of a workspace and renders them. */
 
-import { groupBy } from "../../shared/fieldpath/collections.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
+import { groupBy, memoize } from "../../shared/fieldpath/collections.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import type { WorkspaceFiles } from "../files/files.ts";

@@ -1,8 +1,7 @@
 /** Finds units from the index alone. A deployer object that several overlays build is one unit for each of them. */
 
 import path from "node:path";
-import { memoize } from "../../shared/ownership/memoize.ts";
-import { getOrCompute } from "../common/maps.ts";
+import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { createConfiguredUnit, findChartWithoutRelease } from "../deployers/helm/discovery.ts";
 import type { WorkspaceFiles } from "../files/files.ts";

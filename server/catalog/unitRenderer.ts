@@ -4,12 +4,10 @@
  */
 
 import path from "node:path";
-import { groupBy } from "../../shared/fieldpath/collections.ts";
+import { getOrCompute, groupBy, memoize } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { type ApplyUnit, getRepositoryRelativeName, type ReleaseRequest } from "../deployers/applyUnit.ts";
 import type { RenderingWithRelease, UnitWorkspace } from "../deployers/discovery.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";

@@ -3,9 +3,8 @@
  * verdict therefore stays, but the report is cut short, since most of it would repeat that one cause.
  */
 
-import { groupBy } from "../../shared/fieldpath/collections.ts";
+import { groupBy, memoize } from "../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { formatCount, formatList } from "../../shared/ownership/words.ts";
 import type { Plan } from "../model/plan.ts";
 import { listFindings, listSentObjects, type SentObject } from "../plan/summary.ts";

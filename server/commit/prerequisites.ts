@@ -1,9 +1,9 @@
 /** The CRDs and Namespaces that one unit of a commit creates or changes, and that the objects of another need. */
 
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { findTemplateKeys, isPodPolicy, type PodPolicyChange, toPodPolicyChange } from "../../shared/ownership/admission/model.ts";
 import { enforceLabel } from "../../shared/ownership/admission/podSecurity.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { CommitView } from "../files/index/gitOps.ts";

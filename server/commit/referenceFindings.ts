@@ -1,6 +1,6 @@
 /** Words the broken references of a commit, each at the line that breaks it, with the nearest name as a fix. */
 
-import { groupBy } from "../../shared/fieldpath/collections.ts";
+import { getOrCompute, groupBy } from "../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../shared/manifest/setValue.ts";
@@ -8,7 +8,6 @@ import type { Offer, Target } from "../../shared/ownership/references.ts";
 import { findMostSimilarName } from "../../shared/ownership/text/nearestName.ts";
 import { formatList, formatObjectKey, pluralize } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { getOrCompute } from "../common/maps.ts";
 import type { FieldSite, LinkedReference, ObjectLinks } from "../model/links.ts";
 import type { PlannedFinding, PlannedFix, PlannedObject, PredictedUnit } from "../model/plan.ts";
 import { createFindingAt } from "../plan/linkedObjects.ts";

@@ -3,9 +3,9 @@
  * patches them, or if their apply drops a null, keeps what somebody set in the cluster, or does not happen.
  */
 
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { getObjectId, type ObjectId } from "../deployers/objectId.ts";
 import { getSettingsObjectKeys, listValueSources } from "../deployers/registry.ts";
 import type { CommitView } from "../files/index/gitOps.ts";

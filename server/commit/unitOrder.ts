@@ -1,9 +1,8 @@
 /** The order in which controllers apply the units of one commit, as far as their objects guarantee it. */
 
 import path from "node:path";
-import { collectReachable, groupBy } from "../../shared/fieldpath/collections.ts";
+import { collectReachable, groupBy, memoize } from "../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { listUnitAndAncestors } from "../catalog/unitFinder.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";

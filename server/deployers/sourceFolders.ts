@@ -1,7 +1,7 @@
 /** Finds and lists the folder that a deployer's Git source names. */
 
 import path from "node:path";
-import { getOrCompute } from "../common/maps.ts";
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import { isWithin, toSlashes } from "../files/findFiles.ts";
 import { hasSameRepositoryName, isSameRepository } from "../files/git/gitUrls.ts";
 import { listMissingSubmodules } from "../files/git/partialCheckout.ts";

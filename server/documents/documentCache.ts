@@ -3,6 +3,7 @@
  * exhaust memory. A small summary is kept for every document.
  */
 
+import { getOrCompute, groupByEachKey, memoize } from "../../shared/fieldpath/collections.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
 import { readHookEvents } from "../../shared/manifest/helmMetadata.ts";
@@ -11,14 +12,12 @@ import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { readPrintedDocument } from "../../shared/manifest/printedDocument.ts";
 import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
 import { createWeightedLruCache, type LruCache } from "../common/lruCache.ts";
-import { getOrCompute, groupByEachKey } from "../common/maps.ts";
 import type { FileRole } from "../files/files.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
 import type { DocumentSummary, LastValidParse, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";

@@ -1,10 +1,9 @@
 /** Looks up an object's values from when its file was opened, from recent saves and from Git. They show what the user has changed. */
 
+import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { readCommittedTexts } from "../files/git/gitHistory.ts";
 import type { DocumentCache } from "./documentCache.ts";
 import { type ObjectSummary, type OpenFile, splitIntoDocuments, type YamlDocument } from "./openFile.ts";

@@ -1,11 +1,11 @@
 /** Reads a manifest's context from disk: saved live objects, CRDs, and whether the file is applied directly. */
 
 import path from "node:path";
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { UndeployedFile } from "../../shared/manifest/undeployedFile.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../common/graph.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { findGlobProblem, getDisplayName, isWithin, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";
 import { type AppliedFolder, findAppliedFolders, findChartDeclarations } from "./index/appliedFolders.ts";
 import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds } from "./index/customKinds.ts";

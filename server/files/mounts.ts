@@ -3,7 +3,7 @@
  * `regularFile.ts` look here first, so the index and the renderers read such a folder like any other, and none of it is written to disk.
  */
 import path from "node:path";
-import { getOrCompute } from "../common/maps.ts";
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 
 /** What a mount has at a path, in place of what the working tree has. */
 export type MountEntry =

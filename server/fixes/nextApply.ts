@@ -1,6 +1,7 @@
 /** Plays what follows a fix: the apply, the other manager's next write, and a second apply. */
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
@@ -9,7 +10,6 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../shared/manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../shared/manifest/setValue.ts";
 import { findKnownManager } from "../../shared/ownership/managers.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { mergeWithLiveValue } from "../../shared/ownership/mergeBase.ts";
 import { isEntryOfApplier } from "../../shared/ownership/owners.ts";
 import { findContestedField, predict } from "../../shared/ownership/predict.ts";

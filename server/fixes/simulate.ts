@@ -1,10 +1,10 @@
 /** Simulates a fix without applying it: builds the snapshot that would result, and runs the rules on that snapshot. */
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { assumeNoManagedFields } from "../../shared/ownership/predict.ts";
 import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.ts";
 import type { Applier, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";

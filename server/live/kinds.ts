@@ -5,6 +5,7 @@
  */
 
 import { getResetFields } from "../../shared/apply/resetFields.ts";
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import type { KindInfo } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
@@ -12,7 +13,6 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import type { Cluster, ClusterKind, ClusterTarget } from "../cluster/ports.ts";
 import type { Derived } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { waitAtMost } from "../common/orAborted.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { CrdLookup } from "./crds.ts";

@@ -4,11 +4,11 @@
  * and flagged as stale.
  */
 
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../cluster/ports.ts";
 import { computeBackoffMs } from "../common/backoff.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import { type ClusterObjectKey, getClusterObjectId } from "../documents/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";

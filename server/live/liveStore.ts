@@ -3,12 +3,12 @@
  * requests.
  */
 
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { type Derived, isSameJson } from "../common/graph.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { getClusterObjectId } from "../documents/targets.ts";
 import type { SavedLiveObject } from "../files/savedObjects.ts";
 import { connectOffMessage, untrustedMessage } from "./consent.ts";

@@ -2,11 +2,11 @@
  * Caches lists of live objects for the editor. The editor never waits: it gets the cached list, and is notified when a newer one arrives.
  */
 
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ClusterTarget, ListableCustomResource, ObjectList } from "../cluster/ports.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { getTargetId } from "../documents/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";
 

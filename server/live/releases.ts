@@ -4,6 +4,7 @@
  * Invariant: no value of a Secret is kept.
  */
 
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import {
@@ -18,7 +19,6 @@ import { mayApplyManifests } from "../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { ClusterTarget, DiscoveredRelease, ObjectKey, ReleaseRevision, StoredReleaseResult } from "../cluster/ports.ts";
 import { type Derived, isSameJson } from "../common/graph.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { type DeployerConfig, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../deployers/deployer.ts";
 import { helmCliDeployer } from "../deployers/helm/command.ts";
 import { getObjectId, type ObjectId } from "../deployers/objectId.ts";

@@ -16,6 +16,7 @@ import {
   type WorkspaceFolder,
 } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import {
   applyFixRequest,
   approvedClustersNotification,
@@ -41,7 +42,6 @@ import {
   visibleDocumentsNotification,
   workspaceTrustedNotification,
 } from "../../shared/messages.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { Session } from "../model/session.ts";

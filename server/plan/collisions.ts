@@ -1,11 +1,11 @@
 /** Reports an object that is sent while its predecessor still holds an exclusive key. */
+import { getOrCompute, groupByEachKey } from "../../shared/fieldpath/collections.ts";
 import { asMap, listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { type ExclusiveKey, listExclusiveKeys, rivalsByKind, takesOverAutoscaler } from "../../shared/ownership/exclusiveKeys.ts";
 import { decodeLiveObject, getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../shared/ownership/text/kubectlCommands.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ListableCustomResource, ObjectKey } from "../cluster/ports.ts";
-import { getOrCompute, groupByEachKey } from "../common/maps.ts";
 import type { ApplySequence } from "../deployers/applySequence.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { deployers } from "../deployers/registry.ts";

@@ -1,9 +1,9 @@
 /** Reports a pod that needs what its own apply creates only after waiting for that pod, or deletes before it. */
 
+import { groupByEachKey } from "../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { listOffers } from "../../shared/ownership/references.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
-import { groupByEachKey } from "../common/maps.ts";
 import type { ApplySequence } from "../deployers/applySequence.ts";
 import type { LiveObjectStore } from "../live/liveStore.ts";
 import type { LinkedReference, UnitLinks } from "../model/links.ts";

@@ -1,5 +1,6 @@
 /** Why a document, or an object in it, is not checked: one sentence each. */
 
+import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../shared/manifest/gapCause.ts";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
@@ -10,10 +11,8 @@ import type { ManifestDocument, Range } from "../../shared/manifest/model.ts";
 import { parsePathRules } from "../../shared/manifest/pathRules.ts";
 import { nameContainsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { shiftRange } from "../../shared/manifest/ranges.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { explainUncompared, isHook } from "../analysis/hooks.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
-import { getOrCompute } from "../common/maps.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { FileRole } from "../files/files.ts";

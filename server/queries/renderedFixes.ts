@@ -2,16 +2,15 @@
  * Adds the fixes that are tried by rendering the unit to quick fixes and plans: leaving a field to its owner, and editing a deployer's own
  * object so that it settles. That happens only for the findings that fixes are asked for, and never for a hover or a diagnostic.
  */
+import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { findUnsettledField, type UnsettledField } from "../../shared/ownership/comparison/settling.ts";
 import { type Finding, rewordFinding } from "../../shared/ownership/finding.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import { hasSameElements } from "../common/graph.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { getObjectId } from "../deployers/objectId.ts";
 import { dropField } from "../fixes/dropField.ts";
 import type { PlannedFinding, PlannedFix, PlannedObject } from "../model/plan.ts";

@@ -1,4 +1,5 @@
 /** Plans the deletion of the live objects that an ApplicationSet owns and no longer generates. */
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
@@ -7,7 +8,6 @@ import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade
 import { mergeCascadedRemovals } from "../analysis/pruning.ts";
 import type { RemovedObject } from "../analysis/removalFindings.ts";
 import type { ClusterTarget, ObjectKey, ObjectList } from "../cluster/ports.ts";
-import { getOrCompute } from "../common/maps.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
 import {

@@ -3,6 +3,7 @@
  * Invariant: a result is shown only while the text, live object and applier are unchanged.
  */
 
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
@@ -13,7 +14,6 @@ import { type DryRunVerification, verifyPrediction } from "../../shared/ownershi
 import { describeLiveSource, describeUnknownApplier, getObjectNameWithoutContext, toSanitizedLine } from "../../shared/ownership/words.ts";
 import { getSentObject } from "../../shared/ownership/writes/sentObject.ts";
 import { hasSameElements, isSameJson } from "../common/graph.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { describeDryRunVerification } from "../features/verificationText.ts";

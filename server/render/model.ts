@@ -1,12 +1,12 @@
 /** Types for the rendered output of a kustomization or Helm chart, and its source map. */
 
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import { toJsonPointer } from "../../shared/fieldpath/jsonPointer.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../shared/manifest/gapCause.ts";
 import { toKeyPath } from "../../shared/manifest/keyPaths.ts";
 import type { Range } from "../../shared/manifest/model.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "../../shared/ownership/renderFacts.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { ObjectKey } from "../cluster/ports.ts";

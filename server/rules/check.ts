@@ -4,6 +4,7 @@
  * else the finding of the rule listed first, which a later one may extend by its `consequence`.
  */
 
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
@@ -11,7 +12,6 @@ import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
 import { clipToFirstLine } from "../../shared/manifest/ranges.ts";
 import { listSnapshotsPerApplier } from "../../shared/ownership/appliers/possibleAppliers.ts";
 import { composeFindingMessage, type Finding, type FindingStatement, rewordFinding } from "../../shared/ownership/finding.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { findDeployerVersionCaveat, findPendingCrdCaveat, pendingCrdAdvice } from "../../shared/ownership/outcome.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";

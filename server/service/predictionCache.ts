@@ -1,7 +1,7 @@
 /** Keeps the predictions of a run, so that the next one renders only the units that an edit reaches. */
 import path from "node:path";
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import { listUnitAndAncestors } from "../catalog/unitFinder.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { isWithin } from "../files/findFiles.ts";
 import type { PredictedUnit, PredictionCache } from "../model/plan.ts";
 import { listUnitPaths } from "./changes/changedInputs.ts";

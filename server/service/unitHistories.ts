@@ -1,6 +1,6 @@
 /** Tells a deployer what its live object and the clone held before the commit. Each list and each Git command runs once for all units. */
 import path from "node:path";
-import { getOrCompute } from "../common/maps.ts";
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import type { UnitHistory } from "../deployers/deployer.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import { isWithin, toSlashes } from "../files/findFiles.ts";

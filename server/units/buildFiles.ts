@@ -1,12 +1,11 @@
 /** The hidden open files that hold rendered text, so that the rules see what is really applied. */
+import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { isMap, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { parseDirectiveComments } from "../../shared/manifest/parseDocument.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import { type IncrementalGraph, isSameJson } from "../common/graph.ts";
-import { getOrCompute } from "../common/maps.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { FileApplyContext, OpenFiles } from "../documents/openFiles.ts";
 import type { DeployerObject } from "../files/index/gitOps.ts";

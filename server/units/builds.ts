@@ -1,7 +1,7 @@
 /** Keeps the units of the open files rendered. `sourceLocations.ts` maps the findings of a build back to its source files. */
 
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import { parseDocumentTrees } from "../../shared/manifest/documents.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectInCluster } from "../catalog/innerUnits.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";

@@ -2,13 +2,12 @@
  * Finds the CRDs in a chart's `crds/` folders that an apply creates if the cluster lacks them. These CRDs are not part of the Helm release.
  */
 
+import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { createLruCache } from "../common/lruCache.ts";
-import { getOrCompute } from "../common/maps.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { SkippedCrd } from "../deployers/preflight.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";

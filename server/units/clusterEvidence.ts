@@ -2,9 +2,9 @@
  * Tells from live objects which of several variants a cluster runs, such as the overlays of one base. The editor and the command line both
  * decide by these functions.
  */
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { memoize } from "../../shared/ownership/memoize.ts";
 import type { ObjectInCluster } from "../catalog/innerUnits.ts";
 import { isTrackedBy } from "../deployers/deployedBy.ts";
 import type { DeployerObject } from "../files/index/gitOps.ts";

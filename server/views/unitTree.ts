@@ -1,5 +1,5 @@
 /** The upper levels of the Field Ownership view: units, and their objects with what the apply does to each. */
-import { memoize } from "../../shared/ownership/memoize.ts";
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import { formatCount, formatObjectKey, toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
 import type { Gap, Plan, PlannedObject } from "../model/plan.ts";

@@ -1,4 +1,4 @@
-/** General algorithms on lists, which the standard library of Node 20 lacks. */
+/** General algorithms on lists and maps, which the standard library of Node 20 lacks. */
 
 /** Binary search for the first index at which a monotonic predicate holds. */
 export function binarySearch(from: number, to: number, predicate: (index: number) => boolean): number {
@@ -39,4 +39,40 @@ export function collectReachable<T>(starts: Iterable<T>, listNext: (item: T) => 
   // A Set also visits the items that are added during the loop.
   for (const item of reached) for (const next of listNext(item)) reached.add(next);
   return reached;
+}
+
+/** Returns the map's value for `key`, computing and storing it first if it is missing. */
+export function getOrCompute<K, V>(map: { get(key: K): V | undefined; set(key: K, value: V): unknown }, key: K, compute: () => V): V {
+  const value = map.get(key) ?? compute();
+  map.set(key, value);
+  return value;
+}
+
+/** Like `groupBy`, but an item may have several keys. */
+export function groupByEachKey<T>(items: Iterable<T>, getKeys: (item: T) => readonly string[]): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) for (const key of new Set(getKeys(item))) getOrCompute(groups, key, (): T[] => []).push(item);
+  return groups;
+}
+
+/** Returns a function that makes names unique by numbering repeats: `web`, then `web~2`. */
+export function createNameDeduplicator(): (name: string) => string {
+  const countByName = new Map<string, number>();
+  return (name) => {
+    const count = (countByName.get(name) ?? 0) + 1;
+    countByName.set(name, count);
+    return count === 1 ? name : `${name}~${count}`;
+  };
+}
+
+/** Caches a function's result per argument. The argument must be immutable; the result is garbage-collected with it. */
+export function memoize<Key extends object, Answer>(compute: (key: Key) => Answer): (key: Key) => Answer {
+  const resultsByKey = new WeakMap<Key, { readonly result: Answer }>();
+  return (key) => {
+    const cached = resultsByKey.get(key);
+    if (cached !== undefined) return cached.result;
+    const result = compute(key);
+    resultsByKey.set(key, { result });
+    return result;
+  };
 }

@@ -2,6 +2,7 @@
 import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
+import { memoize } from "../fieldpath/collections.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { difference, emptySet, type FieldSet, hasAtOrBelow, iteratePaths, leaves, union } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
@@ -10,7 +11,6 @@ import { valueAtPath } from "../typed/atPath.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
 import { getTrackingLabelManager, isMetadataAddedByManager } from "./deployers.ts";
 import { findKnownManager, forcesConflicts } from "./managers.ts";
-import { memoize } from "./memoize.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "./owners.ts";
 import { renameStringDataToData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";

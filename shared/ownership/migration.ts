@@ -11,6 +11,7 @@ import { kubectlManager, lastAppliedAnnotation, lastAppliedPath } from "../apply
 import { withoutManagedFields } from "../apply/liveObject.ts";
 import { decodeManagedFields, encodeManagedFields } from "../apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
+import { memoize } from "../fieldpath/collections.ts";
 import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { createFieldSet, fieldSetFromPaths, has, iteratePaths, leaves, union } from "../fieldpath/set.ts";
@@ -24,7 +25,6 @@ import { computeFieldSet } from "../typed/toFieldSet.ts";
 import { getLiveWithAdoptedEntries } from "./deployers.ts";
 import { findDroppedFields, type RemovedField } from "./fields/droppedFields.ts";
 import { argoManager, fluxManager, forcesConflicts, getForceConflictsOption, kubectlClientSideManager } from "./managers.ts";
-import { memoize } from "./memoize.ts";
 import { getFinalApplyOutcome, listRefusedFields } from "./outcome.ts";
 import { computeAppliedLeafFields, ownsLastAppliedAnnotation, readLastAppliedObject } from "./owners.ts";
 import { type FieldConflict, predict } from "./predict.ts";

@@ -2,6 +2,7 @@
 
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { refuseFailedPrecondition } from "../apply/refusals.ts";
+import { memoize } from "../fieldpath/collections.ts";
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, valueAt } from "../fieldpath/value.ts";
 import { findMetadataTypeError } from "../manifest/kubectlValues.ts";
@@ -11,7 +12,6 @@ import { isEntryAdoptedByApplier } from "./deployers.ts";
 import { findExclusiveFieldPairs, unknownRemovalCaveat } from "./fields/excludedFields.ts";
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "./fields/missingIgnoredFields.ts";
 import { findFieldsHelm3LeavesDrifted, unknownLastReleaseCaveat } from "./fields/unpatchedFields.ts";
-import { memoize } from "./memoize.ts";
 import { listRefusedPaths, type Prediction, predict } from "./predict.ts";
 import { findHelmOwnershipMismatches } from "./releaseOwnership.ts";
 import type { Snapshot } from "./snapshot.ts";

@@ -7,6 +7,7 @@ import { kubectlManager, lastAppliedPath } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry, ManagerIdentity } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
 import { parseLastApplied } from "../clientside/lastApplied.ts";
+import { memoize } from "../fieldpath/collections.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { emptySet, type FieldSet, has, leaves, recursiveDifference, size, subsetAt, union } from "../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
@@ -15,7 +16,6 @@ import { resolveSchemaType } from "../schema/resolve.ts";
 import { getChildType } from "../typed/atPath.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
 import { isUsersOwnManager, kubectlClientSideManager } from "./managers.ts";
-import { memoize } from "./memoize.ts";
 import type { KindInfo, LiveObject, Snapshot } from "./snapshot.ts";
 
 /** The owners of a path of the live object, according to managedFields. */

@@ -3,7 +3,7 @@ import path from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
-import { getOrCompute } from "../../server/common/maps.ts";
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import { gitCryptHeader } from "../../shared/manifest/gitCrypt.ts";
 import { maxDocumentLength } from "../../shared/manifest/parseDocument.ts";
 import { cli } from "../support/cli.ts";

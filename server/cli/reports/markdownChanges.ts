@@ -1,7 +1,6 @@
 /** The diffs of a pull request comment. A change that several objects share is shown once. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
+import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import type { PlanAction } from "../../model/plan.ts";
 import { type DiffBlock, printBlocks } from "./diffBlocks.ts";
 import { fold, listFirst, toCodeBlock, toCodeElement, toCodeSpan } from "./markdownText.ts";

@@ -1,12 +1,12 @@
 /** Reports the files of a chart's `crds/` folders that are new or changed, since an upgrade skips them. */
 
 import path from "node:path";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { isSatisfiedByLive } from "../../../shared/fieldpath/subset.ts";
 import { isMap, listAt, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../../shared/ownership/managers.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { LiveObject } from "../../../shared/ownership/snapshot.ts";
 import { composeCommandLine, composeKubectlCommand, toAdvisedCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../shared/ownership/words.ts";

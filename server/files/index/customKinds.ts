@@ -6,13 +6,13 @@
  * Invariant: results don't depend on directory order.
  */
 
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, listAt, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { type CustomKind, readCrdKindNames, readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { createLruCache } from "../../common/lruCache.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import { getDisplayName } from "../findFiles.ts";
 import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";
 import { readRegularFile, type UnreadableFileHandler } from "../regularFile.ts";

@@ -4,10 +4,9 @@
  * Invariant: a file referenced as a patch, transformer or similar input is never applied itself.
  */
 import path from "node:path";
-import { collectReachable, groupBy } from "../../../shared/fieldpath/collections.ts";
+import { collectReachable, getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import { findMatchingFiles, isWithin, listFolderAndAncestors } from "../findFiles.ts";
 import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";
 import { limitExceededCode, type UnreadableFileHandler } from "../regularFile.ts";

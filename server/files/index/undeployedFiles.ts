@@ -3,9 +3,9 @@
  * applied with kubectl, so nothing is said of it.
  */
 import path from "node:path";
+import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { UndeployedFile } from "../../../shared/manifest/undeployedFile.ts";
-import { groupByEachKey } from "../../common/maps.ts";
 import { getDisplayName, isWithin, listFolderAndAncestors, toSlashes } from "../findFiles.ts";
 import type { ApplyDeclaration } from "./declarations.ts";
 import type { RepositoryIndex } from "./repositoryIndex.ts";

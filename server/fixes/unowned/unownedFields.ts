@@ -4,6 +4,7 @@
  * Invariant: without the ticked fields the manifest still creates the object, and applying it after their commands leaves their
  * live values unchanged.
  */
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
@@ -13,7 +14,6 @@ import { predictObjectAfterApply } from "../../../shared/ownership/fields/droppe
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { findKnownManager, isManualClient } from "../../../shared/ownership/managers.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { lastAppliedPinsResourceVersion } from "../../../shared/ownership/validation/stateRefusals.ts";
 import { formatList, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";

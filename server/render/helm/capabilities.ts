@@ -1,5 +1,5 @@
 /** Makes `helm template` answer `.Capabilities` as the target cluster would. */
-import { memoize } from "../../../shared/ownership/memoize.ts";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { bundledKubernetesVersion, findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { HelmCapabilities } from "../../cluster/ports.ts";
 import type { RenderContext } from "../renderer.ts";

@@ -1,9 +1,9 @@
 /** Assembles a chart with its dependencies in memory, as `helm dependency build` would on disk. The user's folder is never written to. */
 
 import path from "node:path";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
 import type { LruCache } from "../../common/lruCache.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import { isVersionInRange, isVersionRange } from "../../sources/versionRanges.ts";
 import { RenderError, type RenderProblem } from "../model.ts";

@@ -3,7 +3,7 @@
  * Invariant: only regular files are read that the read policy allows in the given root; unsaved texts win over the disk.
  */
 import path from "node:path";
-import { memoize } from "../../../shared/ownership/memoize.ts";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { findReadRefusal, type GitSource, type ReadRefusal } from "../../files/readPolicy.ts";
 import { type DirectoryEntry, getErrorCode, listFolder, readRegularFile, statPath } from "../../files/regularFile.ts";

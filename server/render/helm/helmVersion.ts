@@ -1,9 +1,9 @@
 /** Chooses the Helm that renders a chart, and finds out its major version. Helm 3 and 4 render some templates differently. */
 import path from "node:path";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { UnknownTemplateInput } from "../../../shared/ownership/renderFacts.ts";
 import type { DeployersHelm } from "../../cluster/ports.ts";
 import { createLruCache } from "../../common/lruCache.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import { findProgramOutsideRoots } from "../../files/programs/findProgram.ts";
 import { findTool, type Tool, toolPathEnvVariables } from "../../files/programs/findTool.ts";
 import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";

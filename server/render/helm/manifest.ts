@@ -1,7 +1,7 @@
 /** Renders the objects of a release and determines what is unknown about them offline. An ordinary chart needs only one run of Helm. */
 
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { FileRange, Rendering, RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";

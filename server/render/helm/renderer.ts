@@ -1,8 +1,8 @@
 /** Renders a release: reads the chart and its values, runs Helm on copies of them, and locates the objects or all their fields. */
 
 import { createHash } from "node:crypto";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import { createLatestResultCache, createLruCache } from "../../common/lruCache.ts";
 import { sha256 } from "../../sources/fetcher.ts";
 import { getFields, type LocatedValue, listItems, locateValue, refuseLockedFile } from "../locatedValues.ts";

@@ -1,7 +1,7 @@
 /** Tells what a chart knows of the user's values, and proves by rendering whether one of them has any effect. */
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isCollection, isList, isMap, mapChildren, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import { locateKey } from "../locatedValues.ts";
 import type { GivenValue, ValuesProbe } from "../model.ts";
 import { getChartFileText } from "./chartFiles.ts";

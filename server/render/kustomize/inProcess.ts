@@ -4,10 +4,9 @@
  * Models a subset of kustomize's namespace, label and image filters.
  */
 import path from "node:path";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { appendToPointer, splitJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, listAt, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { type FieldSource, RenderError, type RenderedObject, type RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";

@@ -1,9 +1,9 @@
 /** Reads the files that kustomizations reference: regular files of bounded size that the read policy allows. */
 
 import path from "node:path";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { createLruCache } from "../../common/lruCache.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { findReadRefusal } from "../../files/readPolicy.ts";

@@ -3,9 +3,9 @@
  * Invariant: each remaining object renders exactly as in the full tree. If that is uncertain, the object or the whole result is
  * dropped.
  */
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isBlank, isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import { formatKindAndName } from "../../files/index/indexedFile.ts";
 import { assembleLocatedList, getFields, type LocatedValue, listItems, locateValueOnly, parseInlineDocuments } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";

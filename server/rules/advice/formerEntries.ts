@@ -1,12 +1,12 @@
 /** Builds the command that merges the applier's former managedFields entries into its current one. It changes no value. */
 import { encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { union } from "../../../shared/fieldpath/set.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findDroppedExceptRekeyed } from "../../../shared/ownership/fields/droppedFields.ts";
 import type { Advice, AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../../shared/ownership/managers.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import { isAppliersSecondaryEntry, isApplyEntryOf, ownsLastAppliedAnnotation } from "../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import {

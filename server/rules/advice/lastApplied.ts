@@ -2,6 +2,7 @@
  * The command that edits kubectl's last-applied annotation, so that the next client-side apply leaves some fields alone.
  * Invariant: a clipboard holds one command, so each command covers all that its object needs now, and can be run twice.
  */
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
@@ -11,7 +12,6 @@ import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { findDroppedFields, type RemovedField } from "../../../shared/ownership/fields/droppedFields.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import { readLastAppliedObject } from "../../../shared/ownership/owners.ts";
 import { listOverwrittenFields, withoutFields } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";

@@ -1,12 +1,11 @@
 /** Lists the edits between two versions of a file. YAML is compared by value, so comments, order and formatting are no edits. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, listScalars, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import { fieldAt, parseLocatedObjects } from "../../deployers/locatedFields.ts";
 import { getFields, type LocatedValue, listItems, locateValue } from "../../render/locatedValues.ts";
 import { toRenderProblem } from "../../render/refusals.ts";

@@ -1,10 +1,10 @@
 /** Chooses, among the edits that can reach a unit, the one that causes a finding. */
 import path from "node:path";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit, SourceLocation } from "../../deployers/applyUnit.ts";
 import { getObjectId, type ObjectId } from "../../deployers/objectId.ts";
 import { listFolderAndAncestors, toSlashes } from "../../files/findFiles.ts";

@@ -1,6 +1,6 @@
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ObjectId } from "../../deployers/objectId.ts";
 import { readRegularFile } from "../../files/regularFile.ts";

@@ -3,10 +3,10 @@
  * or its rendering differs. If the rendering is only partly known, a changed input is enough.
  */
 import path from "node:path";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
 import { createDeclaredUnit, getUnitEntryFile } from "../../catalog/units.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { getSettingsObjectKeys } from "../../deployers/registry.ts";
 import { isWithin } from "../../files/findFiles.ts";

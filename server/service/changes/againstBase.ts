@@ -1,5 +1,5 @@
 /** What only the base can tell about an affected unit: which of its values lost their effect, and which gaps and findings are old. */
-import { getOrCompute } from "../../common/maps.ts";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import type { Plan, PredictedUnit, UnitFinding } from "../../model/plan.ts";
 import { markPreexisting, mayBePreexisting } from "../../plan/preexisting.ts";

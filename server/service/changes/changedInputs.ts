@@ -1,11 +1,10 @@
 /** Follows changed files through the repository's indexes, in base and head, to the folders that they are part of. Nothing is rendered. */
 import path from "node:path";
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { isList, isMap, listScalars, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { hasKustomization } from "../../deployers/sourceFolders.ts";
 import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";

@@ -3,11 +3,11 @@
  * nothing else, since the reached units are then compared.
  */
 import path from "node:path";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import { haveOtherSettings } from "../../catalog/keptParents.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { isApplicationSet } from "../../deployers/registry.ts";

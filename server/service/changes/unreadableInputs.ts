@@ -1,6 +1,6 @@
 /** Finds the inputs that the deployer could read in the base and we cannot. A rendering may pass over such a file without a word. */
 import path from "node:path";
-import { memoize } from "../../../shared/ownership/memoize.ts";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { toSlashes } from "../../files/findFiles.ts";
 import type { UnreadableFile } from "../../files/git/revision.ts";

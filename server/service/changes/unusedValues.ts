@@ -2,9 +2,9 @@
  * Finds the chart values that a change leaves without effect: the new chart no longer reads them, or they are new and it never did. The
  * chart's text only nominates suspects. Each is reported only once renderings prove it.
  */
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../shared/fieldpath/value.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
 import type { UnitFindingDraft } from "../../model/plan.ts";

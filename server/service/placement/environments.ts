@@ -1,8 +1,7 @@
 /** Tells which cluster or environment of a repository a unit belongs to. */
 import path from "node:path";
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
 import type { UnitCatalog, Workspace } from "../../catalog/model.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../../deployers/applyUnit.ts";
 import { findDestination } from "../../deployers/registry.ts";
 import { formatKindNamespaceName } from "../../files/index/indexedFile.ts";

@@ -5,13 +5,12 @@
  */
 
 import path from "node:path";
+import { getOrCompute, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import { listUnitAndAncestors, matchesOverlay } from "../../catalog/unitFinder.ts";
 import { getUnitEntryFile } from "../../catalog/units.ts";
 import { withNote } from "../../commit/model.ts";
 import { createLruCache } from "../../common/lruCache.ts";
-import { getOrCompute, groupByEachKey } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { describeController } from "../../deployers/deployer.ts";
 import { adviseOnOtherCluster, type OtherCluster, type Placement } from "../../deployers/destination.ts";

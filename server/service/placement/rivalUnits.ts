@@ -1,11 +1,9 @@
 /** Finds the units that may be another environment's variant of a planned unit. Reads only the index and the input texts. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { groupBy, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import type { Workspace } from "../../catalog/model.ts";
 import { uniqueById } from "../../catalog/units.ts";
-import { groupByEachKey } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import type { PlannedObject } from "../../model/plan.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

@@ -1,7 +1,7 @@
 /** Drops the included overlays that turn out to be bases, since a base that is checked alone gives false errors. */
 
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { judgeInnerUnit } from "../../catalog/innerUnits.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import type { Plan } from "../../model/plan.ts";
 import type { Rendering } from "../../render/model.ts";

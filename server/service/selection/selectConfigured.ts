@@ -3,12 +3,11 @@
  * a file.
  */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findReleasesConfiguredByFile } from "../../catalog/configuredUnits.ts";
 import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
 import { uniqueById } from "../../catalog/units.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { countLevelsToCommonFolder } from "../../files/findFiles.ts";
 import { formatKindAndName } from "../../files/index/indexedFile.ts";

@@ -1,7 +1,7 @@
 /** The units of one revision, before any is planned: those that the inputs select, and those that they declare in turn. */
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
 import { mapConcurrently } from "../../common/mapConcurrently.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import type { Revision } from "../../files/git/revision.ts";
 import type { InputFileText } from "../../model/plan.ts";

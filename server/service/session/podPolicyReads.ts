@@ -1,3 +1,4 @@
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findWorkloadWithNewPods } from "../../../shared/ownership/admission/newPods.ts";
 import { isSimulated } from "../../../shared/ownership/snapshot.ts";
@@ -5,7 +6,6 @@ import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findPodNamespace } from "../../analysis/podPolicies.ts";
 import type { SnapshotDependencies } from "../../analysis/snapshots.ts";
 import type { Cluster, ObjectList, ObjectReadResult } from "../../cluster/ports.ts";
-import { getOrCompute } from "../../common/maps.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
 import { resourcePolicyKinds } from "../../live/resourcePolicies.ts";
 

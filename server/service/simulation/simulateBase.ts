@@ -2,9 +2,9 @@
  * Applies the base of a change, and gives each unit of the head its view of the result. Environments often name the same objects, so a
  * unit sees its own former objects first, and otherwise only those of deployers with the same root and destination.
  */
+import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
-import { groupByEachKey } from "../../common/maps.ts";
 import { createAppliedStatus } from "../../deployers/appliedState.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { isOwnedBy, toControllerObject } from "../../deployers/deployer.ts";

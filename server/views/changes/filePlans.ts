@@ -1,5 +1,5 @@
 /** Selects what the plan of the user's changes says about one file. */
-import { memoize } from "../../../shared/ownership/memoize.ts";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { getObjectId } from "../../deployers/objectId.ts";
 import type { Changes } from "../../model/changes.ts";
 import type { Plan, PlanFinding } from "../../model/plan.ts";

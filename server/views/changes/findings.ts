@@ -1,10 +1,9 @@
 /** Combines an open file's own findings, which are ready at once, with those of the plan of the user's changes, which knows more. */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { rangesTouch, shiftRange } from "../../../shared/manifest/ranges.ts";
-import { memoize } from "../../../shared/ownership/memoize.ts";
 import { getObjectId } from "../../deployers/objectId.ts";
 import type { Plan, PlanFinding } from "../../model/plan.ts";
 import type { ShownFinding } from "../../model/session.ts";

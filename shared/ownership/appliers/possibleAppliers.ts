@@ -1,4 +1,4 @@
-import { memoize } from "../memoize.ts";
+import { memoize } from "../../fieldpath/collections.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** One snapshot for each possible applier. Empty where the applier is known, or could be anybody. */

@@ -4,6 +4,7 @@
  */
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -14,7 +15,6 @@ import { findScalarNotationDifference } from "../compareValues.ts";
 import { findListsWithLostEdits } from "../fields/ignoredFields.ts";
 import { isEmptyGeneratorTemplate } from "../generatorTemplates.ts";
 import { findKnownManager, isSetWriteBack } from "../managers.ts";
-import { memoize } from "../memoize.ts";
 import { getFinalApplyOutcome } from "../outcome.ts";
 import { isEntryOfApplier, readLastAppliedObject } from "../owners.ts";
 import { type FieldConflict, listOverwrittenFields } from "../predict.ts";

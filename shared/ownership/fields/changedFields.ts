@@ -3,6 +3,7 @@
  * comparisons.
  */
 import { lastAppliedPath } from "../../apply/lastApplied.ts";
+import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -12,7 +13,6 @@ import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, resolveSchemaType } from "../../schema/resolve.ts";
 import { compare } from "../../typed/compare.ts";
 import { findNotationDifferences, pairSentAndLiveItems } from "../compareValues.ts";
-import { memoize } from "../memoize.ts";
 import { predict } from "../predict.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { withDefaults } from "../writes/defaults.ts";

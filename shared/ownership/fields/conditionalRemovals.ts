@@ -1,7 +1,7 @@
+import { memoize } from "../../fieldpath/collections.ts";
 import { isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { getManifestCompleteness } from "../completeness.ts";
 import { isEntryAdoptedByApplier } from "../deployers.ts";
-import { memoize } from "../memoize.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { findDroppedFields, type RemovedField } from "./droppedFields.ts";
 import { findFieldsLeftByEarlierApplies } from "./leftovers.ts";

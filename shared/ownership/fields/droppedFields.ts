@@ -6,7 +6,7 @@
  */
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { groupBy } from "../../fieldpath/collections.ts";
+import { groupBy, memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -19,7 +19,6 @@ import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } fr
 import { findPreviouslySentFields, getManifestCompleteness, listOwnedPathsNotInManifest } from "../completeness.ts";
 import { isEntryAdoptedByApplier } from "../deployers.ts";
 import { isManualClient, writesWholeObjects } from "../managers.ts";
-import { memoize } from "../memoize.ts";
 import { findAppliersManagedFieldsEntry, isAppliersSecondaryEntry, ownsLastAppliedAnnotation } from "../owners.ts";
 import { dropRefusedFields, type FieldConflict, listOverwrittenFields, predict, withoutFields } from "../predict.ts";
 import { isSameData } from "../sameData.ts";

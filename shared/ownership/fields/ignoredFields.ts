@@ -1,6 +1,7 @@
 /** The fields of an existing object for which its deployer sends the live value instead of the manifest's; see `IgnoredFieldsPolicy`. */
 
 import { isListMergedByPatch } from "../../clientside/mergesInPatch.ts";
+import { memoize } from "../../fieldpath/collections.ts";
 import { type FieldPath, isAtOrBelow, serializePathElement } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { childAt, type FieldSet, fieldSetFromPaths, hasMember, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
@@ -10,7 +11,6 @@ import type { SchemaType } from "../../schema/model.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../typed/atPath.ts";
 import type { IgnoredFieldsRule } from "../applyPolicy.ts";
 import type { FieldSelector } from "../fieldSelector.ts";
-import { memoize } from "../memoize.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 interface IgnoredField {

@@ -4,12 +4,12 @@
  * Invariant: a certificate authority that the user really set is no placeholder, unless an annotation asks for injection.
  */
 import type { ManagerIdentity } from "../../apply/model.ts";
+import { memoize } from "../../fieldpath/collections.ts";
 import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import { listValueChildren, typeAtPath } from "../../typed/atPath.ts";
 import { findKnownManager } from "../managers.ts";
-import { memoize } from "../memoize.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** A manifest field whose value the cluster supplies. `filledBy` names the component that supplies it. */

@@ -6,6 +6,7 @@
  * fields in its last-applied annotation count.
  */
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { memoize } from "../../fieldpath/collections.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { has, hasAtOrBelow, iteratePaths, leaves, recursiveDifference } from "../../fieldpath/set.ts";
@@ -14,7 +15,6 @@ import type { SchemaType } from "../../schema/model.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { isEntryAdoptedByApplier, isMetadataAddedByManager } from "../deployers.ts";
 import { isManualClient, writesWholeObjects } from "../managers.ts";
-import { memoize } from "../memoize.ts";
 import {
   computeAppliedLeafFields,
   findAppliersManagedFieldsEntry,

@@ -5,6 +5,7 @@
  */
 import { lastAppliedAnnotation } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -15,7 +16,6 @@ import { valueAtPath } from "../../typed/atPath.ts";
 import { findNotationDifferences } from "../compareValues.ts";
 import { isDeployerMetadata, isEntryAdoptedByApplier } from "../deployers.ts";
 import { isManualClient, writesWholeObjects } from "../managers.ts";
-import { memoize } from "../memoize.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { compareLiveValueWithDefault } from "../writes/defaults.ts";
 import { withIgnoredFieldsFromLive } from "./ignoredFields.ts";

@@ -1,5 +1,6 @@
 /** Helm 3 patches a custom resource with the difference between two releases only, so it never corrects what others have changed. */
 
+import { memoize } from "../../fieldpath/collections.ts";
 import { type FieldPath, pathsOverlap } from "../../fieldpath/pathElement.ts";
 import { iteratePaths } from "../../fieldpath/set.ts";
 import { isSatisfiedByLive } from "../../fieldpath/subset.ts";
@@ -7,7 +8,6 @@ import type { Value } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
-import { memoize } from "../memoize.ts";
 import { computeAppliedLeafFields } from "../owners.ts";
 import { predict } from "../predict.ts";
 import type { Snapshot } from "../snapshot.ts";

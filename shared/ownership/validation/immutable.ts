@@ -6,6 +6,7 @@
  */
 
 import { normalizeAsServerStores } from "../../apply/asStored.ts";
+import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -24,7 +25,6 @@ import { findFirstDifference, isGoZeroValue, pairSentAndLiveItems, type ValueDif
 import { findDroppedFields, isPartialManifest, predictObjectAfterApply } from "../fields/droppedFields.ts";
 import { withIgnoredFieldsFromLive } from "../fields/ignoredFields.ts";
 import { type ErasedLiveValue, findErasedLiveValues } from "../fields/lostValues.ts";
-import { memoize } from "../memoize.ts";
 import { findAtomicAncestor } from "../owners.ts";
 import { predict } from "../predict.ts";
 import { convertMaskedStringData } from "../secrets.ts";

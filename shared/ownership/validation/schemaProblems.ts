@@ -6,6 +6,7 @@
 
 import { findUnparsableValues } from "../../apply/goValues.ts";
 import { withoutNulls } from "../../clientside/jsonMerge.ts";
+import { memoize } from "../../fieldpath/collections.ts";
 import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import { findMetadataTypeError } from "../../manifest/kubectlValues.ts";
@@ -17,7 +18,6 @@ import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import type { ValidationProblem } from "../../typed/problem.ts";
 import { listValidationErrors, type ValidationError } from "../../typed/validate.ts";
 import type { Finding } from "../finding.ts";
-import { memoize } from "../memoize.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { findMostSimilarName } from "../text/nearestName.ts";
 

@@ -17,6 +17,7 @@ import { parseLastApplied, refuseOversizedAnnotations, withLastApplied } from ".
 import type { PatchResult } from "../../clientside/patching.ts";
 import { applyStrategicPatch } from "../../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../../clientside/strategicDiff.ts";
+import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { fieldSetFromPaths, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
 import { asMap, isList, isMap, mapValues, type Value, type ValueMap } from "../../fieldpath/value.ts";
@@ -26,7 +27,6 @@ import { computeFieldSet } from "../../typed/toFieldSet.ts";
 import { getTrackingLabelManager, isMetadataAddedByManager } from "../deployers.ts";
 import { copyFieldsFromLive, listIgnoredPaths } from "../fields/ignoredFields.ts";
 import { findKnownManager, getManagerDisplayName } from "../managers.ts";
-import { memoize } from "../memoize.ts";
 import { findAppliersManagedFieldsEntry, readLastAppliedObject } from "../owners.ts";
 import { readMaskedByteLength } from "../secrets.ts";
 import type { Applier, LiveObject, ManagerNameSettings, Snapshot } from "../snapshot.ts";

@@ -2,11 +2,11 @@
  * Finds the request that decides an apply's result, where the deployer sends more than one. Flux dry-runs an object before it adopts
  * kubectl's fields, and under `force` it answers a refusal by deleting the object and creating it again.
  */
+import { memoize } from "../../fieldpath/collections.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { isEntryAdoptedByApplier } from "../deployers.ts";
 import { findExclusiveFieldPairs } from "../fields/excludedFields.ts";
-import { memoize } from "../memoize.ts";
 import { predict } from "../predict.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { findInvalidFields } from "../validation/invalidFields.ts";

@@ -4,6 +4,7 @@
  * Invariant: "none" or a value is returned only if it was observed or declared. Everything else is "unknown".
  */
 
+import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
@@ -14,7 +15,6 @@ import { getGoSerializationRules } from "../../schema/goFields.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, getListItemType, resolveSchemaType } from "../../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
-import { memoize } from "../memoize.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** The server's default for an absent field; "unknown" if it cannot be predicted. */

@@ -7,6 +7,7 @@
 
 import { lastAppliedAnnotation } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { memoize } from "../../fieldpath/collections.ts";
 import { endsInMergeKey, type FieldPath } from "../../fieldpath/pathElement.ts";
 import { has } from "../../fieldpath/set.ts";
 import { stringAt } from "../../fieldpath/value.ts";
@@ -14,7 +15,6 @@ import type { ManifestObject } from "../../manifest/model.ts";
 import { findBundledKind } from "../../schema/bundled.ts";
 import { typeAtPath } from "../../typed/atPath.ts";
 import { getLiveWithAdoptedEntries } from "../deployers.ts";
-import { memoize } from "../memoize.ts";
 import { isApplyEntryOf, ownsLastAppliedAnnotation } from "../owners.ts";
 import type { FieldConflict } from "../predict.ts";
 import type { Snapshot } from "../snapshot.ts";

@@ -1,5 +1,6 @@
 /** Expands an ApplicationSet into the Applications that it generates, as far as that can be determined from the repository. */
 import { applyJsonMergePatch } from "../../../../shared/clientside/jsonMerge.ts";
+import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import {
   asMap,
   fromPlainJson,
@@ -13,7 +14,6 @@ import {
   type ValueMap,
   valueAt,
 } from "../../../../shared/fieldpath/value.ts";
-import { memoize } from "../../../../shared/ownership/memoize.ts";
 import type { Repository } from "../../../files/index/declarations.ts";
 import { parseFirstYamlValue } from "../../locatedFields.ts";
 import { flattenToDottedPaths, type GeneratorContext, generateParameters } from "./generators.ts";

@@ -1,7 +1,7 @@
 /** Which objects make an Application OutOfSync, before a sync and after one that runs to its end. */
+import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { describeHelmOrArgoHook } from "../../../../shared/ownership/deployers.ts";
-import { memoize } from "../../../../shared/ownership/memoize.ts";
 import { formatList, formatObjectKey } from "../../../../shared/ownership/words.ts";
 import { getGroupKind } from "../../../../shared/schema/kindNames.ts";
 import type { ObjectKey } from "../../../cluster/ports.ts";

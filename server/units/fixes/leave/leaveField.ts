@@ -1,15 +1,14 @@
 /** "Leave it to its owner" for a field of a rendered unit. Quick fixes, the preview and the removal of unowned fields all use this. */
+import { getOrCompute, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/fields/injectedFields.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
-import { memoize } from "../../../../shared/ownership/memoize.ts";
 import { findContestedField } from "../../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatCount, formatOwnerNames } from "../../../../shared/ownership/words.ts";
 import { compareLiveValueWithDefault } from "../../../../shared/ownership/writes/defaults.ts";
 import { isRequiredField } from "../../../../shared/ownership/writes/withoutField.ts";
 import type { RenderedUnit } from "../../../catalog/renderings.ts";
-import { getOrCompute } from "../../../common/maps.ts";
 import {
   findResetPrevention,
   getInitialReplicas,
