@@ -13,7 +13,7 @@ import { describeHelmOrArgoHook } from "../../shared/ownership/deployers.ts";
 import { lacksRequiredNamespace } from "../../shared/ownership/outcome.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
-import { deployers, projectKind } from "../deployers/registry.ts";
+import { deployers, isApplication, projectKind } from "../deployers/registry.ts";
 import type { ComparisonFacts } from "../deployers/unitRun.ts";
 import type { ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { listIgnoredEdits } from "../rules/deployment/ignoredEdit.ts";
@@ -50,11 +50,11 @@ export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): 
 export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, "specs" | "storedData"> {
   const { object, live } = snapshot;
   if (object.kind === "ConfigMap") return collectStoredData(snapshot);
-  const deployer = deployers.find(({ kind }) => kind === object.kind);
+  const declaresUnit = deployers.some(({ kind }) => kind === object.kind);
   const isProject = object.kind === projectKind;
-  if ((deployer === undefined && !isProject) || object.hasMaskedValues || containsPlaceholder(object)) return {};
+  if (!(declaresUnit || isProject) || object.hasMaskedValues || containsPlaceholder(object)) return {};
   const after = valueAt(predict(snapshot).result?.object, "spec");
-  if (isProject || deployer?.comparesFirst) return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after } };
+  if (isProject || isApplication(object.value)) return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after } };
   // The plan of any other unit is that of its written spec, even if that is applied later. Only what others keep in it is added.
   const written = valueAt(object.value, "spec");
   const isKept = (key: string): boolean =>

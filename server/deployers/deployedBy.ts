@@ -56,6 +56,7 @@ export function readDeployerConfig(
   const liveController = readLiveController(liveObjects, target, controller);
   return {
     controller,
+    commit: controller.commit,
     release,
     decision: findDeployer({ controller })?.decide?.({
       controller,

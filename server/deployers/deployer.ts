@@ -3,7 +3,6 @@
 import { listAt, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../shared/ownership/applyPolicy.ts";
-import type { ComparisonPolicy } from "../../shared/ownership/comparison/model.ts";
 import type { ApplyMethod, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { CommitView, DeployerObject } from "../files/index/gitOps.ts";
@@ -24,14 +23,10 @@ export interface Deployer {
   readonly manager: string;
   /** Whether an applier that was configured, or inferred from managedFields, is this tool. */
   matchesApplier(applier: { readonly manager: string; readonly with: ApplyMethod }): boolean;
-  /** The compare stage: how the tool tells whether an object matches its manifest, before an apply and after it. */
-  getComparison?(request: ApplyRequest): ComparisonPolicy | undefined;
   /** The decide stage: what the tool starts for a unit. Undefined if it simply applies, or if its decision cannot be known. */
   decide?(request: DecisionRequest): UnitDecision | undefined;
   /** The run stage: the tool's reconcile loop. Absent for a command, whose plan shows every object's own result. */
   run?(config: DeployerConfig, unit: UnitSteps): UnitRun;
-  /** Set if `run` compares with the live objects before it applies any. It is then called once, while those are at hand. */
-  readonly comparesFirst?: true;
   /** The decide stage: what the tool checks or discards of a release as a whole, before it applies any object. */
   preflight?(request: PreflightRequest): readonly PreflightFinding[];
   /** Absent if the tool applies an object with a hook annotation like any other. */
@@ -196,12 +191,14 @@ export interface CascadingDeletion {
   deletesObject(liveObject: Value): boolean | undefined;
 }
 
-export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value" | "writtenProjects" | "commit" | "ignoreLines">;
+export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value" | "writtenProjects" | "ignoreLines">;
 
 /** What is known of the deployer's configuration for a unit. It is empty where the tool is only inferred from managedFields. */
 export interface DeployerConfig {
   /** The Kustomization, HelmRelease or Application, as the workspace has it. */
   readonly controller?: ControllerObject | undefined;
+  /** What the earlier units of the commit have done. Undefined if that changes nothing, or if the unit is predicted by itself. */
+  readonly commit?: CommitView | undefined;
   readonly decision?: UnitDecision | undefined;
   /** The controller object in the cluster, if it could be read. Only the parts that `isSameDeployerConfig` compares are kept up to date. */
   readonly liveController?: Value | undefined;

@@ -57,9 +57,7 @@ export function adjustApplierForDeployer(applier: Applier, request: ApplyRequest
 export function resolveApplyPolicy(applier: Applier, request: ApplyRequest): ApplyPolicy | undefined {
   const deployer = findDeployerOfApplier(applier);
   if (deployer === undefined || !applier.decided) return undefined;
-  const deployerRequest = restrictRequestToDeployer(deployer, request);
-  const [policy, comparison] = [deployer.policy(deployerRequest, applier.with), deployer.getComparison?.(deployerRequest)];
-  return comparison === undefined ? policy : { ...policy, comparison };
+  return deployer.policy(restrictRequestToDeployer(deployer, request), applier.with);
 }
 
 /** Determines whether the deployer prunes or keeps each live object that was removed from its unit. `successor` takes their place. */

@@ -6,7 +6,7 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../deployers/deployer.ts";
 import { getObjectId } from "../deployers/objectId.ts";
-import { findDeployer } from "../deployers/registry.ts";
+import { findDeployer, isApplication } from "../deployers/registry.ts";
 import { type ApplyStep, stopByFailure, type UnitSteps } from "../deployers/unitRun.ts";
 import { leaveUnstarted } from "../deployers/unstartedUnit.ts";
 import type { OpenFile } from "../documents/openFile.ts";
@@ -25,18 +25,18 @@ export interface Hold {
 export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
   const { decision, deployment } = unit;
   const controller = unit.unit.deployer;
-  const { run, comparesFirst } = findDeployer({ controller }) ?? {};
-  // Such a deployer has run with the prediction, if there was a rendering to compare.
-  if (comparesFirst && hold === undefined) return decision === undefined ? runFailedBuild(unit) : unit;
+  const [run, isCompared] = [findDeployer({ controller })?.run, isApplication(controller?.value)];
+  // An Application has run with its prediction, if there was a rendering to compare.
+  if (isCompared && hold === undefined) return decision === undefined ? runFailedBuild(unit) : unit;
   const settings = hold?.settings ?? deployment?.settings;
   if (settings === undefined) return unit;
   const steps = new Map(unit.objects.map((object) => [object, toStep(object)]));
   // A file that is planned by itself has its deployer's decision, but is not the whole of what that deployer runs.
   const fileDecision = run === undefined && startsNothing(decision) && decision?.cause !== "unchanged" ? decision : undefined;
-  const obstacle = hold ? { ...hold.decision, ...(comparesFirst && { verdict: "blocked" as const }) } : fileDecision;
+  const obstacle = hold ? { ...hold.decision, ...(isCompared && { verdict: "blocked" as const }) } : fileDecision;
   const result = obstacle
     ? leaveUnstarted(unit.unit.name, obstacle)
-    : run?.({ controller, decision }, { ...describeUnit(unit, steps), failsToBuild: willUnitFail(unit) });
+    : run?.({ controller, commit: controller?.commit, decision }, { ...describeUnit(unit, steps), failsToBuild: willUnitFail(unit) });
   if (result === undefined) return unit;
   const { objects, findings } = recordRun(unit, steps, result, settings);
   // Why nothing starts comes first, and replaces what was said of an apply that starts.
@@ -48,20 +48,20 @@ export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
 
 /** Whether one deployer applies the file, and decides by its comparison. */
 export function isDecidedByComparison({ deployers }: OpenFile): boolean {
-  return deployers.length === 1 && findDeployer({ controller: deployers[0] })?.comparesFirst === true;
+  return deployers.length === 1 && isApplication(deployers[0]?.value);
 }
 
 /** What the plan does not show of its unit. `hasAllObjects`: whether it has every object that the unit sends. */
 export type UnitFacts = Pick<UnitSteps, "hasAllObjects" | "assumesHelmEnabled" | "editedHooks">;
 
-/** What a deployer that compares first reads from the unit's session. */
+/** What Argo CD reads from the unit's session. */
 interface ComparisonInputs extends UnitFacts, Pick<UnitSteps, "now"> {
   readonly config: DeployerConfig;
   readonly settings: RuleSettings;
   getLiveObject(key: ObjectKey): Value | undefined;
 }
 
-/** Runs a unit whose deployer compares first. Its comparison does not see what a removed object has deployed. */
+/** Runs an Application while its live objects are at hand. Its comparison does not see what a removed object has deployed. */
 export function runComparedUnit(unit: PredictedUnit, { config, settings, getLiveObject, ...facts }: ComparisonInputs): PredictedUnit {
   const comparedObjects = unit.objects.filter(({ removal }) => removal?.owner === undefined);
   const steps = new Map(comparedObjects.map((object) => [object, toStep(object, getLiveObject)]));

@@ -41,14 +41,12 @@ export const argoApplicationDeployer: Deployer = {
   matchesApplier: ({ manager }) => manager === argoManager || manager === argoDefaultManager,
   hooks: { runs: () => true, drops: isIdleHook, predict: undefined },
   run: runSync,
-  comparesFirst: true,
   getOrdering: (controller) => ({
     dependencies: [],
     awaitedObjects: [],
     isIndependent: true,
     createdNamespace: findCreatedNamespace({ controller }),
   }),
-  getComparison: getArgoComparison,
   chooseApply: (request, inferredMethod) => ({ method: chooseApplyMethod(request, inferredMethod) }),
   policy: createApplyPolicy,
   getPrunePolicy: getArgoPrunePolicy,
@@ -116,6 +114,7 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
   const recreateAdvice = `To have Argo CD delete and recreate it at each sync, annotate it with ${syncOptionsKey}: Force=true,Replace=true`;
   return {
     tool: "Argo CD",
+    comparison: getArgoComparison(request),
     pauseReason: controller !== undefined && !hasAutomatedSync(request) ? "manual sync" : undefined,
     dropsUnknownFields: true,
     requiresNamespace: isMember && !stringAt(controller?.value, "spec", "destination", "namespace"),

@@ -32,10 +32,10 @@ export function getProjectName(application: Value | undefined): string {
 
 /** The refusal of the Application itself, for which Argo CD compares nothing. */
 export function findApplicationRefusal(config: DeployerConfig, { isFromChart }: UnitSteps): ProjectRefusal | undefined {
-  const { controller, liveController, settings, project } = config;
+  const { controller, commit, liveController, settings, project } = config;
   const application = controller?.value ?? null;
   // Without argocd-cm beside it, the Application may be outside the namespace that holds the projects.
-  if (project === null && settings !== undefined && !(controller?.writtenProjects ?? controller?.commit?.projectSpec)) {
+  if (project === null && settings !== undefined && !(controller?.writtenProjects ?? commit?.projectSpec)) {
     const reason = `AppProject ${getProjectName(application)} does not exist`;
     const condition = isFromChart ? "unless the same chart creates it" : undefined;
     const isGenerated = hasOwner(liveController) && getProjectName(liveController) !== getProjectName(application);
@@ -96,21 +96,21 @@ export function findWindowRefusal(config: DeployerConfig): (ProjectRefusal & { r
   if (invalid === undefined || others.includes(undefined)) return undefined;
   const isNew = findInvalidWindow(valueAt(config.project, "spec"), config) === undefined;
   const reason = `Argo CD cannot parse ${invalid.setting} of a sync window in AppProject ${getProjectName(config.controller?.value)}`;
-  const blocksSync = !isNew || config.controller?.commit?.projectSpec !== undefined;
+  const blocksSync = !isNew || config.commit?.projectSpec !== undefined;
   return { ...createRefusal(reason, invalid.advice, blocksSync ? undefined : "with the repository's AppProject", blocksSync), isNew };
 }
 
 /** The AppProject as the commit leaves it. Where that is not planned, the repository's definitions may replace the cluster's. */
-function listProjects({ controller, project }: DeployerConfig): readonly (Value | undefined)[] {
-  const storedSpec = controller?.commit?.projectSpec;
+function listProjects({ controller, commit, project }: DeployerConfig): readonly (Value | undefined)[] {
+  const storedSpec = commit?.projectSpec;
   return storedSpec === undefined ? (controller?.writtenProjects ?? [project]) : [new Map([["spec", storedSpec]])];
 }
 
 function checkProject(config: DeployerConfig, check: ProjectCheck, exception?: string): ProjectRefusal | undefined {
-  const { controller, settings, project: liveProject } = config;
+  const { controller, commit, settings, project: liveProject } = config;
   // Global projects add to the lists of other projects.
   if (valueAt(settings, "data", "globalProjects") !== undefined) return undefined;
-  const storedSpec = controller?.commit?.projectSpec;
+  const storedSpec = commit?.projectSpec;
   const [problem, ...otherProblems] = listProjects(config).map((project) => project && check(project));
   if (!problem || otherProblems.some((other) => !other)) return undefined;
   const reason = `AppProject ${getProjectName(controller?.value)} does not allow ${problem.subject}`;

@@ -49,7 +49,6 @@ export const fluxHelmRelease: Deployer = {
   kind: "HelmRelease",
   manager: fieldManager,
   matchesApplier: (applier) => applier.manager === fieldManager,
-  getComparison: getHelmReleaseComparison,
   decide: decideRelease,
   // Flux unlocks a pending release, sends all its values, and has its own policy for `crds/`.
   preflight(request) {
@@ -145,6 +144,7 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
   const ignoreRuleReason = `driftDetection.ignore of ${controllerLabel} does not keep it during an upgrade`;
   return {
     tool: "Flux",
+    comparison: getHelmReleaseComparison(request),
     pauseReason: getPauseReason(request),
     recreation: findRecreationPolicy(request),
     dropsUnknownFields: true,

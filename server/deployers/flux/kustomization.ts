@@ -43,7 +43,6 @@ export const fluxKustomization: Deployer = {
   kind: "Kustomization",
   manager: fluxManager,
   matchesApplier: ({ manager }) => manager === fluxManager,
-  getComparison: getKustomizationComparison,
   decide: decideIfSuspended,
   listRequiredObjects: (controller) => listRequiredSources(controller, "spec", "postBuild", "substituteFrom"),
   getOrdering(controller) {
@@ -113,6 +112,7 @@ function createApplyPolicy(request: ApplyRequest): ApplyPolicy {
   const { selectors, areAllRulesEvaluated, source } = selectIgnoredFields(request, "spec", "ignore");
   return {
     tool: "Flux",
+    comparison: getKustomizationComparison(request),
     pauseReason: getPauseReason(request),
     roundTripsThroughGoTypes: true,
     hasKnownConfig: controller !== undefined,

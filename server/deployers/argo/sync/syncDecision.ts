@@ -225,7 +225,7 @@ function hasChangedNamespaceMetadata({ controller, liveController }: DeployerCon
 }
 
 /** The result of the last sync, if that had the same sources and the commit gives them no new revision. */
-function findPhaseOfSameSync({ controller, liveController }: DeployerConfig): string | undefined {
+function findPhaseOfSameSync({ controller, commit, liveController }: DeployerConfig): string | undefined {
   const operation = valueAt(liveController, "status", "operationState");
   const sources = listSources(controller?.value ?? null);
   const multipleSources = listAt(operation, "syncResult", "sources");
@@ -235,6 +235,6 @@ function findPhaseOfSameSync({ controller, liveController }: DeployerConfig): st
   const hasMoved = ["revision", "revisions"].some(
     (key) => !equalValues(valueAt(liveController, "status", "sync", key) ?? null, valueAt(operation, "syncResult", key) ?? null),
   );
-  const hasNewRevision = (hasMoved || !sources.every(isPinned)) && controller?.commit?.unwatchedEdits === undefined;
+  const hasNewRevision = (hasMoved || !sources.every(isPinned)) && commit?.unwatchedEdits === undefined;
   return !hasNewRevision && equalValues(sources, lastSources) ? stringAt(operation, "phase") : undefined;
 }

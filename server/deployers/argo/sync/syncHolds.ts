@@ -27,7 +27,7 @@ export function findSkippedReconciliation(config: DeployerConfig): SyncOutcome |
 
 /** Argo CD carries its cached manifests over to the new revision, so it compares and syncs what it had before. */
 export function findUnwatchedEdits(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
-  const files = config.controller?.commit?.unwatchedEdits ?? [];
+  const files = config.commit?.unwatchedEdits ?? [];
   if (files.length === 0 || !isSyncCertain(config, steps)) return undefined;
   const reason = `${generatePathsKey} does not cover ${formatList(files)}`;
   const nextStep = "Add it there, and edit a file that is covered in the same commit";

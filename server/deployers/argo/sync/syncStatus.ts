@@ -45,8 +45,8 @@ export function listExtraSteps(config: DeployerConfig, steps: readonly ApplyStep
 }
 
 /** Whether another Application of the same commit takes this removed object over. */
-export function isAdopted({ controller }: DeployerConfig, { object }: ApplyStep): boolean {
-  const keys = controller?.commit?.adoptedObjects;
+export function isAdopted({ commit }: DeployerConfig, { object }: ApplyStep): boolean {
+  const keys = commit?.adoptedObjects;
   return keys !== undefined && indexAdoptedKeys(keys).has(object);
 }
 

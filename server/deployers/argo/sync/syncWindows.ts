@@ -32,8 +32,8 @@ export function findInvalidWindow(projectSpec: Value | undefined, config: Deploy
     .find((parsed) => "advice" in parsed);
 }
 
-function getProjectSpec({ controller, project }: DeployerConfig): Value | undefined {
-  return controller?.commit?.projectSpec ?? valueAt(project, "spec");
+function getProjectSpec({ commit, project }: DeployerConfig): Value | undefined {
+  return commit?.projectSpec ?? valueAt(project, "spec");
 }
 
 function listMatchingWindows(projectSpec: Value | undefined, { controller }: DeployerConfig): readonly ValueMap[] {
