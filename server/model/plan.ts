@@ -78,6 +78,10 @@ export interface Plan {
  * in a commit, records that as each object's `fate`.
  */
 export interface PredictedUnit extends Plan {
+  /** What forcing the unit's apply would destroy, even if the finding about that is ignored later. */
+  readonly forceDamage?: string | undefined;
+  /** Set if the unit is for another cluster, and only the failures of its build are kept. They do not fail this cluster's apply. */
+  readonly isSetAside?: true;
   /** Present only if `PlanOptions.links` is set. */
   readonly links?: UnitLinks;
   /** Set if the objects were predicted for one deployer. `liveSpec` is the spec that its object has in the cluster. */

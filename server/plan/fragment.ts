@@ -4,9 +4,9 @@ import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
-import type { DryRunReport, Plan, PlannedFix } from "../model/plan.ts";
+import type { DryRunReport, Plan, PlannedFix, PredictedUnit } from "../model/plan.ts";
 import type { LocatedFix } from "../model/session.ts";
-import { createForceAdviceFilter } from "../rules/advice/force.ts";
+import { findForceDamage } from "../rules/advice/force.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { createSourceTexts } from "./sourceTexts.ts";
 
@@ -26,15 +26,12 @@ export interface PlanContext {
   getDryRun(object: LocatedObject): DryRunReport | undefined;
 }
 
-export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]): Plan {
-  const fragmentObjects = fragments.flatMap(({ objects = [] }) => objects);
-  const withSafeAdvice = createForceAdviceFilter(fragmentObjects.flatMap(({ findings }) => findings));
-  const objects = fragmentObjects.map((object) =>
-    object.findings.length === 0 ? object : { ...object, findings: object.findings.map(withSafeAdvice) },
-  );
+export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]): PredictedUnit {
+  const objects = fragments.flatMap(({ objects = [] }) => objects);
   return {
     unit,
     objects,
+    forceDamage: findForceDamage(objects.flatMap(({ findings }) => findings)),
     rewrites: fragments.flatMap(({ rewrites = [] }) => rewrites),
     findings: fragments.flatMap(({ findings = [] }) => findings),
     outOfScope: [],

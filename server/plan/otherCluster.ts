@@ -1,13 +1,12 @@
 /** Plans a unit that is for another cluster. Its objects stay in the plan and count as not checked, so that it is never an all-clear. */
-import { rewordFinding } from "../../shared/ownership/finding.ts";
 import { formatList } from "../../shared/ownership/words.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { adviseOnOtherCluster, type OtherCluster } from "../deployers/destination.ts";
-import type { Plan, PlannedObject } from "../model/plan.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../model/plan.ts";
 import { buildFails } from "../rules/deployment/buildFails.ts";
 
 /** Removes all that was predicted for this cluster. With `keepsValidation`, the findings that need no cluster stay. */
-export function setAside(plan: Plan, placement: OtherCluster, keepsValidation = false): Plan {
+export function setAside(plan: Plan, placement: OtherCluster, keepsValidation = false): PredictedUnit {
   const notChecked: NotCheckedReason = { cause: "other-target", reason: placement.reason, nextStep: adviseOnOtherCluster(placement) };
   const action = placement.isChosenByUser ? "outOfScope" : "notChecked";
   const objects = plan.objects.flatMap((planned): PlannedObject | readonly never[] => {
@@ -20,15 +19,11 @@ export function setAside(plan: Plan, placement: OtherCluster, keepsValidation = 
   });
   const { unit, texts, warnings } = plan;
   const gaps = objects.length > 0 ? [] : [{ ...notChecked, ...unit.declaredAt }];
-  // A broken build is broken in every cluster, but does not fail this one's apply.
-  const buildWarnings = plan.findings.flatMap((finding) =>
-    finding.code === buildFails.code && finding.verdict === "fails"
-      ? { ...rewordFinding(finding, { verdict: "failsIf", detail: `in its own cluster: ${finding.detail}` }), severity: "warning" as const }
-      : [],
-  );
+  // A broken build is broken in every cluster.
+  const buildFailures = plan.findings.filter(({ code, verdict }) => code === buildFails.code && verdict === "fails");
   return {
     ...{ unit, texts, warnings, objects, placement },
-    findings: keepsValidation ? plan.findings : buildWarnings,
+    ...(keepsValidation ? { findings: plan.findings } : { findings: buildFailures, isSetAside: true }),
     gaps: action === "notChecked" ? gaps : [],
     outOfScope: action === "notChecked" ? [] : gaps,
     leftOut: plan.leftOut.filter(({ broken }) => broken),

@@ -25,6 +25,7 @@ export interface Hold {
 export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
   const { decision, deployment } = unit;
   const controller = unit.unit.deployer;
+  if (unit.isSetAside) return unit;
   const [run, isCompared] = [findDeployer({ controller })?.run, isApplication(controller?.value)];
   // An Application has run with its prediction, if there was a rendering to compare.
   if (isCompared && hold === undefined) return decision === undefined ? runFailedBuild(unit) : unit;

@@ -1,19 +1,33 @@
-/** Turns a unit's run into its plan. This is the only place that words an object's findings by what becomes of the object. */
+/** Turns a unit's run into its plan. This is the only place that words a predicted finding by what becomes of its object or unit. */
 import { type Finding, type FindingVerdict, rewordFinding } from "../../shared/ownership/finding.ts";
-import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../model/plan.ts";
+import type { Plan, PlannedObject, PredictedUnit, RuleSettings, UnitFinding } from "../model/plan.ts";
 import { ignoredEdit } from "../rules/deployment/ignoredEdit.ts";
 import { sharedObject } from "../rules/deployment/sharedObject.ts";
 import { removesObject } from "../rules/removals/removesObject.ts";
 
-export function toPlan({ deployment, links: _, ...run }: PredictedUnit): Plan {
+export function toPlan({ deployment, forceDamage, isSetAside, links: _, ...run }: PredictedUnit): Plan {
   function toPlannedObject(object: PlannedObject): PlannedObject {
-    if (object.fate === undefined && object.handover === undefined && !object.collides) return object;
-    const findings = object.findings.flatMap((finding) => wordFinding(object, finding, deployment?.settings.levels) ?? []);
+    if (object.findings.length === 0 && object.fate === undefined) return object;
+    const findings = object.findings.flatMap(
+      (finding) => wordFinding(object, withSafeAdvice(finding, forceDamage), deployment?.settings.levels) ?? [],
+    );
     const isWaived =
       object.action === "fail" && object.fate?.cause === "suspended" && findings.every(({ severity }) => severity !== "error");
     return { ...object, findings, ...(isWaived && { isFailureWaived: true }) };
   }
-  return { ...run, objects: run.objects.map(toPlannedObject) };
+  return { ...run, objects: run.objects.map(toPlannedObject), findings: isSetAside ? run.findings.map(wordForOtherCluster) : run.findings };
+}
+
+function wordForOtherCluster(failure: UnitFinding): UnitFinding {
+  return rewordFinding({ ...failure, severity: "warning" }, { verdict: "failsIf", detail: `in its own cluster: ${failure.detail}` });
+}
+
+/** Replaces advice to force, if force would do `damage` anywhere in the same apply. */
+export function withSafeAdvice<F extends Finding>(finding: F, damage: string | undefined): F {
+  const { adviceWithoutForce, forceDamage } = finding;
+  if (damage === undefined || adviceWithoutForce === undefined) return finding;
+  if (forceDamage !== undefined) return rewordFinding(finding, { advice: `Don't force it: that would ${forceDamage}` });
+  return rewordFinding(finding, { advice: `${adviceWithoutForce}, or resolve the other conflict first: force would also ${damage}` });
 }
 
 /** Words a predicted finding for what becomes of its object. Undefined if it does not hold then. */

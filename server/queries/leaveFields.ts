@@ -190,5 +190,6 @@ export function adviseOnChartField({ snapshot, conflict, result, forceFlags }: S
   const refusal = `No edit leaves it to ${ownerNames}: ${result.reason}`;
   if (forceFlags === undefined) return { advice: refusal };
   const reset = `resets it to ${formatShortValue(conflict.sent ?? null, 40)} until ${ownerNames} writes it again`;
-  return { advice: `${refusal}. An upgrade with ${forceFlags} succeeds, but ${reset}`, isForceLastResort: true };
+  // `findForceFlags` has ruled out any damage but this one, so the advice always stands.
+  return { advice: `${refusal}. An upgrade with ${forceFlags} succeeds, but ${reset}` };
 }

@@ -4,8 +4,8 @@ import { getObjectId } from "../deployers/objectId.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { Plan } from "../model/plan.ts";
 import type { LocatedFinding } from "../model/session.ts";
-import { wordFinding } from "../plan/toPlan.ts";
-import { advisesForce, createForceAdviceFilter } from "../rules/advice/force.ts";
+import { withSafeAdvice, wordFinding } from "../plan/toPlan.ts";
+import { findForceDamage } from "../rules/advice/force.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
 import { listChartLineNotes, listFindingsFromFile } from "../units/sourceLocations.ts";
@@ -17,17 +17,18 @@ export function listShownFindings(
   file: OpenFile,
   decidedPlans?: ReadonlyMap<UnitBuild, Plan>,
 ): readonly LocatedFinding[] {
-  function withSafeAdvice(findings: readonly LocatedFinding[], appliedFile: OpenFile): readonly LocatedFinding[] {
+  function checkForceAdvice(findings: readonly LocatedFinding[], appliedFile: OpenFile): readonly LocatedFinding[] {
     // A long overlay is analyzed only for a file whose advice may depend on it.
-    if (!findings.some(advisesForce)) return findings;
-    return findings.map(createForceAdviceFilter(listObjectFindings(analysis, appliedFile)));
+    if (findings.every(({ adviceWithoutForce }) => adviceWithoutForce === undefined)) return findings;
+    const damage = findForceDamage(listObjectFindings(analysis, appliedFile));
+    return findings.map((finding) => withSafeAdvice(finding, damage));
   }
 
   function listBuildFindings(build: UnitBuild): readonly LocatedFinding[] {
     const movedObjectFindings =
       build.unopenedProjectConfigPath === undefined ? [] : pruning.listRelocatedFindings(build.unopenedProjectConfigPath, file, build.file);
     const findings = [
-      ...withSafeAdvice(listFindingsFromFile(analysis, build, file), build.file),
+      ...checkForceAdvice(listFindingsFromFile(analysis, build, file), build.file),
       ...pruning.listFindingsIn(file, build.file),
       ...movedObjectFindings.map((finding) => ({ ...finding, related: listChartLineNotes(build) })),
     ];
@@ -43,7 +44,7 @@ export function listShownFindings(
   const build = builds.getBuild(file);
   const ownFindings =
     build === undefined
-      ? [...withSafeAdvice(listObjectFindings(analysis, file), file), ...pruning.listFindingsIn(file, file)]
+      ? [...checkForceAdvice(listObjectFindings(analysis, file), file), ...pruning.listFindingsIn(file, file)]
       : listBuildFindings(build);
   return [...ownFindings, ...listBuilds(builds.listUnits(file), "candidate", "configures").flatMap(listBuildFindings)];
 }

@@ -11,7 +11,7 @@ import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { FieldLocation, Range } from "../../shared/manifest/model.ts";
 import { clipToFirstLine } from "../../shared/manifest/ranges.ts";
 import { listSnapshotsPerApplier } from "../../shared/ownership/appliers/possibleAppliers.ts";
-import { composeFindingMessage, type Finding, type FindingStatement, rewordFinding } from "../../shared/ownership/finding.ts";
+import { composeFindingMessage, type Finding, type FindingStatement } from "../../shared/ownership/finding.ts";
 import { findDeployerVersionCaveat, findPendingCrdCaveat, pendingCrdAdvice } from "../../shared/ownership/outcome.ts";
 import { predict } from "../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
@@ -22,6 +22,9 @@ import { applyFails } from "./deployment/applyFails.ts";
 import type { Rule, RuleFinding, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
 
+/** A finding whose message is not composed yet. */
+type Draft = Omit<Finding, "message">;
+
 /**
  * Runs all rules on one object and returns their findings. Memoized, because each fix simulation compares its result with these findings.
  */
@@ -31,14 +34,14 @@ export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize
   const findingsByField = new Map([...findFindingsForEveryManager(snapshot), ...runRules(snapshot)]);
   const findings = [...findingsByField.values()];
   return [...findings, ...reportUnexplainedFailure(snapshot, findings)]
-    .map((finding) => deferIfPaused(snapshot, finding))
+    .map((draft) => toFinding(deferIfPaused(snapshot, draft)))
     .sort((a, b) => a.range.start - b.range.start);
 });
 
 const specificRules = rules.filter((rule) => rule !== applyFails);
 
 /** Gives a predicted failure a finding if it has none, unless the user has suppressed the one that explains it. */
-function reportUnexplainedFailure(snapshot: Snapshot, findings: readonly Finding[]): readonly Finding[] {
+function reportUnexplainedFailure(snapshot: Snapshot, findings: readonly Draft[]): readonly Draft[] {
   if (findings.some(reportsFailure)) return [];
   const failures = [...runRules(snapshot, [applyFails]).values()];
   if (failures.length === 0) return [];
@@ -66,7 +69,7 @@ export function doesAnyRuleReportFailure(snapshot: Snapshot): boolean {
 }
 
 /** If the field manager is undecided, returns the findings that all candidate managers have in common. */
-function findFindingsForEveryManager(snapshot: Snapshot): readonly (readonly [string, Finding])[] {
+function findFindingsForEveryManager(snapshot: Snapshot): readonly (readonly [string, Draft])[] {
   const [firstApplierFindings = [], ...otherApplierFindings] = listSnapshotsPerApplier(snapshot).map((applierSnapshot) =>
     runRules(applierSnapshot),
   );
@@ -76,9 +79,9 @@ function findFindingsForEveryManager(snapshot: Snapshot): readonly (readonly [st
 }
 
 /** Runs the enabled rules. The findings are keyed by field, so that each field keeps only one. */
-function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRules): ReadonlyMap<string, Finding> {
+function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRules): ReadonlyMap<string, Draft> {
   const prediction = predict(snapshot);
-  const findingsByField = new Map<string, Finding>();
+  const findingsByField = new Map<string, Draft>();
   const config = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
   for (const rule of rulesToRun) {
     const { code } = rule;
@@ -95,11 +98,11 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
         { ...ruleFinding, ...position, ...downgradeIfVersionDependent(snapshot, rule, ruleFinding) },
         rule.severity,
       );
-      const finding = qualifiedFinding && createFindingUnlessSuppressed(config, rule, qualifiedFinding);
+      const finding = qualifiedFinding && draftUnlessSuppressed(config, rule, qualifiedFinding);
       if (finding === undefined) return;
       const { consequence } = ruleFinding;
       if (consequence !== undefined && existingFinding?.severity === "warning" && finding.severity !== "error")
-        findingsByField.set(key, rewordFinding(existingFinding, { detail: `${existingFinding.detail}, so ${consequence}` }));
+        findingsByField.set(key, { ...existingFinding, detail: `${existingFinding.detail}, so ${consequence}` });
       else if (existingFinding === undefined || finding.severity === "error" || consequence !== undefined)
         findingsByField.set(key, finding);
     });
@@ -108,13 +111,13 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRule
 }
 
 /** While the deployer starts nothing, a finding is about a later apply, and nothing fails now. */
-function deferIfPaused(snapshot: Snapshot, finding: Finding): Finding {
+function deferIfPaused(snapshot: Snapshot, finding: Draft): Draft {
   const { policy, levels } = snapshot;
   if (policy?.pauseReason === undefined || policy.pauseReason === "manual sync") return finding;
-  if (finding.severity === "error" && failsDriftCheck(snapshot)) return finding;
-  if (finding.severity === "error")
-    return { ...rewordFinding(finding, { isDeferred: true }), severity: finding.code in levels ? "error" : "warning" };
-  return hasCorrectedDrift(snapshot) ? finding : rewordFinding(finding, { isDeferred: true });
+  const isError = finding.severity === "error";
+  // Drift correction writes without an upgrade.
+  if (isError ? failsDriftCheck(snapshot) : hasCorrectedDrift(snapshot)) return finding;
+  return { ...finding, isDeferred: true, ...(isError && !(finding.code in levels) && { severity: "warning" }) };
 }
 
 /** Downgrades an error to a warning if the failure depends on the version of the deployer or of the object's CRD. */
@@ -127,6 +130,7 @@ function downgradeIfVersionDependent(snapshot: Snapshot, rule: Rule, { severity,
       verdict: "possiblyFails",
       detail: `${detail} (${crdCaveat})`,
       advice: pendingCrdAdvice,
+      adviceWithoutForce: undefined,
       command: undefined,
     };
   const caveat = findDeployerVersionCaveat(snapshot);
@@ -138,16 +142,24 @@ interface RuleConfig extends Pick<Snapshot, "levels" | "ignores"> {
   readonly text: string;
 }
 
+type PartialFinding = Partial<Draft> & FindingStatement & Pick<Finding, "path" | "range">;
+
 /** Builds a finding at a text range with the configured severity; undefined if it is suppressed. */
-export function createFindingUnlessSuppressed(
-  config: RuleConfig,
-  { code, severity: defaultSeverity }: UnitRule,
-  partialFinding: Partial<Finding> & FindingStatement & Pick<Finding, "path" | "range">,
-): Finding | undefined {
-  const severity = config.levels[code] ?? partialFinding.severity ?? defaultSeverity;
+export function createFindingUnlessSuppressed(config: RuleConfig, rule: UnitRule, partialFinding: PartialFinding): Finding | undefined {
+  const draft = draftUnlessSuppressed(config, rule, partialFinding);
+  return draft && toFinding(draft);
+}
+
+function toFinding(draft: Draft): Finding {
+  return { ...draft, message: composeFindingMessage(draft) };
+}
+
+function draftUnlessSuppressed(config: RuleConfig, rule: UnitRule, partialFinding: PartialFinding): Draft | undefined {
+  const { code } = rule;
+  const severity = config.levels[code] ?? partialFinding.severity ?? rule.severity;
   if (severity === "off" || isFindingSuppressed(config, code, printPath(partialFinding.path), partialFinding.range)) return undefined;
   const dataLoss = partialFinding.verdict === "losesData" && { dataLoss: true };
-  return { ...findingDefaults, ...partialFinding, ...dataLoss, code, severity, message: composeFindingMessage(partialFinding) };
+  return { ...findingDefaults, ...partialFinding, ...dataLoss, code, severity };
 }
 
 /** Defaults for the properties that a rule omits from a finding. */

@@ -10,6 +10,7 @@ import { shortenDifferingValues } from "../../shared/ownership/text/differingTex
 import { findUnknownInputAffecting } from "../../shared/ownership/unknownInputs.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import type { FieldSource, RenderedObject } from "../render/model.ts";
+import { adviseForce } from "../rules/advice/force.ts";
 import { adviseOnIgnoreRule } from "../rules/advice/ignoreRule.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
@@ -144,7 +145,7 @@ function adviseOnHardCodedField({ build, object, snapshot, finding }: TracedFind
   if (conflict === undefined || !advisesWritingLiveValue(snapshot, code, conflict)) return {};
   const keepAdvice = ignoreFieldAdvice ?? `To keep the live value, set it ${method}`;
   const forceOption = code === applyConflict.code ? getForceOptionUnlessAutoscaled(snapshot, conflict) : undefined;
-  return { advice: forceOption === undefined ? keepAdvice : `${keepAdvice}. To overwrite it, use ${forceOption}` };
+  return forceOption === undefined ? { advice: keepAdvice } : adviseForce(`${keepAdvice}. To overwrite it, use ${forceOption}`);
 }
 
 /** Helm's own post-renderers are not advised: they are not modelled, so the finding would stay. */

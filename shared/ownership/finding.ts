@@ -50,8 +50,8 @@ export interface FindingStatement {
   readonly dataLoss?: boolean | undefined;
   /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
   readonly forceDamage?: string | undefined;
-  /** Set if no edit resolves the conflict, and the advice names force together with its damage. */
-  readonly isForceLastResort?: boolean;
+  /** Set if the advice is to force the apply: what remains of it if force would do damage. */
+  readonly adviceWithoutForce?: string | undefined;
   /**
    * The end of the advice that states the result of removing the field, such as " to keep 5". Set only if the advice is to remove the field;
    * it is kept separately because a patch removes a field in another way.
@@ -78,7 +78,7 @@ export interface AdvisedCommand {
   readonly runsFirst?: true;
 }
 
-export type Advice = Pick<FindingStatement, "advice" | "removalResult" | "command">;
+export type Advice = Pick<FindingStatement, "advice" | "adviceWithoutForce" | "removalResult" | "command">;
 
 /** The sentence that gives a command where there is no copy action. */
 export function describeAdvisedCommand({ line, purpose, lacksContext }: AdvisedCommand): string {
@@ -121,11 +121,11 @@ function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefi
   return prefix(unitName === undefined ? operation : `${operation} of ${unitName}`);
 }
 
-/** Replaces parts of a finding's statement and composes its message again. New advice drops the old advice's command. */
+/** Replaces parts of a finding's statement and composes its message again. New advice drops what belongs to the old one. */
 export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<FindingStatement>): F {
   return {
     ...finding,
-    ...("advice" in overrides && { command: undefined }),
+    ...("advice" in overrides && { command: undefined, adviceWithoutForce: undefined }),
     ...overrides,
     message: composeFindingMessage({ ...finding, ...overrides }),
   };

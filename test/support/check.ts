@@ -18,6 +18,9 @@ export function checkDiagnostics(source: string): void {
   const lines = createLineIndex(fixture.text);
   const found = findingsOf(fixture).map(({ snapshot, finding, offers }) => {
     expectActionable(finding, snapshot.levels);
+    // Advice to force must be marked, or it would be given beside a conflict that force would damage.
+    const namesForce = /--force-conflicts|patchForce|force_conflicts|^Force |apply once with/.test(finding.advice ?? "");
+    expect(finding.adviceWithoutForce !== undefined, finding.advice).toBe(namesForce);
     const start = lines.positionAt(finding.range.start);
     const wanted = fixture.expected.find(
       ({ line, column, code }) => line === start.line && column === start.column && code === finding.code,

@@ -1,8 +1,8 @@
-/** Finds the conflicts that force must not settle, and keeps all advice from leading there: force takes every conflict of an apply. */
+/** Finds the conflicts that force must not settle. Force takes every conflict of an apply, so one of them rules it out for all. */
 import { equalPaths, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { findInjectedPlaceholders, isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
-import { type Finding, rewordFinding } from "../../../shared/ownership/finding.ts";
+import type { Advice, Finding } from "../../../shared/ownership/finding.ts";
 import { findKnownManager, isManualClient } from "../../../shared/ownership/managers.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
@@ -34,20 +34,11 @@ export function describeForceDamage(snapshot: Snapshot, conflict: FieldConflict)
   return cutsReplicas && deletesClaims(snapshot.object.value, "whenScaled") ? "cut replicas and delete claims" : undefined;
 }
 
-/** Whether the advice names a tool's way to force. */
-export function advisesForce({ advice = "" }: Pick<Finding, "advice">): boolean {
-  return /--force-conflicts|patchForce|force_conflicts|^Force /.test(advice);
+export function findForceDamage(findings: readonly Pick<Finding, "forceDamage">[]): string | undefined {
+  return findings.find(({ forceDamage }) => forceDamage !== undefined)?.forceDamage;
 }
 
-/** Returns a function that replaces a finding's advice to force, if force would do damage at one of the apply's `findings`. */
-export function createForceAdviceFilter(findings: readonly Pick<Finding, "forceDamage">[]): <F extends Finding>(finding: F) => F {
-  const damage = findings.find(({ forceDamage }) => forceDamage !== undefined)?.forceDamage;
-  return (finding) => {
-    if (damage === undefined || finding.isForceLastResort || !advisesForce(finding)) return finding;
-    const advice =
-      finding.forceDamage === undefined
-        ? `${finding.advice?.startsWith("Leave") ? "Leave the field out" : "Use the live value"}, or resolve the other conflict first: force would also ${damage}`
-        : `Don't force it: that would ${finding.forceDamage}`;
-    return rewordFinding(finding, { advice });
-  };
+/** Marks advice that leads to a forced apply, so that it is not given where the apply has a `forceDamage`. */
+export function adviseForce(advice: string, adviceWithoutForce = "Use the live value"): Advice {
+  return { advice, adviceWithoutForce };
 }

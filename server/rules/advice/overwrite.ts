@@ -18,7 +18,7 @@ import { isSecretData, separateSecretInstruction } from "./secrets.ts";
 export function adviseOnOverwrite(snapshot: Snapshot, conflict: FieldConflict): Advice {
   const { managers } = conflict;
   const optOutAdvice = advisePlatformOptOut(snapshot, managers);
-  if (optOutAdvice !== undefined) return { advice: optOutAdvice };
+  if (optOutAdvice !== undefined) return optOutAdvice;
   if (isSecretData(snapshot, conflict.path))
     return adviseLeavingToController(snapshot, conflict) ?? { advice: `To keep it, first ${separateSecretInstruction}` };
   if (managers.every((owner) => findKnownManager(owner)?.kind === "deployer"))

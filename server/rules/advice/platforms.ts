@@ -1,7 +1,9 @@
 /** Platforms that keep rewriting a field, and how an object opts out. Force alone does not help against them. */
 import type { ManagerIdentity } from "../../../shared/apply/model.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import type { Advice } from "../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { adviseForce } from "./force.ts";
 import { getForceOption } from "./tool.ts";
 
 interface PlatformRewriteOptOut {
@@ -49,19 +51,20 @@ const addOnAdviceByManager: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Advises how to stop a platform from rewriting the object; undefined if no owner is such a platform, or the manifest already opts out. */
-export function advisePlatformOptOut(snapshot: Snapshot, owners: readonly Pick<ManagerIdentity, "manager">[]): string | undefined {
+export function advisePlatformOptOut(snapshot: Snapshot, owners: readonly Pick<ManagerIdentity, "manager">[]): Advice | undefined {
   const { object, applier } = snapshot;
   const managerNames = owners.map(({ manager }) => manager);
   const optOut = platformOptOuts.find(
     ({ managers, kindPattern }) => kindPattern.test(object.kind) && managers.some((name) => managerNames.includes(name)),
   );
-  if (optOut === undefined) return managerNames.flatMap((name) => addOnAdviceByManager.get(name) ?? [])[0];
+  if (optOut === undefined) return managerNames.flatMap((name) => addOnAdviceByManager.get(name) ?? []).map((advice) => ({ advice }))[0];
   const [key, value] = optOut.annotation;
   if (stringAt(object.value, "metadata", "annotations", key) === value) return undefined;
   // The platform still owns its fields after the opt-out, so one forced apply is needed.
   const forceOption = applier.decided && applier.force === false ? getForceOption(snapshot) : undefined;
-  const forceAdvice = forceOption === undefined ? "" : ` and apply once with ${forceOption}`;
-  return `To stop ${optOut.platform} from rewriting it, add the annotation ${key}: "${value}"${forceAdvice} (${optOut.caveat})`;
+  const advice = `To stop ${optOut.platform} from rewriting it, add the annotation ${key}: "${value}"`;
+  if (forceOption === undefined) return { advice: `${advice} (${optOut.caveat})` };
+  return adviseForce(`${advice} and apply once with ${forceOption} (${optOut.caveat})`);
 }
 
 export function isPlatformManager(manager: string): boolean {

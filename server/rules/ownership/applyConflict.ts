@@ -22,7 +22,7 @@ import {
   getServerSideFailureVerdict,
   pluralize,
 } from "../../../shared/ownership/words.ts";
-import { describeForceDamage, isInjectedValue } from "../advice/force.ts";
+import { adviseForce, describeForceDamage, isInjectedValue } from "../advice/force.ts";
 import { adviseMergingEntries } from "../advice/formerEntries.ts";
 import { adviseInstallOnly } from "../advice/installOnly.ts";
 import { advisePlatformOptOut } from "../advice/platforms.ts";
@@ -48,7 +48,7 @@ export const applyConflict: Rule = {
         ...locateConflict(conflict),
         verdict: getServerSideFailureVerdict(snapshot),
         detail: describeConflict(snapshot, conflict),
-        ...(adviseSafeResolution(snapshot, conflict) ?? { advice: adviseAcceptOrForce(snapshot, conflict) }),
+        ...(adviseSafeResolution(snapshot, conflict) ?? adviseAcceptOrForce(snapshot, conflict)),
         forceDamage: describeForceDamage(snapshot, conflict),
       });
   },
@@ -142,11 +142,13 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
     return { advice: "Make this change with kubectl edit first: force would leave a field that it excludes" };
   if (isAtOrBelow(path, [field("status")])) return adviseFieldRemoval(": controllers write it", "status from the file");
   const optOutAdvice = advisePlatformOptOut(snapshot, managers);
-  if (optOutAdvice !== undefined) return { advice: optOutAdvice };
+  if (optOutAdvice !== undefined) return optOutAdvice;
   const installOnlyAdvice = adviseInstallOnly(snapshot, conflict);
   if (installOnlyAdvice !== undefined) return installOnlyAdvice;
-  if (managers.some((owner) => isAppliersSecondaryEntry(snapshot, owner)))
-    return { advice: `An older managedFields entry of this file owns it too. ${adviseAcceptOrForce(snapshot, conflict)}` };
+  if (managers.some((owner) => isAppliersSecondaryEntry(snapshot, owner))) {
+    const resolution = adviseAcceptOrForce(snapshot, conflict);
+    return { ...resolution, advice: `An older managedFields entry of this file owns it too. ${resolution.advice}` };
+  }
   if (isInjectedValue(snapshot, conflict)) return adviseFieldRemoval();
   const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
   if (equivalenceAdvice !== undefined) return { advice: equivalenceAdvice };
@@ -155,7 +157,7 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
     snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry));
   const areOwnersAnonymous = managers.every((owner) => findKnownManager(owner)?.kind === "nobody");
   if (areOwnersAnonymous && hasOwnApplyEntry) return adviseMergingEntries(snapshot, managers);
-  if (areOwnersAnonymous && forceOption !== undefined) return { advice: `Force this apply once (${forceOption})` };
+  if (areOwnersAnonymous && forceOption !== undefined) return adviseForce(`Force this apply once (${forceOption})`);
   const [owner] = managers;
   if (managers.length === 1 && owner !== undefined && wasAppliedByOtherDeployer(snapshot, owner))
     return { advice: `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}` };
@@ -174,7 +176,7 @@ export function getForceOptionUnlessAutoscaled(snapshot: Snapshot, { managers }:
 }
 
 /** Advises using the live value or forcing, since only the user knows which value is right. */
-function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): string {
+function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): Advice {
   const { live } = conflict;
   const forceOption = getForceOptionUnlessAutoscaled(snapshot, conflict);
   const itemDiff = attributeCollectionChanges(snapshot, conflict);
@@ -184,13 +186,15 @@ function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): strin
     (itemDiff.addedNames.length + itemDiff.removedNames.length > 0 || isEditedByUser(snapshot, conflict.path))
   ) {
     const forcedApply = `apply once with ${forceOption ?? "force"}`;
-    if (itemDiff.lacks.length === 0) return `To keep your change, ${forcedApply}`;
-    return itemDiff.removedNames.length > 0
-      ? `Add ${describeItemsOrKeys(itemDiff, itemDiff.lacks)} if you want to keep ${pluralize(itemDiff.lacks.length, "it", "them")}, then ${forcedApply}`
-      : `Add the missing ${itemDiff.noun}s that you want to keep, then ${forcedApply}`;
+    if (itemDiff.lacks.length === 0) return adviseForce(`To keep your change, ${forcedApply}`);
+    const additions =
+      itemDiff.removedNames.length > 0
+        ? `${describeItemsOrKeys(itemDiff, itemDiff.lacks)} if you want to keep ${pluralize(itemDiff.lacks.length, "it", "them")}`
+        : `the missing ${itemDiff.noun}s that you want to keep`;
+    return adviseForce(`Add ${additions}, then ${forcedApply}`);
   }
-  const acceptLiveAdvice = live === undefined || isSecretData(snapshot, conflict.path) ? "Leave the field out" : "Use the live value";
-  return forceOption === undefined ? acceptLiveAdvice : `${acceptLiveAdvice}, or overwrite it with ${forceOption}`;
+  const advice = live === undefined || isSecretData(snapshot, conflict.path) ? "Leave the field out" : "Use the live value";
+  return forceOption === undefined ? { advice } : adviseForce(`${advice}, or overwrite it with ${forceOption}`, advice);
 }
 
 /** Whether all managers set the field automatically on every cluster that they run in. */

@@ -27,7 +27,7 @@ export const contestedField: Rule = {
         path,
         verdict: "reverted",
         detail,
-        advice: advisePlatformOptOut(snapshot, between) ?? "Set the field in only one of them",
+        ...(advisePlatformOptOut(snapshot, between) ?? { advice: "Set the field in only one of them" }),
         managers: between,
       });
     }

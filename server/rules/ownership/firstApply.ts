@@ -3,6 +3,7 @@ import { isEmpty } from "../../../shared/fieldpath/set.ts";
 import { computeAppliedLeafFields } from "../../../shared/ownership/owners.ts";
 import { assumeNoManagedFields, predict } from "../../../shared/ownership/predict.ts";
 import { formatFieldPaths } from "../../../shared/ownership/text/groupByAncestor.ts";
+import { adviseForce } from "../advice/force.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -29,7 +30,7 @@ export const firstApply: Rule = {
         severity: "information",
         verdict: "notChecked",
         detail: `the saved object has no managedFields. If the live object has none either, the apply will fail on ${formatFieldPaths(assumedConflicts)} (before-first-apply)`,
-        advice: "Force it once",
+        ...adviseForce("Force it once"),
         certainty: { kind: "serverDecides", reason: "the saved object has no managedFields" },
       });
       return;
@@ -41,7 +42,7 @@ export const firstApply: Rule = {
       path,
       verdict: "failsIf",
       detail: "where it changes a value: the object has no managedFields yet",
-      advice: "Force this apply, then merge the managedFields entry that it leaves",
+      ...adviseForce("Force this apply, then merge the managedFields entry that it leaves"),
     });
   },
 };

@@ -76,7 +76,8 @@ export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | und
     const findings = run.findings.flatMap((finding) => {
       const [located, { detail, file, range }] = [locate(finding), finding];
       // A unit whose failure is ignored must not pass for checked.
-      if (located === undefined && isUnitFailure(finding)) gaps.push({ cause: "invalid-input", reason: detail, file, range });
+      if (located === undefined && isUnitFailure(finding) && !run.isSetAside)
+        gaps.push({ cause: "invalid-input", reason: detail, file, range });
       return located ?? [];
     });
     const objects = run.objects.map((planned) => {

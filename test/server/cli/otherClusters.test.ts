@@ -106,6 +106,15 @@ describe("Flux clusters", () => {
     expect(code).toBe(0);
   });
 
+  test("a broken build of another cluster is a warning", async () => {
+    const root = folder({ ...files, "apps/prod/kustomization.yaml": "resources: [data.yaml, gone.yaml]\n" });
+    const { code, report } = await checkEnvironments(root, "-R -f .", { objects });
+    expect(report.findings).toMatchObject([
+      { code: "build-fails", severity: "warning", message: expect.stringContaining("will fail in its own cluster: ") },
+    ]);
+    expect(code).toBe(0);
+  });
+
   test.each(["-f clusters/prod/all.yaml", "-f clusters/prod"])("is checked if it is named: %s", async (flags) => {
     const { code, stderr } = await checkEnvironments(folder(files), flags, { objects });
     expect(stderr).toContain("Kustomization apps applies another folder in this cluster");
