@@ -8,7 +8,7 @@ import type { SessionOptions } from "../model/session.ts";
 import { type ClusterAccess, createClusterAccess } from "./clusters.ts";
 
 type OptionsWithDefaults = Required<
-  Pick<SessionOptions, "files" | "now" | "log" | "debounceMs" | "objectsPerFile" | "keepsFresh" | "isBatch">
+  Pick<SessionOptions, "files" | "now" | "log" | "debounceMs" | "diskTimeoutMs" | "objectsPerFile" | "keepsFresh" | "isBatch">
 >;
 
 export interface SessionEnvironment extends OptionsWithDefaults {
@@ -31,7 +31,7 @@ const clockResolutionMs = 15_000;
 
 export function createSessionEnvironment(options: SessionOptions): SessionEnvironment {
   const { files, now, log = () => undefined, debounceMs = 300, objectsPerFile = 50, keepsFresh = false, isBatch = false } = options;
-  const { settings, folders = [], trusted, contexts = {}, flags = false } = options;
+  const { settings, folders = [], trusted, contexts = {}, flags = false, diskTimeoutMs = 1_000 } = options;
   const graph = createGraph();
   const time = graph.input(now(), (before, after) => Math.abs(after - before) < clockResolutionMs);
   const config = graph.input<SessionConfig>({ settings, folders, trusted, contexts });
@@ -42,6 +42,7 @@ export function createSessionEnvironment(options: SessionOptions): SessionEnviro
     now,
     log,
     debounceMs,
+    diskTimeoutMs,
     objectsPerFile,
     keepsFresh,
     isBatch,

@@ -140,9 +140,9 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
 
   async function refresh(): Promise<boolean> {
     if (renderings === undefined) return false;
-    unindexedUnit.set(renderings.findUnindexedUnits?.()[0]);
+    unindexedUnit.set(renderings.findUnindexedUnits()[0]);
     for (const { uri, path = "", text, role } of listOpenSourceFiles()) {
-      const units = role.kind === "savedLive" ? [] : ((await renderings.findUnitsDeclaredIn?.(path, text)) ?? []);
+      const units = role.kind === "savedLive" ? [] : await renderings.findUnitsDeclaredIn(path, text);
       if (units.length === 0) declaredUnitsByUri.delete(uri);
       else declaredUnitsByUri.set(uri, units);
     }
@@ -151,7 +151,7 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     const inputPaths = openFiles.listAll().flatMap((file) => (isUnitInput(file) && file.path) || []);
     const lookupsByPath = await renderings.findUnitsByFile(getOpenTexts(), inputPaths);
     const openSources = listOpenSourceFiles();
-    const configuredUnits = await renderings.findUnitsConfiguredBy?.(getOpenTexts());
+    const configuredUnits = await renderings.findUnitsConfiguredBy(getOpenTexts());
     const previouslyOpenFiles = new Set(openFiles.listAll());
     const currentBuildsByUri = new Map<string, Pick<UnitBuild, "rendering" | "file">>();
     const openBuild: BuildOpener = (renderedUnit, partOfPath) => {
@@ -164,7 +164,7 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
       const file = currentBuildsByUri.get(uri)?.file ?? buildFiles.open(uri, { ...renderedUnit, rendering });
       currentBuildsByUri.set(uri, { rendering, file });
       const configPath = release?.remote && release.rules?.file;
-      const isConfigShown = configuredUnits?.get(configPath ?? "")?.some((configuredUnit) => configuredUnit.unit.id === unit.id);
+      const isConfigShown = configuredUnits.get(configPath ?? "")?.some((configuredUnit) => configuredUnit.unit.id === unit.id);
       return { ...renderedUnit, rendering, file, findOpenFileUri, unopenedProjectConfigPath: isConfigShown ? undefined : configPath };
     };
     const unfinishedFiles = openSources.filter((file) => initiallyUnfinishedFiles.has(file) || mayBeHalfTyped(file));
@@ -185,7 +185,7 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
         ...(lookup === undefined ? [] : keepWhileTyping(previousUnits.filter(isOwnUnit), toOwnUnits(lookup, path, openBuild))),
         ...keepWhileTyping(
           previousUnits.filter((unit) => !isOwnUnit(unit)),
-          toConfiguredUnits(configuredUnits?.get(path) ?? [], path, openBuild),
+          toConfiguredUnits(configuredUnits.get(path) ?? [], path, openBuild),
         ),
       ];
       if (units.length === 0) renderedUnitsByPath.delete(path);
@@ -244,7 +244,7 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
       if (build?.release !== undefined) return isRenderingComplete(build) ? build : undefined;
       if (deployer === undefined) return undefined;
       return (
-        (await renderings?.appliedBy?.(deployer, getOpenTexts())) ?? (listOpenSourceFiles().some(mayBeHalfTyped) ? "unfinished" : undefined)
+        (await renderings?.appliedBy(deployer, getOpenTexts())) ?? (listOpenSourceFiles().some(mayBeHalfTyped) ? "unfinished" : undefined)
       );
     },
     isStaleBuildKeptWhileTyping: (buildFile) => staleBuildFiles.has(buildFile),

@@ -168,9 +168,9 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       session.configure(settings, folders);
       if (describeSettings(getOptions()) !== before) tracker.invalidate("settings");
     },
-    setRoots: andInvalidate("settings", session.setRoots.bind(session)),
-    markWorkspaceTrusted: andInvalidate("settings", session.markWorkspaceTrusted.bind(session)),
-    refresh: andInvalidate("settings", session.refresh.bind(session)),
+    setRoots: andInvalidate("settings", session.setRoots),
+    markWorkspaceTrusted: andInvalidate("settings", session.markWorkspaceTrusted),
+    refresh: andInvalidate("settings", session.refresh),
     connect: andInvalidate("cluster", session.connect),
     setContextOverrides: andInvalidate("cluster", session.setContextOverrides),
     onRefresh(listener) {

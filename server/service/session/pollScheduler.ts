@@ -11,11 +11,10 @@ import type { ObjectKey } from "../../cluster/ports.ts";
 import { isComparedWithLive } from "../../documents/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../../documents/openFile.ts";
 import { listDeployerObjects } from "../../documents/openFiles.ts";
-import type { ClusterObjectKey } from "../../documents/targets.ts";
+import { type ClusterObjectKey, getTargetId } from "../../documents/targets.ts";
 import type { AnalyzedFiles } from "../../units/buildAnalysis.ts";
 import { fetchReleaseRevisions, listReleaseReads } from "../../units/preflight.ts";
 import type { OpenUnitPlacer } from "../placement/placeOpenUnits.ts";
-import { revalidateSchemas } from "./clusterData.ts";
 import { fetchPodPolicies } from "./podPolicyReads.ts";
 
 export interface PollScheduler {
@@ -25,6 +24,7 @@ export interface PollScheduler {
   setVisible(uris: readonly string[]): void;
   /** Whether an editor shows the file, or a source of this build. */
   isVisible(file: OpenFile): boolean;
+  /** A CRD can change without any object changing. */
   revalidateVisibleSchemas(): void;
   /** Runs the scheduled reads now, or else reads all unread objects, and waits for the responses. */
   flushReads(file: OpenFile): Promise<void>;
@@ -117,7 +117,15 @@ export function createPollScheduler(
     sources.updateClock();
     for (const file of listVisibleFiles()) if (!scheduledReadsByFile.has(file)) void readLiveObjects(file, pollIntervalMs, isWorthPolling);
   }
-  const revalidateVisibleSchemas = (): void => revalidateSchemas(sources, listVisibleFiles());
+
+  function revalidateVisibleSchemas(): void {
+    const visibleFiles = listVisibleFiles();
+    const hasKind = ({ parts }: OpenFile, kind: string): boolean =>
+      parts.some(({ summary }) => summary?.objects.some(({ key }) => key.kind === kind));
+    sources.kinds.refetchSchemasInUse((target, kind) =>
+      visibleFiles.some((file) => getTargetId(file.target) === getTargetId(target) && hasKind(file, kind)),
+    );
+  }
   const timers = keepsFresh
     ? [setInterval(pollVisibleFiles, dueCheckIntervalMs), setInterval(revalidateVisibleSchemas, pollIntervalMs)]
     : [];
