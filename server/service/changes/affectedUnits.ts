@@ -148,8 +148,8 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       if (haveOtherOutput(was, is, revision) || haveOtherComments(was, is, revision)) return true;
       if (is.rendering.objects.some(({ value }) => usesVariable(value, changedVariables))) return true;
       if ((await findUnusedValues(is, was)).length > 0) return true;
-      // The controller may get the new files before the new variables or values, although both together render as before.
-      if (!isPartlyKnown(is.rendering)) return changedVariables.length > 0 && hasChangedInput(sides, changed, is.unit, was.unit);
+      // The controller may get the new files before an object that it looks up, although both together render as before.
+      if (!isPartlyKnown(is.rendering)) return references.length > 0 && hasChangedInput(sides, changed, is.unit, was.unit);
       return references.length > 0 || hasChangedSecret(is.unit) || (!is.isPinned && hasChangedInput(sides, changed, is.unit, was.unit));
     }
     const unreadableInput = await findUnreadableInput(unit, former ?? unit, is?.rendering.files);
