@@ -10,8 +10,7 @@ import type { WorkspaceFiles } from "../files/files.ts";
 import { countLevelsToCommonFolder, isWithin } from "../files/findFiles.ts";
 import { pathExists } from "../files/git/repository.ts";
 import { findReadRefusal, type GitSource, isLackedByDeployer, type ReadScope } from "../files/readPolicy.ts";
-import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
-import { decodeText } from "../files/textEncoding.ts";
+import { getErrorCode, readTextFile } from "../files/regularFile.ts";
 import { describeReadError } from "../render/kustomize/inputFiles.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
@@ -77,7 +76,7 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
     if (!isGiven && !(await mayRead(file, scope, field))) return undefined;
     const text =
       open.get(file) ??
-      (await readRegularFile(file, maxBytesPerUnit - bytesRead).then(decodeText, (error: unknown) =>
+      (await readTextFile(file, maxBytesPerUnit - bytesRead).catch((error: unknown) =>
         ["ENOENT", "ENOTDIR", "ENOTFILE"].includes(getErrorCode(error)) ? undefined : throwReadError(file, error),
       ));
     if (text === undefined) return undefined;

@@ -4,6 +4,7 @@ import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { findBundledKindByName, isNameOfKind, type NamedKind } from "../../shared/schema/kindNames.ts";
 import type { ApiVersionKind } from "../cluster/ports.ts";
+import { readObjectKey } from "../live/liveStore.ts";
 import type { Session } from "../model/session.ts";
 import { openSession } from "../service/factory.ts";
 import { type ClusterOptions, defaultCheckOptions } from "./arguments.ts";
@@ -27,7 +28,7 @@ export async function openSessionForNamedObjects(
   if (problem !== undefined) return { problem };
   const offlineKinds: readonly NamedKind[] = [
     ...definitions.flatMap(({ crd }) => readCrdKinds(crd)),
-    ...savedLiveFiles.inputs.flatMap((input) => readDocumentsAsKubectl(input.text).documents.map(readKindName)),
+    ...savedLiveFiles.inputs.flatMap((input) => readDocumentsAsKubectl(input.text).documents.map(readObjectKey)),
   ];
   const sessionFlags = { ...options, ...defaultCheckOptions };
   const filesOptions = { ...(await toSavedLiveFilesOptions(sessionFlags, environment.cwd)), definitions };
@@ -55,8 +56,8 @@ export async function openSessionForNamedObjects(
 }
 
 function toStubManifest(object: Value): object | Problem {
-  const { apiVersion, kind } = readKindName(object);
-  const [name, namespace] = ["name", "namespace"].map((key) => stringAt(object, "metadata", key));
+  const { apiVersion, kind, namespace } = readObjectKey(object);
+  const name = stringAt(object, "metadata", "name");
   if (apiVersion === "" || kind === "" || name === undefined) return { problem: "name the object as TYPE/NAME" };
   return { apiVersion, kind, metadata: { name, namespace } };
 }
@@ -71,8 +72,4 @@ async function resolveTypeNameReference(
   return resolvedKind === undefined
     ? { problem: `no kind is called "${type}"` }
     : { apiVersion: resolvedKind.apiVersion, kind: resolvedKind.kind, metadata: { name } };
-}
-
-function readKindName(object: Value): ApiVersionKind {
-  return { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "" };
 }

@@ -16,9 +16,8 @@ import { explainUndeployedFile } from "./index/undeployedFiles.ts";
 import { createUnindexedPaths, type UnindexedPath, type UnindexedPaths } from "./index/unindexedPaths.ts";
 import { createParsedFileCache } from "./parsedFiles.ts";
 import { createProjectConfigs, type ProjectConfigs, projectConfigName } from "./projectConfig.ts";
-import { limitExceededCode, readRegularFile, resolveRealPath, type UnreadableFileHandler } from "./regularFile.ts";
+import { limitExceededCode, readTextFile, resolveRealPath, type UnreadableFileHandler } from "./regularFile.ts";
 import { createSavedLiveObjectIndex, type SavedLiveObject, type SavedLiveObjectIndex, type SavedLiveObjectQuery } from "./savedObjects.ts";
-import { decodeText } from "./textEncoding.ts";
 
 /** How a file is used, which decides whether it is compared directly with live objects. */
 export type FileRole =
@@ -290,7 +289,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     listAppliedFolders: (file) => findAppliedFoldersOf(path.resolve(file)),
     getRole: (file) => getOrCompute(getCaches().roles, file, () => findRole(file)),
     async isSaved(file, text) {
-      const content = readRegularFile(path.resolve(file), 4 * text.length + 3).then(decodeText);
+      const content = readTextFile(path.resolve(file), 4 * text.length + 3);
       const timeout = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), options.isSavedTimeoutMs ?? 250));
       return (await Promise.race([content.catch(() => undefined), timeout])) === text;
     },

@@ -4,8 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
 import { findMatchingFiles, isInSearchScope, resolvesInside } from "./findFiles.ts";
 import { findConfinedRoot, findInputRefusal } from "./readPolicy.ts";
-import { getErrorCode, limitExceededCode, readRegularFile, statRegularFile, type UnreadableFileHandler } from "./regularFile.ts";
-import { decodeText } from "./textEncoding.ts";
+import { getErrorCode, limitExceededCode, readTextFile, statRegularFile, type UnreadableFileHandler } from "./regularFile.ts";
 
 export interface ParsedFileCache<T> {
   /**
@@ -90,7 +89,7 @@ export function createParsedFileCache<T>({
       const unsavedText = getUnsavedText?.(file);
       const fingerprint = unsavedText ?? `${mtimeMs}/${size}`;
       if (cachedFile?.fingerprint === fingerprint) return cachedFile;
-      const text = unsavedText ?? decodeText(await readRegularFile(file, byteLimit, stats));
+      const text = unsavedText ?? (await readTextFile(file, byteLimit, stats));
       return { fingerprint, size, modifiedAt: mtimeMs, parsedContent: parse(text, file) };
     } catch (error) {
       const code = getErrorCode(error);

@@ -4,7 +4,7 @@
  * `outOfScope` accumulate.
  */
 import path from "node:path";
-import { getOrCompute } from "../../shared/fieldpath/collections.ts";
+import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import { type Glob, parseGlob } from "../../shared/manifest/glob.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { type ParsedPathRules, type PathRule, type ProjectConfigProblem, parsePathRules } from "../../shared/manifest/pathRules.ts";
@@ -132,11 +132,9 @@ function listCandidatePaths(folder: string, repositoryRoots: ReadonlySet<string>
 }
 
 /** Cached per array: the CLI can have thousands of repository roots, and every file looks them up. */
-const rootSetCache = new WeakMap<readonly string[], ReadonlySet<string>>();
-
-function getRootSet(repositoryRoots: readonly string[]): ReadonlySet<string> {
-  return getOrCompute(rootSetCache, repositoryRoots, () => new Set(repositoryRoots.map((root) => normalizeCase(path.resolve(root)))));
-}
+const getRootSet = memoize(
+  (roots: readonly string[]): ReadonlySet<string> => new Set(roots.map((root) => normalizeCase(path.resolve(root)))),
+);
 
 /** Normalizes case on Windows, where paths are case-insensitive and editors vary the drive letter. */
 function normalizeCase(folder: string): string {

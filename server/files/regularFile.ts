@@ -9,6 +9,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { asyncFileSyscalls, type FileSyscalls, syncFileSyscalls } from "./fileCalls.ts";
 import { findMountedPath, type MountedPath, toMountPath } from "./mounts.ts";
+import { decodeText } from "./textEncoding.ts";
 
 export type FileStats = Pick<Stats, "size" | "mtimeMs" | "isFile" | "isDirectory" | "isFIFO">;
 export type DirectoryEntry = Pick<Dirent, "name" | "parentPath" | "isFile" | "isDirectory" | "isSymbolicLink">;
@@ -173,6 +174,10 @@ export async function readRegularFile(file: string, maxBytes: number, knownStats
   }
   if (responsiveFolders !== undefined && stats.size <= maxSyncReadBytes) return openAndRead(syncFileSyscalls, diskPath, maxBytes);
   return withDiskTimeout(() => openAndRead(asyncFileSyscalls, diskPath, maxBytes));
+}
+
+export async function readTextFile(file: string, maxBytes: number, knownStats?: FileStats): Promise<string> {
+  return decodeText(await readRegularFile(file, maxBytes, knownStats));
 }
 
 async function openAndRead(calls: FileSyscalls, file: string, maxBytes: number): Promise<Buffer> {

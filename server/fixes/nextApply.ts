@@ -1,7 +1,7 @@
 /** Plays what follows a fix: the apply, the other manager's next write, and a second apply. */
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
-import { memoize } from "../../shared/fieldpath/collections.ts";
+import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
@@ -30,10 +30,7 @@ export function findStandingWriter(snapshot: Snapshot, path: FieldPath): Managed
  * apply is forced if other conflicts remain, because the user resolves those separately.
  */
 export function isContestedAtSecondApply(before: Snapshot, after: Snapshot, path: FieldPath, writer: ManagedFieldsEntry): boolean {
-  const [resultsByPath, key] = [getSecondApplyResults(after), printPath(path)];
-  const isContested = resultsByPath.get(key) ?? playSecondApply(before, after, path, writer);
-  resultsByPath.set(key, isContested);
-  return isContested;
+  return getOrCompute(getSecondApplyResults(after), printPath(path), () => playSecondApply(before, after, path, writer));
 }
 
 /** The snapshot after a fix stays the same while the user types in the value, and the typed text does not affect the result. */

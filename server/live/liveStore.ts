@@ -52,10 +52,10 @@ export function createLiveObjectStore(environment: SessionEnvironment, kinds: Ki
   const savedObjectsByKind = new Map<string, Derived<readonly Value[]>>();
   const decodedAnswers = createLruCache<SavedLiveObject, LiveLookupResult>(maxDecodedObjects);
 
-  function getEntry(target: ClusterTarget, key: ObjectKey) {
-    const id = getClusterObjectId(target, key);
-    const existingEntry = entriesById.get(id);
-    if (existingEntry !== undefined) return existingEntry;
+  const getEntry = (target: ClusterTarget, key: ObjectKey) =>
+    getOrCompute(entriesById, getClusterObjectId(target, key), () => createEntry(target, key));
+
+  function createEntry(target: ClusterTarget, key: ObjectKey) {
     const saved = graph.derived<SavedLiveObject | undefined>(
       () => {
         diskDependency.trackRead();
@@ -69,7 +69,6 @@ export function createLiveObjectStore(environment: SessionEnvironment, kinds: Ki
       () => saved.get() ?? noteMissingSavedObject(target, liveReads.answer(target, key)),
       isSameStoredAnswer,
     );
-    entriesById.set(id, { saved, stored });
     return { saved, stored };
   }
 

@@ -7,8 +7,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { replaceUnsafeCharacters } from "../../shared/ownership/words.ts";
 import type { Log } from "../cluster/ports.ts";
 import { buildMigrationDiff } from "../features/migration.ts";
-import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
-import { decodeText } from "../files/textEncoding.ts";
+import { getErrorCode, readTextFile } from "../files/regularFile.ts";
 import { writeUndoScript } from "../migrate/commands.ts";
 import {
   describeMigrationVerdict,
@@ -82,7 +81,7 @@ async function readManifests(
   const inputs: InputFileText[] = [];
   const gaps: string[] = [];
   for (const file of paths) {
-    const text = await readRegularFile(file, maxManifestMebibytes * 1024 * 1024).then(decodeText, (error: unknown) => {
+    const text = await readTextFile(file, maxManifestMebibytes * 1024 * 1024).catch((error: unknown) => {
       const code = getErrorCode(error);
       const reason = code === "EFBIG" ? `it is larger than ${maxManifestMebibytes} MiB` : `it can't be read (${code})`;
       log("warn", `${file} is left out of the migration: ${reason}`);

@@ -4,8 +4,7 @@ import { pathToFileURL } from "node:url";
 import type { CancellationToken, Location, TextDocumentPositionParams } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import { countLevelsToCommonFolder, findMatchingFiles } from "../files/findFiles.ts";
-import { readRegularFile } from "../files/regularFile.ts";
-import { decodeText } from "../files/textEncoding.ts";
+import { readTextFile } from "../files/regularFile.ts";
 import type { WrittenLink } from "../queries/writtenLinks.ts";
 import { toFilePath } from "./editorSettings.ts";
 import type { LspHandlerContext } from "./feature.ts";
@@ -36,7 +35,7 @@ export function handleNavigation({ connection, documents, answer }: LspHandlerCo
     const locations: Location[] = [];
     for (const { file } of files.slice(0, maxFiles)) {
       if (token.isCancellationRequested || locations.length >= maxLocations) break;
-      const fileText = openByFile.get(file)?.getText() ?? (await readRegularFile(file, maxFileBytes).then(decodeText, () => ""));
+      const fileText = openByFile.get(file)?.getText() ?? (await readTextFile(file, maxFileBytes).catch(() => ""));
       if (!fileText.includes(name)) continue;
       const document = openByFile.get(file) ?? TextDocument.create(pathToFileURL(file).href, "yaml", 0, fileText);
       const links = listWrittenLinks(fileText, (one) => one.text.includes(name)).filter((link) =>

@@ -4,8 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import type { PreviewTarget } from "../../shared/protocol/preview.ts";
 import { createFilesUnit } from "../deployers/applyUnit.ts";
-import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
-import { decodeText } from "../files/textEncoding.ts";
+import { getErrorCode, readTextFile } from "../files/regularFile.ts";
 import type { InputFileText, OwnershipService, Plan, PlanOptions, PredictionCache } from "../model/plan.ts";
 import type { Session } from "../model/session.ts";
 import { assemblePlan } from "../plan/fragment.ts";
@@ -72,7 +71,7 @@ export function createPlanStore(session: Session, { documents, subscribeToLiveCh
   const mapOpenDocumentsByPath = (): ReadonlyMap<string, TextDocument> =>
     new Map([...documents].map(([uri, document]) => [toFilePath(uri) ?? uri, document]));
   const readText = async (file: string, openDocuments = mapOpenDocumentsByPath()): Promise<string> =>
-    openDocuments.get(file)?.getText() ?? decodeText(await readRegularFile(file, maxFileBytes));
+    openDocuments.get(file)?.getText() ?? (await readTextFile(file, maxFileBytes));
 
   /** Plans the units of these files. An existing file that cannot be read yields a plan that reports it as not checked. */
   async function* planFiles(files: readonly string[], options: PlanOptions, reuse?: Reuse): AsyncIterable<Plan> {

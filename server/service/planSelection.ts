@@ -11,8 +11,7 @@ import { listPrerequisites, type Prerequisite } from "../commit/prerequisites.ts
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
 import { findDeployer } from "../deployers/registry.ts";
-import { readRegularFile } from "../files/regularFile.ts";
-import { decodeText } from "../files/textEncoding.ts";
+import { readTextFile } from "../files/regularFile.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../live/chartTargets.ts";
 import type { InputFileText, Plan, PlanOptions, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import type { PlanningSession } from "../model/session.ts";
@@ -188,8 +187,7 @@ async function planUnrenderableUnit(
     ...selection.inputs.map(({ name, path = name, text }) => [path, text] as const),
   ]);
   for (const { file, range } of gaps)
-    if (range.end > 0 && !textsByPath.has(file))
-      textsByPath.set(file, await readRegularFile(file, maxFileBytes).then(decodeText, () => ""));
+    if (range.end > 0 && !textsByPath.has(file)) textsByPath.set(file, await readTextFile(file, maxFileBytes).catch(() => ""));
   return { plan: { ...plan, findings, gaps, leftOut, texts: createSourceTexts(textsByPath, plan.objects) }, childUnits };
 }
 

@@ -1,6 +1,7 @@
 /** Builds the ids and locations by which the editor's views refer to a plan's objects and findings. */
 import path from "node:path";
 import { pathToFileURL } from "node:url";
+import { createNameDeduplicator } from "../../shared/fieldpath/collections.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../shared/manifest/model.ts";
@@ -21,12 +22,8 @@ export function getViewFindingId({ code, path: field, ordinal }: Finding): strin
 
 /** Appends a counter to repeated ids, since a unit may apply the same object twice. */
 export function makeIdsUnique<T extends { readonly id: string }>(items: readonly T[]): readonly T[] {
-  const countsById = new Map<string, number>();
-  return items.map((item) => {
-    const count = countsById.get(item.id) ?? 0;
-    countsById.set(item.id, count + 1);
-    return count === 0 ? item : { ...item, id: `${item.id}#${count}` };
-  });
+  const makeUnique = createNameDeduplicator();
+  return items.map((item) => ({ ...item, id: makeUnique(item.id) }));
 }
 
 /** Converts a plan's file path to a URI. For an unsaved buffer, the plan already holds a URI. */

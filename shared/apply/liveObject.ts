@@ -3,6 +3,7 @@
  * Invariant: caches are keyed by the object, which is immutable.
  * No counterpart in Go: the server sees an object once.
  */
+import { getOrCompute } from "../fieldpath/collections.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { type FieldSet, iteratePaths } from "../fieldpath/set.ts";
 import { isMap, type Value, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
@@ -14,11 +15,9 @@ import { validate } from "../typed/validate.ts";
 export function withoutManagedFields(object: Value): Value {
   const metadata = valueAt(object, "metadata");
   if (!isMap(object) || !isMap(metadata) || !metadata.has("managedFields")) return object;
-  const cachedObject = withoutManagedFieldsCache.get(object);
-  if (cachedObject !== undefined) return cachedObject;
-  const strippedObject = withEntry(object, "metadata", withEntry(metadata, "managedFields", undefined));
-  withoutManagedFieldsCache.set(object, strippedObject);
-  return strippedObject;
+  return getOrCompute(withoutManagedFieldsCache, object, () =>
+    withEntry(object, "metadata", withEntry(metadata, "managedFields", undefined)),
+  );
 }
 
 /** Validates a live object against its type, allowing duplicate list keys. */

@@ -4,6 +4,7 @@
  * everything below, `null` stands for `{}`. Writing is canonical: elements in order, `.` first, no white space.
  * Counterpart in Go: fieldpath `Set.FromJSON`, `Set.ToJSON` (serialize.go).
  */
+import { memoize } from "./collections.ts";
 import { printJsonString } from "./json.ts";
 import { JsonError } from "./jsonReader.ts";
 import { type PathElement, parsePathElement, serializePathElement } from "./pathElement.ts";
@@ -84,12 +85,4 @@ function printFieldsV1Entries({ members, children }: FieldSet): string {
 }
 
 /** Prints a path element as a FieldsV1 key. Memoized, because parsed sets share their elements and most are printed again unchanged. */
-function printFieldsV1Key(element: PathElement): string {
-  const cachedText = keyTextByElement.get(element);
-  if (cachedText !== undefined) return cachedText;
-  const text = printJsonString(serializePathElement(element), false);
-  keyTextByElement.set(element, text);
-  return text;
-}
-
-const keyTextByElement = new WeakMap<PathElement, string>();
+const printFieldsV1Key = memoize((element: PathElement): string => printJsonString(serializePathElement(element), false));

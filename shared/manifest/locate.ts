@@ -3,7 +3,7 @@
  * sets it. Later map entries win, and merged entries count at the position of the `<<`.
  * Invariant: results depend only on the text and the schema.
  */
-import { groupBy } from "../fieldpath/collections.ts";
+import { groupBy, memoize } from "../fieldpath/collections.ts";
 import { printJson } from "../fieldpath/json.ts";
 import { comparePathElements, equalPaths, type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
 import type { ValueList } from "../fieldpath/value.ts";
@@ -191,12 +191,8 @@ export function findKeyEntries(map: MapNode, name: string): readonly MatchedEntr
 /** The entries that may set the key. Large maps are indexed once. */
 function listEntriesThatMaySetKey(map: MapNode, name: string): readonly CollectionEntry[] {
   if (map.entries.length < 16 || map.value === undefined) return map.entries;
-  let entriesByKey = mapEntryIndexCache.get(map);
-  if (entriesByKey === undefined) {
-    entriesByKey = map.entries.some(({ merge }) => merge === true) ? undefined : groupBy(map.entries, (entry) => entry.name ?? "");
-    mapEntryIndexCache.set(map, entriesByKey ?? null);
-  }
-  return entriesByKey == null ? map.entries : (entriesByKey.get(name) ?? []);
+  const entriesByKey = indexMapEntries(map);
+  return entriesByKey === undefined ? map.entries : (entriesByKey.get(name) ?? []);
 }
 
 /** The maps that a `<<` entry merges, in evaluation order. A list of maps is reversed, because its first map takes precedence. */
@@ -209,12 +205,7 @@ function findListItems(list: ListNode, element: PathElement, type: SchemaType | 
   const itemElements = listItemPathElements(list.value ?? noItems, type);
   const isMatch = (itemElement: PathElement): boolean => comparePathElements(itemElement, element) === 0;
   if (itemElements.length < 16) return list.entries.filter((_, index) => isMatch(itemElements[index] as PathElement));
-  let itemsByLookupKey = listItemIndexCache.get(itemElements);
-  if (itemsByLookupKey === undefined) {
-    itemsByLookupKey = groupBy([...itemElements.entries()], ([, itemElement]) => toLookupKey(itemElement));
-    listItemIndexCache.set(itemElements, itemsByLookupKey);
-  }
-  const candidates = itemsByLookupKey.get(toLookupKey(element)) ?? [];
+  const candidates = indexListItems(itemElements).get(toLookupKey(element)) ?? [];
   return candidates.filter(([, itemElement]) => isMatch(itemElement)).map(([itemIndex]) => list.entries[itemIndex] as CollectionEntry);
 }
 
@@ -224,9 +215,11 @@ function toLookupKey(element: PathElement): string {
   return element.kind === "value" ? printJson(element.value) : String(element.kind === "field" ? element.name : element.index);
 }
 
-/** Map entries by key. Null if the map has a merge key (`<<`), because its own entries are then incomplete. */
-const mapEntryIndexCache: WeakMap<MapNode, ReadonlyMap<string, readonly CollectionEntry[]> | null> = new WeakMap();
-const listItemIndexCache: WeakMap<readonly PathElement[], ReadonlyMap<string, readonly (readonly [number, PathElement])[]>> = new WeakMap();
+/** Map entries by key. Undefined if the map has a merge key (`<<`), because its own entries are then incomplete. */
+const indexMapEntries = memoize(({ entries }: MapNode) =>
+  entries.some(({ merge }) => merge === true) ? undefined : groupBy(entries, (entry) => entry.name ?? ""),
+);
+const indexListItems = memoize((elements: readonly PathElement[]) => groupBy(elements.entries(), ([, element]) => toLookupKey(element)));
 const noItems: ValueList = [];
 
 function toLocation(path: FieldPath, { entry, indirection, effective }: FieldOccurrence): FieldLocation {

@@ -4,6 +4,7 @@
  * So is any text that reached the cluster unchanged, or that a known deployer sends as it is.
  * Invariant: reads the source text, because the object's value has Secrets masked, and takes linear time even on hostile input.
  */
+import { memoize } from "../fieldpath/collections.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../fieldpath/value.ts";
@@ -164,14 +165,10 @@ function matchesLiteralParts(text: string, [prefix = "", ...middleParts]: readon
  * its anchor may lie outside the object.
  */
 export function mayHavePlaceholder({ source, literalTexts }: ManifestObject): boolean {
-  if (literalTexts === "all") return false;
-  let mayContainPlaceholder = mayHavePlaceholderCache.get(source);
-  if (mayContainPlaceholder === undefined) {
-    const { start, end } = source.printedRange ?? source.root;
-    mayContainPlaceholder = /\$\{|<[A-Za-z]|__[A-Za-z]|\{\{|\*\w/.test(source.text.slice(start, end));
-    mayHavePlaceholderCache.set(source, mayContainPlaceholder);
-  }
-  return mayContainPlaceholder;
+  return literalTexts !== "all" && mayTextHavePlaceholder(source);
 }
 
-const mayHavePlaceholderCache: WeakMap<ManifestObject["source"], boolean> = new WeakMap();
+const mayTextHavePlaceholder = memoize((source: ManifestObject["source"]): boolean => {
+  const { start, end } = source.printedRange ?? source.root;
+  return /\$\{|<[A-Za-z]|__[A-Za-z]|\{\{|\*\w/.test(source.text.slice(start, end));
+});

@@ -12,6 +12,7 @@ import {
   type ToStringOptions,
 } from "yaml";
 import { stringTag } from "yaml/util";
+import { getOrCompute } from "../fieldpath/collections.ts";
 import { toUnicodeEscape } from "../fieldpath/json.ts";
 import { isMap, type Value } from "../fieldpath/value.ts";
 import { YamlError } from "../yaml/node.ts";
@@ -73,9 +74,7 @@ function memoizeScalarPrinter(print: (scalar: Value) => string): (scalar: Value)
     // -0 cannot be cached, because a Map treats the keys -0 and 0 as equal.
     if (Object.is(scalar, -0)) return undefined;
     if (cache.size >= maxCachedScalars) cache.clear();
-    const text = cache.get(scalar) ?? print(scalar);
-    cache.set(scalar, text);
-    return text;
+    return getOrCompute(cache, scalar, () => print(scalar));
   };
 }
 

@@ -3,6 +3,7 @@
  * Invariant: a type that is missing from the table has no such fields, or is not a Go type. scripts/goFields generates the table.
  * Counterpart in Go: the `json` tags of the types in k8s.io/api, from which the table is generated.
  */
+import { getOrCompute } from "../fieldpath/collections.ts";
 import { fromPlainJson, type Value } from "../fieldpath/value.ts";
 import data from "./goFields.json" with { type: "json" };
 import type { SchemaType, TypeRef } from "./model.ts";
@@ -17,15 +18,13 @@ export interface GoSerializationRules {
 /** The serialization rules for the fields of a named type. */
 export function getGoSerializationRules({ named }: TypeRef): GoSerializationRules {
   if (named === undefined) return noSerializationRules;
-  const cached = decodedFieldsByType.get(named);
-  if (cached !== undefined) return cached;
-  const entry = Object.hasOwn(goFieldsByTypeName, named) ? goFieldsByTypeName[named] : undefined;
-  const fields: GoSerializationRules = {
-    zeroValuesByField: new Map(Object.entries(entry?.written ?? {}).map(([name, zeroValue]) => [name, fromPlainJson(zeroValue)])),
-    omitEmptyFields: new Set(entry?.omitted),
-  };
-  decodedFieldsByType.set(named, fields);
-  return fields;
+  return getOrCompute(decodedFieldsByType, named, () => {
+    const entry = Object.hasOwn(goFieldsByTypeName, named) ? goFieldsByTypeName[named] : undefined;
+    return {
+      zeroValuesByField: new Map(Object.entries(entry?.written ?? {}).map(([name, zeroValue]) => [name, fromPlainJson(zeroValue)])),
+      omitEmptyFields: new Set(entry?.omitted),
+    };
+  });
 }
 
 const goFieldsByTypeName = data as Readonly<

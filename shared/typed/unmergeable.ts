@@ -4,6 +4,7 @@
  * Invariant: each schema is scanned for such lists only once.
  * Counterpart in Go: the relationship that typed `merge.go` and `compare.go` do not know.
  */
+import { memoize } from "../fieldpath/collections.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { Atom, Schema, SchemaType, TypeRef } from "../schema/model.ts";
 import { findValueTypeForKey, resolveTypeRef, selectTypeMatchingValue } from "../schema/resolve.ts";
@@ -11,12 +12,7 @@ import { groupItemsByPathElement } from "./listItem.ts";
 
 /** Whether values of the type may hold unmergeable lists. */
 export function mayHoldUnmergeableList({ schema, type }: SchemaType): boolean {
-  let schemaHasUnmergeable = hasUnmergeableBySchema.get(schema);
-  if (schemaHasUnmergeable === undefined) {
-    schemaHasUnmergeable = [...schema.types.values()].some(declaresUnmergeableList);
-    hasUnmergeableBySchema.set(schema, schemaHasUnmergeable);
-  }
-  return schemaHasUnmergeable || refDeclaresUnmergeableList(type);
+  return hasUnmergeableType(schema) || refDeclaresUnmergeableList(type);
 }
 
 /** Whether comparing the value would reach a non-empty, unmergeable list. */
@@ -24,7 +20,7 @@ export function holdsUnmergeableList(value: Value, { schema, type }: SchemaType)
   return containsUnmergeableList(value, type, schema);
 }
 
-const hasUnmergeableBySchema = new WeakMap<Schema, boolean>();
+const hasUnmergeableType = memoize(({ types }: Schema): boolean => [...types.values()].some(declaresUnmergeableList));
 
 function declaresUnmergeableList({ list, map }: Atom): boolean {
   if (list?.relationship === "separable" || (list !== undefined && refDeclaresUnmergeableList(list.element))) return true;

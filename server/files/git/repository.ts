@@ -7,8 +7,7 @@ import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { isWithin, listFolderAndAncestors, toSlashes } from "../findFiles.ts";
 import type { Repository } from "../index/declarations.ts";
 import { findReadRefusal } from "../readPolicy.ts";
-import { findStats, readRegularFile } from "../regularFile.ts";
-import { decodeText } from "../textEncoding.ts";
+import { findStats, readRegularFile, readTextFile } from "../regularFile.ts";
 
 type RepositoryOnDisk = Omit<Repository, "folder" | "findObjects" | "findSetting">;
 
@@ -92,5 +91,5 @@ export function pathExists(file: string): Promise<boolean> {
 
 /** Reads a file's text. Returns undefined if a build in `root` may not read it, and rejects if it cannot be read. */
 export async function readTextWithin(file: string, root: string): Promise<string | undefined> {
-  return (await findReadRefusal(file, { root })) ? undefined : decodeText(await readRegularFile(file, maxBytes));
+  return (await findReadRefusal(file, { root })) ? undefined : readTextFile(file, maxBytes);
 }

@@ -15,8 +15,7 @@ import { type CustomKind, readCrdKindNames, readCrdKinds } from "../../../shared
 import { createLruCache } from "../../common/lruCache.ts";
 import { getDisplayName } from "../findFiles.ts";
 import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";
-import { readRegularFile, type UnreadableFileHandler } from "../regularFile.ts";
-import { decodeText } from "../textEncoding.ts";
+import { readTextFile, type UnreadableFileHandler } from "../regularFile.ts";
 
 export interface WorkspaceCrdIndex {
   /** Rescans all files, or only `changedFiles`. Returns true if a CRD may have changed. */
@@ -168,7 +167,7 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsa
       const definitions: CrdWithFile[] = [];
       for (const { file, name } of candidateFiles.filter((candidate) => rankCrdFile(candidate.name) === rank).slice(0, maxMergedCrds)) {
         // If the file was deleted meanwhile, the next scan will notice.
-        const text = getUnsavedText?.(file) ?? (await readRegularFile(file, maxBytes).then(decodeText, () => ""));
+        const text = getUnsavedText?.(file) ?? (await readTextFile(file, maxBytes).catch(() => ""));
         definitions.push(...listCrdsLazily(text, name));
       }
       const customKind = findKindInCrds(definitions, apiVersion, kind);

@@ -3,7 +3,7 @@
  * applied with kubectl, so nothing is said of it.
  */
 import path from "node:path";
-import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+import { groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { UndeployedFile } from "../../../shared/manifest/undeployedFile.ts";
 import { getDisplayName, isWithin, listFolderAndAncestors, toSlashes } from "../findFiles.ts";
@@ -59,24 +59,11 @@ function readsManifests({ deployer, sources }: ApplyDeclaration, folder: string)
   return deployer !== undefined && sources.some((source) => source.folder === folder && !["chart", "opaque"].includes(source.readMode));
 }
 
-interface SourceIndex {
-  readonly hasUnknownSources: boolean;
-  readonly bySourceParent: ReadonlyMap<string, readonly ApplyDeclaration[]>;
-}
-
-const sourceIndexes = new WeakMap<readonly ApplyDeclaration[], SourceIndex>();
-
-function indexSources(declarations: readonly ApplyDeclaration[]): SourceIndex {
-  const sourceIndex = sourceIndexes.get(declarations) ?? {
-    hasUnknownSources: declarations.some(
-      ({ sources, isIncomplete, renderBlocker }) => isIncomplete || (renderBlocker && sources.length === 0),
-    ),
-    bySourceParent: groupByEachKey(declarations, (declaration) =>
-      declaration.sources.flatMap(({ folder }) =>
-        folder !== undefined && readsManifests(declaration, folder) ? path.dirname(folder) : [],
-      ),
-    ),
-  };
-  sourceIndexes.set(declarations, sourceIndex);
-  return sourceIndex;
-}
+const indexSources = memoize((declarations: readonly ApplyDeclaration[]) => ({
+  hasUnknownSources: declarations.some(
+    ({ sources, isIncomplete, renderBlocker }) => isIncomplete || (renderBlocker && sources.length === 0),
+  ),
+  bySourceParent: groupByEachKey(declarations, (declaration) =>
+    declaration.sources.flatMap(({ folder }) => (folder !== undefined && readsManifests(declaration, folder) ? path.dirname(folder) : [])),
+  ),
+}));

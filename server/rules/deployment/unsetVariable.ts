@@ -1,7 +1,5 @@
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { SchemaType } from "../../../shared/schema/model.ts";
-import { listValueChildren } from "../../../shared/typed/atPath.ts";
+import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
+import { jsonPointerToFieldPath } from "../../units/sourceLocations.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -19,7 +17,7 @@ export const unsetVariable: Rule = {
       // Don't name the variables of a Secret: what looks like a variable may be part of a password.
       const variablesText = object.hasMaskedValues ? "a variable" : names.slice(0, 3).join(", ");
       report({
-        path: toFieldPath(keys, object.value, kind.type),
+        path: jsonPointerToFieldPath(object.value, toJsonPointer(keys), kind.type),
         verdict: "possiblyFails",
         detail: `Flux has no value for ${variablesText}, which fails the Kustomization since kustomize-controller 1.9`,
         advice: "Set it in postBuild, give it a default, or escape it as $$",
@@ -27,10 +25,3 @@ export const unsetVariable: Rule = {
     }
   },
 };
-
-function toFieldPath([key, ...remainingKeys]: readonly string[], value: Value, type: SchemaType | undefined): FieldPath {
-  const child = listValueChildren(value, type).find(
-    ({ element }, index) => key === (element.kind === "field" ? element.name : String(index)),
-  );
-  return child === undefined ? [] : [child.element, ...toFieldPath(remainingKeys, child.value, child.type)];
-}

@@ -6,8 +6,7 @@ import { getDisplayName, isWithin } from "../../files/findFiles.ts";
 import { isInputName } from "../../files/inputNames.ts";
 import { projectConfigName } from "../../files/projectConfig.ts";
 import { findInputRefusal } from "../../files/readPolicy.ts";
-import { findStats, getErrorCode, readRegularFile } from "../../files/regularFile.ts";
-import { decodeText } from "../../files/textEncoding.ts";
+import { findStats, getErrorCode, readTextFile } from "../../files/regularFile.ts";
 import type { InputFileText } from "../../model/plan.ts";
 
 export type TextsByPath = ReadonlyMap<string, string>;
@@ -33,7 +32,7 @@ export async function readTexts(files: readonly string[], toReadPath = (file: st
   async function read(file: string): Promise<void> {
     try {
       if (await findInputRefusal(toReadPath(file))) return;
-      const text = decodeText(await readRegularFile(toReadPath(file), Math.min(maxFileBytes, maxTotalBytes - totalLength)));
+      const text = await readTextFile(toReadPath(file), Math.min(maxFileBytes, maxTotalBytes - totalLength));
       totalLength += text.length;
       texts.set(file, text);
     } catch (error) {

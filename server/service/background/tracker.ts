@@ -1,5 +1,6 @@
 /** Decides when the user's changes are planned again. One plan runs at a time, after typing has paused, and an edit cancels it. */
 
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../common/safeStack.ts";
 import { findRepositoryRoot } from "../../files/findFiles.ts";
@@ -78,8 +79,7 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
     };
     const comparisons: Comparison[] = [];
     for (const root of listRoots(options)) {
-      const planner = plannersByRoot.get(root) ?? createComparisonPlanner(root);
-      plannersByRoot.set(root, planner);
+      const planner = getOrCompute(plannersByRoot, root, () => createComparisonPlanner(root));
       const comparison = await planner.plan(request).catch((error: unknown): Comparison | undefined => {
         if (signal.aborted) return undefined;
         log?.("error", formatStackWithoutMessage(error));

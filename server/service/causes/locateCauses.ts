@@ -3,8 +3,7 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ObjectId } from "../../deployers/objectId.ts";
-import { readRegularFile } from "../../files/regularFile.ts";
-import { decodeText } from "../../files/textEncoding.ts";
+import { readTextFile } from "../../files/regularFile.ts";
 import type { PlanFinding, PlannedObject, PredictedUnit } from "../../model/plan.ts";
 import { addSourceTexts } from "../../plan/sourceTexts.ts";
 import { isUnitFailure, listFindings } from "../../plan/summary.ts";
@@ -23,8 +22,7 @@ export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | und
   const getEditsSinceBase = memoize(listEditsSinceBase);
 
   async function readText(file: string): Promise<string | undefined> {
-    const text =
-      texts.get(file) ?? head.inputTexts.get(file) ?? (await readRegularFile(file, maxFileBytes).then(decodeText, () => undefined));
+    const text = texts.get(file) ?? head.inputTexts.get(file) ?? (await readTextFile(file, maxFileBytes).catch(() => undefined));
     if (text !== undefined) texts.set(file, text);
     return text;
   }

@@ -13,8 +13,7 @@ import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { isApplicationSet } from "../../deployers/registry.ts";
 import { isWithin, listFolderAndAncestors } from "../../files/findFiles.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
-import { readRegularFile } from "../../files/regularFile.ts";
-import { decodeText } from "../../files/textEncoding.ts";
+import { readTextFile } from "../../files/regularFile.ts";
 import { createFileClosure, type FileClosure, type LoadTexts, listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
 
 export interface Reach {
@@ -149,5 +148,5 @@ function getLastWord(file: string): string {
 }
 
 function readText(file: string): Promise<string> {
-  return readRegularFile(file, maxFileBytes).then(decodeText, () => "");
+  return readTextFile(file, maxFileBytes).catch(() => "");
 }

@@ -6,8 +6,7 @@
 import type { OtherCluster } from "../../deployers/destination.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
 import { getTargetId } from "../../documents/targets.ts";
-import { readRegularFile } from "../../files/regularFile.ts";
-import { decodeText } from "../../files/textEncoding.ts";
+import { readTextFile } from "../../files/regularFile.ts";
 import type { OwnershipService } from "../../model/plan.ts";
 import type { AnalyzedFiles } from "../../units/buildAnalysis.ts";
 import type { UnitBuild } from "../../units/builds.ts";
@@ -38,7 +37,7 @@ export function createOpenUnitPlacer({ sources, builds, analysis }: AnalyzedFile
 
   /** The saved text is used, because an unsaved edit says nothing about what the cluster runs. */
   async function findOtherCluster({ unit }: UnitBuild, path: string): Promise<OtherCluster | undefined> {
-    const text = decodeText(await readRegularFile(path, maxFileBytes));
+    const text = await readTextFile(path, maxFileBytes);
     const service = createService();
     try {
       const units = await service.findUnits([{ name: path, path, text }], { whole: true });

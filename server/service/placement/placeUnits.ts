@@ -62,9 +62,7 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
   const isNew = async (unit: ApplyUnit): Promise<boolean> => isNewUnit(unit, await change.loadFormerTexts());
 
   function getEvidence(unit: ApplyUnit): Promise<EvidenceReading> {
-    const evidence = evidenceById.get(unit.id) ?? readEvidence(planner, selectWhole(unit), change.loadFormerTexts);
-    evidenceById.set(unit.id, evidence);
-    return evidence;
+    return getOrCompute(evidenceById, unit.id, () => readEvidence(planner, selectWhole(unit), change.loadFormerTexts));
   }
 
   /**

@@ -6,8 +6,7 @@ import { memoize } from "../../../shared/fieldpath/collections.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { openRevision, type Revision } from "../../files/git/revision.ts";
 import { toMountPath } from "../../files/mounts.ts";
-import { readRegularFile } from "../../files/regularFile.ts";
-import { decodeText } from "../../files/textEncoding.ts";
+import { readTextFile } from "../../files/regularFile.ts";
 import type { Plan } from "../../model/plan.ts";
 import { isForOtherCluster } from "../../plan/otherCluster.ts";
 import type { UnitEvidence } from "../../units/clusterEvidence.ts";
@@ -83,6 +82,6 @@ export async function readCommittedVersions(roots: readonly string[]): Promise<F
 export async function readFormerTexts(revision: Revision): Promise<FormerTexts> {
   const textsByFile = new Map<string, string | undefined>();
   for (const file of revision.changedFiles.slice(0, maxChangedFiles))
-    textsByFile.set(file, await readRegularFile(toMountPath(revision, file), maxFileBytes).then(decodeText, () => undefined));
+    textsByFile.set(file, await readTextFile(toMountPath(revision, file), maxFileBytes).catch(() => undefined));
   return textsByFile;
 }

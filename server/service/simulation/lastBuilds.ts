@@ -6,8 +6,7 @@ import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import type { Revision } from "../../files/git/revision.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
 import { findInputRefusal } from "../../files/readPolicy.ts";
-import { readRegularFile } from "../../files/regularFile.ts";
-import { decodeText } from "../../files/textEncoding.ts";
+import { readTextFile } from "../../files/regularFile.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, type Sides } from "../changes/changedInputs.ts";
 import { printDeclaration } from "../changes/reach.ts";
@@ -117,7 +116,7 @@ async function readDifferingTexts(base: Revision, earlier: Revision): Promise<Re
 }
 
 async function readInput(file: string): Promise<string | undefined> {
-  return (await findInputRefusal(file)) ? undefined : decodeText(await readRegularFile(file, maxFileBytes));
+  return (await findInputRefusal(file)) ? undefined : readTextFile(file, maxFileBytes);
 }
 
 /** Opens an earlier revision with the inputs of the base. */
