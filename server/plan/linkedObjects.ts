@@ -6,6 +6,7 @@ import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import { shiftRange } from "../../shared/manifest/ranges.ts";
 import type { FindingStatement, Severity } from "../../shared/ownership/finding.ts";
 import { getUpToDateLiveObject, type LiveSource } from "../../shared/ownership/snapshot.ts";
+import { jsonPointerToFieldPath } from "../../shared/typed/atPath.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { SequenceStep } from "../deployers/applySequence.ts";
 import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
@@ -14,7 +15,6 @@ import type { PlannedFinding, PlannedObject, RuleSettings } from "../model/plan.
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
 import type { UnitRule } from "../rules/rule.ts";
 import type { UnitBuild } from "../units/builds.ts";
-import { jsonPointerToFieldPath } from "../units/sourceLocations.ts";
 import { getPlanFileName, type PlanContext } from "./fragment.ts";
 import { predictBeforeAfterStates } from "./states.ts";
 

@@ -5,6 +5,7 @@ import { endOfLine, startOfLine } from "../../shared/manifest/lineIndex.ts";
 import { fieldPathAtOffset, findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { containsOffset } from "../../shared/manifest/ranges.ts";
+import { jsonPointerToFieldPath } from "../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { mapOffsetToLastParse } from "../documents/unfinished.ts";
@@ -13,7 +14,6 @@ import type { LocatedFieldOwners } from "../model/session.ts";
 import type { FieldSource } from "../render/model.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { listBuilds } from "../units/fileUnits.ts";
-import { jsonPointerToFieldPath } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
 
 export function listLineOwners({ analysis, builds }: QueryContext, file: OpenFile, range: Range): readonly LocatedFieldOwners[] {

@@ -9,7 +9,7 @@ import { fieldPathAtOffset, findFieldLocations } from "../../shared/manifest/loc
 import type { Range } from "../../shared/manifest/model.ts";
 import { containsOffset, rangesTouch, shiftRange } from "../../shared/manifest/ranges.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
-import { valueAtPath } from "../../shared/typed/atPath.ts";
+import { jsonPointerToFieldPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
 import { escapeMarkdown } from "../features/markdown.ts";
@@ -17,13 +17,7 @@ import type { LocatedHover } from "../model/session.ts";
 import { type FieldSource, findFieldSource, hasFieldSetInFile } from "../render/model.ts";
 import type { AnalyzedFiles } from "./buildAnalysis.ts";
 import type { UnitBuild } from "./builds.ts";
-import {
-  formatSourceLine,
-  isInFileDeclaringObject,
-  jsonPointerToFieldPath,
-  listFindingsFromFile,
-  listRenderedObjectIndexes,
-} from "./sourceLocations.ts";
+import { formatSourceLine, isInFileDeclaringObject, listFindingsFromFile, listRenderedObjectIndexes } from "./sourceLocations.ts";
 
 /** The rendered field that corresponds to an offset in a source file. */
 export interface RenderedFieldPosition {

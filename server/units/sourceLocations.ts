@@ -1,7 +1,6 @@
 import { pathToFileURL } from "node:url";
-import { splitJsonPointer } from "../../shared/fieldpath/jsonPointer.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { isList, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { stringAt } from "../../shared/fieldpath/value.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import type { ManifestObject, Range } from "../../shared/manifest/model.ts";
@@ -9,7 +8,7 @@ import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { clipToFirstLine, shiftRange } from "../../shared/manifest/ranges.ts";
 import { type Advice, rewordFinding } from "../../shared/ownership/finding.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
-import { listValueChildren, valueAtPath } from "../../shared/typed/atPath.ts";
+import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { locateChartLine, toSourceLocation } from "../analysis/chartLines.ts";
 import { locateDocumentFindings } from "../analysis/locations.ts";
@@ -260,20 +259,4 @@ function findNearestSource(
     if (source?.writtenBy !== undefined) return { ...source, ...source.writtenBy };
   }
   return object.sources.get("");
-}
-
-/** The field path of a JSON pointer. */
-export function jsonPointerToFieldPath(object: Value, pointer: string, type: SchemaType): FieldPath {
-  const path: FieldPath[number][] = [];
-  let [currentValue, currentType]: [Value, SchemaType | undefined] = [object, type];
-  for (const name of splitJsonPointer(pointer)) {
-    const children = listValueChildren(currentValue, currentType);
-    const child = isList(currentValue)
-      ? children[Number(name)]
-      : children.find(({ element }) => element.kind === "field" && element.name === name);
-    if (child === undefined) break;
-    path.push(child.element);
-    [currentValue, currentType] = [child.value, child.type];
-  }
-  return path;
 }

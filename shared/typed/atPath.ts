@@ -3,6 +3,7 @@
  * Invariant: returns undefined if the schema does not cover the path or the value lacks it.
  * No counterpart in Go: the server never asks for one path.
  */
+import { splitJsonPointer } from "../fieldpath/jsonPointer.ts";
 import { type FieldPath, field, type PathElement, serializePathElement } from "../fieldpath/pathElement.ts";
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import type { ListType, SchemaType } from "../schema/model.ts";
@@ -78,3 +79,19 @@ function getItemsByPathElement(value: ValueList, list: ListType, { schema }: Sch
 }
 
 const itemIndexCache = new WeakMap<ValueList, { readonly list: ListType; readonly items: ReturnType<typeof groupItemsByPathElement> }>();
+
+/** The field path of a JSON pointer. */
+export function jsonPointerToFieldPath(object: Value, pointer: string, type: SchemaType): FieldPath {
+  const path: FieldPath[number][] = [];
+  let [currentValue, currentType]: [Value, SchemaType | undefined] = [object, type];
+  for (const name of splitJsonPointer(pointer)) {
+    const children = listValueChildren(currentValue, currentType);
+    const child = isList(currentValue)
+      ? children[Number(name)]
+      : children.find(({ element }) => element.kind === "field" && element.name === name);
+    if (child === undefined) break;
+    path.push(child.element);
+    [currentValue, currentType] = [child.value, child.type];
+  }
+  return path;
+}

@@ -1,5 +1,5 @@
 import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import { jsonPointerToFieldPath } from "../../units/sourceLocations.ts";
+import { jsonPointerToFieldPath } from "../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
 
 /**

@@ -9,9 +9,9 @@ import { printFlowStyleYaml } from "../../../shared/manifest/printYaml.ts";
 import { shiftEdits } from "../../../shared/manifest/ranges.ts";
 import { valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { buildValueWriteEdits } from "../../../shared/manifest/writeValues.ts";
-import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { OpenFile } from "../../documents/openFile.ts";
-import { findObjectOrPatchInFile, jsonPointerToFieldPath, listRenderedObjectIndexes } from "../sourceLocations.ts";
+import { findObjectOrPatchInFile, listRenderedObjectIndexes } from "../sourceLocations.ts";
 import { removeFieldsFromSourceFile } from "./removals.ts";
 import { doAllUsesMatchLiveValue, type RenderedObjectFix, stripPrefixAndSuffix, type ValueChange } from "./renderedFix.ts";
 

@@ -14,12 +14,11 @@ import {
   withValueAtKeyPath,
 } from "../../../shared/manifest/setValue.ts";
 import { createPatchOperation } from "../../../shared/ownership/text/kubectlCommands.ts";
-import { listValueChildren, typeAtPath } from "../../../shared/typed/atPath.ts";
+import { jsonPointerToFieldPath, listValueChildren, typeAtPath } from "../../../shared/typed/atPath.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
 import { kustomizationNames } from "../../files/index/kustomization.ts";
 import { fitFieldIntoTitle } from "../../fixes/titles.ts";
 import type { FieldSource, RenderedObject } from "../../render/model.ts";
-import { jsonPointerToFieldPath } from "../sourceLocations.ts";
 import type { TextsByPath } from "./leave/candidate.ts";
 import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "./renderedFix.ts";
 import type { YamlLocation } from "./valuesLocation.ts";

@@ -12,11 +12,10 @@ import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { shiftEdits } from "../../../shared/manifest/ranges.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import type { FieldSource, RenderedObject } from "../../render/model.ts";
 import type { UnitBuild } from "../builds.ts";
-import { jsonPointerToFieldPath } from "../sourceLocations.ts";
 
 export interface RenderedObjectFix {
   readonly analysis: FileAnalyzer;
