@@ -1,4 +1,4 @@
-/** Finds the units that never start, because one that they wait for fails or is suspended. */
+/** Finds the units that never start, because one that they wait for fails, is suspended or is deleted. */
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { startsNothing, type UnitDecision } from "../deployers/deployer.ts";
@@ -6,6 +6,7 @@ import { getObjectId } from "../deployers/objectId.ts";
 import type { Plan } from "../model/plan.ts";
 import { isCertainFailure, isDeferred } from "../plan/fate.ts";
 import { willUnitFail } from "../plan/summary.ts";
+import { findDeletingUnit, findStrandedObject, listContainerDeletions } from "./deletedPrerequisites.ts";
 import type { CommitContext } from "./model.ts";
 import { describeUnit, getControllerId, getRevisionSource, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
@@ -22,6 +23,18 @@ export function findBlockedUnits(
   const decisions = new Map<Plan, UnitDecision>();
   /** A unit that only waits for its parent keeps its old object, which stays ready. */
   const unreadyPlans = new Set<Plan>();
+  const containerDeletions = listContainerDeletions(plans);
+
+  function isDeleted(key: ObjectKey, user: Plan): boolean {
+    const origin = findDeletingUnit(key, user, order);
+    return origin !== undefined && origin !== user && !decisions.has(origin);
+  }
+
+  /** Without that order, the unit may become ready before its Namespace or CRD goes. */
+  const losesPrerequisite = (plan: Plan): boolean =>
+    containerDeletions.some(
+      ({ origin, deleted }) => order.isAfterPruning(plan, origin) && isDeleted(deleted.object, plan) && findStrandedObject(plan, deleted),
+    );
 
   function describeUnreadiness(dependency: Plan, dependent: Plan): string | undefined {
     if (dependency.decision?.cause === "suspended") {
@@ -30,10 +43,11 @@ export function findBlockedUnits(
     }
     if (unreadyPlans.has(dependency) || dependency.decision?.action === "blocked") return "is blocked";
     const isStarted = !decisions.has(dependency) && !startsNothing(dependency.decision);
-    return isStarted && (willUnitFail(dependency) || dependency.objects.some(isCertainFailure)) ? "will fail" : undefined;
+    const fails = willUnitFail(dependency) || dependency.objects.some(isCertainFailure) || losesPrerequisite(dependency);
+    return isStarted && fails ? "will fail" : undefined;
   }
 
-  function decide(plan: Plan): UnitDecision | undefined {
+  function decide(plan: Plan, countsDeletions: boolean): UnitDecision | undefined {
     const block = (reason: string, isReady = false): UnitDecision => {
       if (!isReady) unreadyPlans.add(plan);
       return { action: "blocked", cause: "waiting", reason };
@@ -49,6 +63,8 @@ export function findBlockedUnits(
     const missing = missingDependencies.get(plan.unit.id);
     const unsatisfiable = { cause: "missing-dependency", nextStep: "Correct dependsOn" } as const;
     if (missing !== undefined) return { ...block(`it depends on ${formatObjectKey(missing)}, which does not exist`), ...unsatisfiable };
+    const deleted = getUnitOrdering(plan.unit)?.dependencies.find((key) => countsDeletions && isDeleted(key, plan));
+    if (deleted) return { ...block(`it depends on ${formatObjectKey(deleted)}, which this change removes`), ...unsatisfiable };
     if (order.isAfterPruning(plan, plan)) return { ...block("its dependencies form a cycle"), ...unsatisfiable };
     for (const dependency of order.listDependencies(plan)) {
       const problem = describeUnreadiness(dependency, plan);
@@ -58,11 +74,14 @@ export function findBlockedUnits(
   }
 
   // A unit has more predecessors than any of them, so this order decides them first.
-  for (const plan of plans.toSorted((a, b) => order.countPredecessors(a) - order.countPredecessors(b))) {
-    const decision = plan.decision?.cause === "suspended" ? undefined : decide(plan);
-    const uninstall = plan.decision?.uninstall;
-    if (decision !== undefined) decisions.set(plan, { ...decision, ...(uninstall && { uninstall }) });
-  }
+  const orderedPlans = plans.toSorted((a, b) => order.countPredecessors(a) - order.countPredecessors(b));
+  // The unit that deletes a dependency may come anywhere in it, so a first round finds out whether that unit starts.
+  for (const countsDeletions of [false, true])
+    for (const plan of orderedPlans) {
+      const decision = plan.decision?.cause === "suspended" ? undefined : decide(plan, countsDeletions);
+      const uninstall = plan.decision?.uninstall;
+      if (decision !== undefined) decisions.set(plan, { ...decision, ...(uninstall && { uninstall }) });
+    }
   return decisions;
 }
 

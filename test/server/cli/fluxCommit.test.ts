@@ -126,6 +126,54 @@ test.each<[string, Edits, string]>([
   expect(report.units.find(({ name }) => name === "apps")?.decision?.reason).toContain(reason);
 });
 
+describe("a dependency that the commit takes away", () => {
+  const renamed: Edits = { "clusters/prod/infra.yaml": ["name: infra", "name: platform"] };
+  async function findApps(edits: Edits) {
+    const { report } = await checkFleet("unknown-field-dropped", edits);
+    return report.units.find(({ name }) => name === "apps");
+  }
+
+  test.each([renamed, { "clusters/prod/infra.yaml": null }])("holds its dependent back (%#)", async (edits) => {
+    const apps = await findApps(edits);
+    expect(apps?.decision?.reason).toBe("it depends on Kustomization flux-system/infra, which this change removes");
+    expect(apps?.objects).toContainEqual(expect.objectContaining({ action: "update", deferred: true }));
+  });
+
+  test.each<[string, Edits]>([
+    ["dependsOn has the new name", { "clusters/prod/apps.yaml": ["name: infra", "name: platform"] }],
+    ["its parent does not start", { "clusters/prod/flux-system/gotk-sync.yaml": ["  prune: true", "$&\n  dependsOn: [{name: gone}]"] }],
+  ])("does not if %s", async (_, edits) => {
+    const apps = await findApps({ ...renamed, ...edits });
+    expect(apps?.decision?.reason ?? "").not.toContain("removes");
+    expect(apps?.objects).toContainEqual(expect.objectContaining({ action: "update" }));
+  });
+});
+
+describe("a unit whose dependency needs a CRD that the commit deletes", () => {
+  const check = (edits: Edits = {}) =>
+    checkFleet("crd-and-field-together", {
+      "infrastructure/kustomization.yaml": ["- crd.yaml\n", ""],
+      "infrastructure/crd.yaml": null,
+      "apps/base/web/cr.yaml": "apiVersion: acme.example.test/v1\nkind: Widget\nmetadata: {name: one}\nspec: {size: 1}\n",
+      "clusters/prod/reports.yaml": readCase("fleet/clusters/prod/apps.yaml")
+        .replace("name: apps", "name: reports")
+        .replace("name: infra", "name: apps")
+        .replace("apps/prod", "reports"),
+      "reports/settings.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: reports, namespace: shop}\n",
+      ...edits,
+    });
+
+  test("is held back", async () => {
+    const { changes, findings } = await check();
+    expect(changes).toContain("reports: create ConfigMap reports (deferred)");
+    expect(findings).toContainEqual(expect.stringContaining("it waits for Kustomization apps, which will fail"));
+  });
+
+  test("starts if that dependency can be applied before the deletion", async () => {
+    expect((await check(unordered)).changes).toContain("reports: create ConfigMap reports");
+  });
+});
+
 test("a unit that is pointed at another folder still has its deletions", async () => {
   const { changes, code } = await checkFleet("force-deletes-claim", {
     "clusters/prod/apps.yaml": ["./apps/prod", "./teams/shop"],
