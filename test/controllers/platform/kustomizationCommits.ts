@@ -41,7 +41,7 @@ kind: Component
 resources: [autoscaler.yaml]
 patches:
   - target: {kind: Deployment}
-    patch: "[{op: remove, path: /spec/replicas}]"
+    patch: "- {op: remove, path: /spec/replicas}"
 `;
 const autoscaler = printObject(
   "autoscaling/v2",
@@ -84,7 +84,7 @@ export const platformKustomizationSteps: readonly Step[] = toSteps(withOverlays,
     edits: [
       append(
         apps,
-        '  patches:\n    - target: {kind: Deployment}\n      patch: "[{op: add, path: /spec/template/spec/nodeSelector, value: {pool: web}}]"\n',
+        '  patches:\n    - target: {kind: Deployment}\n      patch: "- {op: add, path: /spec/template/spec/nodeSelector, value: {pool: web}}"\n',
       ),
     ],
   },
@@ -92,7 +92,7 @@ export const platformKustomizationSteps: readonly Step[] = toSteps(withOverlays,
     edits: [
       append(
         apps,
-        '  patches:\n    - target: {kind: Deployment}\n      patch: "[{op: add, path: /spec/template/spec/tolerations/-, value: {key: web}}]"\n',
+        '  patches:\n    - target: {kind: Deployment}\n      patch: "- {op: add, path: /spec/template/spec/tolerations/-, value: {key: web}}"\n',
       ),
     ],
   },
@@ -108,7 +108,7 @@ export const platformKustomizationSteps: readonly Step[] = toSteps(withOverlays,
         `${overlayHeader}resources: [flux-system/gotk-sync.yaml, settings.yaml, infrastructure.yaml, apps.yaml]
 patches:
   - target: {kind: Kustomization, name: apps}
-    patch: "[{op: add, path: /spec/commonMetadata, value: {labels: {env: prod}}}]"
+    patch: "- {op: add, path: /spec/commonMetadata, value: {labels: {env: prod}}}"
 `,
       ),
     ],

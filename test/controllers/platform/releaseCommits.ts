@@ -14,7 +14,7 @@ const setOption = (option: string) => replace(release, "  interval: 10h\n", `  i
 const addFile = (name: string, text: string) => [append(`apps/prod/${name}`, text), append(overlay, `  - ${name}\n`)];
 const addSource = (reference: string) => replace(release, "  values:\n", `    - {${reference}}\n  values:\n`);
 const postRender = (operation: string) =>
-  setOption(`postRenderers: [{kustomize: {patches: [{target: {kind: Deployment}, patch: "[${operation}]"}]}}]`);
+  setOption(`postRenderers: [{kustomize: {patches: [{target: {kind: Deployment}, patch: "- ${operation}"}]}}]`);
 const applyClientSide = replace(release, "install: {", "install: {serverSideApply: false, ");
 const generateValues = [
   remove(values),
