@@ -2,7 +2,7 @@
 // cli (its launcher) and githubComment (for the GitHub Action). The Action builds with `npm ci --omit=dev`, so esbuild is no devDependency.
 // `--dev` keeps names and adds source maps, `--watch` does that again at each change. Without them, dist/ also gets bundles.json (which files
 // went into which bundle, read by test/package.test.ts) and ThirdPartyNotices.txt.
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import process from "node:process";
 import { build, context } from "esbuild";
@@ -56,8 +56,15 @@ function optionsOf([name, entry]) {
   };
 }
 
+/** Leaves an unchanged file alone, since another test suite may be reading it. */
+function writeIfChanged(file, text) {
+  if (existsSync(file) && readFileSync(file, "utf8") === text) return;
+  writeFileSync(file, text, { mode: text.startsWith("#!") ? 0o777 : 0o666 });
+}
+
 async function bundle(entry) {
-  const { metafile } = await build(optionsOf(entry));
+  const { metafile, outputFiles } = await build({ ...optionsOf(entry), write: false });
+  for (const output of outputFiles) writeIfChanged(output.path, output.text);
   return [entry[0], Object.keys(metafile.inputs).sort()];
 }
 
@@ -103,9 +110,9 @@ else await bundleAll();
 
 async function bundleAll() {
   const bundles = Object.fromEntries(await Promise.all(Object.entries(entries).map(bundle)));
-  writeFileSync(path.join(dist, "bundles.json"), `${JSON.stringify(bundles, null, 2)}\n`);
+  writeIfChanged(path.join(dist, "bundles.json"), `${JSON.stringify(bundles, null, 2)}\n`);
   const notices = packagesOf(Object.values(bundles).flat()).map(noticeOf);
-  writeFileSync(
+  writeIfChanged(
     path.join(dist, "ThirdPartyNotices.txt"),
     `This software contains the packages below.\n\n${notices.join(`\n\n${"-".repeat(80)}\n\n`)}\n`,
   );
