@@ -30,7 +30,7 @@ export function repositoryIn({ root, write }: Pick<Repository, "root" | "write">
     git,
     commit() {
       git("add", "--all");
-      git(...as, "commit", "--quiet", "--allow-empty", "--no-verify", "-m", "a change");
+      git(...as, "-c", "maintenance.auto=false", "commit", "--quiet", "--allow-empty", "--no-verify", "-m", "a change");
     },
   };
   repository.commit();
