@@ -9,7 +9,7 @@
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, isMap, listAt, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
-import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import { copyText, splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { type CustomKind, readCrdKindNames, readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { createLruCache } from "../../common/lruCache.ts";
@@ -212,7 +212,7 @@ function scanFile(text: string): CrdFileScan | undefined {
 }
 
 function findMentionedKinds(text: string): ReadonlySet<string> {
-  return new Set([...text.matchAll(/\bkind["']?\s*:\s*["']?(\w+)/g)].map((match) => match[1] ?? ""));
+  return new Set([...text.matchAll(/\bkind["']?\s*:\s*["']?(\w+)/g)].map((match) => copyText(match[1] ?? "")));
 }
 
 function findNamespaces(text: string): readonly Value[] {

@@ -11,6 +11,7 @@ import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { type FieldSource, RenderError, type RenderedObject, type RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { listDuplicateKeys } from "./duplicateKeys.ts";
+import { releaseSchemaTrees } from "./inputFiles.ts";
 import { isKnownKustomization, isKnownManifest } from "./knownShapes.ts";
 import { isLayer, type KustomizeLayer, listDocuments, listEntries, listKustomizeLayers } from "./layerModel.ts";
 import { getImageName } from "./sentinels.ts";
@@ -138,12 +139,14 @@ function renderLayer(layer: KustomizeLayer, parentObjects: readonly TransformedO
 
 /** Memoized, because the documents of a large file serve several builds. */
 const isKnownDocument = memoize(isKnownManifest);
+const releaseSchemaTreesOnce = memoize(releaseSchemaTrees);
 
 function toTransformedObject(document: LocatedValue, tracesSchemas: boolean): TransformedObject {
   const duplicateKeys = listDuplicateKeys(document);
   const problem = duplicateKeys.find(({ isRefused }) => isRefused)?.problem;
   if (!isKnownDocument(document) || (duplicateKeys.length > 0 && problem === undefined)) throw needsKustomizeError;
   const skipsSchemas = !tracesSchemas && isCrd(document.value);
+  if (skipsSchemas) releaseSchemaTreesOnce(document);
   const sources = mapFieldSourcesAsWritten(document, skipsSchemas ? "openAPIV3Schema" : undefined);
   const locateInSchema = (pointer: string): FieldSource | undefined => locatePointer(document, pointer);
   return { value: dropEmptyAnnotations(document.value), sources, problem, ...(skipsSchemas && { locateInSchema }) };

@@ -1,15 +1,25 @@
 /** Reads the files that kustomizations reference: regular files of bounded size that the read policy allows. */
 
 import path from "node:path";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import type { MapNode } from "../../../shared/yaml/node.ts";
 import { createLruCache } from "../../common/lruCache.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { findReadRefusal } from "../../files/readPolicy.ts";
 import { findStats, getErrorCode, readRegularFile, resolveRealPath } from "../../files/regularFile.ts";
 import { decodeText } from "../../files/textEncoding.ts";
-import { type LocatedValue, locateValueOnly, locateWholeFile, parseLocatedDocuments, refuseLockedFile } from "../locatedValues.ts";
+import {
+  type LocatedValue,
+  listFieldsAt,
+  listItems,
+  locateValueOnly,
+  locateWholeFile,
+  parseLocatedDocuments,
+  refuseLockedFile,
+} from "../locatedValues.ts";
 import { type CertainFailure, RenderError, type RenderProblem } from "../model.ts";
 import { throwRenderError, toReadProblem } from "../refusals.ts";
 import type { KustomizeReadOptions, ReferencedFile } from "./layerModel.ts";
@@ -95,6 +105,30 @@ function parseInput(file: string, text: string): readonly LocatedValue[] {
   for (const document of parse.documents) parseByDocument.set(document, parse);
   sharedParses.set(file, new WeakRef(parse));
   return parse.documents;
+}
+
+/**
+ * Drops the syntax trees of the schemas of a CRD in a large file, which take five times the memory of their values. The document is parsed
+ * again if a field in them has to be located.
+ */
+export function releaseSchemaTrees(document: LocatedValue): void {
+  const text = parseByDocument.get(document)?.text;
+  if (text === undefined) return;
+  const { file, range } = locateValueOnly(document);
+  const reparse = memoize(({ node: root }: LocatedValue) => {
+    const source = splitDocuments(text).findLast(({ start }) => start <= range.start)?.text ?? "";
+    const documents = parseLocatedDocuments(source, locateWholeFile(file, source));
+    return documents.filter(({ node }) => node.start === root.start).flatMap(listSchemaNodes);
+  });
+  for (const [index, node] of listSchemaNodes(document).entries())
+    Object.defineProperty(node, "entries", { get: () => reparse(document)[index]?.entries });
+}
+
+function listSchemaNodes(crd: LocatedValue): readonly MapNode[] {
+  const schemas = listItems(listFieldsAt(crd, "spec").get("versions")).map((version) =>
+    listFieldsAt(version, "schema").get("openAPIV3Schema"),
+  );
+  return schemas.flatMap((schema) => (schema?.node.kind === "map" ? schema.node : []));
 }
 
 /** `at` is the entry at which the error is reported, or else a file. */

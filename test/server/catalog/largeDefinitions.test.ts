@@ -43,6 +43,19 @@ test("a field that is located on demand has the source that a full trace gives i
   expect(omitted.map(([pointer]) => [pointer, lazy?.locateInSchema?.(pointer)])).toEqual(omitted);
 });
 
+test("a schema whose syntax tree was released is located as before, in any document and version", async () => {
+  const twoVersions = definition + definition.slice(definition.indexOf("    - name: v1")).replace("v1", "v2").replace("a/b", "size");
+  const text = `# Widgets\n---\n${twoVersions}`;
+  const expected = (await (await start())(text))?.sources;
+  const render = await start();
+  const lazy = await render(text, { trace: "fields" });
+  const pointer = "/spec/versions/1/schema/openAPIV3Schema/properties/size/enum/1";
+  const { start: from, end } = lazy?.locateInSchema?.(pointer)?.value ?? {};
+  expect([from, text.slice(from, end)]).toEqual([text.lastIndexOf("large"), "large"]);
+  const listRanges = (sources = expected) => Array.from(sources ?? [], ([at, { key, value }]) => [at, key, value]);
+  expect(listRanges((await render(text))?.sources ?? new Map())).toEqual(listRanges());
+});
+
 test("two builds share a large CRD until its text changes", async () => {
   const render = await start();
   const first = await render(definition, { trace: "objects" });
