@@ -184,6 +184,22 @@ describe("a parent", () => {
     expect(stdout).not.toContain("--context");
   });
 
+  test("whose child was invalid does not compare it with its written form", async () => {
+    const child = (zone: string | null) => toYaml(fluxKustomization("db", "./db", { postBuild: { substitute: { zone } } }));
+    const open = (properties: object) => ({ type: "object", "x-kubernetes-preserve-unknown-fields": true, properties });
+    const substitute = { type: "object", additionalProperties: { type: "string" } };
+    const schema = { openAPIV3Schema: open({ spec: open({ postBuild: open({ substitute }) }) }) };
+    const [group, names] = ["kustomize.toolkit.fluxcd.io", { kind: "Kustomization", plural: "kustomizations" }];
+    const crd = toYaml({
+      apiVersion: "apiextensions.k8s.io/v1",
+      kind: "CustomResourceDefinition",
+      metadata: { name: `kustomizations.${group}` },
+      spec: { group, names, scope: "Namespaced", versions: [{ name: "v1", served: true, storage: true, schema }] },
+    });
+    const history = createHistory({ ...tree, "crds/flux.yaml": crd, "cluster/db.yaml": child(null) }, { "cluster/db.yaml": child("west") });
+    expect(await plan(history)).toEqual(["root: notChecked Kustomization db"]);
+  });
+
   test("that never built leaves unknown whether a child is new", async () => {
     const { "cluster/db.yaml": _, ...withoutDb } = { ...tree, ...root("typo.yaml") };
     const lines = await plan(createHistory(withoutDb, { ...root("db.yaml"), "cluster/db.yaml": flux }));
