@@ -1,5 +1,7 @@
 /** What only the base can tell about an affected unit: which of its values lost their effect, and which gaps and findings are old. */
+
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { formatList } from "../../../shared/ownership/words.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import type { Plan, PredictedUnit, UnitFinding } from "../../model/plan.ts";
 import { markPreexisting, mayBePreexisting } from "../../plan/preexisting.ts";
@@ -20,7 +22,7 @@ import { findUnusedValues } from "./unusedValues.ts";
 export interface BaseComparison {
   /** Completes the prediction of a unit, before it is run. */
   refine(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit>;
-  /** Sets `inputChanges`, and `isPreexisting` on the findings that the base has too. */
+  /** Sets `inputChanges`, a note on removed objects, and `isPreexisting` on the findings that the base has too. */
   completePlan(plan: Plan): Promise<Plan>;
 }
 
@@ -54,6 +56,21 @@ export function createBaseComparison(
     return before === undefined ? plan : settleUnchangedUnknowns(plan, revision, { before, after });
   }
 
+  /** kubectl prunes nothing, so a removed object is in no plan, although a reviewer expects to read of it. */
+  function noteRemovals(plan: Plan): Plan {
+    if (plan.unit.tool !== "kubectl" || plan.gaps.length > 0 || plan.findings.length > 0 || plan.leftOut.some(({ broken }) => broken))
+      return plan;
+    const names = new Set(plan.objects.map(({ object }) => `${object.kind} ${object.name}`));
+    const removed = findClusterView?.(plan.unit)
+      .own?.objects.map(({ key }) => `${key.kind} ${key.name}`)
+      .filter((name) => !names.has(name));
+    if (!removed?.length) return plan;
+    return {
+      ...plan,
+      notes: [...(plan.notes ?? []), `${plan.unit.name} no longer has ${formatList(removed)}, which kubectl apply does not delete`],
+    };
+  }
+
   return {
     async refine(unit, prediction) {
       if (!affectedIds.has(unit.id) || prediction.placement?.runsHere === false) return prediction;
@@ -63,7 +80,7 @@ export function createBaseComparison(
     },
     async completePlan(ownPlan) {
       const inputChanges = await listInputChanges({ head, base, revision }, ownPlan);
-      const plan = inputChanges.length === 0 ? ownPlan : { ...ownPlan, inputChanges };
+      const plan = noteRemovals(inputChanges.length === 0 ? ownPlan : { ...ownPlan, inputChanges });
       const former = findFormerUnit(plan.unit);
       if (findClusterView === undefined || former === undefined || !listFindings([plan]).some(mayBePreexisting)) return plan;
       const selection = getOrAddSelection(base, former);

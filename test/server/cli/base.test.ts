@@ -79,6 +79,11 @@ describe("kubectl", () => {
     expect([code, stdout.match(/^[-+] .*/gm)]).toEqual([1, ["-  mode: a", "-  old: x", "+  mode: b"]]);
   });
 
+  test("a removed object is named, although it stays", async () => {
+    const { stdout } = await runAfter(tree, { "app/claim.yaml": "# Retired\n" }, "check -f app -o markdown");
+    expect(stdout).toContain("no longer has PersistentVolumeClaim data, which kubectl apply does not delete");
+  });
+
   test("a file that was already unreadable does not fail the run, unless it is named", async () => {
     const run = (inputs: string) => runAfter({ ...tree, "app/old.yaml": "\0" }, { "app/settings.yaml": settings("b") }, `check ${inputs}`);
     expect([(await run("-f app")).code, (await run("-f app/old.yaml,app/settings.yaml")).code]).toEqual([0, 2]);
