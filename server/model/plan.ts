@@ -61,7 +61,7 @@ export interface Plan {
   /** Assumptions made while rendering, such as the version that a version range resolved to. */
   readonly notes?: readonly string[];
   readonly texts: SourceTexts;
-  /** For a chart that was not fetched: the changed files that hold its version or values. */
+  /** For a chart that was not fetched or is not known: the changed files that hold its version or values. */
   readonly inputChanges?: readonly InputChange[];
   /** Proposed edits to the source files. Empty unless `PlanOptions.rewrite` is set. */
   readonly rewrites?: readonly FileRewrite[];

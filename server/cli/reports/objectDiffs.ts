@@ -55,7 +55,7 @@ export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ObjectD
 }
 
 function printInputDiff({ unit, environment }: Plan, change: InputChange, format: DiffFormat): ObjectDiff {
-  const title = sanitizeLine(`${change.name} of ${unit.name}`);
+  const title = sanitizeLine(unit.source.kind === "unavailable" ? change.name : `${change.name} of ${unit.name}`);
   const toSide = (side: "before" | "after") => ({ name: `${title} (${side})`, text: change[side].replace(/.+/g, sanitizeLine) });
   return {
     action: "update",

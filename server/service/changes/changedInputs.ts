@@ -1,7 +1,7 @@
 /** Follows changed files through the repository's indexes, in base and head, to the folders that they are part of. Nothing is rendered. */
 import path from "node:path";
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
-import { isList, isMap, listScalars, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, listScalars, stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
@@ -141,12 +141,19 @@ export function listUnitPaths({ source, declaration, declaredAt }: ApplyUnit, ro
   return [path.basename(declaredAt.file) === "Chart.yaml" ? path.dirname(declaredAt.file) : declaredAt.file];
 }
 
-/** Lists the folders with which the `path` values begin, up to their first template or wildcard. */
+/** Lists the folders with which the `path` values and the values files begin, up to their first template or wildcard. */
 function listFixedPathPrefixes(value: Value): readonly string[] {
   if (!isMap(value) && !isList(value)) return [];
-  const [prefix = "", variablePart] = stringAt(value, "path")?.split(/[{*]/, 2) ?? [];
-  const folder = variablePart === undefined ? prefix : prefix.slice(0, prefix.lastIndexOf("/") + 1);
-  return [...(folder === "" ? [] : [folder]), ...[...value.values()].flatMap(listFixedPathPrefixes)];
+  const sourcePath = stringAt(value, "path") ?? "";
+  // A values file is relative to the source's path, unless it starts at the root of a repository, as `$values/` does.
+  const valuesFiles = stringsAt(value, "helm", "valueFiles").map((file) =>
+    /^[$/]/.test(file) ? file.slice(file.indexOf("/") + 1) : path.posix.join(sourcePath, file),
+  );
+  const prefixes = [sourcePath, ...valuesFiles].flatMap((template) => {
+    const [prefix = "", variablePart] = template.split(/[{*]/, 2);
+    return (variablePart === undefined ? prefix : prefix.slice(0, prefix.lastIndexOf("/") + 1)) || [];
+  });
+  return [...prefixes, ...[...value.values()].flatMap(listFixedPathPrefixes)];
 }
 
 /** Whether a path from which a unit is built has changed. In a folder with a kustomization, only what that includes counts. */

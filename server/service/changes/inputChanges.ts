@@ -1,27 +1,31 @@
-/** What a change does to the version and values of a chart that was not fetched, since no rendering can show it. */
+/** What a change does to the version and values of a chart that was not fetched or is not known, since no rendering can show it. */
 
 import { basename } from "node:path";
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { getRepositoryRelativeName } from "../../deployers/applyUnit.ts";
+import { isWithin } from "../../files/findFiles.ts";
 import { readTextWithin } from "../../files/git/repository.ts";
 import { kustomizationNames } from "../../files/index/kustomization.ts";
 import { toMountPath } from "../../files/mounts.ts";
 import type { InputChange, Plan } from "../../model/plan.ts";
 import { locateWholeFile, parseLocatedDocuments } from "../../render/locatedValues.ts";
-import type { Sides } from "./changedInputs.ts";
+import { listUnitPaths, type Sides } from "./changedInputs.ts";
 
 const [maxFiles, maxValues] = [10, 10_000];
 /** Any value may end up in a Secret, so only booleans and the values of these keys are shown. */
 const publicKeyPattern =
-  /(?:^|[.[])(?:version|tag|image|repository|chart|replicas|replicaCount|cpu|memory|size|port|storageClass(?:Name)?)(?:\]\.value)?$/;
+  /(?:^|[.[])(?:version|(?:app|chart|default)Version|tag|image|repository|chart|replicas|replicaCount|cpu|memory|size|port|storageClass(?:Name)?)(?:\]\.value)?$/;
 /** The lists whose items have names that are no secret, and say more than an index. */
 const namedListPattern = /^(?:dependencies|helmCharts|helm\.parameters)$|(?:^|\.)env$/;
 
 /** Leaves out Kubernetes objects, such as a HelmRelease: the unit that applies them shows their diff. */
 export async function listInputChanges({ head, revision }: Sides, { unit, gaps }: Plan): Promise<readonly InputChange[]> {
-  if (!gaps.some(({ cause }) => cause === "not-fetched")) return [];
+  if (unit.source.kind !== "unavailable" && !gaps.some(({ cause }) => cause === "not-fetched")) return [];
+  const generatorPaths = unit.declaration?.isManifest && unit.declaration.renderBlocker ? listUnitPaths(unit, revision.root) : [];
   const isInput = (file: string): boolean =>
-    gaps.some((gap) => gap.file === file) || head.catalog.findUnitsUsing(file).some(({ id }) => id === unit.id);
+    gaps.some((gap) => gap.file === file) ||
+    head.catalog.findUnitsUsing(file).some(({ id }) => id === unit.id) ||
+    generatorPaths.some((target) => isWithin(file, target));
   const changes: InputChange[] = [];
   for (const file of revision.changedFiles.filter((file) => /\.ya?ml$/.test(file) && isInput(file)).slice(0, maxFiles)) {
     const [before, after] = await Promise.all([

@@ -174,6 +174,40 @@ test("a chart that was not fetched shows its version and values, and the flag th
   expect(stdout).not.toContain("planted");
 });
 
+describe("a values file whose release is not known", () => {
+  const createSet = (name: string, source: string): string => `apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata: {name: ${name}, namespace: argocd}
+spec:
+  generators: [{clusters: {}}]
+  template:
+    metadata: {name: "{{name}}"}
+    spec: {project: default, destination: {name: "{{name}}"}, sources: [{repoURL: "{{metadata.annotations.url}}", ${source}}]}
+---
+`;
+
+  async function reviewEdit(file: string, files: Readonly<Record<string, string>> = {}): Promise<string> {
+    const { edit, review } = open("phantom-diff", { ...files, [file]: "replicas: 1\ntoken: planted-1\n" });
+    edit(file, /1/g, "2");
+    const { stdout } = await review();
+    expect(stdout).toContain("+replicas: 2\n+token: (hidden, changed)");
+    expect(stdout).toContain(`<summary>Update, not rendered: <code>${file}</code></summary>`);
+    return stdout;
+  }
+
+  test("shows its diff", async () => expect(await reviewEdit("web/values.yaml")).toContain("no known release takes this values file"));
+
+  test.each(["$values/roles/{{name}}/web.yaml", "/roles/edge/web.yaml", "../../roles/{{name}}/web.yaml"])(
+    "affects the generators that name it as %s",
+    async (valuesFile) => {
+      const source = `path: charts/web, helm: {valueFiles: ["${valuesFile}"]}`;
+      const sets = createSet("first", source) + createSet("second", source) + createSet("other", "path: charts/web");
+      const stdout = await reviewEdit("roles/edge/web.yaml", { "sets/sets.yaml": sets });
+      expect(stdout.match(/(?<=ApplicationSet )\w+/g)).toEqual(["first", "second"]);
+    },
+  );
+});
+
 describe("a chart value", () => {
   const PATH = `${pathWithHelm()}${path.delimiter}${process.env.PATH}`;
   const chart = (version: string, key: string) => ({
