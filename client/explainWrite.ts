@@ -5,9 +5,8 @@
 
 import * as vscode from "vscode";
 import { type DocumentPositionParams, type ExplainWriteParams, explainWriteRequest } from "../shared/messages.ts";
-import { showBeforeAndAfter } from "./comparison.ts";
 import type { FeatureHost } from "./feature.ts";
-import type { DiffView } from "./preview/diffView.ts";
+import { type DiffView, showBeforeAndAfter } from "./preview/diffView.ts";
 import { pickYamlFile } from "./quickPick.ts";
 
 /** A kind of write offered in the quick pick. */

@@ -6,11 +6,10 @@
 import path from "node:path";
 import * as vscode from "vscode";
 import { type DocumentPositionParams, migrateFilesRequest, migrationRequest, previewMigrationCommand } from "../shared/messages.ts";
-import { showBeforeAndAfter } from "./comparison.ts";
 import { type FeatureHost, runAtObject } from "./feature.ts";
 import { offerNextStep } from "./liveObjects.ts";
 import { escapeUiText, notify, promptToOpenManifest } from "./plainText.ts";
-import type { DiffView } from "./preview/diffView.ts";
+import { type DiffView, showBeforeAndAfter } from "./preview/diffView.ts";
 import { pickAndRun, type QuickPickRow } from "./quickPick.ts";
 import { createReadOnlyTextProvider } from "./readOnlyTexts.ts";
 

@@ -1,8 +1,10 @@
 /** VS Code's diff editor for objects before and after a write. Previews, dry runs, migrations and explained writes all use it. */
 
 import * as vscode from "vscode";
+import type { BeforeAfterPreview, DocumentPositionParams } from "../../shared/messages.ts";
 import type { ObjectDiff } from "../../shared/protocol/preview.ts";
 import type { FeatureHost } from "../feature.ts";
+import { offerNextStep } from "../liveObjects.ts";
 import { escapeUiText } from "../plainText.ts";
 
 export const diffScheme = "field-ownership-after";
@@ -106,4 +108,17 @@ export function findEditorTabs({ id, title }: DiffTab): readonly vscode.Tab[] {
         ? parseDiffUri(input.modified)?.tabId === id
         : `${label} (`.startsWith(`${escapeUiText(title)} (`),
     );
+}
+
+/** `location` is the object's position; `operation` appears in the title. */
+export async function showBeforeAndAfter(
+  view: DiffView,
+  location: DocumentPositionParams,
+  states: BeforeAfterPreview,
+  operation: string,
+): Promise<void> {
+  // Don't await the notification, or the command would run until it is dismissed.
+  if ("problem" in states) return void offerNextStep(states, location);
+  const title = `${states.title}: before and after ${operation}`;
+  await view.open({ id: `${title} ${location.uri}`, title, diffs: [{ ...states, id: "" }] });
 }

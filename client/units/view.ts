@@ -1,15 +1,19 @@
-/** The Field Ownership tree view (apply unit > object > field manager > field), and those units' entries in the Problems panel. */
 import * as vscode from "vscode";
 import { previewApplyCommand } from "../../shared/protocol/preview.ts";
-import { checkWorkspaceRequest, type OpenFilesParams, type OwnershipTreeNode, unitProblemsRequest } from "../../shared/protocol/units.ts";
+import {
+  type ApplyUnitDiagnostic,
+  checkWorkspaceRequest,
+  type OpenFilesParams,
+  type OwnershipTreeNode,
+  unitProblemsRequest,
+} from "../../shared/protocol/units.ts";
 import { debounce } from "../debounce.ts";
-import { isSyncedWithServer, revealSource } from "../documents.ts";
+import { isSyncedWithServer, revealSource, toRange } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import type { LiveObjectViewer } from "../liveObjects.ts";
 import type { ManagerColorLookup } from "../owners/colors.ts";
 import type { ApplyPreviews } from "../preview/previews.ts";
 import { checkWorkspace } from "./checkWorkspace.ts";
-import { showProblems } from "./problems.ts";
 import { revealNodeCommand, toTreeItem } from "./treeItems.ts";
 import { createTreeModel } from "./treeModel.ts";
 
@@ -115,4 +119,24 @@ function listTabUris(): readonly string[] {
     .filter(isSyncedWithServer)
     .map(({ uri }) => uri.toString())
     .filter((uri) => uris.includes(uri));
+}
+
+const vscodeSeverityNames = { error: "Error", warning: "Warning", information: "Information", hint: "Hint" } as const;
+
+/**
+ * Shows the findings of whole apply units in the Problems panel. The language client itself shows diagnostics only for files open in a tab.
+ */
+function showProblems(collection: vscode.DiagnosticCollection, problems: readonly ApplyUnitDiagnostic[]): void {
+  // One call replaces everything, so the panel does not flicker: an entry without diagnostics clears its file.
+  const entries: [vscode.Uri, vscode.Diagnostic[] | undefined][] = [...collection].map(([uri]) => [uri, undefined]);
+  for (const { uri, range, message, severity, code, page, related = [] } of problems) {
+    const diagnostic = new vscode.Diagnostic(toRange(range), message, vscode.DiagnosticSeverity[vscodeSeverityNames[severity]]);
+    diagnostic.source = "field-ownership";
+    diagnostic.code = page === undefined ? code : { value: code, target: vscode.Uri.parse(page) };
+    diagnostic.relatedInformation = related.map(
+      (note) => new vscode.DiagnosticRelatedInformation(new vscode.Location(vscode.Uri.parse(note.uri), toRange(note.range)), note.message),
+    );
+    entries.push([vscode.Uri.parse(uri), [diagnostic]]);
+  }
+  collection.set(entries);
 }

@@ -1,6 +1,5 @@
 /** Offers the commands of findings as copy actions, since a message in the editor cannot be copied in parts. */
-import type { Range } from "../../shared/manifest/model.ts";
-import { rangesTouch } from "../../shared/manifest/ranges.ts";
+import { type Range, rangesTouch } from "../../shared/manifest/model.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { compareByDrawback } from "../fixes/drawbacks.ts";
 import type { LocatedFinding, LocatedFix } from "../model/session.ts";

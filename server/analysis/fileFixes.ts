@@ -1,19 +1,22 @@
 /** The fixes of a file's findings, with offsets in the whole file. */
 
+import { isDeepStrictEqual } from "node:util";
 import { memoize } from "../../shared/fieldpath/collections.ts";
-import type { Range } from "../../shared/manifest/model.ts";
-import { rangesTouch } from "../../shared/manifest/ranges.ts";
+import { applyEdits } from "../../shared/manifest/applyEdits.ts";
+import { type Range, rangesTouch, type TextEdit } from "../../shared/manifest/model.ts";
+import { hasSecretValues } from "../../shared/manifest/writtenText.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
+import { createLruCache } from "../common/lruCache.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { FindingToFix, SavedFile } from "../fixes/fix.ts";
 import { fixAll } from "../fixes/fixAll.ts";
 import { listSimulatedFixes } from "../fixes/fixes.ts";
+import { simulateEdits } from "../fixes/simulate.ts";
 import type { LocatedFinding, LocatedFix } from "../model/session.ts";
 import type { FileAnalyzer } from "./analysis.ts";
 import { listObjects } from "./fileObjects.ts";
 import { indexFindings, locateDocumentFindings, locateFix } from "./locations.ts";
-import { simulateEditsCached } from "./simulationCache.ts";
 
 /** The maximum number of findings whose fixes are listed in one menu. */
 const maxFindingsPerMenu = 50;
@@ -128,4 +131,33 @@ function describeFileForCommand(analysis: FileAnalyzer, file: OpenFile, source: 
 /** Whether a YAML document is half-typed or broken. kubectl stops at such a document and applies nothing after it. */
 function isUnparsable({ lastValidParse, summary }: YamlDocument): boolean {
   return lastValidParse != null || summary?.kind === "broken";
+}
+
+/** A finding has few fixes that edit the text. */
+const maxSimulations = 4;
+const maxTextLength = 50_000;
+
+interface CachedFixSimulation {
+  readonly context: unknown;
+  readonly snapshotAfterEdits: Snapshot | undefined;
+}
+
+const simulationsByText = createLruCache<string, CachedFixSimulation>(maxSimulations);
+
+/**
+ * Returns the snapshot after the edits, cached across keystrokes. The editor asks for fixes after each keystroke in a conflicting value, and
+ * removing the field or using the live value gives the same text every time. Findings are memoized by identity, so a hit also saves the rules.
+ */
+export function simulateEditsCached(snapshot: Snapshot, edits: readonly TextEdit[]): Snapshot | undefined {
+  const { document, object, earlier, committed, ...otherInputs } = snapshot;
+  // A Secret's text must not outlive its file.
+  if (hasSecretValues(object) || document.objects.length > 1 || document.text.length > maxTextLength)
+    return simulateEdits([snapshot], edits)?.[0];
+  const text = applyEdits(document.text, edits);
+  const context = [otherInputs, earlier?.(), committed?.(), object.substituted];
+  const cachedSimulation = simulationsByText.get(text);
+  if (cachedSimulation !== undefined && isDeepStrictEqual(cachedSimulation.context, context)) return cachedSimulation.snapshotAfterEdits;
+  const result = simulateEdits([snapshot], edits)?.[0];
+  simulationsByText.set(text, { context, snapshotAfterEdits: result });
+  return result;
 }

@@ -1,6 +1,6 @@
 /** The objects and findings of a whole file, across its YAML documents. */
 
-import { containsOffset } from "../../shared/manifest/ranges.ts";
+import { containsOffset } from "../../shared/manifest/model.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../documents/openFile.ts";
 import type { LocatedFinding } from "../model/session.ts";
 import type { FileAnalyzer } from "./analysis.ts";

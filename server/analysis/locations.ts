@@ -1,7 +1,6 @@
 /** Converts document-relative offsets to file offsets. */
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import type { Range } from "../../shared/manifest/model.ts";
-import { shiftEdits, shiftRange } from "../../shared/manifest/ranges.ts";
+import { type Range, shiftEdits, shiftRange } from "../../shared/manifest/model.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { mapRangeToCurrentText } from "../documents/unfinished.ts";
 import type { OfferedFix } from "../fixes/fix.ts";

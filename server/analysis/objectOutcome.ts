@@ -26,7 +26,7 @@ import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
 import { adviseOnOtherCluster } from "../deployers/destination.ts";
 import { describeApplierOfObject } from "../features/applierText.ts";
-import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
+import { getGapCauseOfRead } from "../live/liveAnswers.ts";
 import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../live/releases.ts";
 import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../model/plan.ts";
 import { doesAnyRuleReportFailure } from "../rules/check.ts";

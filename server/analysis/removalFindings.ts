@@ -3,8 +3,7 @@
 import { memoize } from "../../shared/fieldpath/collections.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { readHookEvents } from "../../shared/manifest/helmMetadata.ts";
-import type { Range } from "../../shared/manifest/model.ts";
-import { containsOffset } from "../../shared/manifest/ranges.ts";
+import { containsOffset, type Range } from "../../shared/manifest/model.ts";
 import type { PrunedObject } from "../../shared/ownership/applyPolicy.ts";
 import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";

@@ -8,7 +8,9 @@ import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUni
 import { createConfiguredUnit } from "../deployers/helm/discovery.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
-import { findReleasesConfiguredByFile, hasContentFromFile } from "./configuredUnits.ts";
+import { formatKindAndName } from "../files/index/indexedFile.ts";
+import type { RenderedObject } from "../render/model.ts";
+import { listRenderedDeployerObjects } from "./builtObjects.ts";
 import { findInnerUnits, judgeInnerUnit } from "./innerUnits.ts";
 import { createKeptParents } from "./keptParents.ts";
 import type { UnitCatalog } from "./model.ts";
@@ -188,4 +190,27 @@ function listOverlayPaths(unit: ApplyUnit): readonly string[] {
   return listUnitAndAncestors(unit).flatMap(({ source, declaration }) =>
     [source.kind === "kustomization" ? source.folder : [], declaration?.file ?? []].flat(),
   );
+}
+
+/**
+ * Finds the Helm releases declared by `parent` whose object, values or source `file` contributes to. `parent` must be rendered with field
+ * tracing.
+ */
+export async function findReleasesConfiguredByFile(
+  file: string,
+  parent: RenderedUnit,
+  catalog: Pick<UnitCatalog, "findChildUnits">,
+): Promise<readonly ApplyUnit[]> {
+  if (listRenderedDeployerObjects(parent.rendering).length === 0) return [];
+  const editedObjectNames = new Set(
+    parent.rendering.objects.filter((object) => hasContentFromFile(object, file)).map(({ value }) => formatKindAndName(value)),
+  );
+  const isEdited = ({ source, declaration }: ApplyUnit): boolean =>
+    source.kind === "chart" &&
+    [formatKindAndName(declaration?.value), ...(declaration?.references ?? [])].some((name) => editedObjectNames.has(name));
+  return (await catalog.findChildUnits(parent)).filter(isEdited);
+}
+
+function hasContentFromFile({ sources }: RenderedObject, file: string): boolean {
+  return [...sources].some(([field, source]) => source.file === file && field !== "" && !field.startsWith("/metadata"));
 }

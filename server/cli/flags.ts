@@ -1,5 +1,7 @@
 /** How a command declares its flags and reads their values. */
 
+import type { CliEnvironment } from "./model.ts";
+
 export interface CliFlag {
   /** The long name without dashes. */
   readonly name: string;
@@ -64,4 +66,19 @@ export function combineFlags<Groups extends readonly FlagGroup<object>[]>(...gro
     flags: groups.flatMap(({ flags }) => flags),
     read: (parsedFlags) => Object.assign({}, ...groups.map((group) => group.read(parsedFlags))),
   };
+}
+
+/** A subcommand. To add one, export it from a file in `commands/` and list it in `commands/index.ts`. */
+export interface CliCommand<Options = unknown> extends FlagGroup<Options> {
+  readonly name: string;
+  /** One line for the list of commands. */
+  readonly summary: string;
+  /** What follows the command's name in the usage line. */
+  readonly usage: string;
+  /** Usage examples: each key describes a task, and its value is the arguments after the command's name. */
+  readonly examples: Readonly<Record<string, string>>;
+  /** Printed below the flags, for example the exit codes. */
+  readonly notes?: string;
+  /** Resolves to the exit code. */
+  run(options: Options, environment: CliEnvironment): Promise<number>;
 }

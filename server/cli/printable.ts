@@ -1,5 +1,7 @@
 import { replaceUnsafeCharacters } from "../../shared/ownership/words.ts";
 import { escapeInvisibleCharacters } from "../common/invisible.ts";
+import type { CheckOptions } from "./arguments.ts";
+import type { CliEnvironment } from "./model.ts";
 
 /**
  * Sanitizes untrusted text for one line of terminal output. Also defuses `##[` anywhere and a leading `::`, which CI runners interpret as
@@ -31,3 +33,8 @@ export function countColumns(text: string): number {
 const zeroWidthPattern = /^[\p{M}\p{Cf}]$/u;
 const doubleWidthPattern =
   /^[\p{Emoji_Presentation}\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\u3000-\u303f\uff01-\uff60\uffe0-\uffe6]$/u;
+
+export function shouldUseColor({ color }: Pick<CheckOptions, "color">, { isStdoutTerminal, variables }: CliEnvironment): boolean {
+  if (color !== "auto") return color === "always";
+  return isStdoutTerminal && !variables.NO_COLOR && variables.TERM !== "dumb";
+}

@@ -2,8 +2,7 @@
 
 import { Command, Option } from "commander";
 import { findMostSimilarName } from "../../shared/ownership/text/nearestName.ts";
-import type { CliCommand } from "./command.ts";
-import { type CliFlag, UsageError } from "./flags.ts";
+import { type CliCommand, type CliFlag, UsageError } from "./flags.ts";
 import { translateHelmSpellings } from "./helmFlags.ts";
 import { findPositionals, parseFlags } from "./kubectlSyntax.ts";
 

@@ -1,8 +1,7 @@
 /** Merges, prints and writes the file changes that plans propose. */
 import { isDeepStrictEqual } from "node:util";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
-import type { TextEdit } from "../../shared/manifest/model.ts";
-import { rangesTouch } from "../../shared/manifest/ranges.ts";
+import { rangesTouch, type TextEdit } from "../../shared/manifest/model.ts";
 import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import { encodeLikeOriginal } from "../files/textEncoding.ts";
 import { writeAtomically } from "../files/writeAtomically.ts";

@@ -6,8 +6,8 @@ import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../shared/ow
 import type { ApplyMethod, LiveObject } from "../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { CommitView, DeployerObject } from "../files/index/gitOps.ts";
-import type { ChartIdentity } from "../render/chartIdentity.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
+import type { ChartIdentity } from "../render/model.ts";
 import type { NotCheckedReason } from "./applyUnit.ts";
 import type { UnitDiscovery } from "./discovery.ts";
 import type { FieldHandover, FieldOfObject } from "./fieldHandover.ts";

@@ -1,6 +1,8 @@
 /** Reads and builds located values (YAML values with their source positions), which deployers pass to renderers. */
 
-import { isList, isMap, stringAt, type Value } from "../../shared/fieldpath/value.ts";
+import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { setFieldWithSource } from "../render/kustomize/inProcess.ts";
+import { toValueSource } from "../render/kustomize/sources.ts";
 import {
   assembleLocatedMap,
   attachTemplateLocations,
@@ -12,6 +14,7 @@ import {
   parseDocumentsIfValid,
   parseLocatedDocuments,
 } from "../render/locatedValues.ts";
+import type { RenderedObject } from "../render/model.ts";
 import { toRenderProblem } from "../render/refusals.ts";
 
 export function fieldAt(root: LocatedValue | undefined, ...names: readonly string[]): LocatedValue | undefined {
@@ -79,4 +82,21 @@ export function dropZeroValues(value: Value | undefined): Value {
   if (value === undefined || !hasNonZeroValue(value)) return null;
   if (!isMap(value)) return isList(value) ? value.map(dropZeroValues) : value;
   return new Map([...value].flatMap(([key, child]) => (hasNonZeroValue(child) ? [[key, dropZeroValues(child)]] : [])));
+}
+
+/** An edit that a deployer makes to a rendered object. */
+export interface FieldEdit {
+  readonly path: readonly string[];
+  readonly newValue: LocatedValue;
+}
+
+/** Sets fields on a rendered object. Skips an edit whose parent is not a map, so that the rules report the malformed object unchanged. */
+export function setFields(object: RenderedObject, edits: readonly FieldEdit[]): RenderedObject {
+  if (edits.length === 0) return object;
+  const editedObject = { ...object, sources: new Map(object.sources) };
+  for (const { path, newValue } of edits) {
+    const isSettable = path.every((_, depth) => isMap(valueAt(editedObject.value, ...path.slice(0, depth)) ?? new Map()));
+    if (isSettable) setFieldWithSource(editedObject, path, newValue.value, toValueSource(newValue, newValue.value));
+  }
+  return editedObject;
 }

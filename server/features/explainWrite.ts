@@ -4,7 +4,7 @@
  */
 
 import { extractAppliedConfiguration } from "../../shared/apply/extractApplied.ts";
-import { serializeManagerIdentity } from "../../shared/apply/identity.ts";
+import { serializeManagerIdentity } from "../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictApply } from "../../shared/apply/predictApply.ts";
 import { groupBy } from "../../shared/fieldpath/collections.ts";

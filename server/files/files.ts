@@ -3,7 +3,7 @@
 import path from "node:path";
 import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import type { UndeployedFile } from "../../shared/manifest/undeployedFile.ts";
+import type { UndeployedFile } from "../../shared/manifest/model.ts";
 import type { CustomKind } from "../../shared/schema/fromCrd.ts";
 import { isSameJson } from "../common/graph.ts";
 import { findGlobProblem, getDisplayName, isWithin, listFolderAndAncestors, matchesAnyGlob } from "./findFiles.ts";

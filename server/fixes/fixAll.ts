@@ -3,7 +3,7 @@
 import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { sortEdits } from "../../shared/manifest/applyEdits.ts";
 import { computeRemovalEdits } from "../../shared/manifest/dropFields.ts";
-import { rangesTouch } from "../../shared/manifest/ranges.ts";
+import { rangesTouch } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { FindingToFix, OfferedFix } from "./fix.ts";
 import { proposeFixes } from "./fixes.ts";

@@ -13,7 +13,7 @@ import { getControllerKey, isTrackedBy, readLiveController } from "../deployers/
 import { type Deployer, describeController, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../deployers/deployer.ts";
 import type { DeployerObject } from "../files/index/gitOps.ts";
 import type { SessionEnvironment } from "./environment.ts";
-import { getGapCauseOfRead } from "./gapCauseOfRead.ts";
+import { getGapCauseOfRead } from "./liveAnswers.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
 import { getReleaseId, type HelmReleaseStore } from "./releases.ts";
 

@@ -1,6 +1,7 @@
 /** Converts cluster responses and saved files into the live state of a snapshot. */
 
 import { isList, isMap, stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import type { GapCause } from "../../shared/manifest/gapCause.ts";
 import { updateOwnershipHistory } from "../../shared/ownership/fields/ownershipChanges.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { decodeLiveObject, type LiveLookupResult, type LiveObject } from "../../shared/ownership/snapshot.ts";
@@ -141,4 +142,20 @@ export function addNoSavedObjectNote(answer: LiveLookupResult, settings: Setting
   if (answer.state !== "off" || answer.connect !== undefined || settings["live.files"].length === 0) return answer;
   const remedy = "Save it with kubectl get -o yaml --show-managed-fields, or connect to a cluster";
   return { ...answer, message: `no saved live object of it was found. ${remedy} (${answer.message})` };
+}
+
+const causesByState: Readonly<Partial<Record<LiveLookupResult["state"], GapCause>>> = {
+  denied: "not-permitted",
+  signedOut: "unreachable",
+  unreachable: "unreachable",
+  slow: "unreachable",
+  pending: "unreachable",
+  noSuchKind: "no-schema",
+  ownersNotTracked: "unsupported",
+  live: "stale",
+};
+
+/** Classifies a read that gave no usable live object. */
+export function getGapCauseOfRead({ state }: Pick<LiveLookupResult, "state">): GapCause {
+  return causesByState[state] ?? "no-live-object";
 }

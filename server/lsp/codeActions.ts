@@ -2,7 +2,7 @@
 import { basename } from "node:path";
 import { type CodeAction, CodeActionKind, type CodeActionParams, CodeActionTriggerKind } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { rangesTouch } from "../../shared/manifest/ranges.ts";
+import { rangesTouch } from "../../shared/manifest/model.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../shared/ownership/words.ts";
 import {
   removeUnownedFieldsCommand,

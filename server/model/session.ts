@@ -19,7 +19,7 @@ import type { LiveLookupResult, Snapshot } from "../../shared/ownership/snapshot
 import type { WriteRequest } from "../../shared/ownership/writes/predictWrite.ts";
 import type { FieldOwners } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
-import type { DeployerObjectInFile } from "../catalog/deployerObjects.ts";
+import type { DeployerObjectInFile } from "../catalog/builtObjects.ts";
 import type { ListLiveObjects, UnitCatalog } from "../catalog/model.ts";
 import type { OpenFileUnitQueries, RenderedUnit } from "../catalog/renderings.ts";
 import type { Cluster, DiscoveredRelease, HelmCapabilities, Log, ObjectKey, StoredReleaseResult } from "../cluster/ports.ts";

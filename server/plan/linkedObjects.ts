@@ -3,7 +3,7 @@
 import { fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
-import { shiftRange } from "../../shared/manifest/ranges.ts";
+import { shiftRange } from "../../shared/manifest/model.ts";
 import type { FindingStatement, Severity } from "../../shared/ownership/finding.ts";
 import { getUpToDateLiveObject, type LiveSource } from "../../shared/ownership/snapshot.ts";
 import { jsonPointerToFieldPath } from "../../shared/typed/atPath.ts";

@@ -1,11 +1,11 @@
 /** Plans the CRDs in a chart's `crds/` folders. A CRD that the apply leaves unchanged in the cluster is not listed. */
 
-import { isSatisfiedByLive } from "../../shared/fieldpath/subset.ts";
+import { isSatisfiedByLive } from "../../shared/fieldpath/compare.ts";
 import { isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import type { LiveObject } from "../../shared/ownership/snapshot.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
-import { getGapCauseOfRead } from "../live/gapCauseOfRead.ts";
+import { getGapCauseOfRead } from "../live/liveAnswers.ts";
 import type { PlannedObject, PlanOptions } from "../model/plan.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { type ChartCrd, listChartCrds } from "../units/chartCrds.ts";

@@ -2,8 +2,7 @@
 
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
-import type { Range } from "../../shared/manifest/model.ts";
-import { shiftRange } from "../../shared/manifest/ranges.ts";
+import { type Range, shiftRange } from "../../shared/manifest/model.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount, formatList, formatObjectKey } from "../../shared/ownership/words.ts";
 import { explainUncompared } from "../analysis/hooks.ts";

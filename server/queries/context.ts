@@ -1,7 +1,6 @@
 /** What all queries share: bringing a file up to date, and finding the object at an offset. */
 
-import type { Range } from "../../shared/manifest/model.ts";
-import { containsOffset, rangesTouch } from "../../shared/manifest/ranges.ts";
+import { containsOffset, type Range, rangesTouch } from "../../shared/manifest/model.ts";
 import type { DocumentFinding, FileAnalyzer } from "../analysis/analysis.ts";
 import type { ChangeEvents } from "../analysis/changeEvents.ts";
 import { findObjectAt } from "../analysis/fileObjects.ts";

@@ -1,6 +1,5 @@
 /** The first quick fix of an export from a cluster. It covers the whole file, since one object that is left over fails the next apply. */
-import type { Range } from "../../shared/manifest/model.ts";
-import { rangesTouch } from "../../shared/manifest/ranges.ts";
+import { type Range, rangesTouch } from "../../shared/manifest/model.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { exportFixLink, removeServerSetFields } from "../fixes/cleanExport.ts";

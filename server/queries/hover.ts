@@ -1,6 +1,6 @@
 /** The hover at an offset of an open file. */
 
-import { containsOffset, shiftRange } from "../../shared/manifest/ranges.ts";
+import { containsOffset, shiftRange } from "../../shared/manifest/model.ts";
 import { decodeLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { listFixesInRange } from "../analysis/fileFixes.ts";

@@ -1,7 +1,6 @@
 /** "Leave it to its owner": the findings that it is offered for, its place in their menu, and the advice that follows from its search. */
 import { computeSpanningEdit } from "../../shared/manifest/applyEdits.ts";
-import type { Range } from "../../shared/manifest/model.ts";
-import { rangesTouch } from "../../shared/manifest/ranges.ts";
+import { type Range, rangesTouch } from "../../shared/manifest/model.ts";
 import type { Finding, FindingStatement } from "../../shared/ownership/finding.ts";
 import { getForceConflictsOption } from "../../shared/ownership/managers.ts";
 import { type FieldConflict, findContestedField } from "../../shared/ownership/predict.ts";

@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from "../../shared/fieldpath/collections.ts";
-import { shiftRange } from "../../shared/manifest/ranges.ts";
+import { shiftRange } from "../../shared/manifest/model.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
 import { startsNothing } from "../deployers/deployer.ts";
 import { findDocumentAt, type OpenFile } from "../documents/openFile.ts";

@@ -3,8 +3,7 @@
 import { appendToPointer } from "../../shared/fieldpath/jsonPointer.ts";
 import { endOfLine, startOfLine } from "../../shared/manifest/lineIndex.ts";
 import { fieldPathAtOffset, findFieldLocations } from "../../shared/manifest/locate.ts";
-import type { Range } from "../../shared/manifest/model.ts";
-import { containsOffset } from "../../shared/manifest/ranges.ts";
+import { containsOffset, type Range } from "../../shared/manifest/model.ts";
 import { jsonPointerToFieldPath } from "../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";

@@ -11,7 +11,6 @@ import type { DeployerRejection, UnknownTemplateInput, UnsetVariables } from "..
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { StaleSource } from "../sources/model.ts";
-import type { ChartIdentity } from "./chartIdentity.ts";
 
 export interface Rendering {
   readonly objects: readonly RenderedObject[];
@@ -246,4 +245,15 @@ export class RenderError extends Error {
     const givenDetails = Object.entries(details).filter(([, detail]) => detail !== undefined);
     this.refusal = { code, message, file, range, ...Object.fromEntries(givenDetails) };
   }
+}
+
+/** What tells one release of a chart from the next. */
+export interface ChartIdentity {
+  readonly name: string;
+  readonly version: string;
+  /** What the deployer appends to the version: the source's revision, something that stays while the spec does, or something unknown. */
+  readonly versionSuffix: "revision" | "stable" | "unknown" | undefined;
+  readonly valuesDigest: string | undefined;
+  /** Whether the chart is in this repository. */
+  readonly isLocal: boolean;
 }

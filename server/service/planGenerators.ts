@@ -5,7 +5,7 @@
 
 import { fromPlainJson, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../shared/ownership/words.ts";
-import { type DeployerObjectInFile, listDeployerObjects } from "../catalog/deployerObjects.ts";
+import { type DeployerObjectInFile, listDeployerObjects } from "../catalog/builtObjects.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { isApplicationSet } from "../deployers/registry.ts";

@@ -23,13 +23,13 @@ import type { RenderContext } from "../render/renderer.ts";
 import { buildFails } from "../rules/deployment/buildFails.ts";
 import { fetchLiveController } from "./liveController.ts";
 import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";
-import { withRefusedDocuments } from "./selection/namedFiles.ts";
 import type { UnitSelection } from "./selection/selectUnits.ts";
 import {
   createConfigErrorPlan,
   createCrashPlan,
   createUnusedFilePlan,
   isUnusedComponent,
+  withRefusedDocuments,
   withUnusedInputs,
 } from "./selection/unplannedInputs.ts";
 

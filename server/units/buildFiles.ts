@@ -2,15 +2,18 @@
 import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
-import { isMap, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
+import { isMap, stringAt, type Value, type ValueMap } from "../../shared/fieldpath/value.ts";
 import { parseDirectiveComments } from "../../shared/manifest/parseDocument.ts";
+import type { RenderFacts } from "../../shared/ownership/renderFacts.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import { type IncrementalGraph, isSameJson } from "../common/graph.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { FileApplyContext, OpenFiles } from "../documents/openFiles.ts";
 import type { DeployerObject } from "../files/index/gitOps.ts";
+import { readObjectKey } from "../live/liveStore.ts";
+import { installsCrds } from "../render/helm/release.ts";
 import type { RenderedObject, Rendering } from "../render/model.ts";
-import { collectRenderFacts } from "./renderFacts.ts";
 
 export const buildUriPrefix = "built:";
 export const partialBuildUriPrefix: string = `${buildUriPrefix}part:`;
@@ -109,4 +112,29 @@ function recoverDirectiveComments({ sources }: RenderedObject, { files }: Render
 /** A new chart version changes the deployer's decision, even if it renders the same objects. */
 function getChartIdentity({ unit }: FileApplyContext): unknown {
   return unit?.source.kind === "chart" ? unit.source.release.identity : undefined;
+}
+
+/** Returns the render facts by object id, omitting objects that have none. Errors of the whole unit are attached to its first object. */
+function collectRenderFacts(
+  { objects, errors, crds = [] }: RenderedUnit["rendering"],
+  release: RenderedUnit["release"],
+): Readonly<Record<string, RenderFacts>> {
+  // Search the text instead of parsing it: the CRDs of large charts take seconds to parse.
+  const crdKindsAndGroups = new Set(
+    crds.flatMap((text) => [...text.matchAll(/[ {,]"?(?:kind|group)"?: ?["']?([\w.-]+)/g)].map(([, name]) => name)),
+  );
+  const entries = objects.flatMap(({ value, unknownInputs, unsetVariables }, index) => {
+    const facts: RenderFacts = {
+      ...(unknownInputs && { unknownInputs }),
+      ...(unsetVariables && { unsetVariables }),
+      ...(index === 0 && errors && { rejections: errors.map(({ keys, message }) => ({ keys, message })) }),
+      ...(crdKindsAndGroups.has(stringAt(value, "kind")) &&
+        crdKindsAndGroups.has(stringAt(value, "apiVersion")?.split("/")[0]) && {
+          crdOnUpgrade: release?.upgradesCrds ?? "skip",
+          ...(release && installsCrds(release) && { isCrdInstalledByChart: true }),
+        }),
+    };
+    return Object.keys(facts).length === 0 ? [] : [[getObjectId(readObjectKey(value)), facts] as const];
+  });
+  return Object.fromEntries(entries);
 }

@@ -6,8 +6,7 @@
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { isCollection, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { fieldPathAtOffset, findFieldLocations } from "../../shared/manifest/locate.ts";
-import type { Range } from "../../shared/manifest/model.ts";
-import { containsOffset, rangesTouch, shiftRange } from "../../shared/manifest/ranges.ts";
+import { containsOffset, type Range, rangesTouch, shiftRange } from "../../shared/manifest/model.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../shared/typed/atPath.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";

@@ -5,7 +5,6 @@ import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
 import type { Gap, Plan, PlannedObject } from "../model/plan.ts";
 import { actionLabels, formatActionCounts, isUnitFailure, rankByUrgency, summarize } from "../plan/summary.ts";
 import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "./identity.ts";
-import { toEditorNextStep } from "./nextStep.ts";
 import type { UnitWithPlans } from "./unitResults.ts";
 
 export function buildUnitTree(results: readonly UnitWithPlans[]): readonly OwnershipTreeNode[] {
@@ -93,4 +92,19 @@ export function buildNotCheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
 function sortNodesByUrgency(nodes: readonly OwnershipTreeNode[]): readonly OwnershipTreeNode[] {
   const getUrgencyRank = ({ outcome = "notChecked" }: OwnershipTreeNode): number => rankByUrgency(outcome);
   return makeIdsUnique(nodes).toSorted((a, b) => getUrgencyRank(a) - getUrgencyRank(b));
+}
+
+const editorStepsByFlag: ReadonlyMap<string, string> = new Map([
+  ["--read-release", `Open a file of the release, click the status bar and choose "Helm's last release"`],
+  ["--fetch", "Open that repository in this workspace"],
+  ["--helm", "Open the chart's values, click the status bar and choose its release"],
+  ["--kube-version", "Connect to the cluster"],
+  ["--api-versions", "Connect to the cluster"],
+  ["--context", 'Click the status bar and choose that context under "Compared with"'],
+]);
+
+/** Rewords a next step that asks for one of our flags, which the editor lacks. A whole command to run in a terminal stays as it is. */
+export function toEditorNextStep(nextStep: string | undefined): string | undefined {
+  if (nextStep === undefined || nextStep.includes("kubectl ownership ")) return nextStep;
+  return nextStep.split(/[ ,]/).flatMap((word) => editorStepsByFlag.get(word) ?? [])[0] ?? nextStep;
 }

@@ -6,8 +6,7 @@
  */
 import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { emptySet, union } from "../fieldpath/set.ts";
-import { serializeManagerIdentity } from "./identity.ts";
-import { compareEntriesOldestFirst } from "./managedFields.ts";
+import { compareEntriesOldestFirst, serializeManagerIdentity } from "./managedFields.ts";
 import type { ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
 
 const maxUpdateEntries = 10;

@@ -4,7 +4,7 @@
  * Counterpart in Go: managedfields/internal conflict.go, kubectl's apply command.
  */
 import { printPath, quoteAsGo } from "../fieldpath/printPath.ts";
-import { serializeManagerIdentity } from "./identity.ts";
+import { serializeManagerIdentity } from "./managedFields.ts";
 import type { Conflict, ManagerIdentity } from "./model.ts";
 
 /** Formats the message of the API server's 409 Conflict response. The conflicts must be in the server's order. */

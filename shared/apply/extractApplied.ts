@@ -7,9 +7,8 @@
 import { leaves } from "../fieldpath/set.ts";
 import { asMap, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
-import type { ValidationProblem } from "../typed/problem.ts";
 import { extractItems } from "../typed/remove.ts";
-import { validate } from "../typed/validate.ts";
+import { type ValidationProblem, validate } from "../typed/validate.ts";
 import { withoutManagedFields } from "./liveObject.ts";
 import type { ObjectWithManagedFields } from "./model.ts";
 

@@ -8,8 +8,7 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { type FieldSet, iteratePaths } from "../fieldpath/set.ts";
 import { isMap, type Value, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
-import type { ValidationProblem } from "../typed/problem.ts";
-import { validate } from "../typed/validate.ts";
+import { type ValidationProblem, validate } from "../typed/validate.ts";
 
 /** Returns the object without `metadata.managedFields`, which is the form that the merge works on. */
 export function withoutManagedFields(object: Value): Value {

@@ -5,12 +5,12 @@
  */
 import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { type PathElementCache, printFieldsV1, readFieldsV1FromValue } from "../fieldpath/fieldsV1.ts";
-import { parseJson } from "../fieldpath/json.ts";
+import { parseJson, printJsonString } from "../fieldpath/json.ts";
 import { quoteAsGo } from "../fieldpath/printPath.ts";
 import { emptySet, type FieldSet } from "../fieldpath/set.ts";
 import { isList, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
-import { serializeManagerIdentity } from "./identity.ts";
-import type { ManagedFieldsEntry } from "./model.ts";
+import { getApiGroup } from "../schema/kindNames.ts";
+import type { ManagedFieldsEntry, ManagerIdentity } from "./model.ts";
 
 /** Decodes an object's managedFields. `problems` has an error message for each entry that could not be decoded. */
 export function decodeManagedFields(object: Value): {
@@ -94,4 +94,29 @@ function encodeEntry({ manager, operation, apiVersion, subresource, time, fields
 
 function encodeFieldsV1(set: FieldSet): Value {
   return parseJson(printFieldsV1(set)).value;
+}
+
+/**
+ * The JSON key under which the API server tracks a manager. Apply entries omit the API version.
+ * Invariant: two managedFields entries are the same manager exactly if their keys are equal, and conflicts are sorted by that string.
+ * Counterpart in Go: managedfields `BuildManagerIdentifier`.
+ */
+export function serializeManagerIdentity({ manager, operation, apiVersion, subresource }: ManagerIdentity): string {
+  const version = operation === "Update" ? apiVersion : "";
+  const membersJson =
+    printJsonMember("manager", manager) +
+    printJsonMember("operation", operation) +
+    printJsonMember("apiVersion", version) +
+    printJsonMember("subresource", subresource);
+  return `{${membersJson.slice(1)}}`;
+}
+
+/** Prints a JSON member with a leading comma, or nothing for an empty value. */
+function printJsonMember(key: string, value: string): string {
+  return value === "" ? "" : `,"${key}":${printJsonString(value, true)}`;
+}
+
+/** Whether a managedFields entry belongs to the API group of `apiVersion`. */
+export function isInSameApiGroup(entry: ManagerIdentity, apiVersion: string): boolean {
+  return getApiGroup(entry.apiVersion) === getApiGroup(apiVersion);
 }

@@ -6,10 +6,9 @@
  * Counterpart in Go: managedfields/internal versionconverter.go, which converts where we compare.
  */
 
-import { equalValues } from "../fieldpath/compare.ts";
+import { equalValues, isSubsetOf } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { type FieldSet, isEmpty, iteratePaths } from "../fieldpath/set.ts";
-import { isSubsetOf } from "../fieldpath/subset.ts";
 import { isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { resolveSchemaType } from "../schema/resolve.ts";

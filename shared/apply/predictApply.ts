@@ -8,7 +8,7 @@
  */
 import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { difference, type FieldSet, isEmpty, iteratePaths, union } from "../fieldpath/set.ts";
-import { printValidationProblems } from "../typed/problem.ts";
+import { printValidationProblems } from "../typed/validate.ts";
 import { buildAcceptedOutcome } from "./acceptedOutcome.ts";
 import { formatConflictMessage } from "./conflictText.ts";
 import { refuseForbiddenNull } from "./forbiddenNull.ts";

@@ -7,11 +7,10 @@ import { fieldPath } from "../fieldpath/pathElement.ts";
 import { has } from "../fieldpath/set.ts";
 import { isList, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { findBundledKind } from "../schema/bundled.ts";
-import { printValidationProblems } from "../typed/problem.ts";
-import { validate } from "../typed/validate.ts";
+import { printValidationProblems, validate } from "../typed/validate.ts";
 import { findUnparsableValues } from "./goValues.ts";
-import { isInSameApiGroup } from "./identity.ts";
 import { withoutManagedFields } from "./liveObject.ts";
+import { isInSameApiGroup } from "./managedFields.ts";
 import type { ApplyOutcome, ApplyRequest } from "./model.ts";
 
 type ApplyRefusal = Extract<ApplyOutcome, { verdict: "refused" }>;

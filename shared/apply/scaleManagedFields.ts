@@ -5,7 +5,7 @@
  */
 import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { createFieldSet, difference, type FieldSet, has, isEmpty } from "../fieldpath/set.ts";
-import { serializeManagerIdentity } from "./identity.ts";
+import { serializeManagerIdentity } from "./managedFields.ts";
 import type { ManagedFieldsEntry } from "./model.ts";
 
 /**

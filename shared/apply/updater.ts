@@ -14,11 +14,10 @@ import { type Comparison, compare } from "../typed/compare.ts";
 import { reduceForPruning } from "../typed/droppedPart.ts";
 import { differenceWithNamedFields, ensureNamedFieldsAreMembers } from "../typed/ensureNamed.ts";
 import { mergeValidatedValues } from "../typed/merge.ts";
-import { printValidationProblems } from "../typed/problem.ts";
 import { reconcileFieldSetWithSchema } from "../typed/reconcile.ts";
 import { removeItems } from "../typed/remove.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
-import { validate } from "../typed/validate.ts";
+import { printValidationProblems, validate } from "../typed/validate.ts";
 
 /** The fields that one field manager owns, and the API version at which they were recorded. */
 export interface VersionedSet {

@@ -7,8 +7,9 @@ import { compareUtf8Strings } from "../fieldpath/compare.ts";
 import { createKeyedItemElement, type FieldPath, field, type MergeKeyField } from "../fieldpath/pathElement.ts";
 import { printValueInPath, quoteAsGo } from "../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
-import type { PatchMeta, Schema, StructField, TypeRef } from "../schema/model.ts";
-import { resolveTypeRef } from "../schema/resolve.ts";
+import type { PatchMeta, Schema, SchemaType, StructField, TypeRef } from "../schema/model.ts";
+import { resolveSchemaType, resolveTypeRef } from "../schema/resolve.ts";
+import { typeAtPath } from "../typed/atPath.ts";
 
 /** The result of creating or applying a patch: the patch or patched object, or the problem that prevented it. */
 export type PatchResult = ValueOrProblem<ValueMap>;
@@ -194,3 +195,11 @@ export function requireHashableKey(walk: PatchTraversal, key: Value): Value {
 }
 
 const incomparableKeyMessage = "a map or a list as the key of an item";
+
+/** Whether a strategic merge patch merges the items of the list at this path, rather than replacing the list. */
+export function isListMergedByPatch(type: SchemaType, path: FieldPath): boolean {
+  const [parentType, lastElement] = [typeAtPath(type, path.slice(0, -1)), path.at(-1)];
+  const listField =
+    parentType && lastElement?.kind === "field" ? resolveSchemaType(parentType)?.map?.fields.get(lastElement.name) : undefined;
+  return listField?.patch?.strategy?.includes("merge") === true;
+}

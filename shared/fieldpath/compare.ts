@@ -5,7 +5,7 @@
  */
 
 import { compareLists } from "./collections.ts";
-import type { Value, ValueList, ValueMap } from "./value.ts";
+import { isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "./value.ts";
 
 /** Compares two values for sorting. Values of different types are ordered number < string < boolean < list < map < null. */
 export function compareValues(a: Value, b: Value): number {
@@ -89,4 +89,22 @@ function compareMaps(a: ValueMap, b: ValueMap): number {
   const compareEntries = (keyA: string, keyB: string): number =>
     compareUtf8Strings(keyA, keyB) || compareValues(a.get(keyA) as Value, b.get(keyB) as Value);
   return compareLists([...a.keys()].sort(compareUtf8Strings), [...b.keys()].sort(compareUtf8Strings), compareEntries);
+}
+
+/**
+ * Whether `whole` has every field of `part` with the same value, as a live object has after the server added its defaults. Lists must have
+ * the same length, and are compared item by item.
+ */
+export function isSubsetOf(part: Value, whole: Value | undefined): boolean {
+  if (isMap(part) && isMap(whole)) return [...part].every(([key, field]) => isSubsetOf(field, whole.get(key)));
+  if (isList(part) && isList(whole)) return part.length === whole.length && part.every((item, index) => isSubsetOf(item, whole[index]));
+  return whole !== undefined && equalValues(part, whole);
+}
+
+/** Like `isSubsetOf`, but the live value may lack empty, zero and false fields, which the server and operators drop. */
+export function isSatisfiedByLive(sent: Value, live: Value | undefined): boolean {
+  if (isMap(sent)) return [...sent].every(([key, field]) => isSatisfiedByLive(field, valueAt(live, key)));
+  if (!isList(sent)) return live === undefined ? !sent : sent === null || equalValues(sent, live);
+  const liveItems = isList(live) ? live : [];
+  return sent.length === liveItems.length && sent.every((item, index) => isSatisfiedByLive(item, liveItems[index]));
 }

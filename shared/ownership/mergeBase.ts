@@ -1,9 +1,8 @@
 /** Finds the version of a field that the file last applied, to tell the user's changes from those of other managers. */
 
 import { kubectlManager } from "../apply/lastApplied.ts";
-import { equalValues } from "../fieldpath/compare.ts";
+import { equalValues, isSubsetOf } from "../fieldpath/compare.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
-import { isSubsetOf } from "../fieldpath/subset.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../fieldpath/value.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { findNotationDifferences } from "./compareValues.ts";

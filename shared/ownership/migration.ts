@@ -6,10 +6,9 @@
  */
 
 import { upgradeManagedFields } from "../apply/csaUpgrade.ts";
-import { serializeManagerIdentity } from "../apply/identity.ts";
 import { kubectlManager, lastAppliedAnnotation, lastAppliedPath } from "../apply/lastApplied.ts";
 import { withoutManagedFields } from "../apply/liveObject.ts";
-import { decodeManagedFields, encodeManagedFields } from "../apply/managedFields.ts";
+import { decodeManagedFields, encodeManagedFields, serializeManagerIdentity } from "../apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { memoize } from "../fieldpath/collections.ts";
 import { compareUtf8Strings } from "../fieldpath/compare.ts";

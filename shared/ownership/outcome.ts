@@ -7,7 +7,7 @@ import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, valueAt } from "../fieldpath/value.ts";
 import { findMetadataTypeError } from "../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../manifest/placeholders.ts";
-import { listSnapshotsPerApplier } from "./appliers/possibleAppliers.ts";
+import { listSnapshotsPerApplier } from "./appliers/inferApplier.ts";
 import { isEntryAdoptedByApplier } from "./deployers.ts";
 import { findExclusiveFieldPairs, unknownRemovalCaveat } from "./fields/excludedFields.ts";
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "./fields/missingIgnoredFields.ts";

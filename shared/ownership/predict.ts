@@ -4,12 +4,12 @@
  * into "undecided", never the reverse.
  */
 
-import { serializeManagerIdentity } from "../apply/identity.ts";
 import { withoutLastApplied } from "../apply/lastApplied.ts";
 import { withoutManagedFields } from "../apply/liveObject.ts";
+import { serializeManagerIdentity } from "../apply/managedFields.ts";
 import type { ApplyOutcome, Conflict, ManagedFieldsEntry, PredictionCertainty } from "../apply/model.ts";
 import { predictApply } from "../apply/predictApply.ts";
-import { isListMergedByPatch } from "../clientside/mergesInPatch.ts";
+import { isListMergedByPatch } from "../clientside/patching.ts";
 import { groupBy, memoize } from "../fieldpath/collections.ts";
 import { equalValues } from "../fieldpath/compare.ts";
 import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";

@@ -3,8 +3,7 @@ import type { ManagedFieldsEntry, ObjectWithManagedFields } from "../apply/model
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { FieldSet } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
-import type { ManifestDocument, ManifestObject } from "../manifest/model.ts";
-import type { UndeployedFile } from "../manifest/undeployedFile.ts";
+import type { ManifestDocument, ManifestObject, UndeployedFile } from "../manifest/model.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { PodPolicies } from "./admission/model.ts";
 import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";

@@ -3,13 +3,12 @@
  * Invariant: a value without problems can be passed to every other function of this module; null is valid for every type.
  * Counterpart in Go: typed `validatingObjectWalker` (validate.go).
  */
-import { field, type PathElement } from "../fieldpath/pathElement.ts";
-import { printPathElement } from "../fieldpath/printPath.ts";
+import { type FieldPath, field, type PathElement } from "../fieldpath/pathElement.ts";
+import { printPath, printPathElement } from "../fieldpath/printPath.ts";
 import { isList, isMap, maxNestingDepth, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
 import type { Atom, ListType, MapType, SchemaType, TypeRef } from "../schema/model.ts";
 import { findValueTypeForKey, resolveTypeRef, selectTypeMatchingValue } from "../schema/resolve.ts";
 import { identifyListItems, isUnidentifiableItem } from "./listItem.ts";
-import type { ValidationProblem } from "./problem.ts";
 
 export interface ValidateOptions {
   /** Allows duplicate set values and merge keys, which are valid in live objects but not in applied ones. */
@@ -125,4 +124,16 @@ function describeValueType(value: Value): string {
   if (value instanceof Map) return "map";
   if (Array.isArray(value)) return "list";
   return typeof value === "bigint" ? "number" : typeof value;
+}
+
+/** A validation problem and its path. Counterpart in Go: typed `ValidationErrors`. */
+export interface ValidationProblem {
+  readonly path: FieldPath;
+  readonly message: string;
+}
+
+/** Formats problems as the API server does: a single problem on one line, or several on indented lines below `errors:`. */
+export function printValidationProblems(problems: readonly ValidationProblem[]): string {
+  const lines = problems.map(({ path, message }) => (path.length === 0 ? message : `${printPath(path)}: ${message}`));
+  return lines.length < 2 ? lines.join("") : ["errors:", ...lines.map((line) => `  ${line}`)].join("\n");
 }

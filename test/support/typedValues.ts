@@ -4,8 +4,8 @@ import { emptySet, type FieldSet } from "../../shared/fieldpath/set.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { MergingWalker } from "../../shared/typed/merge.ts";
-import type { ValidationProblem } from "../../shared/typed/problem.ts";
 import { computeFieldSet } from "../../shared/typed/toFieldSet.ts";
+import type { ValidationProblem } from "../../shared/typed/validate.ts";
 import { validate } from "../../shared/typed/validate.ts";
 
 /** A value's field set, or its validation problems. Duplicate list keys are allowed, as in a live object. */

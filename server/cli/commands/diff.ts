@@ -2,11 +2,11 @@
 import { countActions } from "../../plan/summary.ts";
 import type { CheckOptions } from "../arguments.ts";
 import { planFlags } from "../ciFlags.ts";
-import { shouldUseColor } from "../color.ts";
-import type { CliCommand } from "../command.ts";
 import { chooseExitCode } from "../exitCode.ts";
+import type { CliCommand } from "../flags.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
+import { shouldUseColor } from "../printable.ts";
 import { createDiffPlanRequest, type ObjectDiff } from "../reports/objectDiffs.ts";
 import { logFindings, printReport } from "../reports/report.ts";
 

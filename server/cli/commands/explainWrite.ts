@@ -3,10 +3,9 @@
 import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
 import { parseRequestBody } from "../../queries/writes.ts";
 import type { CheckOptions, ClusterOptions } from "../arguments.ts";
-import type { CliCommand } from "../command.ts";
 import { failWith } from "../exitCode.ts";
 import { clusterFlags, createOutputFlags, managerFlags } from "../flagGroups.ts";
-import { combineFlags, type ParsedFlags, UsageError } from "../flags.ts";
+import { type CliCommand, combineFlags, type ParsedFlags, UsageError } from "../flags.ts";
 import { readInputs } from "../inputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { openSessionForNamedObjects, stubManifestUri } from "../namedObjects.ts";

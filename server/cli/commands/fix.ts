@@ -7,14 +7,12 @@ import { describeWhatNewClusterLacks } from "../../fixes/unowned/unownedFields.t
 import type { FileRewrite } from "../../model/plan.ts";
 import { countActions, listFindings } from "../../plan/summary.ts";
 import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
-import { shouldUseColor } from "../color.ts";
-import type { CliCommand } from "../command.ts";
 import { chooseExitCode } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, inputFlags, managerFlags } from "../flagGroups.ts";
-import { combineFlags, UsageError } from "../flags.ts";
+import { type CliCommand, combineFlags, UsageError } from "../flags.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
-import { printLine } from "../printable.ts";
+import { printLine, shouldUseColor } from "../printable.ts";
 import { mergeRewrites, printFileRewrite, writeRewrite } from "../rewrites.ts";
 
 interface FixOptions extends CheckOptions {

@@ -1,4 +1,4 @@
-import type { CliCommand } from "../command.ts";
+import type { CliCommand } from "../flags.ts";
 import { blameCommand } from "./blame.ts";
 import { checkCommand } from "./check.ts";
 import { diffCommand } from "./diff.ts";

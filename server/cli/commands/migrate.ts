@@ -13,10 +13,9 @@ import {
 import type { Plan } from "../../model/plan.ts";
 import { estimatedRemovalsNote } from "../../plan/planFile.ts";
 import { defaultCheckOptions, type MigrateOptions } from "../arguments.ts";
-import type { CliCommand } from "../command.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "../flagGroups.ts";
-import { combineFlags } from "../flags.ts";
+import { type CliCommand, combineFlags } from "../flags.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printSafeJson, sanitizeLine } from "../printable.ts";

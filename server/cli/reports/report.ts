@@ -1,9 +1,8 @@
 /** Prints a run in the format of `-o`. */
 import type { CheckOptions } from "../arguments.ts";
-import { shouldUseColor } from "../color.ts";
 import { buildJsonReport } from "../jsonReport.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
-import { printSafeJson } from "../printable.ts";
+import { printSafeJson, shouldUseColor } from "../printable.ts";
 import { printTextReport, summarizeRun } from "../textReport.ts";
 import { listAnnotations } from "./annotations.ts";
 import { listCaveatAnnotations, printBaseNotes } from "./baseNotes.ts";

@@ -1,6 +1,6 @@
 /** The objects that a Kustomization or HelmRelease reads besides its own. Each of them gets a commit at its own time. */
 
-import { isSatisfiedByLive } from "../../../shared/fieldpath/subset.ts";
+import { isSatisfiedByLive } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import type { ControllerObject } from "../deployer.ts";

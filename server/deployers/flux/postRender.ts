@@ -7,8 +7,7 @@ import { assembleLocatedMap, getFields, type LocatedValue, listFieldsAt, locateG
 import type { Rendering } from "../../render/model.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { appendToListField, mergeImage, mergeListFieldByName } from "../kustomizationEdits.ts";
-import { itemsAt } from "../locatedFields.ts";
-import type { FieldEdit } from "../objectEdits.ts";
+import { type FieldEdit, itemsAt } from "../locatedFields.ts";
 
 /**
  * Adds the patches and images of `options`, a Kustomization's spec or a post-renderer, to a kustomization. Flux's beta APIs hold patches as

@@ -3,8 +3,7 @@
  * Counterpart in Go: its `ReleaseTargetChanged` and `DetermineReleaseState`.
  */
 
-import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { isSatisfiedByLive } from "../../../shared/fieldpath/subset.ts";
+import { equalValues, isSatisfiedByLive } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ReleaseUninstall } from "../../../shared/ownership/applyPolicy.ts";
 import type { DecisionRequest, UnitDecision } from "../deployer.ts";

@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { memoize } from "../../../shared/fieldpath/collections.ts";
-import { isSatisfiedByLive } from "../../../shared/fieldpath/subset.ts";
+import { isSatisfiedByLive } from "../../../shared/fieldpath/compare.ts";
 import { isMap, listAt, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";

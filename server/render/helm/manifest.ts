@@ -2,14 +2,15 @@
 
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { FileRange, Rendering, RenderProblem } from "../model.ts";
+import { evaluateYaml } from "../../../shared/yaml/evaluate.ts";
+import { type FileRange, RenderError, type Rendering, type RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
 import { type Chart, type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplate, listChartFilesInFolder } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
-import { throwIfDuplicateKey } from "./duplicateKeys.ts";
 import { explainHelmFailure, toHelmRenderError } from "./failures.ts";
 import { selectHooks } from "./hooks.ts";
+import { createTemplateSourceLocator } from "./locator.ts";
 import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import { markUnknownFields, type ObjectWithUnknownInputs, runHelmWithMarkers } from "./probe.ts";
@@ -25,7 +26,7 @@ import {
   type UnknownChartInput,
 } from "./unknownInputs.ts";
 import { isValuesSchemaFailure, isValuesSchemaFile, makeOfflineSchema, parseValuesSchemaViolations } from "./valuesSchema.ts";
-import { parseHelmOutput } from "./yaml.ts";
+import { type HelmObject, parseHelmOutput } from "./yaml.ts";
 
 export interface ReleaseManifest extends RenderedOutput {
   readonly objects: readonly ObjectWithUnknownInputs[];
@@ -244,4 +245,20 @@ function listKinds(template: ChartFile): readonly string[] {
 
 function createRenderGap({ file, range }: FileRange, message: string, nextStep?: string): RenderProblem {
   return { code: "helm", message, file, range, nextStep: nextStep ?? "Compare with helm upgrade --dry-run=server" };
+}
+
+/** Helm keeps the last of two equal keys, but a post-renderer that is built on kustomize refuses the whole output. */
+function throwIfDuplicateKey(objects: readonly HelmObject[], inputs: HelmInputs): void {
+  for (const { locatedValue, template } of objects) {
+    const [duplicate] = evaluateYaml(locatedValue.node).overriddenKeys;
+    if (duplicate === undefined) continue;
+    const found = findTemplate(inputs.chart, template);
+    const templateFile = found?.scope.isReadOnly ? undefined : found?.file;
+    const start = templateFile === undefined ? -1 : getChartFileText(templateFile).indexOf(`${duplicate.name}:`);
+    const { file, value } = createTemplateSourceLocator(inputs)(template).locateLine();
+    const range = start < 0 || file !== templateFile?.file ? value : { start, end: start + duplicate.name.length };
+    const message = `${template} renders the key ${duplicate.name} twice, which Flux's post-rendering refuses`;
+    const nextStep = "Remove one of the two from the template or from the values";
+    throw new RenderError("failed", message, { file, range }, { nextStep, failure: {} });
+  }
 }

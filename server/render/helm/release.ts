@@ -4,9 +4,8 @@ import type { HelmCapabilities } from "../../cluster/ports.ts";
 import type { DeployerObject } from "../../files/index/gitOps.ts";
 import type { ResolvedProjectConfig } from "../../files/projectConfig.ts";
 import type { RemoteSource } from "../../sources/model.ts";
-import type { ChartIdentity } from "../chartIdentity.ts";
 import type { LocatedValue } from "../locatedValues.ts";
-import type { FileRange } from "../model.ts";
+import type { ChartIdentity, FileRange } from "../model.ts";
 import type { HelmChoice } from "./helmVersion.ts";
 
 export interface Release {

@@ -8,8 +8,8 @@ import { findTool } from "../../files/programs/findTool.ts";
 import { packTgzArchive } from "../../sources/archive.ts";
 import { describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
 import { createCapabilityFlags, hideUnservedApiVersions } from "./capabilities.ts";
+import { type Chart, findTemplate } from "./chart.ts";
 import { getChartFileText, packSubcharts } from "./chartFiles.ts";
-import { separateCrdFiles } from "./crdFiles.ts";
 import { withHelmProgram } from "./helmVersion.ts";
 import { plansHooks } from "./hooks.ts";
 import type { HelmInputs, HelmResult, HelmRunChanges } from "./model.ts";
@@ -76,4 +76,25 @@ function createHelmInputFiles(
  */
 function isPassedAsArchive({ release: { chart, remote } }: HelmInputs): boolean {
   return remote?.source.kind === "chart" || chart.endsWith(".tgz");
+}
+
+const byteOrderMark = Buffer.from("\uFEFF");
+
+/**
+ * Splits off the `crds/` files, which Helm prints first and verbatim. They are taken from the output because only Helm knows which subcharts
+ * are enabled, and are not parsed because that can take seconds. Each is skipped by its byte length, since it may contain `# Source:`
+ * comments of its own.
+ */
+function separateCrdFiles(output: Buffer, chart: Chart): HelmResult {
+  const crds = new Set<string>();
+  let remainingOutput = output;
+  for (;;) {
+    const [header = "", printedName = ""] = /^---\n# Source: (.*)\n/.exec(remainingOutput.toString("utf8", 0, 4096)) ?? [];
+    const { name, scope, file } = findTemplate(chart, printedName.replaceAll("\\", "/")) ?? {};
+    if (file === undefined || !name?.startsWith(`${scope?.folder}crds/`))
+      return { output: remainingOutput.toString("utf8"), crds: [...crds] };
+    crds.add(getChartFileText(file));
+    const bomLength = file.content.subarray(0, byteOrderMark.length).equals(byteOrderMark) ? byteOrderMark.length : 0;
+    remainingOutput = remainingOutput.subarray(Buffer.byteLength(header) + file.content.length - bomLength + 1);
+  }
 }

@@ -3,6 +3,7 @@
  * Invariant: stored values may be secret, so they reach Helm through stdin, and no rendered field reveals one that was only in a Secret.
  */
 
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isList, isMap, listScalars, mergeValues, type Value } from "../../../shared/fieldpath/value.ts";
@@ -11,10 +12,9 @@ import { hasSecretKind } from "../../../shared/ownership/secrets.ts";
 import type { StoredRelease } from "../../cluster/ports.ts";
 import type { Rendering } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
-import { listDroppedValues } from "./droppedValues.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";
 import type { Release } from "./release.ts";
-import { unknownValuePlaceholder, type ValuesLayer } from "./values.ts";
+import { findEffectiveChartValue, startsWithKeys, unknownValuePlaceholder, type ValuesLayer } from "./values.ts";
 import { parseChartYamlFile, parseHelmOutput } from "./yaml.ts";
 
 /** The name of the values layer that is passed on stdin, as in `--values=-`. */
@@ -140,4 +140,37 @@ function listScalarTexts(value: Value): readonly string[] {
 function listNestedMapKeys(value: Value): readonly string[] {
   if (isMap(value)) return [...value].flatMap(([key, child]) => [key, ...listNestedMapKeys(child)]);
   return isList(value) ? value.flatMap(listNestedMapKeys) : [];
+}
+
+/**
+ * Lists the stored values that an upgrade with other values discards, as dotted key paths and never with their values. A value that equals
+ * the chart's default is no loss.
+ */
+function listDroppedValues(storedValues: Value, { flags }: Release, layers: readonly ValuesLayer[]): readonly string[] {
+  const userLayers = layers.filter(({ name }) => !name.startsWith("chart/"));
+  const flagPaths = flags.flatMap(listKeyPathsOfFlag);
+
+  function visit(storedValue: Value, keys: readonly string[]): readonly (readonly string[])[] {
+    const givenValue = findEffectiveChartValue(userLayers, keys)?.locatedValue.value;
+    const isMerged = isMap(storedValue) && (givenValue === undefined || isMap(givenValue) || keys.length === 0);
+    if ((givenValue !== undefined && !isMerged) || flagPaths.some((flagPath) => startsWithKeys(keys, flagPath))) return [];
+    const newValue = findEffectiveChartValue(layers, keys)?.locatedValue.value;
+    const isPartlySet = flagPaths.some((flagPath) => startsWithKeys(flagPath, keys));
+    if (!isMerged) return isPartlySet || equalValues(newValue ?? null, storedValue) ? [] : [keys];
+    const droppedPaths = [...storedValue].flatMap(([key, child]) => visit(child, [...keys, key]));
+    // Below a key that neither the chart nor the user has, the keys are the release's own data.
+    return droppedPaths.length > 0 && keys.length > 0 && newValue === undefined && !isPartlySet ? [keys] : droppedPaths;
+  }
+  return visit(storedValues, []).map((keys) => keys.join("."));
+}
+
+/** The key paths that `--set` or one of its variants assigns. A path ends at its first list index. */
+function listKeyPathsOfFlag(flag: string): readonly (readonly string[])[] {
+  const argument = flag.slice(flag.indexOf("=") + 1);
+  // Helm 4 also takes a whole JSON object. It is not parsed, so it may set anything.
+  if (argument.trimStart().startsWith("{")) return [[]];
+  return (flag.startsWith("--set-literal") ? [argument] : argument.split(/(?<!\\),/)).flatMap((assignment) => {
+    const [dottedKeys = ""] = assignment.split(/[=[]/, 1);
+    return assignment.includes("=") ? [dottedKeys.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."))] : [];
+  });
 }

@@ -1,17 +1,17 @@
 /** Renders `helmCharts` with our own Helm renderer; kustomize gets only the objects. Counterpart in Go: `HelmChartInflationGenerator`. */
 import path from "node:path";
 import { asMap, isMap, stringAt, stringsAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
+import { isWithin } from "../../files/findFiles.ts";
 import { pathExists } from "../../files/git/repository.ts";
 import type { Release, ValuesSource } from "../helm/release.ts";
 import type { ChartOptions } from "../helm/renderer.ts";
 import { assembleLocatedMap, getFields, type LocatedValue, listItems, locateValue, locateValueOnly } from "../locatedValues.ts";
-import type { RenderedObject, Rendering } from "../model.ts";
-import { throwRenderError, throwRenderErrorAt } from "../refusals.ts";
+import type { FieldSource, RenderedObject, Rendering } from "../model.ts";
+import { readVersionField, throwRenderError, throwRenderErrorAt } from "../refusals.ts";
 import type { Renderer } from "../renderer.ts";
-import { readVersionField } from "../versionFields.ts";
 import { createInMemoryManifestFile, type InMemoryManifestFile } from "./generatedFile.ts";
 import type { DeployerBuildOptions } from "./layerModel.ts";
-import { relocatePulledChartSources } from "./pulledChart.ts";
+import { locateDeclaration } from "./sources.ts";
 
 /** One entry of `helmCharts`. */
 export interface HelmChartsEntry {
@@ -170,4 +170,21 @@ function setHelmGeneratedAnnotation(object: Value, isMarked: boolean): Value {
   if (!isMap(object) || !isMap(metadata) || oldAnnotations.has(helmGeneratedAnnotation) === isMarked) return object;
   const annotations = withEntry(oldAnnotations, helmGeneratedAnnotation, isMarked ? "true" : undefined);
   return withEntry(object, "metadata", withEntry(metadata, "annotations", annotations.size > 0 ? annotations : undefined));
+}
+
+/**
+ * kustomize keeps the charts that it pulls in `chartHome`. They are downloads, so no finding or fix may point into them.
+ * Relocates the fields that come only from a pulled chart to the `version` line of its `helmCharts` entry, as is done for a fetched chart.
+ */
+function relocatePulledChartSources(object: RenderedObject, { chart, remote }: Release, entry: LocatedValue): RenderedObject {
+  if (remote !== undefined || !stringAt(entry.value, "repo")) return object;
+  const fields = getFields(entry);
+  const declaration = locateDeclaration(locateValueOnly(fields.get("version") ?? fields.get("name") ?? entry));
+  const relocateSource = (source: FieldSource): FieldSource => {
+    const { chartValue, writtenBy = source } = source;
+    // Keep a source that counts as the user's values: the entry may name a file inside the chart as its values file.
+    if (!isWithin(source.file, chart) || chartValue?.isChartDefault === false) return source;
+    return { ...declaration, writtenBy, ...(chartValue && { chartValue }) };
+  };
+  return { ...object, sources: new Map([...object.sources].map(([field, source]) => [field, relocateSource(source)])) };
 }

@@ -1,7 +1,7 @@
 /** An ignore rule stops the user's own edits of the field too, so it is never advised or offered while one is pending. */
 
+import { isSatisfiedByLive } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { isSatisfiedByLive } from "../../../shared/fieldpath/subset.ts";
 import { isList, isMap } from "../../../shared/fieldpath/value.ts";
 import { hasOwnChange } from "../../../shared/ownership/mergeBase.ts";
 import { findContestedField } from "../../../shared/ownership/predict.ts";

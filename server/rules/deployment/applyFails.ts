@@ -1,5 +1,5 @@
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { listSnapshotsPerApplier } from "../../../shared/ownership/appliers/possibleAppliers.ts";
+import { listSnapshotsPerApplier } from "../../../shared/ownership/appliers/inferApplier.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import type { Rule } from "../rule.ts";
 

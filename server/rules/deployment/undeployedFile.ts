@@ -1,5 +1,5 @@
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import type { UndeployedFile } from "../../../shared/manifest/undeployedFile.ts";
+import type { UndeployedFile } from "../../../shared/manifest/model.ts";
 import { isDefaultApplier } from "../../../shared/ownership/appliers/inferApplier.ts";
 import { isSimulated, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { Rule } from "../rule.ts";

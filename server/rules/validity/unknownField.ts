@@ -10,7 +10,7 @@ import {
 } from "../../../shared/ownership/validation/schemaProblems.ts";
 import { formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import { getClientSideToolName } from "../../../shared/ownership/writes/clientSideApply.ts";
-import { adviseApplyingChartCrds } from "../advice/chartCrds.ts";
+import { adviseApplyingChartCrds } from "../advice/charts.ts";
 import type { Rule } from "../rule.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isKindMissingFromCluster } from "../../../shared/ownership/outcome.ts";
-import { adviseApplyingChartCrds } from "../advice/chartCrds.ts";
+import { adviseApplyingChartCrds } from "../advice/charts.ts";
 import type { Rule } from "../rule.ts";
 
 /**

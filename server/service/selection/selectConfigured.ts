@@ -5,7 +5,7 @@
 
 import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { findReleasesConfiguredByFile } from "../../catalog/configuredUnits.ts";
+import { findReleasesConfiguredByFile } from "../../catalog/fileRenderings.ts";
 import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
 import { uniqueById } from "../../catalog/units.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";

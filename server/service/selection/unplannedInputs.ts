@@ -3,11 +3,12 @@ import path from "node:path";
 import type { Workspace } from "../../catalog/model.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
 import { getUnitEntryFile } from "../../catalog/units.ts";
-import { getRepositoryRelativeName, locateFileStart } from "../../deployers/applyUnit.ts";
+import { getRepositoryRelativeName, locateFileStart, type SourceLocation } from "../../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../../files/files.ts";
-import type { InputFileText, Plan, RuleSettings } from "../../model/plan.ts";
+import type { Gap, InputFileText, Plan, RuleSettings, UnitFinding } from "../../model/plan.ts";
 import { assemblePlan } from "../../plan/fragment.ts";
 import { describeUnexpectedError } from "../../render/refusals.ts";
+import { buildFails } from "../../rules/deployment/buildFails.ts";
 import { unusedFile } from "../../rules/deployment/unusedFile.ts";
 import { createUnitFinding } from "../../units/unitFindings.ts";
 import type { UnitSelection } from "./selectUnits.ts";
@@ -77,4 +78,54 @@ export function withUnusedInputs(plan: Plan, { unit, rendering }: RenderedUnit, 
   return unit.deployer === undefined && !isComponent
     ? { ...plan, leftOut, gaps: [{ ...unit.declaredAt, cause: "invalid-input", reason, nextStep: "List its manifests under resources" }] }
     : { ...plan, leftOut, notes: [...(plan.notes ?? []), reason] };
+}
+
+/**
+ * Whether no input holds more than comments and document separators. kubectl rejects such an apply, and the usual cause is a command that
+ * failed.
+ */
+export function areAllInputsEmpty(inputs: readonly InputFileText[]): boolean {
+  return inputs.length > 0 && inputs.every(({ text }) => !/^\ufeff?[ \t]*(?!---[ \t]*$)[^\s#]/m.test(text));
+}
+
+export function withEmptyInputGap(plan: Plan): Plan {
+  if (plan.unit.source.kind !== "files") return plan;
+  const gap: Gap = {
+    ...plan.unit.declaredAt,
+    cause: "invalid-input",
+    reason: "it holds no objects",
+    nextStep: "Check the command that wrote it",
+  };
+  return { ...plan, gaps: [...plan.gaps, gap] };
+}
+
+export function withRefusedDocuments(
+  plan: Plan,
+  namedManifests: readonly InputFileText[],
+  getConfig: (file: string) => RuleSettings,
+): Plan {
+  const textsByFile = new Map(namedManifests.map(({ name, path = name, text }) => [path, text]));
+  const findings: UnitFinding[] = [];
+  /** Returns whether an error now stands for the document. */
+  function report({ file, range }: SourceLocation, detail: string, advice: string | undefined): boolean {
+    const text = textsByFile.get(file);
+    if (text === undefined) return false;
+    const { index = 0, 0: firstLine = "" } = /^(?!---)[^\s#].*/m.exec(text.slice(range.start, range.end)) ?? {};
+    const start = range.start + index;
+    const draft = { rule: buildFails, verdict: "fails", detail, advice, file, range: { start, end: start + firstLine.length } } as const;
+    const finding = createUnitFinding(draft, getConfig(file), text);
+    if (finding !== undefined) findings.push(finding);
+    return finding?.severity === "error";
+  }
+  const gaps = plan.gaps.filter((gap) => gap.cause !== "invalid-input" || !report(gap, gap.reason, gap.nextStep));
+  const leftOut = plan.leftOut.filter(
+    (document) =>
+      !document.isNoObject ||
+      !report(
+        document,
+        "this is not a Kubernetes object",
+        "Leave the file out. If it holds a chart's values, give it to --helm with --values",
+      ),
+  );
+  return findings.length === 0 ? plan : { ...plan, findings: [...plan.findings, ...findings], gaps, leftOut };
 }

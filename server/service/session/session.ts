@@ -5,8 +5,7 @@
  */
 
 import { createFileAnalyzer } from "../../analysis/analysis.ts";
-import type { ChangeEvents } from "../../analysis/changeEvents.ts";
-import { createChangeEvents } from "../../analysis/changeEvents.ts";
+import { type ChangeEvents, createChangeEvents } from "../../analysis/changeEvents.ts";
 import { createSnapshotDependencies } from "../../analysis/snapshots.ts";
 import { isSameJson } from "../../common/graph.ts";
 import type { SessionConfig } from "../../documents/targets.ts";
@@ -17,13 +16,11 @@ import type { OwnershipService } from "../../model/plan.ts";
 import type { Session, SessionOptions, UnitPlanner } from "../../model/session.ts";
 import { fetchOnce } from "../../plan/unitLinks.ts";
 import { createQueries } from "../../queries/queries.ts";
-import type { DryRuns } from "../../queries/verifications.ts";
-import { createDryRuns } from "../../queries/verifications.ts";
+import { createDryRuns, type DryRuns } from "../../queries/verifications.ts";
 import { type AnalyzedFiles, extendAnalysisWithBuilds } from "../../units/buildAnalysis.ts";
 import { createBuilds } from "../../units/builds.ts";
 import { createOpenUnitPlacer } from "../placement/placeOpenUnits.ts";
-import type { PollScheduler } from "./pollScheduler.ts";
-import { createPollScheduler, maxLiveAgeMs } from "./pollScheduler.ts";
+import { createPollScheduler, maxLiveAgeMs, type PollScheduler } from "./pollScheduler.ts";
 import { createRefresher, evictUnusedObjects, type Refresher } from "./refresher.ts";
 
 interface SessionParts extends AnalyzedFiles, Pick<Session, "filesChanged"> {

@@ -4,9 +4,8 @@
  */
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isList, type Value } from "../../../shared/fieldpath/value.ts";
-import type { TextEdit } from "../../../shared/manifest/model.ts";
+import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
 import { printFlowStyleYaml } from "../../../shared/manifest/printYaml.ts";
-import { shiftEdits } from "../../../shared/manifest/ranges.ts";
 import { valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { buildValueWriteEdits } from "../../../shared/manifest/writeValues.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPath.ts";

@@ -1,8 +1,7 @@
 /** Removes fields of a rendered object by editing one of the files that it is made from. */
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { dropFields, type FieldRemovalResult } from "../../../shared/manifest/dropFields.ts";
-import type { TextEdit } from "../../../shared/manifest/model.ts";
-import { shiftEdits } from "../../../shared/manifest/ranges.ts";
+import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { OpenFile } from "../../documents/openFile.ts";

@@ -6,8 +6,7 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
-import type { Range } from "../../../shared/manifest/model.ts";
-import { rangesTouch } from "../../../shared/manifest/ranges.ts";
+import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findSafeFix, listFixesInRange } from "../../analysis/fileFixes.ts";

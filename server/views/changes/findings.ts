@@ -2,8 +2,7 @@
 
 import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
-import type { Range } from "../../../shared/manifest/model.ts";
-import { rangesTouch, shiftRange } from "../../../shared/manifest/ranges.ts";
+import { type Range, rangesTouch, shiftRange } from "../../../shared/manifest/model.ts";
 import { getObjectId } from "../../deployers/objectId.ts";
 import type { Plan, PlanFinding } from "../../model/plan.ts";
 import type { ShownFinding } from "../../model/session.ts";

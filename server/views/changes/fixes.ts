@@ -1,6 +1,5 @@
 /** The quick fixes of the findings that only the plan of the user's changes has. */
-import type { Range } from "../../../shared/manifest/model.ts";
-import { rangesTouch } from "../../../shared/manifest/ranges.ts";
+import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import type { Plan } from "../../model/plan.ts";
 import type { LocatedFix } from "../../model/session.ts";
 import { listOccurrences } from "../findings.ts";

@@ -4,10 +4,11 @@
  */
 
 import { kubectlManager } from "../../apply/lastApplied.ts";
+import { memoize } from "../../fieldpath/collections.ts";
 import { difference, type FieldSet, isEmpty, size } from "../../fieldpath/set.ts";
 import { isTrackingLabel } from "../deployers.ts";
 import { forcesConflicts, getManagerDisplayName, kubectlClientSideManager, mayApplyManifests } from "../managers.ts";
-import type { Applier, ApplyMethod, DecidedApplier, LiveObject } from "../snapshot.ts";
+import type { Applier, ApplyMethod, DecidedApplier, LiveObject, Snapshot } from "../snapshot.ts";
 import { formatCount } from "../words.ts";
 import {
   type ApplierCandidate,
@@ -228,3 +229,10 @@ export function isDefaultApplier({ evidence }: Applier): boolean {
 function createUndecidedApplier(evidence: string, facts?: ApplierEvidence, shouldAskUser = false): Applier {
   return { decided: false, ask: shouldAskUser, candidates: facts?.managerFieldCounts ?? [], evidence };
 }
+
+/** One snapshot for each possible applier. Empty where the applier is known, or could be anybody. */
+export const listSnapshotsPerApplier: (snapshot: Snapshot) => readonly Snapshot[] = memoize((snapshot) =>
+  snapshot.applier.decided
+    ? []
+    : (snapshot.applier.possible ?? []).map((applier, index) => ({ ...snapshot, applier, policy: snapshot.possiblePolicies?.[index] })),
+);

@@ -17,21 +17,22 @@ import { applyStrategicPatch } from "../../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../../clientside/strategicDiff.ts";
 import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
+import { type FieldPath, serializePathElement } from "../../fieldpath/pathElement.ts";
 import { emptySet, type FieldSet, intersection, isEmpty, union } from "../../fieldpath/set.ts";
 import { asMap, isList, isMap, type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { withValueAtKeyPath } from "../../manifest/setValue.ts";
+import type { SchemaType } from "../../schema/model.ts";
+import { listValueChildren } from "../../typed/atPath.ts";
 import { compare } from "../../typed/compare.ts";
-import { printValidationProblems } from "../../typed/problem.ts";
 import { removeItems } from "../../typed/remove.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
-import { validate } from "../../typed/validate.ts";
+import { printValidationProblems, validate } from "../../typed/validate.ts";
 import type { LiveObject, Snapshot } from "../snapshot.ts";
 import { withDefaults } from "../writes/defaults.ts";
 import { addTrackingMetadata, getNormalizedSentObject } from "../writes/sentObject.ts";
 import { addClientDefaults } from "./clientDefaults.ts";
-import { listDifferences } from "./differences.ts";
-import type { ComparisonPolicy, DeployerComparison } from "./model.ts";
+import type { ComparisonPolicy, DeployerComparison, FieldDifference } from "./model.ts";
 import { applyComparisonRules, hasClientType, keepFieldsOf, normalizeKind, remarshal, removeSelectedFields } from "./normalize.ts";
 
 /** Compares the snapshot's manifest with its live object. Undefined if no deployer that compares applies it. */
@@ -182,4 +183,32 @@ function withoutEmptyAnnotations(object: Value): Value {
 /** A custom resource gets no defaults, since they are in its CRD. */
 function withClientDefaults(snapshot: Snapshot, live: Value, expected: Value): ComparedSides {
   return hasClientType(snapshot.object) && !equalValues(live, expected) ? addClientDefaults(snapshot, live, expected) : { live, expected };
+}
+
+/** Lists the innermost fields in which two objects differ. Unlike the merge's comparison, it looks inside atomic values and sees order. */
+function listDifferences(live: Value, expected: Value, type: SchemaType): readonly FieldDifference[] {
+  return [...iterateDifferences({ path: [], live, expected }, type)];
+}
+
+function* iterateDifferences(pair: FieldDifference, type: SchemaType | undefined): Generator<FieldDifference, void, undefined> {
+  const { path, live, expected } = pair;
+  if (live !== undefined && expected !== undefined && (live === expected || equalValues(live, expected))) return;
+  const [liveChildren, expectedChildren] = [indexChildren(live, type), indexChildren(expected, type)];
+  const isByIndex = [...liveChildren.values(), ...expectedChildren.values()].some(({ element }) => element.kind === "index");
+  const haveSameShape =
+    (isMap(live) && isMap(expected)) || (isList(live) && isList(expected) && (!isByIndex || live.length === expected.length));
+  let isExplained = false;
+  for (const [key, child] of haveSameShape ? new Map([...liveChildren, ...expectedChildren]) : []) {
+    const childPath: FieldPath = [...path, child.element];
+    const childPair = { path: childPath, live: liveChildren.get(key)?.value, expected: expectedChildren.get(key)?.value };
+    for (const difference of iterateDifferences(childPair, child.type)) {
+      isExplained = true;
+      yield difference;
+    }
+  }
+  if (!isExplained) yield pair;
+}
+
+function indexChildren(value: Value | undefined, type: SchemaType | undefined) {
+  return new Map(listValueChildren(value, type).map((child) => [serializePathElement(child.element), child]));
 }

@@ -2,11 +2,10 @@
  * Finds the edits of a manifest that never arrive, because an ignore rule makes the deployer send the live value instead.
  * Such a field usually differs without any edit, and the last-applied annotation may hold an older live value. So an edit needs evidence.
  */
-import { equalValues } from "../../fieldpath/compare.ts";
+import { equalValues, isSatisfiedByLive } from "../../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { has, iteratePaths } from "../../fieldpath/set.ts";
-import { isSatisfiedByLive } from "../../fieldpath/subset.ts";
 import { isList, stringAt, type Value } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { valueAtPath } from "../../typed/atPath.ts";

@@ -1,11 +1,11 @@
 /** The fields of an existing object for which its deployer sends the live value instead of the manifest's; see `IgnoredFieldsPolicy`. */
 
-import { isListMergedByPatch } from "../../clientside/mergesInPatch.ts";
+import { isListMergedByPatch } from "../../clientside/patching.ts";
 import { memoize } from "../../fieldpath/collections.ts";
+import { isSubsetOf } from "../../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow, serializePathElement } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { childAt, type FieldSet, fieldSetFromPaths, hasMember, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
-import { isSubsetOf } from "../../fieldpath/subset.ts";
 import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../typed/atPath.ts";

@@ -3,7 +3,7 @@
  * value; dropping a field does not transfer it.
  * Invariant: the history has a bounded size.
  */
-import { serializeManagerIdentity } from "../../apply/identity.ts";
+import { serializeManagerIdentity } from "../../apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { difference, emptySet, type FieldSet, intersection, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";

@@ -1,9 +1,9 @@
 /** Helm 3 patches a custom resource with the difference between two releases only, so it never corrects what others have changed. */
 
 import { memoize } from "../../fieldpath/collections.ts";
+import { isSatisfiedByLive } from "../../fieldpath/compare.ts";
 import { type FieldPath, pathsOverlap } from "../../fieldpath/pathElement.ts";
 import { iteratePaths } from "../../fieldpath/set.ts";
-import { isSatisfiedByLive } from "../../fieldpath/subset.ts";
 import type { Value } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";

@@ -1,8 +1,7 @@
 /** Describes how an apply changes a live value: both values, or for an atomic list or map the items or keys that differ. */
 
-import { equalValues } from "../../fieldpath/compare.ts";
+import { equalValues, isSubsetOf } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
-import { isSubsetOf } from "../../fieldpath/subset.ts";
 import { isList, isMap, listScalars, type Value, type ValueList } from "../../fieldpath/value.ts";
 import { findNotationDifferences, type NotationDifference } from "../compareValues.ts";
 import { composeFindingMessage, type FindingStatement } from "../finding.ts";

@@ -15,8 +15,7 @@ import { bundledKubernetesVersion, findBundledKind, isBuiltInKind } from "../../
 import type { SchemaType } from "../../schema/model.ts";
 import { resolveSchemaType } from "../../schema/resolve.ts";
 import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
-import type { ValidationProblem } from "../../typed/problem.ts";
-import { listValidationErrors, type ValidationError } from "../../typed/validate.ts";
+import { listValidationErrors, type ValidationError, type ValidationProblem } from "../../typed/validate.ts";
 import type { Finding } from "../finding.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { findMostSimilarName } from "../text/nearestName.ts";

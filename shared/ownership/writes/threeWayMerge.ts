@@ -3,8 +3,7 @@
  * Invariant: what the file added, changed or removed since the base stays that way. Where both sides changed one value, the file wins.
  */
 
-import { equalValues } from "../../fieldpath/compare.ts";
-import { isSubsetOf } from "../../fieldpath/subset.ts";
+import { equalValues, isSubsetOf } from "../../fieldpath/compare.ts";
 import { asMap, isList, isMap, listAt, type Value, type ValueList, type ValueMap } from "../../fieldpath/value.ts";
 import { getItemIdentity } from "../text/changeText.ts";
 

@@ -1,8 +1,7 @@
 /** Laws of the whole apply chain: managedFields are decoded from a stored object, predicted, encoded and decoded again. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { serializeManagerIdentity } from "../../../shared/apply/identity.ts";
-import { decodeManagedFields, encodeManagedFields } from "../../../shared/apply/managedFields.ts";
+import { decodeManagedFields, encodeManagedFields, serializeManagerIdentity } from "../../../shared/apply/managedFields.ts";
 import type { ApplyOutcome, ManagedFieldsEntry, ObjectWithManagedFields } from "../../../shared/apply/model.ts";
 import { predictApply } from "../../../shared/apply/predictApply.ts";
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";

@@ -2,8 +2,7 @@ import { expect, test } from "vitest";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
-import { printValidationProblems } from "../../../shared/typed/problem.ts";
-import { validate } from "../../../shared/typed/validate.ts";
+import { printValidationProblems, validate } from "../../../shared/typed/validate.ts";
 
 const crd = {
   spec: {

@@ -5,8 +5,7 @@ import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { compare } from "../../../shared/typed/compare.ts";
-import { printValidationProblems } from "../../../shared/typed/problem.ts";
-import { validate } from "../../../shared/typed/validate.ts";
+import { printValidationProblems, validate } from "../../../shared/typed/validate.ts";
 import { schemaFromSmd } from "../../support/smdSchema.ts";
 import { merge, toFieldSet } from "../../support/typedValues.ts";
 

@@ -5,8 +5,7 @@
 import path from "node:path";
 import { isMap, stringAt, stringsAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { Release, ValuesSource } from "../../../render/helm/release.ts";
-import { throwRenderErrorAt } from "../../../render/refusals.ts";
-import { readVersionField } from "../../../render/versionFields.ts";
+import { readVersionField, throwRenderErrorAt } from "../../../render/refusals.ts";
 import {
   convertSetFlagToValues,
   convertSetParameter,

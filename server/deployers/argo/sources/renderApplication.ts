@@ -7,8 +7,7 @@ import type { LocatedValue } from "../../../render/locatedValues.ts";
 import type { RenderedObject, Rendering, RenderProblem } from "../../../render/model.ts";
 import { addRenderOmissions, throwFailureAt, throwRenderErrorAt, toRenderProblem, withoutCertainty } from "../../../render/refusals.ts";
 import type { RenderingWithRelease, SourceFolder, UnitWorkspace } from "../../discovery.ts";
-import { fieldAt, itemsAt, mergeLocatedValues, parseLocatedObjects } from "../../locatedFields.ts";
-import { setFields } from "../../objectEdits.ts";
+import { fieldAt, itemsAt, mergeLocatedValues, parseLocatedObjects, setFields } from "../../locatedFields.ts";
 import { relocateToDeclaringField } from "../../sourceFolders.ts";
 import { refuseUnknownOptions } from "../../uncertainty.ts";
 import {

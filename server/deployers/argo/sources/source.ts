@@ -3,7 +3,7 @@
 import path from "node:path";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { LocatedValue } from "../../../render/locatedValues.ts";
-import { readVersionField } from "../../../render/versionFields.ts";
+import { readVersionField } from "../../../render/refusals.ts";
 import { isVersionRange, normalizeVersion } from "../../../sources/versionRanges.ts";
 import type { SourceFolder, UnitWorkspace } from "../../discovery.ts";
 import { fieldAt, hasNonZeroValue } from "../../locatedFields.ts";
