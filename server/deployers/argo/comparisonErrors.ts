@@ -57,8 +57,18 @@ function hasValuesPattern(source: Value): boolean {
 /** A failed comparison leaves "no difference" in the cache. The next one reuses that, sees only the extra objects, and starts a sync. */
 const cachedComparisonNote = "Argo CD may sync despite the error, since server-side diff caches a failed comparison";
 
+/** Of the objects with a hook annotation, only an existing one with `Skip` is compared. */
+export function failsComparison(config: DeployerConfig, { role, facts, object }: ApplyStep): boolean {
+  if (facts?.state !== "fails") return false;
+  return role === "member" || (comparesBySchema(config) && indexObjectKeys(listStatusResources(config.liveController ?? null)).has(object));
+}
+
+function comparesBySchema(config: DeployerConfig): boolean {
+  return usesServerSideDiff(config) || readAppSyncOptions(config).includes("ServerSideApply=true");
+}
+
 function findFailingObject(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
-  const step = steps.find(({ role, facts }) => role === "member" && facts?.state === "fails");
+  const step = steps.find((candidate) => failsComparison(config, candidate));
   if (step === undefined) return undefined;
   const error = step.action === "fail" ? undefined : step.facts?.error;
   return { ...blockAtObject(step, error), race: usesServerSideDiff(config) ? cachedComparisonNote : undefined };
@@ -67,8 +77,7 @@ function findFailingObject(config: DeployerConfig, steps: readonly ApplyStep[]):
 /** An existing object moves to a version that its CRD gains in the same sync. Only the three-way comparison needs no schema for it. */
 function findUnservedVersion(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
   const candidates = steps.filter(({ role, isKindMissing, action }) => role === "member" && isKindMissing && action === "notChecked");
-  if (candidates.length === 0 || !(usesServerSideDiff(config) || readAppSyncOptions(config).includes("ServerSideApply=true")))
-    return undefined;
+  if (candidates.length === 0 || !comparesBySchema(config)) return undefined;
   const syncedKeys = indexObjectKeys(listStatusResources(config.liveController ?? null));
   const changedKinds = new Set(steps.map(({ action, facts }) => action === "update" && facts?.definedKind));
   const step = candidates.find(({ object }) => syncedKeys.has(object) && changedKinds.has(getGroupKind(object)));

@@ -1,4 +1,7 @@
 /** Why a deployer cannot compare an existing object. The comparison is a request of its own, and can fail where the apply would not. */
+import { stringAt } from "../../fieldpath/value.ts";
+import { containsPlaceholder } from "../../manifest/placeholders.ts";
+import { printValidationProblems, validate } from "../../typed/validate.ts";
 import { getFinalApplyOutcome, listRefusedFields } from "../outcome.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { formatShortFieldPath } from "../words.ts";
@@ -13,7 +16,16 @@ export function findComparisonError(snapshot: Snapshot): ComparisonError | undef
   const comparison = compareAsDeployer(snapshot);
   if (comparison?.state === "fails")
     return { reason: comparison.reason, advice: "Correct the manifest, and confirm it with a server-side dry run" };
-  return findErrorWithFormerSchema(snapshot) ?? findDryRunError(snapshot);
+  return findErrorWithFormerSchema(snapshot) ?? findDryRunError(snapshot) ?? findErrorOfSkippedObject(snapshot);
+}
+
+/** Argo CD never applies such an object, but compares it. The caller must check that the object exists, and is compared by its schema. */
+function findErrorOfSkippedObject({ applier, kind, object }: Snapshot): ComparisonError | undefined {
+  const isSkipped = !applier.decided && stringAt(object.value, "metadata", "annotations", "argocd.argoproj.io/hook") === "Skip";
+  if (!isSkipped || kind.schemaSource !== "server" || containsPlaceholder(object)) return undefined;
+  const problems = validate(object.value, kind.type, { allowDuplicates: false });
+  if (problems.length === 0) return undefined;
+  return { reason: printValidationProblems(problems), advice: "Correct the manifest: hook: Skip only keeps it from being applied" };
 }
 
 /** All objects are compared before any is applied, so a CRD of the same apply is not yet in force. */

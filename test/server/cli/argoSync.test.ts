@@ -232,26 +232,39 @@ test.each<[string, Commit, readonly string[]]>([
   expect(await check(commit)).toEqual(expected);
 });
 
+function createWidgetObjects(spec: Json): readonly [definition: Manifest, widget: Manifest] {
+  const properties = Object.fromEntries(Object.keys(spec).map((key) => [key, { type: "string" }]));
+  const schema = { openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties } } } };
+  const versions = [{ name: "v1", served: true, storage: true, schema }];
+  const definition = { group: "example.com", scope: "Namespaced", names: { kind: "Widget", plural: "widgets" }, versions };
+  return [
+    createManifest("apiextensions.k8s.io/v1", "CustomResourceDefinition", "widgets.example.com", { spec: definition }),
+    createManifest("example.com/v1", "Widget", "w", { spec }),
+  ];
+}
+
 test.each([
   ["ServerSideApply=true", ["blocked comparison-error", "update widgets.example.com later", "update w later", "error apply-fails", waits]],
   ["ServerSideApply=false", ["may-stay-out-of-sync changed", "update widgets.example.com", "update w"]],
 ])("a field is added to a CRD and to its object at once, with %s", async (option, expected) => {
-  const createObjects = (spec: Json): readonly Manifest[] => {
-    const properties = Object.fromEntries(Object.keys(spec).map((key) => [key, { type: "string" }]));
-    const schema = { openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties } } } };
-    const versions = [{ name: "v1", served: true, storage: true, schema }];
-    const definition = { group: "example.com", scope: "Namespaced", names: { kind: "Widget", plural: "widgets" }, versions };
-    return [
-      createManifest("apiextensions.k8s.io/v1", "CustomResourceDefinition", "widgets.example.com", { spec: definition }),
-      createManifest("example.com/v1", "Widget", "w", { spec }),
-    ];
-  };
-  const [before, after] = [createObjects({ shape: "round" }), createObjects({ shape: "round", colour: "red" })];
+  const [before, after] = [createWidgetObjects({ shape: "round" }), createWidgetObjects({ shape: "round", colour: "red" })];
   expect(
     (await check({ before, after, spec: withOptions(option), project: { clusterResourceWhitelist: [{ group: "*", kind: "*" }] } })).filter(
       (line) => !/^information (?!deferred)/.test(line),
     ),
   ).toEqual(expected);
+});
+
+test.each([
+  ["ServerSideApply=true", true, ["blocked comparison-error", "update a later", "fail w", waits, "error unknown-field"]],
+  ["ServerSideApply=true", false, [syncs, "update a", "fail w later", "warning unknown-field"]],
+  ["ServerSideApply=false", true, [syncs, "update a", "fail w later", "warning unknown-field"]],
+])("an object with hook: Skip gets an unknown field, with %s, and exists: %s", async (option, exists, expected) => {
+  const [definition, widget] = createWidgetObjects({ shape: "round" });
+  const skipped = createManifest("example.com/v1", "Widget", "w", { spec: { shap: "round" } }, { hook: "Skip" });
+  const commit = { before: [a, definition, ...(exists ? [widget] : [])], after: [editedA, definition, skipped], spec: withOptions(option) };
+  const lines = await check({ ...commit, project: { clusterResourceWhitelist: [{ group: "*", kind: "*" }] } });
+  expect(lines.filter((line) => !line.includes(definition.metadata.name))).toEqual(expected);
 });
 
 test.each([

@@ -12,7 +12,7 @@ import { generateName } from "../../../rules/validity/generateName.ts";
 import type { DeployerConfig, UnitDecision, UnitRun } from "../../deployer.ts";
 import { looksPinned } from "../../sourceFolders.ts";
 import { type ApplyStep, type Fate, isCertainFailure, isChange, type StepFinding, type UnitSteps } from "../../unitRun.ts";
-import { findComparisonError } from "../comparisonErrors.ts";
+import { failsComparison, findComparisonError } from "../comparisonErrors.ts";
 import { findApplicationRefusal, findObjectRefusal, findWindowRefusal } from "../project.ts";
 import { isRegistrySource, listSources } from "../sources/source.ts";
 import { predictArgoHook, readList, runsInSync } from "./hooks.ts";
@@ -40,7 +40,7 @@ export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
   const isUnseen = (step: ApplyStep): boolean =>
     step.role === "removal" &&
     ((isAdopted(config, step) && !hasAutomatedOption(config, "prune")) || findObjectRefusal(config, step)?.blocksSync === true);
-  const tasks = unit.steps.filter((step) => isSent(step) && !isUnseen(step));
+  const tasks = unit.steps.filter((step) => (isSent(step) || failsComparison(config, step)) && !isUnseen(step));
   const { decision, runs, race, findings = [] } = predictOutcome(config, { ...unit, steps: tasks });
   const skipsEqualObjects = isSelfHeal || readAppSyncOptions(config).includes("ApplyOutOfSyncOnly=true");
   const isDue = (step: ApplyStep): boolean => !isSynced(step) || (runs(step) && !skipsEqualObjects);
