@@ -1,12 +1,13 @@
 /** Chooses, among the edits that can reach a unit, the one that causes a finding. */
 import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
-import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import type { ApplyUnit, SourceLocation } from "../../deployers/applyUnit.ts";
 import { getObjectId, type ObjectId } from "../../deployers/objectId.ts";
+import { listValueSources } from "../../deployers/registry.ts";
 import { listFolderAndAncestors, toSlashes } from "../../files/findFiles.ts";
 import { toWorkingTreePath } from "../../files/mounts.ts";
 import { readObjectKey } from "../../live/liveStore.ts";
@@ -110,7 +111,19 @@ export async function createCauseFinder(
     return renamed?.findings.find(({ code }) => code === removesObject.code);
   }
 
+  /** Finds the edited value or variable, unless the unit's own manifest is edited too. */
+  function findInputEdit(): Edit | undefined {
+    const { deployer, declaredAt } = run.unit;
+    if (edits.some(({ file, documentRange }) => isAt(declaredAt, file, documentRange))) return undefined;
+    const inputs = listValueSources(valueAt(deployer?.value, "spec"), undefined);
+    return findHeaviest(allEdits, (edit) => (inputs.some((key) => isDocumentOf(edit, key)) ? 1 + Number(edit.before !== undefined) : 0));
+  }
+
   return (finding, planned) => {
+    // A race between a unit's files and its inputs is reported at the unit, whose file the change may not touch.
+    const isRace = planned?.fate?.cause === "race" && isAt(finding, run.unit.declaredAt.file, run.unit.declaredAt.range);
+    const inputCause = isRace && !planned.removal ? toCause(findInputEdit()) : undefined;
+    if (inputCause !== undefined) return inputCause;
     const isOnEdit = edits.some(({ file, range, keys, before, documentRange }) =>
       isAt(finding, file, keys.length === 0 && before === undefined ? (documentRange ?? range) : range),
     );

@@ -4,7 +4,9 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { type ApplyPreview, previewApplyRequest } from "../../../shared/protocol/preview.ts";
 import { changesStatusUri } from "../../../shared/protocol/units.ts";
+import { claim } from "../../support/argoCommit.ts";
 import { editRepository } from "../../support/changes.ts";
+import { createFluxFiles } from "../../support/fluxChange.ts";
 import { configMap, job, printObjects } from "../../support/linkedObjects.ts";
 import { repositoryWith } from "../../support/repository.ts";
 import type { WireOptions } from "../../support/wire.ts";
@@ -103,6 +105,45 @@ test("an edit of only a hook is told that it waits for a sync", async () => {
   expect(await getSquiggles("wiki/hook.yaml")).toEqual([expect.stringContaining("This edit waits for the next sync")]);
   await type("wiki/claim.yaml", "  name:", "  labels: {team: docs}\n  name:");
   expect(await viewWith("1 to update")).not.toContain("warning");
+});
+
+describe("in a Flux repository", () => {
+  const metadata = (name: string) => ({ name, namespace: "flux-system" });
+  const createKustomization = (name: string, spec: object = {}) => ({
+    apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+    kind: "Kustomization",
+    metadata: metadata(name),
+    spec: { sourceRef: { kind: "GitRepository", name: "flux-system" }, path: `./${name}`, prune: true, ...spec },
+  });
+  const postBuild = { substituteFrom: [{ kind: "ConfigMap", name: "settings" }] };
+  const files = {
+    ...createFluxFiles(createKustomization("apps", { dependsOn: [{ name: "infra" }], postBuild }), createKustomization("infra")),
+    "cluster/settings.yaml": printObjects({ ...configMap("settings"), metadata: metadata("settings"), data: { tier: "gold" } }),
+    "apps/claim.yaml": printObjects({ ...claim(), metadata: { name: `data-\${tier:=basic}`, namespace: "shop" } }),
+    "infra/issuer.yaml": printObjects(configMap("issuer")),
+  };
+  const startFlux = () => editRepository(repositoryWith(files), { settings: { cluster: { connect: "off" } } });
+
+  test("a variable that is renamed in the files and in its ConfigMap may lose a claim", async () => {
+    const { type, viewWith, getSquiggles, getProblems } = await startFlux();
+    await type("cluster/settings.yaml", "tier:", "level:");
+    await type("apps/claim.yaml", "tier:", "level:");
+    await viewWith("Possible data loss: claim shop/data-gold (settings.yaml:7)");
+    expect(await getSquiggles("cluster/settings.yaml")).toEqual([
+      expect.stringMatching(/^7: Data loss: Apply of apps may delete PersistentVolumeClaim shop\/data-gold/),
+    ]);
+    expect(await getProblems()).toEqual([]);
+  });
+
+  test.each([
+    ["- name: infra", "- name: infar", /^13: apps: Flux will wait for ever: .*infar is not in the repository. Did you mean infra\?/],
+    ["  name: infra\n  namespace", "  name: platform\n  namespace", /^22: .*Flux will wait for ever: .*Change the reference to platform$/],
+  ])("Flux will wait for ever if %j becomes %j", async (from, to, expected) => {
+    const { type, viewWith, getSquiggles } = await startFlux();
+    await type("cluster/units.yaml", from, to);
+    await viewWith("warning");
+    expect(await getSquiggles("cluster/units.yaml")).toContainEqual(expect.stringMatching(expected));
+  });
 });
 
 test("an edited file that is not listed says so once", async () => {
