@@ -36,6 +36,7 @@ export interface IndexedObject {
  * The index entry for a Chart.yaml or kustomization file with nothing else to index. Its existence alone decides how its folder is read.
  */
 const emptyIndexedFile: IndexedFile = { objects: [], objectKindsAndNames: [], needsBuild: false, settings: [] };
+/** ConfigMaps are many and large, so they are only searched. A file is parsed before one of them is used. */
 const configMapOrSecretPattern = /^kind:[ \t]*["']?(ConfigMap|Secret)\b/m;
 /** Limits the text that is parsed for one file, because parsing blocks the server. Other documents are only searched. */
 const maxParsedLength = 2 * 1024 * 1024;
@@ -46,7 +47,7 @@ export function indexFile(text: string, file: string, readers: readonly ApplyDec
   const objects = findIndexedObjects(text, file, readers);
   const names = [
     ...objects.map(({ value }) => formatKindAndName(value)),
-    ...(configMapOrSecretPattern.test(text) ? splitDocuments(text).flatMap((document) => findConfigMapOrSecretNames(document.text)) : []),
+    ...(configMapOrSecretPattern.test(text) ? searchObjectNames(text, configMapOrSecretPattern) : []),
     ...findProvidedNames(text),
   ];
   const needsBuild = readers.some((reader) => reader.needsBuild?.(text));
@@ -113,13 +114,15 @@ export function formatKindNamespaceName(object: Value): string {
 }
 
 /**
- * Finds the name of a ConfigMap or Secret by regex, because ConfigMaps are many and large to parse. A false match is harmless: the file is
- * parsed before it is used.
+ * Lists "Deployment web" for each document whose kind `kindPattern` captures. It searches by regex, because parsing is slow. A false match
+ * must be harmless to the caller.
  */
-function findConfigMapOrSecretNames(document: string): readonly string[] {
-  const kind = configMapOrSecretPattern.exec(document)?.[1];
-  const metadataOffset = document.search(/^metadata:/m);
-  if (kind === undefined || metadataOffset < 0) return [];
-  const [metadata = ""] = document.slice(metadataOffset).split(/\n\w/, 1);
-  return [...metadata.matchAll(/[\s{,]name:[ \t]*["']?([\w.-]+)/g)].map(([, name]) => `${kind} ${name}`);
+export function searchObjectNames(text: string, kindPattern: RegExp): readonly string[] {
+  return splitDocuments(text).flatMap(({ text: document }) => {
+    const kind = kindPattern.exec(document)?.[1];
+    const metadataOffset = document.search(/^metadata:/m);
+    if (kind === undefined || metadataOffset < 0) return [];
+    const [metadata = ""] = document.slice(metadataOffset).split(/\n\w/, 1);
+    return [...metadata.matchAll(/[\s{,]name:[ \t]*["']?([\w.:-]+)/g)].map(([, name]) => `${kind} ${name}`);
+  });
 }

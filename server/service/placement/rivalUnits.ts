@@ -1,10 +1,10 @@
 /** Finds the units that may be another environment's variant of a planned unit. Reads only the index and the input texts. */
 
 import { groupBy, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
-import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { Workspace } from "../../catalog/model.ts";
 import { uniqueById } from "../../catalog/units.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
+import { searchObjectNames } from "../../files/index/indexedFile.ts";
 import type { PlannedObject } from "../../model/plan.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 
@@ -36,13 +36,5 @@ export function createRivalFinder(
   };
 }
 
-/** Lists "Deployment web" for each document, by pattern, since parsing every input again would double the time. A false match is harmless. */
-const listObjectNames = memoize(({ text }: { readonly text: string }): readonly string[] =>
-  splitDocuments(text).flatMap((document) => {
-    const kind = /^kind:[ \t]*["']?(\w+)/m.exec(document.text)?.[1];
-    const start = document.text.search(/^metadata:/m);
-    if (kind === undefined || start < 0) return [];
-    const [metadata = ""] = document.text.slice(start).split(/\n\w/, 1);
-    return [...metadata.matchAll(/[\s{,]name:[ \t]*["']?([\w.:-]+)/g)].map(([, name]) => `${kind} ${name}`);
-  }),
-);
+/** Parsing every input again would double the time. */
+const listObjectNames = memoize(({ text }: { readonly text: string }) => searchObjectNames(text, /^kind:[ \t]*["']?(\w+)/m));
