@@ -5,7 +5,6 @@ import { runUnit } from "../plan/runUnit.ts";
 import { hasOpenReferences, type ReferenceContext, reportBrokenReferences, toLinkedRun } from "./brokenReferences.ts";
 import type { CommitContext, CommitUnit } from "./model.ts";
 import { runCommit } from "./runCommit.ts";
-import { createStoredControllers } from "./storedControllers.ts";
 import { getUnitOrdering } from "./unitOrder.ts";
 
 export interface Commit {
@@ -14,7 +13,7 @@ export interface Commit {
   /** Returns the run of a unit that the commit leaves as it is. Others may still refer to its objects. */
   addUnaffected(prediction: PredictedUnit): PredictedUnit;
   /** Returns the runs that were held back. Call it once all units are added. */
-  finish(context: Omit<CommitContext, "findStoredSpecs">, references: ReferenceContext): Promise<readonly PredictedUnit[]>;
+  finish(context: CommitContext, references: ReferenceContext): Promise<readonly PredictedUnit[]>;
 }
 
 /** `concurrency` limits how many units are predicted again at once. */
@@ -22,7 +21,6 @@ export function createCommit(concurrency: number): Commit {
   const orderedUnits: CommitUnit[] = [];
   /** The other units: those that wait for what the rest offers and needs, and those that do not. */
   const [openRuns, finishedRuns]: [PredictedUnit[], PredictedUnit[]] = [[], []];
-  const { record, findStoredSpecs } = createStoredControllers();
 
   function settle(run: PredictedUnit): PredictedUnit {
     finishedRuns.push(toLinkedRun(run));
@@ -32,7 +30,6 @@ export function createCommit(concurrency: number): Commit {
   return {
     add(unit, deletions) {
       const run = runUnit(unit.prediction);
-      record(run);
       const isOrdered = getUnitOrdering(unit.prediction.unit) !== undefined && !isForOtherCluster(unit.prediction);
       if (isOrdered) orderedUnits.push(unit);
       // A generated unit of another name may take over what these delete.
@@ -40,9 +37,11 @@ export function createCommit(concurrency: number): Commit {
       if (isOrdered) return undefined;
       return hasOpenReferences(run) ? void openRuns.push(run) : settle(run);
     },
-    addUnaffected: (prediction) => settle(runUnit(prediction)),
+    addUnaffected: (prediction) => settle({ ...runUnit(prediction), isUnaffected: true }),
     async finish(context, references) {
-      const runs = await runCommit(orderedUnits, { ...context, findStoredSpecs }, concurrency);
+      // An unaffected unit is planned as a first install, which says nothing of what the cluster holds.
+      const unorderedRuns = [...openRuns, ...finishedRuns].filter(({ isUnaffected }) => !isUnaffected);
+      const runs = await runCommit(orderedUnits, unorderedRuns, context, concurrency);
       return reportBrokenReferences([...openRuns, ...runs], finishedRuns, references);
     },
   };

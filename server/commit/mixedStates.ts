@@ -18,8 +18,8 @@ import { withFinding } from "../plan/linkedObjects.ts";
 import { runUnit } from "../plan/runUnit.ts";
 import { removesObject } from "../rules/removals/removesObject.ts";
 import { createUnitFinding } from "../units/unitFindings.ts";
+import { isSameSpec } from "./commitView.ts";
 import { type CommitContext, type PredictAgain, withNote } from "./model.ts";
-import { isSameSpec } from "./storedControllers.ts";
 import { createUnitOrder, describeUnit, getObjectIdInPlan, getRevisionSource, isRelease, type UnitOrder } from "./unitOrder.ts";
 
 interface CommitRuns extends CommitContext {

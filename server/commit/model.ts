@@ -6,7 +6,6 @@ import type { UnitHistory } from "../deployers/deployer.ts";
 import type { CommitView } from "../files/index/gitOps.ts";
 import type { Plan, PredictedUnit, RuleSettings } from "../model/plan.ts";
 import type { Prerequisite } from "./prerequisites.ts";
-import type { StoredControllers } from "./storedControllers.ts";
 
 /** A unit that was predicted by itself, against the cluster as it is. */
 export interface CommitUnit {
@@ -15,7 +14,7 @@ export interface CommitUnit {
   predictAgain(view: CommitView): Promise<PredictedUnit>;
 }
 
-export interface CommitContext extends Pick<StoredControllers, "findStoredSpecs"> {
+export interface CommitContext {
   getSettings(file: string): RuleSettings;
   getHistory(plan: Plan): Promise<UnitHistory>;
   /** Reads the spec that the unit's object has in the cluster. */

@@ -3,6 +3,7 @@
  * prediction shows those of the working tree. Whether the two differ is found by predicting the release with its spec in the cluster.
  */
 import { formatList, formatObjectKey } from "../../shared/ownership/words.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import type { PredictedUnit, RuleSettings } from "../model/plan.ts";
 import { markUnknown } from "../plan/fate.ts";
 import { runUnit } from "../plan/runUnit.ts";
@@ -31,9 +32,10 @@ export async function markUnpackagedEdits(
     getSettings(declaredAt.file),
   );
   const reason = `${name} is upgraded with the templates of its last release, which differ from these`;
+  const editedIds = new Set(edits.map(({ object }) => getObjectId(object)));
   const objects = unit.objects.map((object) =>
     // A deletion stays, since the values alone may cause it.
-    editedNames.includes(formatObjectKey(object.object)) && object.action !== "delete" && object.action !== "replace"
+    editedIds.has(getObjectId(object.object)) && object.action !== "delete" && object.action !== "replace"
       ? markUnknown(object, { when: "unknown", cause: "unpackaged" }, reason, nextStep)
       : object,
   );

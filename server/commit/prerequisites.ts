@@ -113,13 +113,6 @@ export function collectEarlierResults(plan: Plan, needs: readonly Need[]): Commi
   return crds.length + podPolicies.length > 0 || (namespaces.length > 0 && hasFailure) ? { crds, namespaces, podPolicies } : undefined;
 }
 
-/** By itself, a live object with another path looks like that of another cluster. A parent that runs here and updates it shows otherwise. */
-export function isPointedAtOtherFolder(plan: Plan, order: UnitOrder): boolean {
-  const hasOtherTarget = ({ gaps }: Plan): boolean => gaps.some(({ cause }) => cause === "other-target");
-  const declaration = hasOtherTarget(plan) ? order.findDeclaration(plan) : undefined;
-  return declaration?.object.action === "update" && !hasOtherTarget(declaration.parent) && plan.unit.deployer?.sameName.size === 1;
-}
-
 /** Reports the objects that are sent before their new CRD or Namespace exists, or may be. */
 export function reportLatePrerequisites(
   plan: PredictedUnit,

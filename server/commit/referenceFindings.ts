@@ -8,6 +8,7 @@ import type { Offer, Target } from "../../shared/ownership/references.ts";
 import { findMostSimilarName } from "../../shared/ownership/text/nearestName.ts";
 import { formatList, formatObjectKey, pluralize } from "../../shared/ownership/words.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import type { FieldSite, LinkedReference, ObjectLinks } from "../model/links.ts";
 import type { PlannedFinding, PlannedFix, PlannedObject, PredictedUnit } from "../model/plan.ts";
 import { createFindingAt } from "../plan/linkedObjects.ts";
@@ -75,7 +76,7 @@ export function wordBrokenReferences(broken: readonly BrokenReference[]): Readon
   const isAtLoss = ({ loss, reference }: BrokenReference): boolean => loss !== undefined && !reference.isNew;
   const groups = groupBy(broken, (one) => {
     const { run, planned } = (isAtLoss(one) && one.loss) || one.user;
-    return [run.unit.id, formatObjectKey(planned.object), describeTarget(one.reference, one.offer !== undefined)].join("\n");
+    return [run.unit.id, getObjectId(planned.object), describeTarget(one.reference, one.offer !== undefined)].join("\n");
   });
   for (const group of groups.values()) {
     const [{ user, reference, offer, loss, nearest, isSeen }] = group;

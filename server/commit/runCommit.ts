@@ -1,18 +1,16 @@
 /** Runs the units of one commit together, for deployers whose controllers apply them in a known order. */
 
 import { createSemaphore } from "../common/semaphore.ts";
-import { compareWithLastSync, isApplication } from "../deployers/registry.ts";
-import type { CommitView } from "../files/index/gitOps.ts";
 import type { Plan, PredictedUnit } from "../model/plan.ts";
 import { runUnit } from "../plan/runUnit.ts";
 import { findBlockedUnits, findMissingDependencies } from "./blockedUnits.ts";
-import { listDeletedInputs, reportDeletedPrerequisites } from "./deletedPrerequisites.ts";
+import { createCommitPredictor } from "./commitView.ts";
+import { reportDeletedPrerequisites } from "./deletedPrerequisites.ts";
 import { withoutAnsweredGaps } from "./generatorGaps.ts";
 import { addLossesOfMixedStates } from "./mixedStates.ts";
 import type { CommitContext, CommitUnit, PredictAgain, PredictWithLiveSpec } from "./model.ts";
-import { listAdoptedObjects, resolveMovedObjects } from "./movedObjects.ts";
+import { resolveMovedObjects } from "./movedObjects.ts";
 import { markUnpackagedEdits } from "./packagedCharts.ts";
-import { collectEarlierResults, isPointedAtOtherFolder, listNeeds, reportLatePrerequisites } from "./prerequisites.ts";
 import { markRenamedUnits } from "./renamedUnits.ts";
 import { settleParentsOfRestingUnits } from "./restingChildren.ts";
 import { markTransientFailures } from "./transientFailures.ts";
@@ -20,9 +18,10 @@ import { predictUnappliedRelease } from "./unappliedReleases.ts";
 import { addUninstalledObjects } from "./uninstalledObjects.ts";
 import { createUnitOrder } from "./unitOrder.ts";
 
-/** Returns the units' runs, in the order of `units`. `concurrency` limits how many are predicted at once. */
+/** Returns the units' runs, in the order of `units`. `unorderedRuns` may apply their objects. `concurrency` limits how many are predicted at once. */
 export async function runCommit(
   units: readonly CommitUnit[],
+  unorderedRuns: readonly Plan[],
   context: CommitContext,
   concurrency: number,
 ): Promise<readonly PredictedUnit[]> {
@@ -37,7 +36,7 @@ export async function runCommit(
   };
 
   // Each unit sees the CRDs, Namespaces and specs that the others leave.
-  const predictInCommit = createCommitPredictor(units, context);
+  const predictInCommit = createCommitPredictor(units, unorderedRuns, context);
   const written = await mapUnits(units, async (unit, index) =>
     markUnpackagedEdits(await predictInCommit(unit, index), predictWithLiveSpec, context.getSettings),
   );
@@ -74,35 +73,4 @@ export async function runCommit(
   runs = reportDeletedPrerequisites(runs, createUnitOrder(runs), context.getSettings);
   for (const relate of [withoutAnsweredGaps, addUninstalledObjects, markRenamedUnits, settleParentsOfRestingUnits]) runs = relate(runs);
   return runs;
-}
-
-/** Returns a function that predicts a unit against what the others do. It renders the unit again only if that can make a difference. */
-function createCommitPredictor(
-  units: readonly CommitUnit[],
-  { getSettings, findStoredSpecs, getHistory }: CommitContext,
-): (unit: CommitUnit, index: number) => Promise<PredictedUnit> {
-  const ownRuns: readonly Plan[] = units.map(({ prediction }) => runUnit(prediction));
-  const order = createUnitOrder(ownRuns);
-  const provided = ownRuns.flatMap((provider, index) => units[index]?.prerequisites.map((one) => ({ ...one, provider })) ?? []);
-  return async ({ prediction, predictAgain }, index) => {
-    const run = ownRuns[index] ?? prediction;
-    const { deployer: controller, declaredAt } = run.unit;
-    const needs = listNeeds(run, provided, order);
-    const { gap, ...lastSync } =
-      controller && isApplication(controller.value) ? await compareWithLastSync(controller, await getHistory(run)) : {};
-    const adoptedObjects = listAdoptedObjects(run, order);
-    const deletedInputs = listDeletedInputs(run, order);
-    const view: CommitView = {
-      ...collectEarlierResults(run, needs),
-      ...(isPointedAtOtherFolder(run, order) && { changesFolder: true }),
-      ...findStoredSpecs(run),
-      ...lastSync,
-      ...(adoptedObjects.length > 0 && { adoptedObjects }),
-      ...(deletedInputs.length > 0 && { deletedInputs }),
-    };
-    const current = Object.keys(view).length > 0 ? await predictAgain(view) : prediction;
-    const { decision: _, ...undecided } = current;
-    const checked = gap === undefined ? current : { ...undecided, gaps: [...current.gaps, { ...gap, ...declaredAt }] };
-    return reportLatePrerequisites(checked, needs, getSettings);
-  };
 }

@@ -8,6 +8,7 @@ import { formatObjectKey } from "../../shared/ownership/words.ts";
 import type { ListableCustomResource, ObjectKey } from "../cluster/ports.ts";
 import type { ApplySequence } from "../deployers/applySequence.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import { deployers } from "../deployers/registry.ts";
 import { type LiveObjectStore, readObjectKey } from "../live/liveStore.ts";
 import type { LiveObjectListCache } from "../live/objectLists.ts";
@@ -144,8 +145,7 @@ function findCopiedNodePorts(unit: ApplyUnit, objects: readonly LinkedObject[]):
       const holder =
         askers.find(({ getLive }) => listKeyIds(getLive()).includes(identify(exclusive))) ??
         askers.find((one) => changed.includes(one) && one.getStep().role === "member" && one.isKnown(exclusive.pointer));
-      if (holder === undefined || formatObjectKey(holder.key) === formatObjectKey(object.key) || !object.isKnown(exclusive.pointer))
-        return [];
+      if (holder === undefined || getObjectId(holder.key) === getObjectId(object.key) || !object.isKnown(exclusive.pointer)) return [];
       return reportTakenPort(unit, object, exclusive, holder.key);
     }),
   );

@@ -15,7 +15,7 @@ export function createCommitContext(
   getSession: () => PlanningSession,
   getPlanner: (selection: UnitSelection) => Planner,
   baseCommit: string | undefined,
-): Omit<CommitContext, "findStoredSpecs"> {
+): CommitContext {
   const getHistory = createUnitHistories(files, getSession);
   return {
     getSettings: getRuleConfig,

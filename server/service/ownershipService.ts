@@ -190,7 +190,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
           if (selection.isWhole) completeIds.add(unit.id);
           if (findClusterView !== undefined && !affectedIds?.has(unit.id)) {
             const ownRun = commit.addUnaffected(prediction);
-            if (isReported(unit.id)) yield { ...toPlan(ownRun), isUnaffected: true };
+            if (isReported(unit.id)) yield toPlan(ownRun);
             continue;
           }
           const predictAgain: CommitUnit["predictAgain"] = async (view) =>
