@@ -33,6 +33,7 @@ interface ChangedUnit {
   readonly run: PredictedUnit;
   readonly controller: ControllerObject;
   readonly liveSpec: Value;
+  readonly keepsSpec: boolean;
   readonly values: readonly ObjectKey[];
   readonly source: ObjectKey | undefined;
   readonly parent: Plan | undefined;
@@ -71,12 +72,14 @@ function findChangedUnit(run: PredictedUnit, { order }: CommitRuns): ChangedUnit
     order.listEntries(getObjectId(key), run).find(({ planned }) => planned.action === "update" && !isDeferred(planned))?.unit;
   const { parent, object } = order.findDeclaration(run) ?? {};
   const values = listValueSources(liveSpec, controller.namespace).filter(({ kind }) => kind === "ConfigMap");
-  if ((object?.action === "unchanged" || isSameSpec(spec, liveSpec)) && !values.some(findUpdater)) return undefined;
+  const keepsSpec = object?.action === "unchanged" || isSameSpec(spec, liveSpec);
+  if (keepsSpec && !values.some(findUpdater)) return undefined;
   const source = findArtifactSource(controller);
   const sourceUpdater = source && findUpdater(source);
   // An Application may have the values of a remote chart in another source.
   const isInRepository = files.kind !== "chart" || files.release.remote === undefined || valueAt(liveSpec, "sources") !== undefined;
-  return isInRepository || sourceUpdater ? { run, controller, liveSpec, values, source, parent, sourceUpdater, isInRepository } : undefined;
+  if (!isInRepository && !sourceUpdater) return undefined;
+  return { run, controller, liveSpec, keepsSpec, values, source, parent, sourceUpdater, isInRepository };
 }
 
 /** The source from which the parent has read the new spec has the new files too. */
@@ -119,19 +122,22 @@ function listFurtherLosses(mix: Plan | undefined, run: Plan, { order }: CommitRu
 
 /** Says how each mix comes about, and how to split the commit. `safeFirst` is the part that can be pushed before the other. */
 function describeRace(
-  { run, controller, liveSpec }: ChangedUnit,
+  { run, controller, liveSpec, keepsSpec }: ChangedUnit,
   safeFirst: "files" | "spec" | "neither",
 ): Record<"oldSpec" | "oldFiles" | "advice", string> {
   const name = describeUnit(run);
   const keepsFolder = joinSourcePaths(controller.value) === joinSourcePaths(new Map([["spec", liveSpec]]));
-  if (run.unit.source.kind === "chart" && keepsFolder)
+  const isChart = run.unit.source.kind === "chart";
+  const [files, values, leave] = isChart ? ["chart", "values", "leaves"] : ["files", "variables", "leave"];
+  const addValuesFirst = `Use two commits: first add the new ${values} beside the old ones, then change the ${files}`;
+  if (isChart ? keepsFolder : keepsSpec)
     return {
-      oldSpec: `${name} can get the new chart before its new values, and the old values then leave it out`,
-      oldFiles: `${name} can get its new values before the new chart, and the old chart then leaves it out`,
+      oldSpec: `${name} can get the new ${files} before its new ${values}, and the old ${values} then leave it out`,
+      oldFiles: `${name} can get its new ${values} before the new ${files}, and the old ${files} then ${leave} it out`,
       advice: {
-        files: "Use two commits: first change the chart, then the values",
-        spec: "Use two commits: first add the new values beside the old ones, then change the chart",
-        neither: "Use two commits: first add the new values beside the old ones, then change the chart. Remove old values only after that",
+        files: `Use two commits: first change the ${files}, then the ${values}`,
+        spec: addValuesFirst,
+        neither: `${addValuesFirst}. Remove old ${values} only after that`,
       }[safeFirst],
     };
   return {

@@ -123,8 +123,13 @@ describe("a claim that is named by a variable", () => {
 
   test("may be pruned if one commit renames the variable in the files and in its ConfigMap", async () => {
     expect(await checkChange(before, createFiles("level", { level: "gold" }))).toEqual([
-      expect.stringMatching(/may delete PersistentVolumeClaim shop\/data-gold/),
+      expect.stringMatching(/may delete PersistentVolumeClaim shop\/data-gold: .*before its new variables.*add the new variables beside/),
     ]);
+  });
+
+  test("stays if the new variable is added first, as advised", async () => {
+    const both = { tier: "gold", level: "gold" };
+    expect(await checkChange(createFiles("tier", both), createFiles("level", both))).toEqual([]);
   });
 
   test("stays if the ConfigMap only gets another variable", async () => {
