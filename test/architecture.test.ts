@@ -33,7 +33,7 @@ const mayImport: Record<string, readonly string[]> = {
   "server/rules/": ["shared/", "server/cluster/ports.ts"],
   "server/fixes/": ["shared/", "server/rules/", "server/files/processDigest.ts", "server/cluster/ports.ts"],
   "server/features/": ["shared/", "server/cluster/ports.ts"],
-  "server/common/": [],
+  "server/common/": ["lru-cache"],
   "server/files/": ["shared/manifest/", "shared/fieldpath/", "shared/schema/", "server/common/", "node:"],
   "server/cluster/": [
     "shared/fieldpath/",

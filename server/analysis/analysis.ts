@@ -12,7 +12,7 @@ import { getFinalApplyOutcome } from "../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { getObjectNameWithoutContext } from "../../shared/ownership/words.ts";
 import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../common/graph.ts";
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 import { createPerDocumentCache, deferredParseMinLength, isComparedWithLive } from "../documents/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../documents/openFile.ts";
 import { isValidDespiteSyntaxErrors } from "../documents/unfinished.ts";
@@ -96,7 +96,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, isPartial: (fi
   const { applySetMode, keepsSnapshots = false } = sources.options;
   const derivedByDocument = new WeakMap<YamlDocument, DerivedDocument>();
   /** The last logged reason why each object was not checked, to avoid repeating it. */
-  const loggedReasons = createLruCache<string, string>(maxLoggedReasons);
+  const loggedReasons = new LRUCache<string, string>({ max: maxLoggedReasons });
   const snapshotCache = createPerDocumentCache<DocumentAnalysis, readonly (Snapshot | undefined)[]>(
     keepsSnapshots,
     (_, snapshots) => snapshots.find(Boolean)?.document.text.length ?? 0,
@@ -275,7 +275,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, isPartial: (fi
   return {
     listObjects,
     getSnapshots,
-    onFileClosed: snapshotCache.clear,
+    onFileClosed: () => snapshotCache.clear(),
     getFileAnalysis: (file) => deriveFile(file).allAnalyses.get(),
     getDocumentAnalysis: (file, part) => getDerivedDocument(file, part).analysis.get(),
     dependencies: (file) => deriveChangeToken(file).get(),

@@ -7,7 +7,7 @@ import { type Range, rangesTouch, type TextEdit } from "../../shared/manifest/mo
 import { hasSecretValues } from "../../shared/manifest/writtenText.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 import type { OpenFile, YamlDocument } from "../documents/openFile.ts";
 import type { FindingToFix, SavedFile } from "../fixes/fix.ts";
 import { fixAll } from "../fixes/fixAll.ts";
@@ -142,7 +142,7 @@ interface CachedFixSimulation {
   readonly snapshotAfterEdits: Snapshot | undefined;
 }
 
-const simulationsByText = createLruCache<string, CachedFixSimulation>(maxSimulations);
+const simulationsByText = new LRUCache<string, CachedFixSimulation>({ max: maxSimulations });
 
 /**
  * Returns the snapshot after the edits, cached across keystrokes. The editor asks for fixes after each keystroke in a conflicting value, and

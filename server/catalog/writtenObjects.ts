@@ -1,7 +1,8 @@
 /** Locates deployer objects in the files that hold them. One file may declare hundreds of units, so parses are shared. */
+
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 import { parseLocatedObjects } from "../deployers/locatedFields.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import type { ApplyDeclaration } from "../files/index/declarations.ts";
@@ -24,7 +25,7 @@ interface ParsedManifestFile {
 const maxCachedFiles = 32;
 
 export function createDeployerObjectReader(): DeployerObjectReader {
-  const cache = createLruCache<string, ParsedManifestFile>(maxCachedFiles);
+  const cache = new LRUCache<string, ParsedManifestFile>({ max: maxCachedFiles });
   function parseCached(file: string, text: string): ParsedManifestFile {
     const cached = cache.get(file);
     const parsedText =

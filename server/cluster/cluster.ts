@@ -1,7 +1,7 @@
 /** Implements the `Cluster` interface: one connection per cluster and user, read-only, returning failures as states instead of throwing. */
 
 import { findBundledKind } from "../../shared/schema/bundled.ts";
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 import { createSemaphore, type Semaphore } from "../common/semaphore.ts";
 import { createCapabilityReader } from "./capabilities.ts";
 import { createKubeconfigResolver, type KubeconfigEnvironment, type PinnedClusterTarget } from "./config/kubeconfig.ts";
@@ -59,8 +59,8 @@ const defaultOptions: ClusterOptions = {
 export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster {
   const options = { ...defaultOptions, ...overrides };
   const kubeconfigs = createKubeconfigResolver(options);
-  const clientsByKey = createLruCache<string, ClusterClient>(maxCachedClients, closeClient);
-  const inFlightReads: SingleFlightCache<ObjectReadResult> = createSingleFlightCache(() => 0, 0);
+  const clientsByKey = new LRUCache<string, ClusterClient>({ max: maxCachedClients, dispose: closeClient });
+  const inFlightReads: SingleFlightCache<ObjectReadResult> = createSingleFlightCache(() => 0, 1);
   const watchSlots = createSemaphore(maxWatches);
   const watchControllers = new Set<AbortController>();
   const neverAborted = new AbortController().signal;
@@ -164,7 +164,6 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       for (const controller of watchControllers) controller.abort();
       watchControllers.clear();
       inFlightReads.clearAndAbort();
-      for (const client of clientsByKey.values()) closeClient(client);
       clientsByKey.clear();
     },
   };

@@ -3,7 +3,7 @@
  * get a shorter TTL so that they are retried.
  */
 import { setMaxListeners } from "node:events";
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 
 export interface SingleFlightCache<T> {
   /** Returns the cached value, or joins or starts a request. Resolves to undefined if `signal` aborts first. */
@@ -23,7 +23,7 @@ interface InFlightRequest<T> {
 
 /** Creates a cache of at most `maxEntries` values. `getTtlMs` returns how long a given value is kept. */
 export function createSingleFlightCache<T>(getTtlMs: (value: T) => number, maxEntries: number): SingleFlightCache<T> {
-  const cache = createLruCache<string, { readonly key: string; readonly value: T; readonly expiresAt: number }>(maxEntries);
+  const cache = new LRUCache<string, { readonly key: string; readonly value: T; readonly expiresAt: number }>({ max: maxEntries });
   const inFlightByKey = new Map<string, InFlightRequest<T>>();
 
   function startRequest(key: string, request: (signal: AbortSignal) => Promise<T>): InFlightRequest<T> {
@@ -48,7 +48,7 @@ export function createSingleFlightCache<T>(getTtlMs: (value: T) => number, maxEn
     const ttlMs = getTtlMs(value);
     if (ttlMs <= 0) return;
     const now = performance.now();
-    for (const entry of cache.values()) if (entry.expiresAt <= now) cache.delete(entry.key);
+    for (const entry of [...cache.values()]) if (entry.expiresAt <= now) cache.delete(entry.key);
     cache.set(key, { key, value, expiresAt: now + ttlMs });
   }
 
@@ -76,7 +76,7 @@ export function createSingleFlightCache<T>(getTtlMs: (value: T) => number, maxEn
       });
     },
     evict(value) {
-      for (const entry of cache.values()) if (entry.value === value) cache.delete(entry.key);
+      for (const entry of [...cache.values()]) if (entry.value === value) cache.delete(entry.key);
     },
     evictAll() {
       cache.clear();

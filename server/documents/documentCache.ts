@@ -17,7 +17,7 @@ import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { hasSameElements, type IncrementalGraph, isSameJson } from "../common/graph.ts";
-import { createWeightedLruCache, type LruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 import type { FileRole } from "../files/files.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
 import type { DocumentSummary, LastValidParse, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
@@ -72,11 +72,15 @@ export const deferredParseMinLength: number = 1024 * 1024;
  * Creates an LRU cache for results computed per YAML document. A batch run passes over all documents several times, so it keeps more small
  * ones.
  */
-export function createPerDocumentCache<K, V>(isBatch: boolean, getLength: (key: K, value: V) => number): LruCache<K, V> {
+export function createPerDocumentCache<K extends object, V extends object>(
+  isBatch: boolean,
+  getLength: (key: K, value: V) => number,
+): LRUCache<K, V> {
   const minWeight = isBatch ? minBatchCacheWeight : maxDocumentCacheWeight;
-  return createWeightedLruCache(maxParsedDocuments * maxDocumentCacheWeight, (key, value) =>
-    Math.min(maxDocumentCacheWeight, Math.max(minWeight, getLength(key, value))),
-  );
+  return new LRUCache({
+    maxSize: maxParsedDocuments * maxDocumentCacheWeight,
+    sizeCalculation: (value, key) => Math.min(maxDocumentCacheWeight, Math.max(minWeight, getLength(key, value))),
+  });
 }
 
 /** `recoversFromSyntaxErrors` analyzes the valid remainder of a document with syntax errors, for interactive use. */

@@ -3,7 +3,7 @@
 import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { IncrementalGraph } from "../common/graph.ts";
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 import { readCommittedTexts } from "../files/git/gitHistory.ts";
 import type { DocumentCache } from "./documentCache.ts";
 import { type ObjectSummary, type OpenFile, splitIntoDocuments, type YamlDocument } from "./openFile.ts";
@@ -26,9 +26,9 @@ export function createObjectHistory(graph: IncrementalGraph, documentCache: Docu
   const getCommittedDocuments = memoize((_: OpenFile) => graph.input<readonly YamlDocument[]>([]));
   const commitReads = new WeakMap<OpenFile, Promise<boolean> | "done">();
   const getValuesById = memoize((_: readonly YamlDocument[]) => new Map<string, readonly Value[]>());
-  const valuesCache = createLruCache<string, { readonly fileVersions: OpenFile["earlierParts"]; readonly values: readonly Value[] }>(
-    maxCachedObjects,
-  );
+  const valuesCache = new LRUCache<string, { readonly fileVersions: OpenFile["earlierParts"]; readonly values: readonly Value[] }>({
+    max: maxCachedObjects,
+  });
   return {
     getEarlierManifests({ uri, earlierParts: fileVersions }, object) {
       const cacheKey = `${uri}\n${object.id}`;

@@ -1,7 +1,9 @@
 /** Finds out which major version of Helm a unit's controller renders with, from objects that the plan reads anyway. */
+
+import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { Cluster, ClusterTarget, DeployersHelm, ObjectKey } from "../cluster/ports.ts";
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 import { findDeployersHelm } from "../deployers/helmMajor.ts";
 import type { WorkspaceFiles } from "../files/files.ts";
 import type { DeployerObject } from "../files/index/gitOps.ts";
@@ -16,20 +18,15 @@ type FindDeployersHelm = (
 const [maxAgeMs, timeoutMs] = [300_000, 10_000];
 
 export function createDeployersHelmFinder(files: Pick<WorkspaceFiles, "findSavedLiveObject">): FindDeployersHelm {
-  const reads = createLruCache<string, { readonly object: Promise<Value | undefined>; readonly expiresAt: number }>(256);
+  const reads = new LRUCache<string, Promise<Value | undefined>>({ max: 256, ttl: maxAgeMs, ttlResolution: 0 });
 
   function read(key: ObjectKey, target: ClusterTarget, cluster: Cluster | undefined): Promise<Value | undefined> {
     const savedObject = target.insteadOf === undefined ? files.findSavedLiveObject(key)?.value() : undefined;
     if (savedObject !== undefined || cluster === undefined) return Promise.resolve(savedObject);
-    const id = JSON.stringify([cluster.describe(target), key]);
-    const cached = reads.get(id);
-    if (cached !== undefined && cached.expiresAt > performance.now()) return cached.object;
-    const object = cluster.get(target, key, AbortSignal.timeout(timeoutMs)).then(
-      (answer) => (answer.state === "live" ? answer.object : undefined),
-      () => undefined,
-    );
-    reads.set(id, { object, expiresAt: performance.now() + maxAgeMs });
-    return object;
+    return getOrCompute(reads, JSON.stringify([cluster.describe(target), key]), async () => {
+      const answer = await cluster.get(target, key, AbortSignal.timeout(timeoutMs)).catch(() => undefined);
+      return answer?.state === "live" ? answer.object : undefined;
+    });
   }
 
   return (controller, target, cluster) => findDeployersHelm(controller, (key) => read(key, target, cluster));

@@ -12,7 +12,7 @@ import { deducedType } from "../../shared/schema/deduced.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { Cluster, ClusterKind, ClusterTarget } from "../cluster/ports.ts";
 import type { Derived } from "../common/graph.ts";
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 import { waitAtMost } from "../common/orAborted.ts";
 import { formatStackWithoutMessage } from "../common/safeStack.ts";
 import type { CrdLookup } from "./crds.ts";
@@ -56,9 +56,9 @@ export function createKindSchemaResolver(
   { findCustomKind: findWorkspaceCrdKind, findKindAppliedEarlier }: Pick<CrdLookup, "findCustomKind" | "findKindAppliedEarlier">,
   onSchemaChange: () => void,
 ): KindSchemaResolver {
-  const requestsByKey = createLruCache<string, KindSchemaRequest>(maxCachedKinds);
+  const requestsByKey = new LRUCache<string, KindSchemaRequest>({ max: maxCachedKinds });
   const clusterKinds = graph.createInputTable<ClusterKind>(isSameKind);
-  const kindInfoCache = createLruCache<string, Derived<KindInfo>>(maxCachedKinds);
+  const kindInfoCache = new LRUCache<string, Derived<KindInfo>>({ max: maxCachedKinds });
   const fetchesInFlight = new Map<string, Promise<void>>();
   const delayedRequests = new Map<string, KindSchemaRequest>();
   let delayTimer: ReturnType<typeof setTimeout> | undefined;
@@ -145,7 +145,7 @@ export function createKindSchemaResolver(
       } else await waitAtMost(schemaWaitMs, signal, fetchKindDeduplicated(key, kindRequest));
     },
     refetchSchemasInUse(isUsed) {
-      for (const kindRequest of requestsByKey.values()) {
+      for (const kindRequest of [...requestsByKey.values()].reverse()) {
         if (isUsed(kindRequest.target, kindRequest.kind))
           void fetchKindDeduplicated(getKindKey(kindRequest.target, kindRequest.apiVersion, kindRequest.kind), kindRequest);
       }

@@ -8,7 +8,7 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import type { Cluster, ClusterTarget, ObjectKey } from "../cluster/ports.ts";
 import { type Derived, isSameJson } from "../common/graph.ts";
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 import { getClusterObjectId } from "../documents/targets.ts";
 import type { SavedLiveObject } from "../files/savedObjects.ts";
 import { connectOffMessage, untrustedMessage } from "./consent.ts";
@@ -50,7 +50,7 @@ export function createLiveObjectStore(environment: SessionEnvironment, kinds: Ki
   const diskDependency = graph.createExternalInput();
   const entriesById = new Map<string, { saved: Derived<SavedLiveObject | undefined>; stored: Derived<SavedObjectOrLiveAnswer> }>();
   const savedObjectsByKind = new Map<string, Derived<readonly Value[]>>();
-  const decodedAnswers = createLruCache<SavedLiveObject, LiveLookupResult>(maxDecodedObjects);
+  const decodedAnswers = new LRUCache<SavedLiveObject, LiveLookupResult>({ max: maxDecodedObjects });
 
   const getEntry = (target: ClusterTarget, key: ObjectKey) =>
     getOrCompute(entriesById, getClusterObjectId(target, key), () => createEntry(target, key));

@@ -6,7 +6,7 @@ import { getOrCompute } from "../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { ClusterTarget, ListableCustomResource, ObjectList } from "../cluster/ports.ts";
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 import { getTargetId } from "../documents/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";
 
@@ -25,7 +25,7 @@ export interface LiveObjectListCache {
 const [maxAgeMs, timeoutMs, maxCachedLists] = [5 * 60_000, 30_000, 8];
 
 export function createLiveObjectListCache({ clusters, now }: SessionEnvironment, onChange: () => void): LiveObjectListCache {
-  const listCache = createLruCache<string, { readonly objects: readonly Value[]; readonly readAt: number }>(maxCachedLists);
+  const listCache = new LRUCache<string, { readonly objects: readonly Value[]; readonly readAt: number }>({ max: maxCachedLists });
   const listsOfRun = new Map<string, Promise<readonly Value[]>>();
 
   async function read(target: ClusterTarget, resource: ListableCustomResource, namespace: string | undefined): Promise<ObjectList> {

@@ -1,5 +1,5 @@
 /** Shares the index of a chart repository between the charts that are pulled from it at about the same time. An index can have 25 MB. */
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 
 /** Returns the shared index of the repository, or else calls `download`. A failure is shared too. */
 export type ShareChartIndex = (repositoryUrl: string, download: () => Promise<Buffer>) => Promise<Buffer>;
@@ -9,7 +9,7 @@ const keepMs = 20_000;
 const maxIndexes = 8;
 
 export function createChartIndexSharing(): ShareChartIndex {
-  const indexesByUrl = createLruCache<string, Promise<Buffer>>(maxIndexes);
+  const indexesByUrl = new LRUCache<string, Promise<Buffer>>({ max: maxIndexes });
   return (repositoryUrl, download) => {
     const sharedIndex = indexesByUrl.get(repositoryUrl);
     if (sharedIndex !== undefined) return sharedIndex;

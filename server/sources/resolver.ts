@@ -1,7 +1,7 @@
 /** Resolves remote sources from the cache, and fetches those whose host the user has allowed. */
 import { setMaxListeners } from "node:events";
 import path from "node:path";
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 import { raceAbort } from "../common/orAborted.ts";
 import { createSemaphore } from "../common/semaphore.ts";
 import { findCacheFolder } from "../files/cacheFolder.ts";
@@ -59,7 +59,7 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
   const cacheFolder = getSourceCacheFolder(env);
   const cache = createSourceCache(cacheFolder, context.limits.maxCacheBytes);
   const fetchSemaphore = createSemaphore(maxParallelFetches);
-  const lookupsByAddress = createLruCache<string, { readonly lookup: Promise<SourceLookupState>; readonly expiresAt: number }>(4096);
+  const lookupsByAddress = new LRUCache<string, { readonly lookup: Promise<SourceLookupState>; readonly expiresAt: number }>({ max: 4096 });
   const shareIndex = createChartIndexSharing();
   const createdAt = Date.now();
   let helmRepositoriesPromise: Promise<HelmRepositoryUrlsByName> | undefined;

@@ -7,7 +7,7 @@ import type { Value } from "../../shared/fieldpath/value.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import { createLruCache } from "../common/lruCache.ts";
+import { LRUCache } from "../common/lruCache.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import type { SkippedCrd } from "../deployers/preflight.ts";
 import { isComparedWithLive } from "../documents/documentCache.ts";
@@ -78,7 +78,7 @@ function isReleaseInstalled(sources: SnapshotDependencies, file: OpenFile): bool
 type ParsedChartCrd = Omit<SkippedCrd, "live">;
 
 /** Cached by text, since each edit of a value renders the chart again, and large CRDs take seconds to parse. */
-const crdsByText = createLruCache<string, readonly ParsedChartCrd[]>(128);
+const crdsByText = new LRUCache<string, readonly ParsedChartCrd[]>({ max: 128 });
 
 export const parseChartCrds: (texts: readonly string[]) => readonly ParsedChartCrd[] = memoize((texts) => {
   const crds = texts.flatMap((text) =>

@@ -42,9 +42,15 @@ export function collectReachable<T>(starts: Iterable<T>, listNext: (item: T) => 
 }
 
 /** Returns the map's value for `key`, computing and storing it first if it is missing. */
-export function getOrCompute<K, V>(map: { get(key: K): V | undefined; set(key: K, value: V): unknown }, key: K, compute: () => V): V {
-  const value = map.get(key) ?? compute();
-  map.set(key, value);
+export function getOrCompute<K, V>(
+  map: { get(key: K): V | undefined; set(key: K, value: NoInfer<V>): unknown },
+  key: K,
+  compute: () => V,
+): V {
+  const cached = map.get(key);
+  const value = cached ?? compute();
+  // Storing a cached value again would extend its time to live.
+  if (value !== cached) map.set(key, value);
   return value;
 }
 

@@ -7,7 +7,7 @@
 import { statSync } from "node:fs";
 import { isIPv6 } from "node:net";
 import path from "node:path";
-import { createLruCache } from "../../common/lruCache.ts";
+import { LRUCache } from "../../common/lruCache.ts";
 import type { ValueOrErrorMessage } from "../model.ts";
 import type { ClusterTarget, NamespaceSource, TargetDescription } from "../ports.ts";
 import { type ConsentTerms, collectConsentTerms } from "../transport/reach.ts";
@@ -78,7 +78,7 @@ const maxCachedKubeconfigs = 16;
 const consentTermsTtlMs = 1_000;
 
 export function createKubeconfigResolver(environment: KubeconfigEnvironment): KubeconfigResolver {
-  const kubeconfigCache = createLruCache<string, CachedKubeconfig>(maxCachedKubeconfigs);
+  const kubeconfigCache = new LRUCache<string, CachedKubeconfig>({ max: maxCachedKubeconfigs });
   const consentTermsCache = new WeakMap<ContextEntry, { readonly terms: ConsentTerms; readonly expiresAt: number }>();
 
   /** The context entry is a sufficient cache key, since any change reloads the whole kubeconfig. */

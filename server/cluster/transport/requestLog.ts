@@ -2,7 +2,7 @@
  * Logs each cluster request at debug level, and each distinct failure once as a warning.
  * Invariant: no bodies, headers or server text that could quote an object are logged, since the object may be a Secret.
  */
-import { createLruCache } from "../../common/lruCache.ts";
+import { LRUCache } from "../../common/lruCache.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import type { ApiAnswer, ApiRequest } from "../model.ts";
 import type { Log } from "../ports.ts";
@@ -12,7 +12,7 @@ const maxRememberedWarnings = 100;
 
 /** Wraps a connection so that its requests are logged. `serverName` names the server and its kubeconfig cluster entry. */
 export function withRequestLog(connection: ApiServerConnection, serverName: string, log: Log): ApiServerConnection {
-  const loggedWarnings = createLruCache<string, true>(maxRememberedWarnings);
+  const loggedWarnings = new LRUCache<string, true>({ max: maxRememberedWarnings });
 
   async function logRequest(method: string, path: string, signal: AbortSignal, pendingResponse: Promise<ApiAnswer>): Promise<ApiAnswer> {
     const startedAt = performance.now();

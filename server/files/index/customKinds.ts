@@ -12,7 +12,7 @@ import { isList, isMap, listAt, maxNestingDepth, stringAt, type Value, type Valu
 import { copyText, splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { type CustomKind, readCrdKindNames, readCrdKinds } from "../../../shared/schema/fromCrd.ts";
-import { createLruCache } from "../../common/lruCache.ts";
+import { LRUCache } from "../../common/lruCache.ts";
 import { getDisplayName } from "../findFiles.ts";
 import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";
 import { readTextFile, type UnreadableFileHandler } from "../regularFile.ts";
@@ -156,7 +156,7 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsa
   let roots: readonly string[] = [];
 
   /** Each unit of a run asks again, and an answer costs a pass over all files and the parse of a CRD. */
-  const kindsById = createLruCache<string, Promise<CustomKind | undefined>>(maxCachedKinds);
+  const kindsById = new LRUCache<string, Promise<CustomKind | undefined>>({ max: maxCachedKinds });
 
   async function readCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined> {
     const candidateFiles = [...scannedFiles.all()].flatMap(([file, { parsedContent }]) =>

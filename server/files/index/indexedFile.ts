@@ -5,7 +5,7 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { copyText, splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { createWeightedLruCache } from "../../common/lruCache.ts";
+import { LRUCache } from "../../common/lruCache.ts";
 import { findWorkingTree } from "../mounts.ts";
 import type { ApplyDeclarationReader, DeployerSetting } from "./declarations.ts";
 import { kustomizationNames } from "./kustomization.ts";
@@ -74,7 +74,7 @@ interface Parse {
 }
 
 /** The last parse of each file. The working tree and its base have mostly the same texts, and each has an index. */
-const parsesByFile = createWeightedLruCache<string, Parse>(maxParsedLength, (_, { text }) => text.length);
+const parsesByFile = new LRUCache<string, Parse>({ maxSize: maxParsedLength, sizeCalculation: ({ text }) => text.length || 1 });
 
 export function findIndexedObjects(text: string, file: string, readers: readonly ApplyDeclarationReader[]): readonly IndexedObject[] {
   const last = parsesByFile.get(findWorkingTree(file));

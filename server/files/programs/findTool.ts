@@ -4,7 +4,8 @@
  */
 import os from "node:os";
 import path from "node:path";
-import { createLruCache } from "../../common/lruCache.ts";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { LRUCache } from "../../common/lruCache.ts";
 import { findProgramOutsideRoots, removeWorkspaceFromPath } from "./findProgram.ts";
 import { resolveShim } from "./versionManagers.ts";
 
@@ -39,8 +40,7 @@ export const toolPathEnvVariables: Readonly<Record<ToolName, string>> = {
 };
 
 /** Caches resolved tools, because resolving a shim can start a process, which is too slow to do for every render. */
-const toolCache = createLruCache<string, { readonly tool: Promise<Tool>; readonly expiresAt: number }>(16);
-const toolCacheTtlMs = 30_000;
+const toolCache = new LRUCache<string, Promise<Tool>>({ max: 16, ttl: 30_000, ttlResolution: 0 });
 
 export async function findTool(name: ToolName, { roots, top, env = process.env }: ToolSearchOptions): Promise<Tool | MissingTool> {
   const configuredCommand = env[toolPathEnvVariables[name]]?.replace(/^~(?=[\\/])/, () => env.HOME || os.homedir()) || undefined;
@@ -55,10 +55,8 @@ export async function findTool(name: ToolName, { roots, top, env = process.env }
   // Keep the program's own folder on PATH, even inside the workspace: a configured wrapper script may depend on it.
   const userEnv = { ...env, PATH: removeWorkspaceFromPath(roots, env, path.dirname(program)) };
   const cacheKey = JSON.stringify([name, program, top, roots, userEnv]);
-  const cacheEntry = toolCache.get(cacheKey);
-  if (cacheEntry !== undefined && cacheEntry.expiresAt > performance.now()) return cacheEntry.tool;
-  const shimTarget = resolveShim(program, { projectFolder: top ?? roots[0], roots, env: userEnv });
-  const tool = shimTarget.then((binary) => ({ name, path: binary ?? program, env: userEnv }));
-  toolCache.set(cacheKey, { tool, expiresAt: performance.now() + toolCacheTtlMs });
-  return tool;
+  return getOrCompute(toolCache, cacheKey, async () => {
+    const binary = await resolveShim(program, { projectFolder: top ?? roots[0], roots, env: userEnv });
+    return { name, path: binary ?? program, env: userEnv };
+  });
 }

@@ -3,7 +3,7 @@
 import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
-import type { LruCache } from "../../common/lruCache.ts";
+import type { LRUCache } from "../../common/lruCache.ts";
 import type { RemoteSource } from "../../sources/model.ts";
 import { isVersionInRange, isVersionRange } from "../../sources/versionRanges.ts";
 import { RenderError, type RenderProblem } from "../model.ts";
@@ -45,7 +45,7 @@ export interface ChartLoadOptions extends Pick<RenderContext, "sources" | "signa
   readonly isHelmCommand?: boolean;
   readonly reader: ChartReader;
   /** Caches the files of fetched charts. They do not change, so all releases of a chart share them. */
-  readonly fetchedChartCache: LruCache<string, Promise<ChartFiles>>;
+  readonly fetchedChartCache: LRUCache<string, Promise<ChartFiles>>;
 }
 
 interface ChartContents extends Pick<Chart, "files" | "location" | "root"> {

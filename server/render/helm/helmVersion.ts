@@ -3,7 +3,7 @@ import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { UnknownTemplateInput } from "../../../shared/ownership/renderFacts.ts";
 import type { DeployersHelm } from "../../cluster/ports.ts";
-import { createLruCache } from "../../common/lruCache.ts";
+import { LRUCache } from "../../common/lruCache.ts";
 import { findProgramOutsideRoots } from "../../files/programs/findProgram.ts";
 import { findTool, type Tool, toolPathEnvVariables } from "../../files/programs/findTool.ts";
 import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
@@ -11,7 +11,7 @@ import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIso
 /** The program that stands in for the usual one, or else the input that is unknown because none has the deployer's major version. */
 export type HelmChoice = { readonly program?: string; readonly mismatch?: Pick<UnknownTemplateInput, "name" | "nextStep"> };
 
-const majorByPath = createLruCache<string, Promise<number | undefined>>(16);
+const majorByPath = new LRUCache<string, Promise<number | undefined>>({ max: 16 });
 
 /** A program that the user has named is never replaced, and none from the workspace is run. */
 export async function chooseHelm({ tool, major }: DeployersHelm, options: IsolationOptions): Promise<HelmChoice> {

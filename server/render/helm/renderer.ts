@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
-import { createLatestResultCache, createLruCache } from "../../common/lruCache.ts";
+import { createLatestResultCache, LRUCache } from "../../common/lruCache.ts";
 import { sha256 } from "../../sources/fetcher.ts";
 import { getFields, type LocatedValue, listItems, locateValue, refuseLockedFile } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering } from "../model.ts";
@@ -45,11 +45,11 @@ const maxCachedReleases = 64;
 const maxFetchedCharts = 16;
 
 export function createChartRenderer(): Renderer<Release, ChartOptions> {
-  const fetchedChartCache: ChartLoadOptions["fetchedChartCache"] = createLruCache(maxFetchedCharts);
+  const fetchedChartCache: ChartLoadOptions["fetchedChartCache"] = new LRUCache({ max: maxFetchedCharts });
   const getManifest = createLatestResultCache<ReleaseManifest>(maxCachedReleases);
   const getTracedObjects = createLatestResultCache<readonly RenderedObject[]>(maxCachedReleases);
   const getOversizedRelease = createLatestResultCache<Rendering["oversizedRelease"]>(maxCachedReleases);
-  const lookupCache = createLruCache<string, { readonly digest: string; readonly resolution: LookupResolution }>(maxCachedReleases);
+  const lookupCache = new LRUCache<string, { readonly digest: string; readonly resolution: LookupResolution }>({ max: maxCachedReleases });
 
   async function addLookups(inputs: HelmInputs, key: string, digest: string, options: ChartOptions): Promise<HelmInputs> {
     if (options.readLookup === undefined) return inputs;

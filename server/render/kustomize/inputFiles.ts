@@ -5,7 +5,7 @@ import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts"
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { MapNode } from "../../../shared/yaml/node.ts";
-import { createLruCache } from "../../common/lruCache.ts";
+import { LRUCache } from "../../common/lruCache.ts";
 import { createSemaphore } from "../../common/semaphore.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import { findReadRefusal } from "../../files/readPolicy.ts";
@@ -94,7 +94,7 @@ interface SharedParse {
 }
 
 /** The parses of large files, for as long as a rendering holds a document. Every cluster of a repository builds the same bundles of CRDs. */
-const sharedParses = createLruCache<string, WeakRef<SharedParse>>(256);
+const sharedParses = new LRUCache<string, WeakRef<SharedParse>>({ max: 256 });
 const parseByDocument = new WeakMap<LocatedValue, SharedParse>();
 
 function parseInput(file: string, text: string): readonly LocatedValue[] {

@@ -1,12 +1,12 @@
 /** Lets the base and the head of a change, and an open file, build only once where they read the same files. */
-import { createLruCache, type LruCache } from "../../common/lruCache.ts";
+import { LRUCache } from "../../common/lruCache.ts";
 import type { KustomizeOutput } from "./runKustomize.ts";
 
-export type SharedKustomizeOutputs = LruCache<string, Promise<KustomizeOutput>>;
+export type SharedKustomizeOutputs = LRUCache<string, Promise<KustomizeOutput>>;
 
 /** They ask for a build at about the same time, so the latest few are enough. */
 export function createSharedKustomizeOutputs(): SharedKustomizeOutputs {
-  return createLruCache(16);
+  return new LRUCache({ max: 16 });
 }
 
 /** `key` stands for all inputs of the build. An error is not shared, since it names the files of one copy. */

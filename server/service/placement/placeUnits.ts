@@ -10,7 +10,7 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { listUnitAndAncestors, matchesOverlay } from "../../catalog/unitFinder.ts";
 import { getUnitEntryFile } from "../../catalog/units.ts";
 import { withNote } from "../../commit/model.ts";
-import { createLruCache } from "../../common/lruCache.ts";
+import { LRUCache } from "../../common/lruCache.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { describeController } from "../../deployers/deployer.ts";
 import { adviseOnOtherCluster, type OtherCluster, type Placement } from "../../deployers/destination.ts";
@@ -53,7 +53,7 @@ export function createUnitPlacer(planner: Planner, selections: readonly UnitSele
   const verdictsById = new Map<string, Promise<OtherCluster | undefined>>();
   const proofsByDestination = new Map<string, Promise<boolean>>();
   const competitorsById = new Map<string, string>();
-  const evidenceById = createLruCache<string, Promise<EvidenceReading>>(maxCachedEvidence);
+  const evidenceById = new LRUCache<string, Promise<EvidenceReading>>({ max: maxCachedEvidence });
 
   const selectWhole = (unit: ApplyUnit): UnitSelection => ({ unit, inputs: [], ...selectionsById.get(unit.id), isWhole: true });
   const getOutline = (unit: ApplyUnit): Promise<UnitOutline> =>

@@ -1,7 +1,7 @@
 /** How many runs of Helm a chart takes, and which of them overlap. */
 import path from "node:path";
 import { expect, test, vi } from "vitest";
-import { createLruCache } from "../../../server/common/lruCache.ts";
+import { LRUCache } from "../../../server/common/lruCache.ts";
 import { listChartFilesInFolder, loadChart } from "../../../server/render/helm/chart.ts";
 import { createChartReader } from "../../../server/render/helm/chartFiles.ts";
 import { renderManifest } from "../../../server/render/helm/manifest.ts";
@@ -15,7 +15,7 @@ const print = (value: string): HelmResult => ({ output: `---\n# Source: shop/tem
 async function startRendering(value: string) {
   const { root } = folderWith({ "Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n", "templates/a.yaml": configMap(value) });
   const release = { chart: path.resolve(root), values: [], flags: [], name: "store", namespace: "shop" };
-  const chart = await loadChart(release, { top: root, fetchedChartCache: createLruCache(1), reader: createChartReader() });
+  const chart = await loadChart(release, { top: root, fetchedChartCache: new LRUCache({ max: 1 }), reader: createChartReader() });
   const runs: { changes: HelmRunChanges; finish: (result: HelmResult) => void }[] = [];
   const inputs = { release, chart, templates: listChartFilesInFolder(chart, "templates/"), layers: [], capabilities: {} };
   return { runs, manifest: renderManifest(inputs, (changes) => new Promise((finish) => runs.push({ changes, finish }))) };
