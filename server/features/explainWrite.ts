@@ -173,7 +173,7 @@ function isValueUnchanged({ before, after }: WrittenField): boolean {
 function listWrittenFields({ kind: { type } }: Snapshot, before: LiveObject, after: LiveObject): readonly WrittenField[] {
   const listOwners = (live: LiveObject, path: FieldPath): readonly ManagedFieldsEntry[] => {
     const { owners, descendantOwners } = findFieldOwners(live, path, type);
-    return (owners.length > 0 ? owners : descendantOwners.map(({ owner }) => owner)).map(({ entry }) => entry);
+    return owners.length > 0 ? owners : descendantOwners.map(({ entry }) => entry);
   };
   const { removed, modified, added } = compare(before.object, after.object, type);
   const changedPaths = listTopmostPaths(union(union(removed, modified), added)).filter(

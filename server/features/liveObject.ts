@@ -166,8 +166,8 @@ function createOwnerDescriber({ live: { live }, object, kind, names }: LiveObjec
   return (path: FieldPath, value: Value, siblings: ValueMap): string => {
     if (managedFields.length === 0 || isEmpty(stripMeta(createFieldSet(path)))) return "";
     const { owners } = findFieldOwners(liveWithDataOwners, path, kind.type);
-    if (isBlame && owners.length > 0) return owners.map(({ entry }) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
-    if (owners.length > 0) return formatList([...new Set(owners.map(({ entry }) => getManagerDisplayName(entry, names)))], owners.length);
+    if (isBlame && owners.length > 0) return owners.map((entry) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
+    if (owners.length > 0) return formatList([...new Set(owners.map((entry) => getManagerDisplayName(entry, names)))], owners.length);
     return isServerDefaulted(findServerDefault({ object, kind }, path, siblings), value, kind) ? "default" : "not recorded";
   };
 }

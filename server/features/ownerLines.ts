@@ -1,9 +1,9 @@
 /** Describes the owners of a field or object in Markdown, for hovers in manifests and saved live objects. */
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
-import { isList, type Value } from "../../shared/fieldpath/value.ts";
+import { isList, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
-import { describeMergeStrategy, findFieldOwners, isEntryOfApplier, type OwningEntry } from "../../shared/ownership/owners.ts";
+import { describeMergeStrategy, findFieldOwners, isEntryOfApplier } from "../../shared/ownership/owners.ts";
 import type { KindInfo, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import {
   describeWriteMethod,
@@ -37,15 +37,10 @@ export function describeFieldOwners(subject: OwnerDescriptionContext, path: Fiel
     return applierEntries[0] === undefined
       ? ["No field manager owns it", ...listOwnerLines]
       : [describeApplierEntry(applierEntries[0], subject, atomicNote)];
-  const coOwners = [
-    ...(applierEntries.length > 0 ? ["this file"] : []),
-    ...earlierOwners.map(({ entry }) => formatOwnerName(subject, entry)),
-  ];
+  const coOwners = [...(applierEntries.length > 0 ? ["this file"] : []), ...earlierOwners.map((entry) => formatOwnerName(subject, entry))];
   const entryText = formatManagedFieldsEntry(latestOwner, subject, atomicNote);
   return [
-    includesManagerName(subject, latestOwner)
-      ? `Set by ${entryText}`
-      : `Set by ${formatOwnerName(subject, latestOwner.entry)} · ${entryText}`,
+    includesManagerName(subject, latestOwner) ? `Set by ${entryText}` : `Set by ${formatOwnerName(subject, latestOwner)} · ${entryText}`,
     ...(coOwners.length > 0 ? [`Also set by ${formatList(coOwners)}`] : []),
   ];
 }
@@ -55,7 +50,7 @@ export function describeCoOwners(subject: OwnerDescriptionContext, path: FieldPa
   const { applier } = subject;
   const { otherOwners, atomicNote } = groupOwners(subject, path);
   if (!applier.decided || otherOwners.length === 0) return undefined;
-  const names = formatList(otherOwners.map(({ entry }) => formatOwnerName(subject, entry)));
+  const names = formatList(otherOwners.map((entry) => formatOwnerName(subject, entry)));
   const warning = applier.with === "server-side" && applier.force !== true ? ": another value here will conflict" : "";
   const entryTexts = otherOwners
     .filter((owner) => !includesManagerName(subject, owner))
@@ -65,9 +60,9 @@ export function describeCoOwners(subject: OwnerDescriptionContext, path: FieldPa
 
 interface OwnerGroups {
   /** The managedFields entries of the tool that applies this file, under any of its field manager names. */
-  readonly applierEntries: readonly OwningEntry[];
+  readonly applierEntries: readonly ManagedFieldsEntry[];
   /** All other owners, most recent writer first. */
-  readonly otherOwners: readonly OwningEntry[];
+  readonly otherOwners: readonly ManagedFieldsEntry[];
   /** A suffix such as " · atomic list, owned as a whole" if the field is atomic or inside an atomic value; otherwise empty. */
   readonly atomicNote: string;
 }
@@ -79,15 +74,15 @@ function groupOwners(subject: OwnerDescriptionContext, path: FieldPath): OwnerGr
   // Without a schema every list looks atomic, so also require a managedFields entry that owns the list itself.
   const isAtomic = strategy?.startsWith("atomic") === true && owners.length > 0;
   return {
-    applierEntries: owners.filter(({ entry }) => isEntryOfApplier(subject, entry)),
-    otherOwners: owners.filter(({ entry }) => !isEntryOfApplier(subject, entry)).sort((a, b) => getWriteTime(b) - getWriteTime(a)),
+    applierEntries: owners.filter((entry) => isEntryOfApplier(subject, entry)),
+    otherOwners: owners.filter((entry) => !isEntryOfApplier(subject, entry)).sort((a, b) => getWriteTime(b) - getWriteTime(a)),
     atomicNote: isAtomic
       ? ` · ${ownedPath.length < path.length ? `${formatCode(formatShortFieldPath(ownedPath))} is an ` : ""}${strategy}, owned as a whole`
       : "",
   };
 }
 
-function getWriteTime({ entry }: OwningEntry): number {
+function getWriteTime(entry: ManagedFieldsEntry): number {
   return Date.parse(entry.time ?? "") || 0;
 }
 
@@ -97,20 +92,20 @@ function formatOwnerName(subject: OwnerDescriptionContext, entry: ManagedFieldsE
 }
 
 /** Whether the display name already contains the field manager name. */
-function includesManagerName({ names }: OwnerDescriptionContext, { entry }: OwningEntry): boolean {
+function includesManagerName({ names }: OwnerDescriptionContext, entry: ManagedFieldsEntry): boolean {
   return getManagerDisplayName(entry, names).includes(`"${entry.manager}"`);
 }
 
 /** Formats an entry: "`kube-controller-manager` (by scaling) · last write 3 hours ago". The time is per entry, not per field. */
-function formatManagedFieldsEntry({ entry, hasObjectsApiVersion }: OwningEntry, { now }: OwnerDescriptionContext, atomicNote = ""): string {
+function formatManagedFieldsEntry(entry: ManagedFieldsEntry, { live, now }: OwnerDescriptionContext, atomicNote = ""): string {
   const { manager, apiVersion, time } = entry;
-  const operationText = describeWriteMethod(entry) + (hasObjectsApiVersion ? "" : `, as ${apiVersion}`);
+  const operationText = describeWriteMethod(entry) + (apiVersion === stringAt(live.object, "apiVersion") ? "" : `, as ${apiVersion}`);
   const lastWriteText = time === undefined ? "" : ` · last write ${escapeMarkdown(formatAge(time, now))}`;
   return `${formatCode(manager)} (${escapeMarkdown(operationText)})${lastWriteText}${atomicNote}`;
 }
 
 /** Formats the applier's own entry: "Set by this file · `team-cd`, last apply 43 days ago". */
-function describeApplierEntry({ entry }: OwningEntry, subject: OwnerDescriptionContext, atomicNote = ""): string {
+function describeApplierEntry(entry: ManagedFieldsEntry, subject: OwnerDescriptionContext, atomicNote = ""): string {
   const { applier, now } = subject;
   const isFromApply =
     applier.decided && entry.manager === applier.manager && (entry.operation === "Apply" || applier.with !== "server-side");
@@ -125,9 +120,9 @@ function describeApplierEntry({ entry }: OwningEntry, subject: OwnerDescriptionC
  */
 export function describeFieldCountsByOwner(subject: OwnerDescriptionContext, path: FieldPath): string | undefined {
   const fieldCountsByOwner = new Map<string, number>();
-  for (const { owner, fields } of findFieldOwners(subject.live, path, subject.kind.type).descendantOwners) {
-    if (path.length === 0 && owner.entry.subresource === "status") continue;
-    const name = formatOwnerName(subject, owner.entry);
+  for (const { entry, fields } of findFieldOwners(subject.live, path, subject.kind.type).descendantOwners) {
+    if (path.length === 0 && entry.subresource === "status") continue;
+    const name = formatOwnerName(subject, entry);
     fieldCountsByOwner.set(name, (fieldCountsByOwner.get(name) ?? 0) + fields);
   }
   const countTexts = [...fieldCountsByOwner].map(
@@ -155,8 +150,8 @@ function listWholeListOwners({ live, kind: { type, schemaSource } }: OwnerDescri
     if (!isList(value) || value.length === 0) continue;
     if (describeMergeStrategy(typeAtPath(type, listPath), value)?.startsWith("atomic") !== false) return [];
     const { owners, descendantOwners } = findFieldOwners(live, listPath, type);
-    const listOnlyOwners = owners.filter(({ entry }) => !descendantOwners.some(({ owner }) => owner.entry === entry));
-    if (listOnlyOwners.length > 0) return listOnlyOwners.map(({ entry }) => formatCode(entry.manager));
+    const listOnlyOwners = owners.filter((entry) => !descendantOwners.some((owner) => owner.entry === entry));
+    if (listOnlyOwners.length > 0) return listOnlyOwners.map((entry) => formatCode(entry.manager));
   }
   return [];
 }

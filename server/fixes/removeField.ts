@@ -12,7 +12,7 @@ export const removeField: Fix = {
   findingCodes: ["unknown-field", "status-ignored", "injected-placeholder", "null-value", "over-claimed"],
   propose({ snapshot, code, path }) {
     const { live, kind } = snapshot;
-    const owners = live.state === "live" ? findFieldOwners(live.live, path, kind.type).owners.map(({ entry }) => entry) : [];
+    const owners = live.state === "live" ? findFieldOwners(live.live, path, kind.type).owners : [];
     const preferred = code === "status-ignored" || (code === "injected-placeholder" && isFilledByClusterIfOmitted(snapshot, path, owners));
     return {
       title: fitFieldIntoTitle(path, (name) => `Remove ${name} from the file`),

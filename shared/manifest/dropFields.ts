@@ -4,6 +4,8 @@
  * removed. Text shared through an anchor is never edited. Other lines are unchanged, except for a comma that would become trailing.
  * Comments on removed lines, or indented below a removed entry, are removed too.
  */
+
+import { getOrCompute } from "../fieldpath/collections.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { CollectionEntry, CollectionNode, YamlNode } from "../yaml/node.ts";
@@ -53,28 +55,26 @@ export function computeRemovalEdits(
   let edits: readonly TextEdit[] | undefined;
   return {
     get edits() {
-      edits ??= removedEntries.entries.size === 0 ? [] : buildRemovalEdits(text, root, removedEntries.entries);
+      edits ??= buildRemovalEdits(text, root, removedEntries);
       return edits;
     },
     refused: refusedRemovals,
   };
 }
 
-/** Tracks the removed entries and their count per collection. Additions since the last commit can be rolled back. */
+/** Tracks the removed entries of each collection. Additions since the last commit can be rolled back. */
 class RemovedEntryTracker {
-  readonly entries = new Set<CollectionEntry>();
-  readonly #removedCountsByContainer = new Map<CollectionNode, number>();
+  readonly entriesByContainer = new Map<CollectionNode, Set<CollectionEntry>>();
   #uncommittedEntries: { readonly container: CollectionNode; readonly entry: CollectionEntry }[] = [];
 
   add(container: CollectionNode, entry: CollectionEntry): void {
-    if (this.entries.has(entry)) return;
-    this.entries.add(entry);
-    this.#removedCountsByContainer.set(container, this.#getRemovedCount(container) + 1);
-    this.#uncommittedEntries.push({ container, entry });
+    const entries = getOrCompute(this.entriesByContainer, container, () => new Set());
+    if (!entries.has(entry)) this.#uncommittedEntries.push({ container, entry });
+    entries.add(entry);
   }
 
   areAllEntriesRemoved(container: CollectionNode): boolean {
-    return this.#getRemovedCount(container) === container.entries.length;
+    return this.entriesByContainer.get(container)?.size === container.entries.length;
   }
 
   commit(): void {
@@ -82,15 +82,7 @@ class RemovedEntryTracker {
   }
 
   rollBack(): void {
-    for (const { container, entry } of this.#uncommittedEntries) {
-      this.entries.delete(entry);
-      this.#removedCountsByContainer.set(container, this.#getRemovedCount(container) - 1);
-    }
-    this.#uncommittedEntries = [];
-  }
-
-  #getRemovedCount(container: CollectionNode): number {
-    return this.#removedCountsByContainer.get(container) ?? 0;
+    for (const { container, entry } of this.#uncommittedEntries.splice(0)) this.entriesByContainer.get(container)?.delete(entry);
   }
 }
 
@@ -146,29 +138,20 @@ function removeEntries(occurrence: FieldOccurrence, entries: readonly Collection
 /** Finds the name of a YAML anchor that is defined within the entry and used outside of it. */
 function findAnchorUsedOutsideEntry(entry: CollectionEntry): string | undefined {
   const isOutside = (use: YamlNode): boolean => use.start < entry.start || use.end > entry.value.end;
-  const findAnchorInNode = (node: YamlNode): string | undefined => {
-    if (node.uses.some(isOutside)) return node.anchor;
-    if (node.kind === "scalar" || node.kind === "alias") return undefined;
-    for (const { key, value } of node.entries) {
-      const anchorName = (key === undefined ? undefined : findAnchorInNode(key)) ?? findAnchorInNode(value);
-      if (anchorName !== undefined) return anchorName;
-    }
-    return undefined;
-  };
-  return (entry.key === undefined ? undefined : findAnchorInNode(entry.key)) ?? findAnchorInNode(entry.value);
+  const listNodes = ({ key, value }: CollectionEntry): readonly YamlNode[] =>
+    [key ?? [], value].flat().flatMap((node) => ("entries" in node ? [node, ...node.entries.flatMap(listNodes)] : node));
+  return listNodes(entry).find(({ uses }) => uses.some(isOutside))?.anchor;
 }
 
 /** Builds the text edits that delete the removed entries from a YAML tree, in text order and without overlaps. */
-function buildRemovalEdits(text: string, root: YamlNode, removedEntries: ReadonlySet<CollectionEntry>): TextEdit[] {
+function buildRemovalEdits(text: string, root: YamlNode, { entriesByContainer }: RemovedEntryTracker): TextEdit[] {
   const ranges: Range[] = [];
   const visit = (node: YamlNode): void => {
     if (node.kind === "scalar" || node.kind === "alias") return;
-    if (node.entries.some((entry) => removedEntries.has(entry))) {
-      ranges.push(
-        ...(node.flow ? listFlowStyleDeletionRanges(text, node, removedEntries) : listBlockStyleDeletionRanges(text, node, removedEntries)),
-      );
-    }
-    for (const entry of node.entries) if (!removedEntries.has(entry)) visit(entry.value);
+    const removed = entriesByContainer.get(node);
+    const listDeletionRanges = node.flow ? listFlowStyleDeletionRanges : listBlockStyleDeletionRanges;
+    if (removed !== undefined) ranges.push(...listDeletionRanges(text, node, removed));
+    for (const entry of node.entries) if (!removed?.has(entry)) visit(entry.value);
   };
   visit(root);
   return mergeRanges(ranges).map((range) => ({ range: preserveMissingFinalNewline(text, range), newText: "" }));

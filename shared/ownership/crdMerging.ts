@@ -3,7 +3,7 @@
  * Invariant: runs in time linear in the CRD's size, and skips the contents of atomic lists and maps, where strategies have no effect.
  */
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
-import { isList, isMap, listAt, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import { isMap, listAt, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
 import { formatList } from "./words.ts";
 
 /** One version of a CRD. */
@@ -145,9 +145,8 @@ function describeMergeStrategy(schema: Value | undefined): string | undefined {
 
 /** Finds a required string field (`name`, `key` or `id`) that could serve as a list's merge key. */
 function findMergeKeyCandidate(itemSchema: Value | undefined): string | undefined {
-  const requiredFields = valueAt(itemSchema, "required");
-  if (stringAt(itemSchema, "type") !== "object" || !isList(requiredFields)) return undefined;
+  if (stringAt(itemSchema, "type") !== "object") return undefined;
   return ["name", "key", "id"].find(
-    (name) => requiredFields.includes(name) && stringAt(itemSchema, "properties", name, "type") === "string",
+    (name) => listAt(itemSchema, "required").includes(name) && stringAt(itemSchema, "properties", name, "type") === "string",
   );
 }

@@ -1,7 +1,7 @@
 /** Argo CD's controller writes an empty `template` into each generator of an ApplicationSet, and so comes to own a list that it never set. */
 import { equalValues } from "../fieldpath/compare.ts";
 import { printPath } from "../fieldpath/printPath.ts";
-import { fromPlainJson, isList, isMap, type Value, valueAt } from "../fieldpath/value.ts";
+import { fromPlainJson, isList, isMap, mapValues, type Value, valueAt } from "../fieldpath/value.ts";
 import type { Snapshot } from "./snapshot.ts";
 import type { FieldValueChange } from "./text/changeText.ts";
 import { readLastSentManifest } from "./writes/clientSideApply.ts";
@@ -23,6 +23,7 @@ export function overwritesOnlyEmptyTemplates(snapshot: Snapshot, { path, live = 
 function withoutEmptyTemplates(value: Value): Value {
   if (isList(value)) return value.map(withoutEmptyTemplates);
   if (!isMap(value)) return value;
-  const entries = [...value].filter(([key, child]) => key !== "template" || !isEmptyGeneratorTemplate(child));
-  return new Map(entries.map(([key, child]) => [key, withoutEmptyTemplates(child)]));
+  return mapValues(value, (child, key) =>
+    key === "template" && isEmptyGeneratorTemplate(child) ? undefined : withoutEmptyTemplates(child),
+  );
 }

@@ -153,8 +153,7 @@ function simulateMigration(
 
 /** Whether the field looks like a server default of unknown value: no known apply sent it, so the server will set it again. */
 function willServerDefaultAgain(live: LiveObject, { path, becomes }: RemovedField, type: SchemaType): boolean {
-  const lastAppliedObject = becomes === "unknown" ? readLastAppliedObject(live) : null;
-  return becomes === "unknown" && (lastAppliedObject === undefined || valueAtPath(lastAppliedObject, path, type) === undefined);
+  return becomes === "unknown" && valueAtPath(readLastAppliedObject(live), path, type) === undefined;
 }
 
 /** Restores these fields to their live values. */

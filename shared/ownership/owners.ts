@@ -10,7 +10,7 @@ import { parseLastApplied } from "../clientside/lastApplied.ts";
 import { memoize } from "../fieldpath/collections.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { emptySet, type FieldSet, has, leaves, recursiveDifference, size, subsetAt, union } from "../fieldpath/set.ts";
-import { isList, isMap, stringAt, type Value, type ValueMap } from "../fieldpath/value.ts";
+import { isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { resolveSchemaType } from "../schema/resolve.ts";
 import { getChildType } from "../typed/atPath.ts";
@@ -20,41 +20,22 @@ import type { KindInfo, LiveObject, Snapshot } from "./snapshot.ts";
 
 /** The owners of a path of the live object, according to managedFields. */
 export function findFieldOwners(live: LiveObject, path: FieldPath, type: SchemaType): FieldOwnership {
-  const version = stringAt(live.object, "apiVersion");
-  const toOwner = (entry: ManagedFieldsEntry): OwningEntry => ({ entry, hasObjectsApiVersion: entry.apiVersion === version });
-  const findOwnersAt = (ownedPath: FieldPath) => live.managedFields.filter((entry) => has(entry.fields, ownedPath)).map(toOwner);
+  const ownedPath = findAtomicAncestor(type, path) ?? path;
 
   const descendantOwners = live.managedFields
-    .map((entry) => ({ owner: toOwner(entry), fields: countLeavesBelow(entry.fields, path) }))
+    .map((entry) => ({ entry, fields: countLeavesBelow(entry.fields, path) }))
     .filter(({ fields }) => fields > 0)
     .sort((a, b) => b.fields - a.fields);
-  const atomicAncestor = findAtomicAncestor(type, path);
-  if (atomicAncestor !== undefined) {
-    const owners = findOwnersAt(atomicAncestor);
-    return { kind: owners.length === 0 ? "none" : "inherited", ownedPath: atomicAncestor, owners, descendantOwners };
-  }
-  const owners = findOwnersAt(path);
-  return { kind: owners.length === 0 ? "none" : "field", ownedPath: path, owners, descendantOwners };
+  return { ownedPath, owners: live.managedFields.filter(({ fields }) => has(fields, ownedPath)), descendantOwners };
 }
 
 /** The owners of one path. */
 export interface FieldOwnership {
-  /** `field`: owned at this exact path. `inherited`: owned through an atomic ancestor. `none`: unowned. */
-  readonly kind: "field" | "inherited" | "none";
   /** The path listed in managedFields: the path itself, or the atomic ancestor. */
   readonly ownedPath: FieldPath;
-  readonly owners: readonly OwningEntry[];
+  readonly owners: readonly ManagedFieldsEntry[];
   /** The owners of descendant fields, by descending field count. */
-  readonly descendantOwners: readonly { readonly owner: OwningEntry; readonly fields: number }[];
-}
-
-/**
- * A managedFields entry that owns a field. `hasObjectsApiVersion`: the entry has the object's apiVersion; in another version, the same path may
- * mean a different field.
- */
-export interface OwningEntry {
-  readonly entry: ManagedFieldsEntry;
-  readonly hasObjectsApiVersion: boolean;
+  readonly descendantOwners: readonly { readonly entry: ManagedFieldsEntry; readonly fields: number }[];
 }
 
 function countLeavesBelow(fields: FieldSet, path: FieldPath): number {
@@ -150,5 +131,5 @@ export function ownsLastAppliedAnnotation({ operation, fields }: ManagedFieldsEn
 
 export function listOwnersAtOrBelow(live: LiveObject, path: FieldPath, type: SchemaType): readonly ManagedFieldsEntry[] {
   const { owners, descendantOwners } = findFieldOwners(live, path, type);
-  return [...new Set([...owners, ...descendantOwners.map(({ owner }) => owner)].map(({ entry }) => entry))];
+  return [...new Set([...owners, ...descendantOwners.map(({ entry }) => entry)])];
 }

@@ -354,7 +354,7 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
     (entry) => !isEntryOfApplier(snapshot, entry) && getManagerDisplayName(entry, names) !== getClientSideToolName(applier, names),
   );
   const { modified, removed } = compare(withoutManagedFields(live.live.object), result.object, kind.type);
-  const overwrittenByPath = new Map<string, FieldConflict & { managers: ManagedFieldsEntry[] }>();
+  const overwrittenByPath = new Map<string, FieldConflict>();
   for (const leaf of otherManagerEntries.length === 0 ? [] : [...iteratePaths(leaves(modified)), ...iteratePaths(leaves(removed))]) {
     const managers = otherManagerEntries.filter((entry) => has(entry.fields, leaf));
     const path = findExistingPathPrefix(object.value, leaf, kind.type);
@@ -371,10 +371,8 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
       findNotationDifferences(snapshot, path, liveValue, sentValue)
     )
       continue;
-    const existingConflict = overwrittenByPath.get(printPath(path));
-    if (existingConflict === undefined)
-      overwrittenByPath.set(printPath(path), { path, managers, live: liveValue, sent: sentValue, certainty: { kind: "certain" } });
-    else existingConflict.managers.push(...managers.filter((entry) => !existingConflict.managers.includes(entry)));
+    const owners = [...new Set([...(overwrittenByPath.get(printPath(path))?.managers ?? []), ...managers])];
+    overwrittenByPath.set(printPath(path), { path, managers: owners, live: liveValue, sent: sentValue, certainty: { kind: "certain" } });
   }
   return [...overwrittenByPath.values()];
 }

@@ -9,7 +9,7 @@ import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import { parseJson, printJson } from "../fieldpath/json.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { childAt, createFieldSet, type FieldSet, fieldSetFromPaths, iteratePaths, recursiveDifference, union } from "../fieldpath/set.ts";
-import { isList, isMap, type Value, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, mapItems, mapValues, type Value, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
 import { type MapNode, resolveAlias } from "../yaml/node.ts";
 import { decodeBase64Bytes } from "../yaml/resolveScalar.ts";
 
@@ -78,20 +78,12 @@ export function isInvalidBase64(text: string): boolean {
 
 /** Masks the Secrets nested anywhere in a value. Returns the same instance if there are none. */
 function maskNestedSecrets(value: Value, digest: KeyedHashFunction, inSecretGenerator: boolean): Value {
-  if (isList(value)) {
-    const items = value.map((item) => maskNestedSecrets(item, digest, inSecretGenerator));
-    return items.some((item, index) => item !== value[index]) ? items : value;
-  }
+  if (isList(value)) return mapItems(value, (item) => maskNestedSecrets(item, digest, inSecretGenerator));
   if (!isMap(value)) return value;
   const kind = value.get("kind");
   if (isSecretKind(kind)) return isSecretReference(value) ? value : maskSecretObject(value, digest);
   const isGenerator = inSecretGenerator || isSecretGeneratorKind(kind);
-  let maskedCopy: Map<string, Value> | undefined;
-  for (const [key, item] of value) {
-    const maskedItem = maskSecretsInMapEntry(key, item, digest, isGenerator);
-    if (maskedItem !== item) maskedCopy = (maskedCopy ?? new Map(value)).set(key, maskedItem);
-  }
-  return maskedCopy ?? value;
+  return mapValues(value, (item, key) => maskSecretsInMapEntry(key, item, digest, isGenerator));
 }
 
 /** Whether the map is only a reference to a Secret. References can have a `kind` too, though some leave it to a default. */
@@ -233,9 +225,7 @@ export function convertMaskedStringData(object: Value): Value {
     isMap(stringDataMap) &&
     [...stringDataMap.values()].every((value) => !value || (typeof value === "string" && readMaskedByteLength(value) !== undefined));
   const convertedObject = isFullyMasked ? mergeStringDataIntoData(object) : object;
-  return convertedObject === object || !isMap(convertedObject)
-    ? object
-    : new Map([...convertedObject].filter(([key]) => key !== "stringData"));
+  return convertedObject === object || !isMap(convertedObject) ? object : withEntry(convertedObject, "stringData", undefined);
 }
 
 /**

@@ -9,10 +9,10 @@ import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement
 import { printPath } from "../fieldpath/printPath.ts";
 import { iteratePaths, listTopmostPaths, union } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
-import type { SchemaType } from "../schema/model.ts";
 import { typeAtPath, valueAtPath } from "../typed/atPath.ts";
 import { compare } from "../typed/compare.ts";
 import { findScalarNotationDifference } from "./compareValues.ts";
+import { serverSetMetadataFields } from "./fields/exportLeftovers.ts";
 import { diffOwnership } from "./fields/ownershipChanges.ts";
 import { type Prediction, predictWithoutDeployerSteps } from "./predict.ts";
 import { type DryRunOutcome, decodeLiveObject, type Snapshot, type StatusCause } from "./snapshot.ts";
@@ -99,55 +99,30 @@ function diffAcceptedDryRun(snapshot: Snapshot, { conflicts, result }: Predictio
   const differingPaths = listTopmostPaths(union(union(removed, modified), added)).filter(
     (path) => !ignoredPaths.some((ignoredPath) => isAtOrBelow(path, ignoredPath)),
   );
-  const defaultingResult = withDefaults(snapshot, [], result.object);
+  const defaulted = withDefaults(snapshot, [], result.object);
+  const explainDifference = (path: FieldPath): DryRunDifference => {
+    const [predictedValue, defaultedValue, serverValue] = [result.object, defaulted.value, object].map((root) =>
+      valueAtPath(root, path, type),
+    );
+    const values = { path, predictedValue, serverValue };
+    if (serverValue === undefined && [...iteratePaths(resetFields)].some((root) => isAtOrBelow(path, root)))
+      return { cause: "reset", ...values };
+    const isAdded = (predictedValue ?? null) === null;
+    if (!isAdded && findScalarNotationDifference(predictedValue, serverValue, typeAtPath(type, path)))
+      return { cause: "canonical", ...values };
+    // This also covers an atomic list or map, which differs as a whole if a default was added inside it.
+    if (defaultedValue !== undefined && serverValue !== undefined && equalValues(defaultedValue, serverValue))
+      return { cause: "defaulted", ...values };
+    return { cause: !isAdded ? "changed" : defaulted.isCertain ? "admitted" : "filledIn", ...values };
+  };
   return [
-    ...differingPaths.map((path): DryRunDifference => {
-      const predictedValue = valueAtPath(result.object, path, type);
-      const serverValue = valueAtPath(object, path, type);
-      const isResetField = serverValue === undefined && [...iteratePaths(resetFields)].some((root) => isAtOrBelow(path, root));
-      const isEquivalent = findScalarNotationDifference(predictedValue, serverValue, typeAtPath(type, path)) !== undefined;
-      const cause = isResetField
-        ? "reset"
-        : (predictedValue ?? null) === null || (!isEquivalent && isExplainedByDefaulting(defaultingResult.value, path, serverValue, type))
-          ? classifyServerAddedValue(defaultingResult, path, serverValue, type)
-          : isEquivalent
-            ? "canonical"
-            : "changed";
-      return { cause, path, predictedValue, serverValue };
-    }),
+    ...differingPaths.map(explainDifference),
     ...diffManagedFieldsEntries(result.managedFields, decodeLiveObject(object).managedFields),
   ];
 }
 
-/** Classifies a value that the server added. */
-function classifyServerAddedValue(
-  { value, isCertain }: ReturnType<typeof withDefaults>,
-  path: FieldPath,
-  serverValue: Value | undefined,
-  type: SchemaType,
-): "defaulted" | "admitted" | "filledIn" {
-  if (isExplainedByDefaulting(value, path, serverValue, type)) return "defaulted";
-  return isCertain ? "admitted" : "filledIn";
-}
-
-/**
- * Whether the server's value equals the predicted value after defaulting. This also covers an atomic list or map, which differs as a whole
- * if a default was added inside it.
- */
-function isExplainedByDefaulting(defaultedObject: Value, path: FieldPath, serverValue: Value | undefined, type: SchemaType): boolean {
-  const defaultedValue = valueAtPath(defaultedObject, path, type);
-  return defaultedValue !== undefined && serverValue !== undefined && equalValues(defaultedValue, serverValue);
-}
-
 /** Metadata that every write sets, even in a dry run. */
-export const serverSetMetadataPaths: readonly FieldPath[] = [
-  "resourceVersion",
-  "uid",
-  "generation",
-  "creationTimestamp",
-  "managedFields",
-  "selfLink",
-].map((name) => fieldPath("metadata", name));
+export const serverSetMetadataPaths: readonly FieldPath[] = serverSetMetadataFields.map((name) => fieldPath("metadata", name));
 
 /** Finds, per manager, the paths that it owns in only one of the prediction and the response. */
 function diffManagedFieldsEntries(

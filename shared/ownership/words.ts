@@ -5,6 +5,7 @@
 
 import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManagerIdentity } from "../apply/model.ts";
+import { groupBy } from "../fieldpath/collections.ts";
 import type { FieldPath, PathElement } from "../fieldpath/pathElement.ts";
 import { printPathElement } from "../fieldpath/printPath.ts";
 import { isCollection, isList, type Value } from "../fieldpath/value.ts";
@@ -196,11 +197,8 @@ export function pluralize(count: number, singular: string, plural: string): stri
 
 /** The most frequent string and its count; the first wins a tie. */
 export function findMostCommonString(texts: readonly string[]): { readonly text: string; readonly count: number } {
-  const countsByText = new Map<string, number>();
-  for (const text of texts) countsByText.set(text, (countsByText.get(text) ?? 0) + 1);
-  let mostCommon = { text: "", count: 0 };
-  for (const [text, count] of countsByText) if (count > mostCommon.count) mostCommon = { text, count };
-  return mostCommon;
+  const [largestGroup] = [...groupBy(texts, (text) => text).values()].sort((a, b) => b.length - a.length);
+  return { text: largestGroup?.[0] ?? "", count: largestGroup?.length ?? 0 };
 }
 
 export function capitalize(text: string): string {

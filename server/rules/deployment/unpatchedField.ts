@@ -27,7 +27,7 @@ export const unpatchedField: Rule = {
         verdict: "keeps",
         detail: `restore ${formatShortFieldPath(path)} (${driftText})${unlessValueIsNewClause}: Helm 3 ignores drift in custom resources`,
         advice: "Correct it with `kubectl edit`",
-        managers: findFieldOwners(live.live, path, kind.type).owners.map(({ entry }) => entry),
+        managers: findFieldOwners(live.live, path, kind.type).owners,
         ...(released === undefined && { severity: "information" }),
       });
     }

@@ -6,7 +6,8 @@ import { isPlatformManager, isUsersOwnManager } from "../../../shared/ownership/
 import { findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners.ts";
 import { type FieldConflict, listOverwrittenFields, predict } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { formatList, formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { formatFieldPaths } from "../../../shared/ownership/text/groupByAncestor.ts";
+import { formatOwnerNames } from "../../../shared/ownership/words.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
@@ -48,10 +49,7 @@ function reportPlatformFields(snapshot: Snapshot, report: (finding: RuleFinding)
   const editedFields = listEditedPlatformFields(snapshot);
   if (editedFields.length === 0) return;
   const managers = [...new Set(editedFields.flatMap((field) => field.managers))];
-  const fieldNames = formatList(
-    editedFields.map(({ path }) => formatShortFieldPath(path)),
-    2,
-  );
+  const fieldNames = formatFieldPaths(editedFields, 2);
   report({
     path: fieldPath("kind"),
     verdict: "note",

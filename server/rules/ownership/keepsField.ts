@@ -1,5 +1,3 @@
-import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { difference, hasAtOrBelow, iteratePaths, leaves } from "../../../shared/fieldpath/set.ts";
 import { isList } from "../../../shared/fieldpath/value.ts";
@@ -50,7 +48,7 @@ export const keepsField: Rule = {
       const detail = `delete ${formatShortFieldPath(path)} (live ${formatShortValue(live)}): the server copies it back from its old name, ${sourceField}`;
       report({ path, verdict: "keeps", detail, advice: 'Write "default" to reset it', severity: "warning" });
     }
-    for (const unownedItems of findUnownedListItems(snapshot)) report(describeUnownedItems(unownedItems));
+    for (const finding of describeUnownedListItems(snapshot)) report(finding);
   },
 };
 
@@ -62,26 +60,11 @@ function describeFieldsKeptByOthers(snapshot: Snapshot, group: NonEmptyArray<Fie
   return { path, verdict: "keeps", detail, managers };
 }
 
-function describeUnownedItems({ listPath, items, applierEntry }: UnownedListItems): RuleFinding {
-  const detail = `delete ${formatFieldPaths(items)}: the last apply set ${formatShortFieldPath(listPath)} as a whole, and no apply removes its items now`;
-  return { path: items[0]?.path ?? listPath, verdict: "keeps", detail, managers: [applierEntry] };
-}
-
-/** Live list items that the manifest lacks and that no apply removes, because the applier owns the list but not its items. */
-interface UnownedListItems {
-  readonly listPath: FieldPath;
-  readonly items: readonly { readonly path: FieldPath }[];
-  /**
-   * The applier's managedFields entry. It owns the list as a leaf, from when the list was atomic or empty, and so owns none of the items.
-   */
-  readonly applierEntry: ManagedFieldsEntry;
-}
-
 /**
- * Finds live items that the manifest lacks and no manager owns, in lists that the applier owns as a leaf and that are not empty in the
- * manifest.
+ * Describes live items that the manifest lacks and no manager owns, in lists that are not empty in the manifest. The applier owns such a
+ * list as a leaf, from when it was atomic or empty, so no apply removes its items.
  */
-function findUnownedListItems(snapshot: Snapshot): readonly UnownedListItems[] {
+function describeUnownedListItems(snapshot: Snapshot): readonly RuleFinding[] {
   const { applier, kind, live, object, duplicates } = snapshot;
   if (duplicates !== undefined || kind.schemaSource === "deduced" || !applier.decided || live.state !== "live") return [];
   const applierEntry = live.live.managedFields.find(
@@ -102,6 +85,8 @@ function findUnownedListItems(snapshot: Snapshot): readonly UnownedListItems[] {
         ({ path }) =>
           ![manifestFields, ...live.live.managedFields.map(({ fields }) => fields)].some((fieldSet) => hasAtOrBelow(fieldSet, path)),
       );
-    return items.length === 0 ? [] : [{ listPath, items, applierEntry }];
+    if (items[0] === undefined) return [];
+    const detail = `delete ${formatFieldPaths(items)}: the last apply set ${formatShortFieldPath(listPath)} as a whole, and no apply removes its items now`;
+    return { path: items[0].path, verdict: "keeps", detail, managers: [applierEntry] };
   });
 }

@@ -105,9 +105,7 @@ function listOtherOwnersOfSubfields({ live, applier, kind, object }: Snapshot, p
   // Exclude the applier's entry: after a client-side apply, it also owns the defaults that the server put into an empty map.
   const applierEntry = findAppliersManagedFieldsEntry({ live, applier, object });
   const { descendantOwners } = findFieldOwners(live.live, path, kind.type);
-  return descendantOwners
-    .map(({ owner }) => owner.entry)
-    .filter((entry) => !isApplyEntryOf(applier.manager, entry) && entry !== applierEntry);
+  return descendantOwners.map(({ entry }) => entry).filter((entry) => !isApplyEntryOf(applier.manager, entry) && entry !== applierEntry);
 }
 
 /** Finds empty values. Only keyed lists are searched, because other managers cannot own parts of other lists. */

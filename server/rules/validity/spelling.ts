@@ -1,3 +1,4 @@
+import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
 import { isRestoredByDefaulting, listChangedFields } from "../../../shared/ownership/fields/changedFields.ts";
 import { findFieldOwners, isApplyEntryOf } from "../../../shared/ownership/owners.ts";
@@ -28,10 +29,9 @@ export const spelling: Rule = {
       const equivalence = explainEquivalentValues(snapshot, { path, live: before, sent: manifestValue });
       if (equivalence === undefined || hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
       const { owners } = findFieldOwners(live.live, path, kind.type);
-      if (
-        owners.length === 0 ||
-        owners.some(({ entry, hasObjectsApiVersion }) => !hasObjectsApiVersion || !isApplyEntryOf(applier.manager, entry))
-      )
+      // In another API version, the same path may mean a different field.
+      const liveVersion = stringAt(live.live.object, "apiVersion");
+      if (owners.length === 0 || owners.some((entry) => entry.apiVersion !== liveVersion || !isApplyEntryOf(applier.manager, entry)))
         continue;
       report({
         path,

@@ -27,11 +27,7 @@ export const statusIgnored: Rule = {
 };
 
 /** Whether a value holds only empty maps and Go zero values. Empty lists count only in a CRD, where controller-gen emits them. */
-function isZeroValue(value: Value, { kind }: Snapshot["object"]): boolean {
-  const isZero = (nestedValue: Value): boolean => {
-    if (isMap(nestedValue)) return [...nestedValue.values()].every(isZero);
-    if (isList(nestedValue)) return nestedValue.length === 0 && kind === "CustomResourceDefinition";
-    return nestedValue === null || nestedValue === "" || nestedValue === 0 || nestedValue === false;
-  };
-  return isZero(value);
+function isZeroValue(value: Value, object: Snapshot["object"]): boolean {
+  if (isMap(value)) return [...value.values()].every((child) => isZeroValue(child, object));
+  return isList(value) ? value.length === 0 && object.kind === "CustomResourceDefinition" : !value;
 }

@@ -16,7 +16,7 @@ export function chooseApplier(
 ): Applier {
   const commentManager = directives.manager;
   const explicitManager = commentManager ?? configuredApplier.manager;
-  const configuredMethod = parseApplyMethod(directives.applyWith) ?? configuredApplier.with;
+  const configuredMethod = applyMethods.find((method) => method === directives.applyWith) ?? configuredApplier.with;
   const manager =
     explicitManager ?? getDefaultFieldManager(configuredMethod, inferredApplier.decided ? inferredApplier.manager : undefined);
   if (manager === undefined) return inferredApplier;
@@ -57,8 +57,4 @@ export interface ConfiguredApplier {
   readonly partial: boolean | undefined;
   /** Where the manager name was configured. */
   readonly configSourceText: string;
-}
-
-function parseApplyMethod(text: string | undefined): ApplyMethod | undefined {
-  return applyMethods.find((method) => method === text);
 }

@@ -1,6 +1,6 @@
 /** Measures how much of a manifest each managedFields entry, and the last-applied annotation, covers. */
-import { lastAppliedPath } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { groupBy } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import {
@@ -22,7 +22,7 @@ import {
 import { isList, isMap, listAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { isDeployerMetadata, isHelmTrackingLabel, isTrackingLabel } from "../deployers.ts";
 import { isBackupTool, isPlatformManager, kubectlClientSideManager, mayApplyManifests, writesWholeObjects } from "../managers.ts";
-import { computeAppliedLeafFields, readLastAppliedObject } from "../owners.ts";
+import { computeAppliedLeafFields, ownsLastAppliedAnnotation, readLastAppliedObject } from "../owners.ts";
 import { renameStringDataToData } from "../secrets.ts";
 import type { KindInfo, LiveObject } from "../snapshot.ts";
 
@@ -65,8 +65,8 @@ export function gatherApplierEvidence({ manifestObjects, kind }: ApplierInferenc
   const possibleAppliers = overlaps.filter(({ entry }) => mayApplyManifests(entry.manager));
   const applierOwnedCount = size(unionSharedFields(possibleAppliers));
   const lastApplied = readLastAppliedObject(live);
-  const lastAppliedEntry = entries.find(({ operation, fields }) => operation === "Update" && has(fields, lastAppliedPath));
-  const trackedOverlap = overlaps.findLast(({ trackingFields }) => trackingFields.some(isTrackingLabel));
+  const lastAppliedEntry = entries.find(ownsLastAppliedAnnotation);
+
   const candidates = possibleAppliers
     .filter(({ entry }) => !isEntryOfOwningController(entry, live.object, manifestObjects))
     .map((overlap) => ({ ...overlap, fractionOfAppliedFields: divideOrZero(size(overlap.sharedFields), applierOwnedCount) }));
@@ -83,11 +83,7 @@ export function gatherApplierEvidence({ manifestObjects, kind }: ApplierInferenc
       .manager,
     managerFieldCounts: countFieldsByManager(possibleAppliers),
     hasClientSideEntry: lastAppliedEntry !== undefined,
-    trackingLabelEntry: trackedOverlap && {
-      ...trackedOverlap,
-      fractionOfEntry: trackedOverlap.trackingFields.length === size(trackedOverlap.fields) ? 1 : trackedOverlap.fractionOfEntry,
-      isLatestApply: lastAppliedEntry === undefined || getEntryTime(trackedOverlap.entry) >= getEntryTime(lastAppliedEntry),
-    },
+    trackingLabelEntry: findTrackingLabelEntry(overlaps, lastAppliedEntry),
   };
 }
 
@@ -135,8 +131,8 @@ export interface ApplierEvidence {
   readonly platformManager: string | undefined;
   /** An Update entry owns the last-applied annotation. After a migration to server-side apply none does. */
   readonly hasClientSideEntry: boolean;
-  /** The last managedFields entry that owns a deployer's tracking labels. It shows which deployer applies the object now. */
-  readonly trackingLabelEntry: TrackingLabelEntry | undefined;
+  /** The last managedFields entry that owns a deployer's tracking labels, if it shows which deployer applies this file now. */
+  readonly trackingLabelEntry: EntryOverlap | undefined;
 }
 
 /** The fields that both an entry and the file set. */
@@ -165,17 +161,6 @@ export interface ApplierCandidate extends EntryOverlap {
 }
 
 /**
- * A managedFields entry that owns a deployer's tracking labels. Its manager may be kubectl, because users add those labels by hand to let
- * Helm adopt an object.
- */
-interface TrackingLabelEntry extends EntryOverlap {
-  /** 1 if the entry owns only tracking labels. */
-  readonly fractionOfEntry: number;
-  /** True if no client-side apply is newer than this managedFields entry. */
-  readonly isLatestApply: boolean;
-}
-
-/**
  * Whether a manifest and a live object have the same pod selector, or the live object has at least a quarter of the manifest's scalar
  * values. List keys and indexes are ignored.
  */
@@ -193,6 +178,15 @@ function listScalarAssignments(value: Value, path: string): readonly string[] {
   return isMap(value) ? [...value].flatMap(([key, child]) => listScalarAssignments(child, `${path}.${key}`)) : [`${path}=${String(value)}`];
 }
 
+/** The entry's manager may be kubectl, because users add tracking labels by hand to let Helm adopt an object. */
+function findTrackingLabelEntry(overlaps: readonly EntryOverlap[], clientSide: ManagedFieldsEntry | undefined): EntryOverlap | undefined {
+  const tracked = overlaps.findLast(({ trackingFields }) => trackingFields.some(isTrackingLabel));
+  if (tracked === undefined) return undefined;
+  const fitsManifest = tracked.fractionOfEntry >= 0.8 || tracked.trackingFields.length === size(tracked.fields);
+  const isLatestApply = clientSide === undefined || getEntryTime(tracked.entry) >= getEntryTime(clientSide);
+  return fitsManifest && isLatestApply ? tracked : undefined;
+}
+
 function findCreatorEntry(overlaps: readonly EntryOverlap[]): EntryOverlap | undefined {
   const creator = overlaps.find(
     ({ entry, fractionOfManifest }) => entry.operation === "Update" && writesWholeObjects(entry.manager) && fractionOfManifest >= 0.5,
@@ -204,11 +198,8 @@ function findCreatorEntry(overlaps: readonly EntryOverlap[]): EntryOverlap | und
 }
 
 function countFieldsByManager(overlaps: readonly EntryOverlap[]): { manager: string; fields: number }[] {
-  const fieldCountsByManager = new Map<string, number>();
-  for (const { entry, sharedFields } of overlaps)
-    fieldCountsByManager.set(entry.manager, (fieldCountsByManager.get(entry.manager) ?? 0) + size(sharedFields));
-  return [...fieldCountsByManager]
-    .map(([manager, fields]) => ({ manager, fields }))
+  return [...groupBy(overlaps, ({ entry }) => entry.manager)]
+    .map(([manager, group]) => ({ manager, fields: group.reduce((sum, { sharedFields }) => sum + size(sharedFields), 0) }))
     .filter(({ fields }) => fields > 0)
     .sort((a, b) => b.fields - a.fields);
 }

@@ -166,7 +166,7 @@ function chooseBestApplyEntry(matchingCandidates: readonly ApplierCandidate[]): 
 
 /** Infers the applier from Helm's tracking labels, which remain even if other managers took all of the file's fields. */
 function inferApplierFromHelmLabels({ trackingLabelEntry }: ApplierEvidence): Applier | undefined {
-  if (trackingLabelEntry === undefined || !trackingLabelEntry.isLatestApply || trackingLabelEntry.fractionOfEntry < 0.8) return undefined;
+  if (trackingLabelEntry === undefined) return undefined;
   const { entry, hasHelmLabels } = trackingLabelEntry;
   const { manager, operation } = entry;
   const createReleaseApplier = (name: string, method: ApplyMethod): DecidedApplier =>

@@ -17,7 +17,7 @@ import { applyStrategicPatch } from "../../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../../clientside/strategicDiff.ts";
 import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
-import { type FieldPath, serializePathElement } from "../../fieldpath/pathElement.ts";
+import { serializePathElement } from "../../fieldpath/pathElement.ts";
 import { emptySet, type FieldSet, intersection, isEmpty, union } from "../../fieldpath/set.ts";
 import { asMap, isList, isMap, type Value, type ValueMap, valueAt } from "../../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
@@ -51,7 +51,7 @@ export function compareWithObject(snapshot: Snapshot, live: LiveObject, policy: 
   const inputs = { snapshot, policy, desired, live, trustedFields: findTrustedFields(snapshot, desired, live, policy) };
   const sides = comparersByMethod[policy.method](inputs);
   if ("state" in sides) return sides.state === "fails" && containsPlaceholder(object) ? { ...sides, state: "unknown" } : sides;
-  const allDifferences = listDifferences(sides.live, sides.expected, kind.type);
+  const allDifferences = listDifferences({ path: [], ...sides }, kind.type);
   if (allDifferences.length === 0) return { state: "same" };
   if (policy.unmodelled !== undefined) return { state: "unknown", reason: policy.unmodelled };
   // Without a schema, a list may be merged by key and keep what the manifest lacks.
@@ -186,27 +186,19 @@ function withClientDefaults(snapshot: Snapshot, live: Value, expected: Value): C
 }
 
 /** Lists the innermost fields in which two objects differ. Unlike the merge's comparison, it looks inside atomic values and sees order. */
-function listDifferences(live: Value, expected: Value, type: SchemaType): readonly FieldDifference[] {
-  return [...iterateDifferences({ path: [], live, expected }, type)];
-}
-
-function* iterateDifferences(pair: FieldDifference, type: SchemaType | undefined): Generator<FieldDifference, void, undefined> {
+function listDifferences(pair: FieldDifference, type: SchemaType | undefined): readonly FieldDifference[] {
   const { path, live, expected } = pair;
-  if (live !== undefined && expected !== undefined && (live === expected || equalValues(live, expected))) return;
+  if (live !== undefined && expected !== undefined && (live === expected || equalValues(live, expected))) return [];
   const [liveChildren, expectedChildren] = [indexChildren(live, type), indexChildren(expected, type)];
   const isByIndex = [...liveChildren.values(), ...expectedChildren.values()].some(({ element }) => element.kind === "index");
   const haveSameShape =
     (isMap(live) && isMap(expected)) || (isList(live) && isList(expected) && (!isByIndex || live.length === expected.length));
-  let isExplained = false;
-  for (const [key, child] of haveSameShape ? new Map([...liveChildren, ...expectedChildren]) : []) {
-    const childPath: FieldPath = [...path, child.element];
-    const childPair = { path: childPath, live: liveChildren.get(key)?.value, expected: expectedChildren.get(key)?.value };
-    for (const difference of iterateDifferences(childPair, child.type)) {
-      isExplained = true;
-      yield difference;
-    }
-  }
-  if (!isExplained) yield pair;
+  if (!haveSameShape) return [pair];
+  const differences = [...new Map([...liveChildren, ...expectedChildren])].flatMap(([key, child]) => {
+    const childPair = { path: [...path, child.element], live: liveChildren.get(key)?.value, expected: expectedChildren.get(key)?.value };
+    return listDifferences(childPair, child.type);
+  });
+  return differences.length > 0 ? differences : [pair];
 }
 
 function indexChildren(value: Value | undefined, type: SchemaType | undefined) {

@@ -3,13 +3,14 @@
  * Counterparts in Go: `remarshal` and `Normalize` of gitops-engine's pkg/diff, and Argo CD's util/argo/normalizers.
  */
 import { normalizeAsGoClientSends } from "../../apply/asStored.ts";
-import { isList, isMap, mapValues, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
+import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { findBundledKind, findBundledType } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { resolveSchemaType } from "../../schema/resolve.ts";
 import { typeAtPath } from "../../typed/atPath.ts";
 import { listValidationErrors } from "../../typed/validate.ts";
 import type { FieldSelector } from "../fieldSelector.ts";
+import { removeFieldsAt, selectPaths } from "../fields/ignoredFields.ts";
 import { convertMaskedStringData } from "../secrets.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { dropUndeclaredFields } from "../writes/predictWrite.ts";
@@ -49,20 +50,8 @@ export function applyComparisonRules(object: Value, { ignoredFields, typedFields
 }
 
 export function removeSelectedFields(object: Value, selector: FieldSelector): Value {
-  return removeSelected(object, selector) ?? null;
-}
-
-/** Undefined if the value itself is selected. A map or list that becomes empty stays. */
-function removeSelected(value: Value, [step, ...remainingSteps]: FieldSelector): Value | undefined {
-  if (step === undefined) return undefined;
-  if (typeof step === "object" && "where" in step) {
-    const isMatch = step.values.some((text) => text === valueAt(value, ...step.where)) !== step.isNegated;
-    return isMatch ? removeSelected(value, remainingSteps) : value;
-  }
-  const visit = (child: Value, key: string): Value | undefined =>
-    typeof step === "object" || step === key ? removeSelected(child, remainingSteps) : child;
-  if (isList(value)) return value.map((item, index) => visit(item, String(index))).filter((item) => item !== undefined);
-  return isMap(value) ? mapValues(value, visit) : value;
+  const paths = [...selectPaths(object, undefined, selector)];
+  return paths.some(({ length }) => length === 0) ? null : removeFieldsAt(object, paths);
 }
 
 function remarshalField(value: Value, keys: readonly string[], type: SchemaType | undefined): Value {

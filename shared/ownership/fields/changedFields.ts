@@ -72,7 +72,11 @@ export const measureChangeExtent: (snapshot: Snapshot) => ChangeExtent | undefin
   const prediction = predict(snapshot);
   if (prediction.verdict !== "changes" || prediction.result === undefined || snapshot.live.state !== "live") return undefined;
   const { added, modified, removed } = compare(snapshot.live.live.object, prediction.result.object, snapshot.kind.type);
-  const { refilled, respelled } = findHarmlessChanges(snapshot);
+  const selectLeaves = (test: (change: ChangedField) => boolean): ReadonlySet<string> =>
+    new Set(listChangedFields(snapshot).flatMap((change) => (change.isLeaf && test(change) ? printPath(change.path) : [])));
+  const refilled = selectLeaves((change) => isRestoredByDefaulting(snapshot, change));
+  // Controllers compare pod templates semantically.
+  const respelled = selectLeaves(({ path, before, after }) => findNotationDifferences(snapshot, path, before, after) !== undefined);
   const changedPaths = [added, modified, removed].flatMap(listLeafPaths).filter((path) => !refilled.has(printPath(path)));
   const isRollingWorkload = rollingWorkloadKinds.includes(snapshot.object.kind) && !defersRollout(prediction.result.object);
   const triggersRollout =
@@ -80,18 +84,6 @@ export const measureChangeExtent: (snapshot: Snapshot) => ChangeExtent | undefin
   // A client-side apply rewrites its annotation with every change, which the user does not count as a field.
   return { fields: changedPaths.filter((path) => !isAtOrBelow(path, lastAppliedPath)).length, rollsOut: triggersRollout };
 });
-
-/** Finds the leaves that defaulting restores or that change only in notation. Controllers compare pod templates semantically. */
-function findHarmlessChanges(snapshot: Snapshot): Readonly<Record<"refilled" | "respelled", ReadonlySet<string>>> {
-  const harmlessChanges = { refilled: new Set<string>(), respelled: new Set<string>() };
-  for (const change of listChangedFields(snapshot)) {
-    const { path, before, after, isLeaf } = change;
-    if (!isLeaf) continue;
-    if (isRestoredByDefaulting(snapshot, change)) harmlessChanges.refilled.add(printPath(path));
-    else if (findNotationDifferences(snapshot, path, before, after) !== undefined) harmlessChanges.respelled.add(printPath(path));
-  }
-  return harmlessChanges;
-}
 
 const podTemplatePath = fieldPath("spec", "template");
 const managedFieldsPath = fieldPath("metadata", "managedFields");

@@ -31,44 +31,7 @@ import { compareLiveValueWithDefault, type FieldDefault, findServerDefault } fro
 import { isRequiredField } from "../writes/withoutField.ts";
 
 /** Finds the fields that the applier sent before and the manifest no longer has, grouped by what the apply does to them. Memoized. */
-export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(computeDroppedFields);
-
-/** Fields that the manifest no longer has, grouped by outcome. */
-export interface DroppedFields {
-  readonly removed: readonly RemovedField[];
-  readonly keptByOtherOwners: readonly FieldKeptByOtherOwners[];
-  readonly defaultedFromSibling: readonly FieldDefaultedFromSibling[];
-}
-
-/** A field that is removed from the live object, with its descendants. */
-export interface RemovedField {
-  readonly path: FieldPath;
-  readonly live: Value;
-  /** The server default that replaces the removed value, or "none" or "unknown". */
-  readonly becomes: FieldDefault;
-  /** Other managers that own descendants, which are removed too. */
-  readonly others: readonly ManagedFieldsEntry[];
-}
-
-/** A field that stays in the live object because other managers own it. */
-export interface FieldKeptByOtherOwners {
-  readonly path: FieldPath;
-  readonly live: Value;
-  readonly remainingOwners: readonly ManagedFieldsEntry[];
-}
-
-/**
- * A dropped field that stays in the live object, because the server defaults it from a sibling field that the manifest does not set either.
- */
-export interface FieldDefaultedFromSibling {
-  readonly path: FieldPath;
-  readonly live: Value;
-  readonly sourceField: string;
-}
-
-const noDroppedFields: DroppedFields = { removed: [], keptByOtherOwners: [], defaultedFromSibling: [] };
-
-function computeDroppedFields(snapshot: Snapshot): DroppedFields {
+export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize((snapshot) => {
   const { applier, kind, live, object } = snapshot;
   if (snapshot.duplicates !== undefined) return noDroppedFields;
   if (!applier.decided || live.state !== "live" || kind.schemaSource === "deduced") return noDroppedFields;
@@ -131,7 +94,42 @@ function computeDroppedFields(snapshot: Snapshot): DroppedFields {
       keptByPath.set(printPath(reportedPath), { path: reportedPath, live: value, remainingOwners: otherOwners });
   }
   return { removed: [...removedByPath.values()], keptByOtherOwners: [...keptByPath.values()], defaultedFromSibling: copiedFields };
+});
+
+/** Fields that the manifest no longer has, grouped by outcome. */
+export interface DroppedFields {
+  readonly removed: readonly RemovedField[];
+  readonly keptByOtherOwners: readonly FieldKeptByOtherOwners[];
+  readonly defaultedFromSibling: readonly FieldDefaultedFromSibling[];
 }
+
+/** A field that is removed from the live object, with its descendants. */
+export interface RemovedField {
+  readonly path: FieldPath;
+  readonly live: Value;
+  /** The server default that replaces the removed value, or "none" or "unknown". */
+  readonly becomes: FieldDefault;
+  /** Other managers that own descendants, which are removed too. */
+  readonly others: readonly ManagedFieldsEntry[];
+}
+
+/** A field that stays in the live object because other managers own it. */
+export interface FieldKeptByOtherOwners {
+  readonly path: FieldPath;
+  readonly live: Value;
+  readonly remainingOwners: readonly ManagedFieldsEntry[];
+}
+
+/**
+ * A dropped field that stays in the live object, because the server defaults it from a sibling field that the manifest does not set either.
+ */
+export interface FieldDefaultedFromSibling {
+  readonly path: FieldPath;
+  readonly live: Value;
+  readonly sourceField: string;
+}
+
+const noDroppedFields: DroppedFields = { removed: [], keptByOtherOwners: [], defaultedFromSibling: [] };
 
 /** Whether the field manager sends, or may send, more than the manifest. */
 export function isPartialManifest(snapshot: Snapshot): boolean {
@@ -286,17 +284,7 @@ interface RekeyedListItem {
 }
 
 /** Finds the list items whose merge key the manifest changes. Memoized. */
-export const findRekeyedItems: (snapshot: Snapshot) => readonly RekeyedListItem[] = memoize(computeRekeyedItems);
-
-/** The dropped fields, excluding list items that only changed their key. */
-export function findDroppedExceptRekeyed(snapshot: Snapshot): DroppedFields {
-  const dropped = findDroppedFields(snapshot);
-  const isNotRekeyed = ({ path }: { readonly path: FieldPath }): boolean =>
-    !findRekeyedItems(snapshot).some(({ from }) => equalPaths(from, path));
-  return { ...dropped, removed: dropped.removed.filter(isNotRekeyed), keptByOtherOwners: dropped.keptByOtherOwners.filter(isNotRekeyed) };
-}
-
-function computeRekeyedItems(snapshot: Snapshot): readonly RekeyedListItem[] {
+export const findRekeyedItems: (snapshot: Snapshot) => readonly RekeyedListItem[] = memoize((snapshot) => {
   const { removed, keptByOtherOwners } = findDroppedFields(snapshot);
   const droppedItems = [
     ...removed.map(({ path, live, others }) => ({ from: path, old: live, keepers: [], losers: others })),
@@ -309,6 +297,14 @@ function computeRekeyedItems(snapshot: Snapshot): readonly RekeyedListItem[] {
       return similarItems.length === 1 ? similarItems.map((item) => ({ ...item, to: path })) : [];
     });
   });
+});
+
+/** The dropped fields, excluding list items that only changed their key. */
+export function findDroppedExceptRekeyed(snapshot: Snapshot): DroppedFields {
+  const dropped = findDroppedFields(snapshot);
+  const isNotRekeyed = ({ path }: { readonly path: FieldPath }): boolean =>
+    !findRekeyedItems(snapshot).some(({ from }) => equalPaths(from, path));
+  return { ...dropped, removed: dropped.removed.filter(isNotRekeyed), keptByOtherOwners: dropped.keptByOtherOwners.filter(isNotRekeyed) };
 }
 
 /** The items that the manifest's list has and the live one lacks. */

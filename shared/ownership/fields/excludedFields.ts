@@ -17,21 +17,7 @@ import { getUnversionedGoStructName, isUnset } from "../validation/model.ts";
 import { listChangedFields } from "./changedFields.ts";
 
 /** The mutually exclusive field pairs that the apply would produce, in manifest order. Memoized. */
-export const findExclusiveFieldPairs: (snapshot: Snapshot) => readonly ExclusiveFieldPair[] = memoize(computeExclusiveFieldPairs);
-
-/** A manifest field and an incompatible live field that the apply does not remove. */
-interface ExclusiveFieldPair {
-  readonly path: FieldPath;
-  readonly stays: FieldPath;
-  /** The managers that own the remaining field or its descendants; empty if it is unowned. */
-  readonly keepers: readonly ManagedFieldsEntry[];
-  /** Helm 3 removes a field that its last release had, whoever owns it now. Without that release, another manager's field may not stay. */
-  readonly mayBeRemoved: boolean;
-}
-
-export const unknownRemovalCaveat = "Helm 3 removes only the fields of the last release, which was not read";
-
-function computeExclusiveFieldPairs(snapshot: Snapshot): readonly ExclusiveFieldPair[] {
+export const findExclusiveFieldPairs: (snapshot: Snapshot) => readonly ExclusiveFieldPair[] = memoize((snapshot) => {
   const { object, kind, live, applier, released } = snapshot;
   if (live.state !== "live") return [];
   const { live: liveObject } = live;
@@ -45,7 +31,19 @@ function computeExclusiveFieldPairs(snapshot: Snapshot): readonly ExclusiveField
       return { ...pair, keepers, mayBeRemoved: isLastReleaseUnknown && keepers.some(({ manager }) => manager !== applier.manager) };
     });
   });
+});
+
+/** A manifest field and an incompatible live field that the apply does not remove. */
+interface ExclusiveFieldPair {
+  readonly path: FieldPath;
+  readonly stays: FieldPath;
+  /** The managers that own the remaining field or its descendants; empty if it is unowned. */
+  readonly keepers: readonly ManagedFieldsEntry[];
+  /** Helm 3 removes a field that its last release had, whoever owns it now. Without that release, another manager's field may not stay. */
+  readonly mayBeRemoved: boolean;
 }
+
+export const unknownRemovalCaveat = "Helm 3 removes only the fields of the last release, which was not read";
 
 function findPairsViolatingExclusion(
   path: FieldPath,

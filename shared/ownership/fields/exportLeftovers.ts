@@ -25,7 +25,14 @@ export function findNullTemplateTimestamps({ object }: Pick<Snapshot, "object">)
   return templateTimestampPaths.filter((path) => valueAt(object.value, ...path) === null).map((path) => fieldPath(...path));
 }
 
-const serverSetMetadataFields = ["managedFields", "uid", "resourceVersion", "creationTimestamp", "generation", "selfLink"];
+export const serverSetMetadataFields: readonly string[] = [
+  "managedFields",
+  "uid",
+  "resourceVersion",
+  "creationTimestamp",
+  "generation",
+  "selfLink",
+];
 const exportedAnnotationPaths = [lastAppliedAnnotation, "deployment.kubernetes.io/revision"].map((key) => ["metadata", "annotations", key]);
 const templateTimestampPaths = [
   ["template"],

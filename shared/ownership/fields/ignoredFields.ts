@@ -99,7 +99,7 @@ function findIgnoreRulePaths({ object, live, kind }: Snapshot, { selectors, mana
   return [...selectedPaths, ...managerOwnedPaths];
 }
 
-function* selectPaths(value: Value, type: SchemaType | undefined, steps: FieldSelector): Generator<FieldPath, void, undefined> {
+export function* selectPaths(value: Value, type: SchemaType | undefined, steps: FieldSelector): Generator<FieldPath, void, undefined> {
   const [step, ...remainingSteps] = steps;
   if (step === undefined) yield [];
   else if (typeof step === "object" && "where" in step) {
@@ -136,4 +136,9 @@ export function copyFieldsFromLive(value: Value, live: Value | undefined, set: F
   }
   if (isList(value)) return children.map((part) => part.value);
   return new Map(children.flatMap((part) => (part.element.kind === "field" ? [[part.element.name, part.value]] : [])));
+}
+
+/** Removes fields. Unlike `removeItems`, it needs no type for them, and a map or list that becomes empty stays. */
+export function removeFieldsAt(value: Value, paths: readonly FieldPath[], type?: SchemaType): Value {
+  return copyFieldsFromLive(value, undefined, fieldSetFromPaths(paths), type);
 }

@@ -42,10 +42,7 @@ export interface FieldLeftByEarlierApply {
  * Finds the live fields that earlier applies left behind and the current applier will never remove. Empty if that cannot be determined.
  * Memoized.
  */
-export const findFieldsLeftByEarlierApplies: (snapshot: Snapshot) => readonly FieldLeftByEarlierApply[] =
-  memoize(computeFieldsLeftByEarlierApplies);
-
-function computeFieldsLeftByEarlierApplies(snapshot: Snapshot): readonly FieldLeftByEarlierApply[] {
+export const findFieldsLeftByEarlierApplies: (snapshot: Snapshot) => readonly FieldLeftByEarlierApply[] = memoize((snapshot) => {
   const { applier, kind, live, object } = snapshot;
   if (!applier.decided || applier.with === "replace" || live.state !== "live" || live.stale !== undefined) return [];
   if (kind.schemaSource === "deduced" || snapshot.duplicates !== undefined) return [];
@@ -87,7 +84,7 @@ function computeFieldsLeftByEarlierApplies(snapshot: Snapshot): readonly FieldLe
     }
   }
   return leftoversByPath.size === 0 || isPartialManifest(snapshot) ? [] : [...leftoversByPath.values()];
-}
+});
 
 /** Whether the entry is that of another deploy tool, whose fields the applier never removes. */
 export function isPreviousDeployersEntry({ applier, policy, object }: Snapshot, { manager, subresource }: ManagedFieldsEntry): boolean {

@@ -32,9 +32,7 @@ export interface ManualEdit {
 }
 
 /** All manual edits; empty if the live object or the applier is unknown. */
-export const findManualEdits: (snapshot: Snapshot) => readonly ManualEdit[] = memoize(computeManualEdits);
-
-function computeManualEdits(snapshot: Snapshot): readonly ManualEdit[] {
+export const findManualEdits: (snapshot: Snapshot) => readonly ManualEdit[] = memoize((snapshot) => {
   const { applier, live } = snapshot;
   if (!applier.decided || live.state !== "live" || live.stale !== undefined) return [];
   const nonManualEntries = live.live.managedFields.filter((entry) => !isManualClient(entry.manager));
@@ -47,7 +45,7 @@ function computeManualEdits(snapshot: Snapshot): readonly ManualEdit[] {
     }
   }
   return [...editsByPath.values()];
-}
+});
 
 /** The manager `kubectl` normally means an apply, but on the scale subresource it means `kubectl scale`. */
 function isManualEditEntry({ manager, subresource }: ManagedFieldsEntry): boolean {

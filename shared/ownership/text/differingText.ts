@@ -1,5 +1,6 @@
 /** Shortens two values for a message. Invariant: values that differ are never shortened to the same text, unless they are hidden. */
 import type { Value } from "../../fieldpath/value.ts";
+import { computeSpanningEdit } from "../../manifest/applyEdits.ts";
 import { readMaskedByteLength } from "../secrets.ts";
 import { formatShortValue } from "../words.ts";
 
@@ -26,14 +27,8 @@ export function shortenDifferingValues(first: Value, second: Value, maxLength = 
 }
 
 function cutToDifference(first: string, second: string, maxLength: number, escapesAsJson: boolean): readonly [string, string] {
-  let firstDifferenceIndex = 0;
-  while (firstDifferenceIndex < first.length && first[firstDifferenceIndex] === second[firstDifferenceIndex]) firstDifferenceIndex++;
-  let [start, commonSuffixLength] = [firstDifferenceIndex, 0];
-  while (
-    commonSuffixLength < Math.min(first.length, second.length) - start &&
-    first.at(-commonSuffixLength - 1) === second.at(-commonSuffixLength - 1)
-  )
-    commonSuffixLength++;
+  const { start: firstDifferenceIndex, end } = computeSpanningEdit(first, second).range;
+  let [start, commonSuffixLength] = [firstDifferenceIndex, first.length - end];
   // Extend the differing range to word boundaries, or to line boundaries in multi-line text.
   const boundaryPattern = first.includes("\n") || second.includes("\n") ? /\n/ : /[\s/:@,;]/;
   while (start > 0 && !boundaryPattern.test(first[start - 1] ?? "")) start--;

@@ -27,12 +27,10 @@ export function findAncestorGroup<T extends { readonly path: FieldPath }>(snapsh
 /** A non-empty array. */
 export type NonEmptyArray<T> = [T, ...T[]];
 
-/** Lists up to five field names: "replicas and containers[web].image". */
-export function formatFieldPaths(group: readonly { readonly path: FieldPath }[]): string {
-  return formatList(
-    group.map(({ path }) => formatShortFieldPath(path)),
-    5,
-  );
+/** Lists field names: "replicas and containers[web].image". */
+export function formatFieldPaths(group: readonly { readonly path: FieldPath }[], maxNames = 5): string {
+  const names = group.map(({ path }) => formatShortFieldPath(path));
+  return formatList(names, maxNames);
 }
 
 /** Describes one field with its live value, or several by name: "data.level (live 5)", "3 fields (a, b and c)". */

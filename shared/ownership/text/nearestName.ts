@@ -10,8 +10,7 @@ export function findMostSimilarName(misspelledName: string, candidateNames: Iter
   let nearestDistance = maxDistance + 1;
   for (const name of candidateNames) {
     if (Math.abs(name.length - misspelledName.length) > maxDistance + 2) continue;
-    const distance =
-      normalizeName(name) === normalizeName(misspelledName) ? 0 : computeEditDistance(normalizeName(misspelledName), normalizeName(name));
+    const distance = computeEditDistance(normalizeName(misspelledName), normalizeName(name));
     if (distance >= nearestDistance) continue;
     nearestName = name;
     nearestDistance = distance;

@@ -8,7 +8,7 @@
 import { normalizeAsServerStores } from "../../apply/asStored.ts";
 import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
-import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
+import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { has, iteratePaths } from "../../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
@@ -297,8 +297,7 @@ function findCrdImmutableChanges({ object, kind, live }: WrittenAndLiveObject): 
 function findCrdImmutability({ kind }: WrittenAndLiveObject, path: FieldPath): ImmutabilityConstraint | undefined {
   let type: SchemaType | undefined = kind.type;
   for (let length = 0; type !== undefined && length < path.length; length++) {
-    const remainingPath = path.slice(length);
-    const rule = type.type.frozen?.find(({ at }) => at.every((name, i) => isFieldNamed(remainingPath[i], name)));
+    const rule = type.type.frozen?.find(({ at }) => isAtOrBelow(path.slice(length), fieldPath(...at)));
     if (rule !== undefined) return toImmutabilityConstraint(path.slice(0, length), rule);
     type = getChildType(type, path[length] as FieldPath[number]);
   }
@@ -313,8 +312,4 @@ function toImmutabilityConstraint(path: FieldPath, { at, message }: CelImmutabil
 function isKeyedList(type: SchemaType): boolean {
   const list = resolveSchemaType(type)?.list;
   return list?.relationship === "associative" && list.keys.length > 0;
-}
-
-function isFieldNamed(element: FieldPath[number] | undefined, name: string): boolean {
-  return element?.kind === "field" && element.name === name;
 }

@@ -1,7 +1,7 @@
 import { normalizeAsServerStores } from "../../apply/asStored.ts";
 import { formatInvalidObjectError } from "../../apply/refusals.ts";
 import { withoutNulls } from "../../clientside/jsonMerge.ts";
-import { memoize } from "../../fieldpath/collections.ts";
+import { groupBy, memoize } from "../../fieldpath/collections.ts";
 import { type FieldPath, pathsOverlap } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value, type ValueMap } from "../../fieldpath/value.ts";
@@ -55,15 +55,9 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
   // Fields of the wrong type were stripped from the object validated here, so do not report them as missing.
   const refusedPaths = predict(snapshot).verdict === "refused" ? listRefusedPaths(snapshot).map(widenMergeKeyToListItem) : [];
   const isRefused = ({ path }: InvalidField): boolean => refusedPaths.some((refusedPath) => pathsOverlap(refusedPath, path));
-  const firstInvalidByPath = new Map(invalidInManifest.toReversed().map((invalidField) => [printPath(invalidField.path), invalidField]));
-  return invalidInManifest
-    .filter(
-      (invalidField) =>
-        firstInvalidByPath.get(printPath(invalidField.path)) === invalidField &&
-        !isAllowed(invalidField) &&
-        !isRefused(invalidField) &&
-        !hasPlaceholderAtOrBelow(object, invalidField.path, kind.type),
-    )
+  return [...groupBy(invalidInManifest, ({ path }) => printPath(path)).values()]
+    .map(([firstAtPath]) => firstAtPath)
+    .filter((field) => !isAllowed(field) && !isRefused(field) && !hasPlaceholderAtOrBelow(object, field.path, kind.type))
     .map((invalidField) => moveErrorToItemInManifest(snapshot, invalidField));
 });
 

@@ -7,25 +7,31 @@ import { createNotAllowedError, type FieldUnderValidation, findChildField, type 
 /** A Deployment needs at least one of the two to be above zero. */
 export function* validateDeploymentStrategy(node: FieldUnderValidation, strategy: ValueMap): Iterable<InvalidField> {
   const update = findRollingUpdate(node, strategy);
-  if (update === undefined || [update.maxSurge, update.maxUnavailable].map(parseCountOrPercentage).some((amount) => amount !== 0)) return;
-  const serverError = `Invalid value: ${printJson(update.maxUnavailable)}: may not be 0 when \`maxSurge\` is 0`;
-  yield createRollingUpdateError(update, "maxUnavailable", "bothZero", serverError);
+  if (update === undefined) return;
+  const { maxSurge, maxUnavailable } = update;
+  if (parseCountOrPercentage(maxSurge) !== 0 || parseCountOrPercentage(maxUnavailable) !== 0) return;
+  const serverError = `Invalid value: ${printJson(maxUnavailable)}: may not be 0 when \`maxSurge\` is 0`;
+  yield createNotAllowedError(update.node, "maxUnavailable", { value: maxUnavailable, keyword: "bothZero", bound: maxSurge, serverError });
 }
 
 /** A DaemonSet needs exactly one of the two to be above zero. */
 export function* validateDaemonSetStrategy(node: FieldUnderValidation, strategy: ValueMap): Iterable<InvalidField> {
   const update = findRollingUpdate(node, strategy);
   if (update === undefined) return;
-  const [surge, unavailable] = [parseCountOrPercentage(update.maxSurge), parseCountOrPercentage(update.maxUnavailable)];
-  if (surge === 0 && unavailable === 0)
-    yield createRollingUpdateError(update, "maxUnavailable", "bothZero", "Required value: cannot be 0 when maxSurge is 0");
-  if (surge > 0 && unavailable > 0)
-    yield createRollingUpdateError(
-      update,
-      "maxSurge",
-      "neitherZero",
-      `Invalid value: ${printJson(update.maxSurge)}: may not be set when maxUnavailable is non-zero`,
-    );
+  const { maxSurge, maxUnavailable } = update;
+  const [surge, unavailable] = [parseCountOrPercentage(maxSurge), parseCountOrPercentage(maxUnavailable)];
+  if (surge === 0 && unavailable === 0) {
+    const serverError = "Required value: cannot be 0 when maxSurge is 0";
+    yield createNotAllowedError(update.node, "maxUnavailable", {
+      value: maxUnavailable,
+      keyword: "bothZero",
+      bound: maxSurge,
+      serverError,
+    });
+  } else if (surge > 0 && unavailable > 0) {
+    const serverError = `Invalid value: ${printJson(maxSurge)}: may not be set when maxUnavailable is non-zero`;
+    yield createNotAllowedError(update.node, "maxSurge", { value: maxSurge, keyword: "neitherZero", bound: maxUnavailable, serverError });
+  }
 }
 
 interface RollingUpdate {
@@ -39,16 +45,6 @@ function findRollingUpdate(strategyNode: FieldUnderValidation, strategy: ValueMa
   const node = findChildField(strategyNode, "rollingUpdate");
   if (node === undefined || strategy.get("type") !== "RollingUpdate") return undefined;
   return { node, maxSurge: valueAt(node.value, "maxSurge") ?? null, maxUnavailable: valueAt(node.value, "maxUnavailable") ?? null };
-}
-
-function createRollingUpdateError(
-  update: RollingUpdate,
-  key: "maxSurge" | "maxUnavailable",
-  keyword: string,
-  serverError: string,
-): InvalidField {
-  const bound = key === "maxSurge" ? update.maxUnavailable : update.maxSurge;
-  return createNotAllowedError(update.node, key, { value: update[key], keyword, bound, serverError });
 }
 
 /** The number in a count or a percentage; NaN for anything else, such as a placeholder. */

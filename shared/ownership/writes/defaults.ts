@@ -8,7 +8,17 @@ import { memoize } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
-import { fromPlainJson, isList, isMap, stringAt, type Value, type ValueList, type ValueMap, valueAt } from "../../fieldpath/value.ts";
+import {
+  fromPlainJson,
+  isList,
+  isMap,
+  stringAt,
+  type Value,
+  type ValueList,
+  type ValueMap,
+  valueAt,
+  withEntry,
+} from "../../fieldpath/value.ts";
 import { getOwnProperty, isBuiltInKind } from "../../schema/bundled.ts";
 import data from "../../schema/defaults.json" with { type: "json" };
 import { getGoSerializationRules } from "../../schema/goFields.ts";
@@ -94,22 +104,12 @@ function applyDefaults(
   }
   if (!isMap(value)) return live !== undefined && equalValues(value, live) ? live : value;
   const liveMap: ValueMap | undefined = isMap(live) ? live : undefined;
-  const defaultedMap = new Map<string, Value>();
-  for (const [key, childValue] of value) {
-    const [childType, liveChild] = [getFieldType(type, key), liveMap?.get(key)];
-    defaultedMap.set(
-      key,
-      childType === undefined
-        ? childValue
-        : applyDefaults(
-            defaulter,
-            childValue,
-            childType,
-            childValue === null ? "" : (childType.type.named ?? `${defaultsKey}.${key}`),
-            liveChild,
-            isAtomic,
-          ),
-    );
+  const defaultedMap = new Map(value);
+  for (const [key, child] of value) {
+    const childType = getFieldType(type, key);
+    if (childType === undefined) continue;
+    const childDefaultsKey = child === null ? "" : (childType.type.named ?? `${defaultsKey}.${key}`);
+    defaultedMap.set(key, applyDefaults(defaulter, child, childType, childDefaultsKey, liveMap?.get(key), isAtomic));
   }
   const tolerations = defaultedMap.get("tolerations");
   if (defaulter.context.object.kind === "Pod" && defaultsKey === podSpecTypeName && isList(tolerations)) {
@@ -150,8 +150,7 @@ function withoutGatedDefault(defaultsKey: string, key: string, value: Value, liv
   if (path?.[0] !== key || !isMap(valueAt(liveMap, ...path.slice(0, -1))) || valueAt(liveMap, ...path) !== undefined) return value;
   const omit = (parent: Value, [name, ...rest]: readonly string[]): Value | undefined => {
     if (name === undefined || !isMap(parent)) return undefined;
-    const child = omit(parent.get(name) ?? null, rest);
-    return child === undefined ? new Map([...parent].filter(([other]) => other !== name)) : new Map(parent).set(name, child);
+    return withEntry(parent, name, omit(parent.get(name) ?? null, rest));
   };
   return omit(value, path.slice(1));
 }

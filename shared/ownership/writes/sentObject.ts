@@ -9,18 +9,18 @@ import { lastAppliedAnnotation } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { stripMeta } from "../../apply/stripMeta.ts";
 import { memoize } from "../../fieldpath/collections.ts";
-import { comparePathElements, type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
+import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import { childAt, difference, fieldSetFromPaths, hasAtOrBelow, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
-import { listValueChildren, valueAtPath } from "../../typed/atPath.ts";
+import { valueAtPath } from "../../typed/atPath.ts";
 import { mergeValidatedValues } from "../../typed/merge.ts";
 import { extractItems } from "../../typed/remove.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
 import type { ApplyPolicy } from "../applyPolicy.ts";
 import { isEntryAdoptedByApplier, isMetadataAddedByManager } from "../deployers.ts";
-import { withIgnoredFieldsFromLive } from "../fields/ignoredFields.ts";
+import { removeFieldsAt, withIgnoredFieldsFromLive } from "../fields/ignoredFields.ts";
 import { findAppliersManagedFieldsEntry } from "../owners.ts";
 import { listHelmReleaseMetadata } from "../releaseOwnership.ts";
 import { convertMaskedStringData } from "../secrets.ts";
@@ -29,7 +29,29 @@ import { findValidationErrors, isDroppedByGoType } from "../validation/schemaPro
 import { compareLiveValueWithDefault, wasSentEmpty } from "./defaults.ts";
 
 /** The manifest object plus the fields that the deployer adds. Memoized. */
-export const getSentObject: (snapshot: Snapshot) => Value = memoize(buildSentObject);
+export const getSentObject: (snapshot: Snapshot) => Value = memoize((snapshot) => {
+  const { applier, live, policy } = snapshot;
+  const droppedPaths = findValidationErrors(snapshot).flatMap((problem) => (isDroppedByGoType(snapshot, problem) ? [problem.path] : []));
+  let sentObject = removeFieldsAt(withResolvedNamespace(snapshot), droppedPaths, snapshot.kind.type);
+  for (const [key, value] of policy?.trackingLabels ?? []) sentObject = setNestedValue(sentObject, ["metadata", "labels", key], value);
+  for (const [key, value] of policy?.initialTrackingAnnotations ?? [])
+    sentObject = setNestedValue(sentObject, ["metadata", "annotations", key], value);
+  for (const { section, key, value } of listHelmReleaseMetadata(snapshot))
+    sentObject = setNestedValue(sentObject, ["metadata", section, key], value);
+  if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return sentObject;
+  const adoptedEntry = live.live.managedFields.find(
+    (entry) => entry.manager === applier.manager && isEntryAdoptedByApplier(snapshot, entry),
+  );
+  if (adoptedEntry !== undefined) sentObject = addTrackingMetadata(sentObject, adoptedEntry, live.live.object, policy);
+  const applierEntry = findAppliersManagedFieldsEntry(snapshot);
+  // After a switch from client-side apply, the tracking labels are still in the applier's Update entry.
+  const objectWithTracking = live.live.managedFields
+    .filter(({ manager }) => manager === applier.manager)
+    .reduce((object, entry) => addTrackingMetadata(object, entry, live.live.object, policy), sentObject);
+  return applierEntry !== undefined && isNormalizedByDeployer(snapshot)
+    ? addDefaultsOwnedByApplier(snapshot, objectWithTracking, applierEntry, live.live)
+    : objectWithTracking;
+});
 
 /**
  * `getSentObject` after the deployer's normalization: Flux converts stringData to data and omits what its Go types
@@ -71,42 +93,6 @@ function addPortProtocols(value: Value, path: readonly string[]): Value {
  */
 export function isNormalizedByDeployer({ policy, object }: Snapshot): boolean {
   return policy?.roundTripsThroughGoTypes === true && isBuiltInKind(object);
-}
-
-function buildSentObject(snapshot: Snapshot): Value {
-  const { applier, live, policy } = snapshot;
-  let sentObject = findValidationErrors(snapshot)
-    .filter((problem) => isDroppedByGoType(snapshot, problem))
-    .reduce((object, { path }) => withoutUnknownField(object, path, snapshot.kind.type), withResolvedNamespace(snapshot));
-  for (const [key, value] of policy?.trackingLabels ?? []) sentObject = setNestedValue(sentObject, ["metadata", "labels", key], value);
-  for (const [key, value] of policy?.initialTrackingAnnotations ?? [])
-    sentObject = setNestedValue(sentObject, ["metadata", "annotations", key], value);
-  for (const { section, key, value } of listHelmReleaseMetadata(snapshot))
-    sentObject = setNestedValue(sentObject, ["metadata", section, key], value);
-  if (!applier.decided || applier.with !== "server-side" || live.state !== "live") return sentObject;
-  const adoptedEntry = live.live.managedFields.find(
-    (entry) => entry.manager === applier.manager && isEntryAdoptedByApplier(snapshot, entry),
-  );
-  if (adoptedEntry !== undefined) sentObject = addTrackingMetadata(sentObject, adoptedEntry, live.live.object, policy);
-  const applierEntry = findAppliersManagedFieldsEntry(snapshot);
-  // After a switch from client-side apply, the tracking labels are still in the applier's Update entry.
-  const objectWithTracking = live.live.managedFields
-    .filter(({ manager }) => manager === applier.manager)
-    .reduce((object, entry) => addTrackingMetadata(object, entry, live.live.object, policy), sentObject);
-  return applierEntry !== undefined && isNormalizedByDeployer(snapshot)
-    ? addDefaultsOwnedByApplier(snapshot, objectWithTracking, applierEntry, live.live)
-    : objectWithTracking;
-}
-
-/** `removeItems` cannot do this, since it needs the removed field's type. */
-function withoutUnknownField(value: Value, [element, ...remainingPath]: FieldPath, type: SchemaType | undefined): Value {
-  if (element === undefined || !(isMap(value) || isList(value))) return value;
-  const children = listValueChildren(value, type).flatMap((child) => {
-    if (comparePathElements(child.element, element) !== 0) return child;
-    return remainingPath.length === 0 ? [] : { ...child, value: withoutUnknownField(child.value, remainingPath, child.type) };
-  });
-  if (isList(value)) return children.map((child) => child.value);
-  return new Map(children.map((child) => [child.element.kind === "field" ? child.element.name : "", child.value]));
 }
 
 /** The namespace in which the live object was looked up in the cluster; undefined if it is unknown or the object was read from a file. */

@@ -64,7 +64,7 @@ function ownersOf(live: LiveObject, at: FieldPath, { kind }: ManifestObject, typ
   const owners = [...findFieldOwners(live, at, type).owners, ...(asData?.owners ?? [])];
   return owners.length === 0
     ? undefined
-    : formatList([...new Set(owners.map(({ entry }) => getManagerDisplayName(entry, names)))], owners.length);
+    : formatList([...new Set(owners.map((entry) => getManagerDisplayName(entry, names)))], owners.length);
 }
 
 test("each value is annotated with its owners", () => {

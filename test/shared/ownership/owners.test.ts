@@ -47,8 +47,8 @@ test.each<[string, FieldPath, string, string[], string[]]>([
   if (given?.live.state !== "live") throw new Error("no live object");
   const found = findFieldOwners(given.live.live, path, given.kind.type);
   expect({
-    kind: found.kind,
-    owners: found.owners.map(({ entry, hasObjectsApiVersion }) => `${entry.manager}${hasObjectsApiVersion ? "" : ", unsure"}`),
-    below: found.descendantOwners.map(({ owner, fields }) => `${owner.entry.manager} ${fields}`),
+    kind: found.owners.length === 0 ? "none" : found.ownedPath.length < path.length ? "inherited" : "field",
+    owners: found.owners.map(({ manager, apiVersion }) => `${manager}${apiVersion === given.object.apiVersion ? "" : ", unsure"}`),
+    below: found.descendantOwners.map(({ entry, fields }) => `${entry.manager} ${fields}`),
   }).toEqual({ kind, owners, below });
 });
