@@ -60,7 +60,13 @@ function isLineBreak(code: number): boolean {
 }
 
 function findLineStarts(text: string): number[] {
-  return [0, ...Array.from(text.matchAll(/\r\n?|\n/g), ({ 0: lineBreak, index }) => index + lineBreak.length)];
+  const starts = [0];
+  for (let offset = 0; offset < text.length; offset++) {
+    const charCode = text.charCodeAt(offset);
+    if (charCode === 13 && text.charCodeAt(offset + 1) === 10) offset++;
+    if (isLineBreak(charCode)) starts.push(offset + 1);
+  }
+  return starts;
 }
 
 export function findNextLineStart(text: string, offset: number): number {
