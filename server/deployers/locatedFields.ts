@@ -12,18 +12,17 @@ import {
   listItems,
   locateWholeFile,
   parseDocumentsIfValid,
+  parseIfValid,
   parseLocatedDocuments,
 } from "../render/locatedValues.ts";
 import type { RenderedObject } from "../render/model.ts";
-import { toRenderProblem } from "../render/refusals.ts";
 
 export function fieldAt(root: LocatedValue | undefined, ...names: readonly string[]): LocatedValue | undefined {
   return names.reduce((parent, name) => parent && getFields(parent).get(name), root);
 }
 
 export function itemsAt(root: LocatedValue | undefined, ...names: readonly string[]): readonly LocatedValue[] {
-  const list = fieldAt(root, ...names);
-  return list === undefined ? [] : listItems(list);
+  return listItems(fieldAt(root, ...names));
 }
 
 /** Parses a file's YAML documents, expanding each List into its items. Throws `RenderError` on invalid YAML. */
@@ -35,12 +34,7 @@ export function parseLocatedObjects(file: string, text: string): readonly Locate
 
 /** Parses the first YAML document of a text. Returns null if there is none, and undefined if the YAML is invalid. */
 export function parseFirstYamlValue(text: string): Value | undefined {
-  try {
-    return parseLocatedDocuments(text, locateWholeFile("", text))[0]?.value ?? null;
-  } catch (error) {
-    toRenderProblem(error);
-    return undefined;
-  }
+  return parseIfValid(() => parseLocatedDocuments(text, locateWholeFile("", text))[0]?.value ?? null);
 }
 
 /** Parses the YAML documents embedded in a string value. Throws `RenderError` on invalid YAML. */

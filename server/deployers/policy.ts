@@ -67,14 +67,13 @@ export function resolvePrunedObjects(
   successor?: { readonly namespace: string | undefined },
 ): readonly PrunedObject[] {
   const [deployer, uninstall] = [findDeployer(config), config.decision?.uninstall];
-  return deployer === undefined
-    ? []
-    : objects.map((liveObject) => ({
-        ...deployer.getPrunePolicy(config, liveObject),
-        ...(uninstall && predictMoveOfRelease(uninstall, liveObject, successor)),
-        live: liveObject,
-        cascades: hasCascadingDeletion(liveObject),
-      }));
+  if (deployer === undefined) return [];
+  return objects.map((liveObject) => ({
+    ...deployer.getPrunePolicy(config, liveObject),
+    ...(uninstall && predictMoveOfRelease(uninstall, liveObject, successor)),
+    live: liveObject,
+    cascades: hasCascadingDeletion(liveObject),
+  }));
 }
 
 /** Removes the unit's deployer configuration from the request if the user named a different tool as the applier. */

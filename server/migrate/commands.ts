@@ -101,9 +101,7 @@ export async function writeUndoScript(
 ): Promise<{ readonly name: string } | { readonly problem: string }> {
   if (commands.reduce((sum, { length }) => sum + length, 0) > maxUndoFileLength)
     return { problem: "the managedFields of so many objects don't fit into one file: migrate fewer at a time" };
-  const text = `${undoScriptHeader}${describeRollbackSteps(objects)
-    .map((line) => `# ${line}\n`)
-    .join("")}${commands.join("")}`;
+  const text = [undoScriptHeader, ...describeRollbackSteps(objects).map((line) => `# ${line}\n`), ...commands].join("");
   const names = name === undefined ? defaultUndoFileNames : [name];
   for (const candidate of names) {
     const file = path.resolve(cwd, candidate);

@@ -110,12 +110,9 @@ function planSingleApplyMigration(
 ): MigrationPlan {
   const predictions = snapshots.flatMap((snapshot) => {
     const migration = predictMigration(snapshot);
-    return migration === undefined
-      ? []
-      : [{ snapshot, migration: isForced && !("problem" in migration) ? forceMigration(migration) : migration }];
+    return migration === undefined ? [] : { snapshot, migration: isForced ? forceMigration(migration) : migration };
   });
   const migrations = predictions.flatMap(({ migration }) => ("problem" in migration ? [] : [migration]));
-  const managers = [...new Set(migrations.map(({ applier }) => applier.manager))];
   // The same command also applies the objects that don't migrate, so forcing must not take any of their fields.
   const areOthersConflictFree =
     !hasUnknownObjects &&
@@ -125,8 +122,7 @@ function planSingleApplyMigration(
   const commands =
     undoCommands.length < predictions.length
       ? []
-      : managers.flatMap((manager) => {
-          const managerMigrations = migrations.filter(({ applier }) => applier.manager === manager);
+      : [...groupBy(migrations, ({ applier }) => applier.manager)].flatMap(([manager, managerMigrations]) => {
           const force =
             managerMigrations.some(({ applier }) => applier.force) || (areOthersConflictFree && hasOnlySelfConflicts(managerMigrations));
           return composeMigrationCommands(source, snapshots, { manager, force });
@@ -168,8 +164,8 @@ export function mergeMigrationPlans(plans: readonly MigrationPlan[]): MigrationP
   };
 }
 
-function forceMigration(migration: ServerSideMigration): ServerSideMigration {
-  return { ...migration, applier: { ...migration.applier, force: true } };
+function forceMigration(migration: ServerSideMigration | MigrationProblem): ServerSideMigration | MigrationProblem {
+  return "problem" in migration ? migration : { ...migration, applier: { ...migration.applier, force: true } };
 }
 
 function toMigratedObject(file: string, snapshot: Snapshot, migration: ServerSideMigration | MigrationProblem): MigratedObject {

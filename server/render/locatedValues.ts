@@ -208,10 +208,15 @@ export function sliceLocatedText(locatedString: LocatedValue, start: number, end
 
 /** Parses a file's YAML documents. Returns none if it is invalid, as it may be during typing or before its variables are substituted. */
 export function parseDocumentsIfValid(file: string, text: string): readonly LocatedValue[] {
+  return parseIfValid(() => parseLocatedDocuments(text, locateWholeFile(file, text))) ?? [];
+}
+
+/** Runs a parser that throws `RenderError` for invalid YAML, and returns undefined in that case. */
+export function parseIfValid<Result>(parse: () => Result): Result | undefined {
   try {
-    return parseLocatedDocuments(text, locateWholeFile(file, text));
+    return parse();
   } catch (error) {
-    if (error instanceof RenderError) return [];
+    if (error instanceof RenderError) return undefined;
     throw error;
   }
 }

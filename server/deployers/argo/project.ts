@@ -43,10 +43,7 @@ export function findApplicationRefusal(config: DeployerConfig, { isFromChart }: 
     return { ...createRefusal(reason, "Create it, or correct spec.project", condition, !isFromChart), race };
   }
   const namespace = stringAt(application, "spec", "destination", "namespace") ?? "";
-  return (
-    checkProject(config, (candidate) => checkNamespace(candidate, application, namespace)) ??
-    findSourceRefusal(config, listSources(application))
-  );
+  return checkProject(config, (candidate) => checkNamespace(candidate, application, namespace)) ?? findSourceRefusal(config);
 }
 
 /** The refusal of one object, which fails the sync before anything is applied. */
@@ -68,7 +65,7 @@ export function findObjectRefusal(config: DeployerConfig, step: ApplyStep): Proj
 }
 
 /** A repository Secret with the project's name adds its URL to `sourceRepos`. Secrets are not read, so only Argo CD's own verdict is certain. */
-function findSourceRefusal(config: DeployerConfig, sources: readonly Value[]): ProjectRefusal | undefined {
+function findSourceRefusal(config: DeployerConfig): ProjectRefusal | undefined {
   const { controller, liveController } = config;
   const isRefusedNow = listAt(liveController, "status", "conditions").some((entry) => stringAt(entry, "type") === "InvalidSpecError");
   const reconciledAt = stringAt(liveController, "status", "reconciledAt") ?? "";
@@ -76,12 +73,13 @@ function findSourceRefusal(config: DeployerConfig, sources: readonly Value[]): P
     !isRefusedNow &&
     getProjectName(liveController) === getProjectName(controller?.value) &&
     listAt(config.project, "metadata", "managedFields").every((entry) => (stringAt(entry, "time") ?? "") < reconciledAt);
-  const listUrls = (list: readonly Value[]): readonly string[] => list.flatMap((source) => stringAt(source, "repoURL") ?? []);
+  const listUrls = (application: Value = null): readonly string[] =>
+    listSources(application).flatMap((source) => stringAt(source, "repoURL") ?? []);
   // Only a URL that is accepted although the project does not list it shows that there is such a Secret.
   const acceptedUrls = isAcceptedNow
-    ? listUrls(listSources(liveController ?? null)).filter((url) => !(config.project && allowsRepository(config.project, url)))
+    ? listUrls(liveController).filter((url) => !(config.project && allowsRepository(config.project, url)))
     : [];
-  const urls = listUrls(sources).filter((url) => !acceptedUrls.includes(url) && !/\{\{|\$\{/.test(url));
+  const urls = listUrls(controller?.value).filter((url) => !acceptedUrls.includes(url) && !/\{\{|\$\{/.test(url));
   return checkProject(
     config,
     // The URL is left out of the message, since it may hold a token.

@@ -1,6 +1,6 @@
 /** Helpers shared by the deployers for Flux's kustomize-controller and helm-controller. */
 
-import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { asMap, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ApplyPolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import {
@@ -96,7 +96,6 @@ export function findUnknownOptions(
   path: readonly string[],
   knownOptions: readonly string[],
 ): readonly string[] {
-  const options = valueAt(controller?.value, ...path);
-  const unknownOptions = isMap(options) ? [...options.keys()].filter((key) => !knownOptions.includes(key)) : [];
+  const unknownOptions = [...asMap(valueAt(controller?.value, ...path)).keys()].filter((key) => !knownOptions.includes(key));
   return unknownOptions.slice(0, 5).map((key) => `${[...path, key].join(".")} of ${describeController(controller)} is not modelled`);
 }

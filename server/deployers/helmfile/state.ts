@@ -3,8 +3,8 @@ import path from "node:path";
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { isWithin } from "../../files/findFiles.ts";
 import type { Repository } from "../../files/index/declarations.ts";
-import { type LocatedValue, locateValue } from "../../render/locatedValues.ts";
-import { throwRenderErrorAt, toRenderProblem } from "../../render/refusals.ts";
+import { type LocatedValue, locateValue, parseIfValid } from "../../render/locatedValues.ts";
+import { throwRenderErrorAt } from "../../render/refusals.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { itemsAt, mergeLocatedValues, parseLocatedObjects } from "../locatedFields.ts";
 import { restoreStringScalars } from "./writtenText.ts";
@@ -58,21 +58,11 @@ export async function readHelmfileState(document: LocatedValue, workspace: UnitW
 }
 
 function parseUntemplatedYaml(file: string, text: string | undefined, errorLocation: LocatedValue): readonly LocatedValue[] {
-  const refuseAsTemplate = (): never =>
-    throwRenderErrorAt(
-      errorLocation,
-      `${path.basename(file)} is not a plain YAML file of this repository, and helmfile is never run`,
-      helmfileBuildAdvice,
-      "plugin",
-    );
   // Template control flow (`if`, `range`) can be written in YAML comments, where it would not cause a parse error.
-  if (text === undefined || /# ?\{\{-? ?(?:if|range)\b/.test(text)) return refuseAsTemplate();
-  try {
-    return parseLocatedObjects(file, text);
-  } catch (error) {
-    toRenderProblem(error);
-    return refuseAsTemplate();
-  }
+  const isPlain = text !== undefined && !/# ?\{\{-? ?(?:if|range)\b/.test(text);
+  const documents = isPlain ? parseIfValid(() => parseLocatedObjects(file, text)) : undefined;
+  const reason = `${path.basename(file)} is not a plain YAML file of this repository, and helmfile is never run`;
+  return documents ?? throwRenderErrorAt(errorLocation, reason, helmfileBuildAdvice, "plugin");
 }
 
 /** Substitutes `{{ .Release.Name }}` and `{{ .Release.Namespace }}`, which is all that most release templates use. */

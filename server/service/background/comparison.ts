@@ -106,11 +106,8 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
       const states = await describeStates(opened.changedFiles, changedTexts);
       if (baseline === undefined || !(await holdsFor(baseline, opened, changedInputs))) {
         request.onOutdated();
-        [baseline, predictions, isLastValid] = [
-          await openBaseline(opened, options, await listBaseInputs(opened, options)),
-          undefined,
-          false,
-        ];
+        baseline = await openBaseline(opened, options, await listBaseInputs(opened, options));
+        [predictions, isLastValid] = [undefined, false];
       }
       const { states: formerStates, head, texts } = baseline;
       const touchedFiles = [...new Set([...formerStates.keys(), ...states.keys()])].filter(

@@ -42,7 +42,7 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
   let changes: Changes = { comparisons: [], isOutdated: listRoots(getOptions()).length > 0 };
   let timer: ReturnType<typeof setTimeout> | undefined;
   let running: AbortController | undefined;
-  let waiting: (() => void)[] = [];
+  const waiting: (() => void)[] = [];
   const due = { plan: true, disk: false, cluster: false, settings: false };
   let isDisposed = false;
   let preparing: Promise<void> = Promise.resolve();
@@ -126,8 +126,7 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
   }
 
   async function whenCurrent(): Promise<Changes> {
-    if (!due.plan && running === undefined) return changes;
-    await new Promise<void>((resolve) => waiting.push(resolve));
+    if (due.plan || running !== undefined) await new Promise<void>((resolve) => waiting.push(resolve));
     return changes;
   }
 
@@ -158,8 +157,7 @@ export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, ha
       liveReads.watch([]);
       running?.abort();
       if (running === undefined) closePlanners();
-      for (const resolve of waiting) resolve();
-      waiting = [];
+      for (const resolve of waiting.splice(0)) resolve();
     },
   };
 }

@@ -7,8 +7,7 @@ import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { fieldAt, parseLocatedObjects } from "../../deployers/locatedFields.ts";
-import { getFields, type LocatedValue, listItems, locateValue } from "../../render/locatedValues.ts";
-import { toRenderProblem } from "../../render/refusals.ts";
+import { getFields, type LocatedValue, listItems, locateValue, parseIfValid } from "../../render/locatedValues.ts";
 
 /** A value that was added, changed or removed. Its values may be secret: they are compared, and never shown. */
 export interface Edit {
@@ -33,15 +32,11 @@ const maxRangeLength = 200;
 /** A text is undefined where the file does not exist. */
 export function listEdits(file: string, formerText: string | undefined, text: string | undefined): readonly Edit[] {
   const scope = { file, text: text ?? "", keys: [], document: undefined, documentRange: undefined };
-  const [before, after] = [formerText, text].map((version) => parseDocuments(file, version ?? ""));
+  const before = parseDocuments(file, formerText ?? "")?.map(({ value }) => value);
+  const after = parseDocuments(file, scope.text);
   const edits =
     before && after
-      ? compareItems(
-          scope,
-          before.map(({ value }) => value),
-          after,
-          undefined,
-        )
+      ? compareItems(scope, before, after, undefined)
       : [{ ...scope, range: locateChangedText(scope.text, formerText ?? ""), before: undefined, after: undefined }];
   return text === undefined ? edits.map((edit) => ({ ...edit, range: undefined })) : edits;
 }
@@ -72,12 +67,7 @@ function findDocument(file: string, text: string, offset: number): LocatedValue 
 function parseDocuments(file: string, text: string): readonly LocatedValue[] | undefined {
   // A chart's template may parse by accident.
   if (!/\.(?:ya?ml|json)$|Kustomization$/.test(file) || (/[\\/]templates[\\/]/.test(file) && text.includes("{{"))) return undefined;
-  try {
-    return parseLocatedObjects(file, text);
-  } catch (error) {
-    toRenderProblem(error);
-    return undefined;
-  }
+  return parseIfValid(() => parseLocatedObjects(file, text));
 }
 
 function compareValues(scope: Scope, before: Value | undefined, after: LocatedValue): readonly Edit[] {

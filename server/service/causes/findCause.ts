@@ -1,6 +1,6 @@
 /** Chooses, among the edits that can reach a unit, the one that causes a finding. */
 import path from "node:path";
-import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { collectReachable, getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
@@ -153,8 +153,7 @@ function findDeletedObject(
   const { kind, name } = planned.object;
   if (planned.removal === undefined)
     return objects.find(({ removal }) => removal?.successor?.kind === kind && removal.successor.name === name)?.object;
-  const chain = new Set([planned.object]);
-  for (const key of chain) chain.add(objectsById.get(getObjectId(key))?.removal?.owner ?? key);
+  const chain = collectReachable([planned.object], (key) => [objectsById.get(getObjectId(key))?.removal?.owner ?? key]);
   return [...chain].at(-1);
 }
 

@@ -2,6 +2,7 @@
 
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
+import { withNote } from "../../commit/model.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import type { Plan, PredictedUnit, UnitFinding } from "../../model/plan.ts";
 import { markPreexisting, mayBePreexisting } from "../../plan/preexisting.ts";
@@ -65,10 +66,7 @@ export function createBaseComparison(
       .own?.objects.map(({ key }) => `${key.kind} ${key.name}`)
       .filter((name) => !names.has(name));
     if (!removed?.length) return plan;
-    return {
-      ...plan,
-      notes: [...(plan.notes ?? []), `${plan.unit.name} no longer has ${formatList(removed)}, which kubectl apply does not delete`],
-    };
+    return withNote(plan, `${plan.unit.name} no longer has ${formatList(removed)}, which kubectl apply does not delete`);
   }
 
   return {

@@ -13,7 +13,7 @@ import type { Revision } from "../../files/git/revision.ts";
 import { kustomizationNames } from "../../files/index/kustomization.ts";
 import { listDeclaredPaths } from "../../files/index/repositoryIndex.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
-import { resolveRealPath, statPath } from "../../files/regularFile.ts";
+import { findStats, resolveRealPath } from "../../files/regularFile.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 
 /** The two sides of a change. Unless stated otherwise, paths are those of the working tree. */
@@ -68,11 +68,7 @@ export function createFileClosure(
   const getLinks = memoize(indexLinks);
   const getChartDependencies = memoize(indexChartDependencies);
   const inBothSides = (file: string): readonly string[] => [file, toMountPath(revision, file)];
-  const isFolder = (file: string): Promise<boolean> =>
-    statPath(file).then(
-      (stats) => stats.isDirectory(),
-      () => false,
-    );
+  const isFolder = async (file: string): Promise<boolean> => (await findStats(file))?.isDirectory() === true;
 
   async function listFilesAffectedThrough(target: string): Promise<readonly string[]> {
     const chartFile = path.join(target, "Chart.yaml");
@@ -103,17 +99,14 @@ export function createFileClosure(
   };
 }
 
-function addToIndex(index: Map<string, string[]>, key: string, value: string): void {
-  getOrCompute(index, key, () => []).push(value);
-}
-
 /** Git reports a change only under the file's real path, so the links to it are needed. A link that is new is itself a change. */
 async function indexLinks(revision: Revision): Promise<ReadonlyMap<string, readonly string[]>> {
   const linksByTarget = new Map<string, string[]>();
   for (const link of revision.links)
     for (const file of [link, toMountPath(revision, link)]) {
       const target = await resolveRealPath(file).catch(() => undefined);
-      if (target !== undefined) addToIndex(linksByTarget, toWorkingTreePath(revision, toMountPath(revision, target)), link);
+      if (target !== undefined)
+        getOrCompute(linksByTarget, toWorkingTreePath(revision, toMountPath(revision, target)), () => []).push(link);
     }
   return linksByTarget;
 }
@@ -123,7 +116,7 @@ function indexChartDependencies(texts: ReadonlyMap<string, string>): ReadonlyMap
   for (const [file, text] of texts)
     if (["Chart.yaml", "requirements.yaml"].includes(path.basename(file)))
       for (const [, location = ""] of text.matchAll(/file:\/\/([^\s"',}]*)/g))
-        addToIndex(chartsByDependency, path.resolve(path.dirname(file), location), file);
+        getOrCompute(chartsByDependency, path.resolve(path.dirname(file), location), () => []).push(file);
   return chartsByDependency;
 }
 

@@ -37,10 +37,9 @@ export function isReferenceable(object: Value): boolean {
 
 /** Lists the objects that only one of two lists has. */
 export function listDifferingObjects(before: readonly Value[], after: readonly Value[]): readonly Value[] {
-  const [beforeByText, afterByText] = [before, after].map((objects) => new Map(objects.map((object) => [printJson(object), object])));
-  return [...(beforeByText ?? []), ...(afterByText ?? [])].flatMap(([text, object]) =>
-    beforeByText?.has(text) && afterByText?.has(text) ? [] : [object],
-  );
+  const index = (objects: readonly Value[]): Map<string, Value> => new Map(objects.map((object) => [printJson(object), object]));
+  const [was, is] = [index(before), index(after)];
+  return [...was, ...is].flatMap(([text, object]) => (was.has(text) && is.has(text) ? [] : [object]));
 }
 
 export async function findReach(sides: Sides, changed: FileClosure, loadTexts: LoadTexts): Promise<Reach> {

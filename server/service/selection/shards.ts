@@ -5,16 +5,15 @@ import { getUnitOrdering } from "../../commit/unitOrder.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import { unitDiscoveries } from "../../deployers/registry.ts";
 import type { UnitFilter } from "../../model/plan.ts";
+import { flatMapUnits } from "../concurrency.ts";
 import type { UnitSelection } from "./selectUnits.ts";
-import { buildUnit, traverseUnits, type UnitTree } from "./unitTree.ts";
+import { buildUnit, type UnitTree } from "./unitTree.ts";
 
 /** Adds the units that the selected ones declare. Otherwise all that a root Kustomization or Application declares would land in the root's shard. */
 export async function discoverChildUnits(tree: UnitTree): Promise<void> {
-  await traverseUnits(
-    [...tree.selections.values()].filter(mentionsDeployer),
-    (level) => tree.index(level.map(({ unit }) => unit)),
-    (selection) => buildUnit(tree, selection).then(() => []),
-  );
+  const parents = [...tree.selections.values()].filter(mentionsDeployer);
+  await tree.index(parents.map(({ unit }) => unit));
+  await flatMapUnits(parents, async (parent) => (await buildUnit(tree, parent)).children);
 }
 
 /**

@@ -1,11 +1,10 @@
 /** The units of one revision, before any is planned: those that the inputs select, and those that they declare in turn. */
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { RenderedUnit } from "../../catalog/renderings.ts";
-import { mapConcurrently } from "../../common/mapConcurrently.ts";
 import type { ApplyUnit } from "../../deployers/applyUnit.ts";
 import type { Revision } from "../../files/git/revision.ts";
 import type { InputFileText } from "../../model/plan.ts";
-import { maxUnitsAtOnce } from "../concurrency.ts";
+import { flatMapUnits } from "../concurrency.ts";
 import type { Planner } from "../planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
@@ -61,9 +60,7 @@ export async function traverseUnits<Node extends { readonly unit: ApplyUnit }>(
   const visitedIds = new Set(roots.map(({ unit }) => unit.id));
   for (let level = roots; level.length > 0; ) {
     await prepare(level);
-    const nextLevel: Node[] = [];
-    for await (const children of mapConcurrently(level, maxUnitsAtOnce, visit))
-      for (const child of children) if (!visitedIds.has(child.unit.id) && visitedIds.add(child.unit.id)) nextLevel.push(child);
-    level = nextLevel;
+    const children = await flatMapUnits(level, visit);
+    level = children.filter(({ unit }) => !visitedIds.has(unit.id) && visitedIds.add(unit.id));
   }
 }

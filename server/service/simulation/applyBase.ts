@@ -6,7 +6,7 @@
 import { encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { fromPlainJson, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson, isMap, mergeValues, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
@@ -146,17 +146,12 @@ function storeRelease({ rendering }: RenderedUnit, objects: readonly { readonly 
 }
 
 function withTracking(object: Value, tracking: TrackingMetadata): Value {
-  const sections = Object.entries(tracking).flatMap(([section, entries]) => {
-    const written = valueAt(object, "metadata", section);
-    const merged = new Map<string, Value>([...(isMap(written) ? written : []), ...Object.entries(entries)]);
-    return Object.keys(entries).length === 0 ? [] : [[section, merged] as const];
-  });
-  return withMetadata(object, Object.fromEntries(sections));
+  const sections = Object.entries(tracking).filter(([, entries]) => Object.keys(entries).length > 0);
+  return withMetadata(object, Object.fromEntries(sections.map(([section, entries]) => [section, fromPlainJson(entries)])));
 }
 
 function withMetadata(object: Value, fields: Readonly<Record<string, Value | undefined>>): Value {
-  const metadata = valueAt(object, "metadata");
-  if (!isMap(object) || !isMap(metadata)) return object;
+  if (!isMap(valueAt(object, "metadata"))) return object;
   const definedFields = Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
-  return new Map(object).set("metadata", new Map([...metadata, ...definedFields]));
+  return mergeValues(object, new Map([["metadata", new Map(definedFields)]]));
 }

@@ -104,12 +104,10 @@ function markEditedHooks(rendered: RenderedUnit, own: AppliedUnit | undefined): 
 /** A chart or generator that is missing on both sides is one gap of the unit, and does not hide the new objects beside it. */
 function withoutSharedGaps(view: ClusterView, rendered: RenderedUnit | undefined): ClusterView {
   const { own } = view;
-  const sharedCodes = new Set(
-    rendered?.rendering.leftOut?.map(({ code }) => code).filter((code) => code === "remote" || code === "plugin"),
-  );
-  return own?.outcome === "built"
-    ? { ...view, own: { ...own, gaps: own.gaps.filter(({ code }) => !(sharedCodes as ReadonlySet<string>).has(code)) } }
-    : view;
+  if (own?.outcome !== "built") return view;
+  const isShared = ({ code }: BaseGap): boolean =>
+    (code === "remote" || code === "plugin") && rendered?.rendering.leftOut?.some((gap) => gap.code === code) === true;
+  return { ...view, own: { ...own, gaps: own.gaps.filter((gap) => !isShared(gap)) } };
 }
 
 /** Lists "Deployment web" for each object that the unit sends, and for its deployer object. */

@@ -4,6 +4,7 @@
  */
 
 import path from "node:path";
+import { collectReachable } from "../../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import {
   fromPlainJson,
@@ -219,8 +220,7 @@ async function generateFromGit(
 
 /** Lists all folders that contain the given files, except hidden ones, which Argo CD skips. */
 function listNonHiddenFolders(files: readonly string[]): readonly string[] {
-  const folders = new Set(files.map((file) => path.posix.dirname(file)));
-  for (const folder of folders) folders.add(path.posix.dirname(folder));
+  const folders = collectReachable(files.map(path.posix.dirname), (folder) => [path.posix.dirname(folder)]);
   return [...folders].filter((folder) => !/(?:^|\/)\./.test(folder)).sort();
 }
 

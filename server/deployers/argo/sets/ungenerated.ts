@@ -63,13 +63,9 @@ export async function findNoLongerGeneratedApps(
   const mayBeForOtherCluster = !isUnchanged && !isDeployedHere && !(liveSet && isOnlyDefinition(applicationSet, liveSet, repository));
   if (mayBeForOtherCluster && generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
     return { certainlyDropped: [], possible: unmatchedApplications };
-  const unlistedFolderFlags = await Promise.all(
-    unmatchedApplications.map((application) => hasUnindexedSourceFolder(application, repository)),
-  );
-  return {
-    certainlyDropped: unmatchedApplications.filter((_, index) => !unlistedFolderFlags[index]),
-    possible: unmatchedApplications.filter((_, index) => unlistedFolderFlags[index]),
-  };
+  const possible: Value[] = [];
+  for (const application of unmatchedApplications) if (await hasUnindexedSourceFolder(application, repository)) possible.push(application);
+  return { certainlyDropped: unmatchedApplications.filter((application) => !possible.includes(application)), possible };
 }
 
 /**

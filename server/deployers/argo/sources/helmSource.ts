@@ -5,6 +5,7 @@
 import path from "node:path";
 import { isMap, stringAt, stringsAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { Release, ValuesSource } from "../../../render/helm/release.ts";
+import type { LocatedValue } from "../../../render/locatedValues.ts";
 import { readVersionField, throwRenderErrorAt } from "../../../render/refusals.ts";
 import {
   convertSetFlagToValues,
@@ -25,7 +26,7 @@ import {
   unknownVariableOrigin,
   unknownVariableSentinel,
 } from "./source.ts";
-import { readFileParameter, resolveValueFiles } from "./valueFiles.ts";
+import { locateValuesFile, resolveValueFiles } from "./valueFiles.ts";
 
 const knownHelmOptions: readonly string[] = [
   ...["valueFiles", "ignoreMissingValueFiles", "values", "valuesObject", "parameters", "fileParameters", "releaseName", "namespace"],
@@ -85,21 +86,15 @@ function locateChart({ source, workspace }: SourceRenderRequest, folder: SourceF
 }
 
 function readHelmParameters({ application, source, workspace }: SourceRenderRequest): readonly Pick<Release, "values" | "flags">[] {
-  const parameters = itemsAt(source, "helm", "parameters").map((parameterField) => ({
-    part: parameterField,
-    isString: valueAt(parameterField.value, "forceString") === true,
-  }));
+  const isString = ({ value }: LocatedValue): boolean => valueAt(value, "forceString") === true;
   // Helm applies --set-string after --set.
-  const parametersByName = new Map(
-    parameters
-      .sort((a, b) => Number(a.isString) - Number(b.isString))
-      .map((parameter) => [stringAt(parameter.part.value, "name") ?? "", parameter]),
-  );
-  return [...parametersByName].map(([name, { part, isString }]) => {
+  const parameters = itemsAt(source, "helm", "parameters").toSorted((a, b) => Number(isString(a)) - Number(isString(b)));
+  const parametersByName = new Map(parameters.map((part) => [stringAt(part.value, "name") ?? "", part]));
+  return [...parametersByName].map(([name, part]) => {
     const valueText = expandBuildVariables(String(valueAt(part.value, "value") ?? ""), source.value, application.value);
     if (valueText.includes(unknownVariableSentinel))
       return { values: [{ unknown: unknownVariableOrigin, paths: [parseSetFlagKeys(name)] }], flags: [] };
-    return convertSetParameter(name, valueText, fieldAt(part, "value") ?? fieldAt(part, "name") ?? part, isString, workspace);
+    return convertSetParameter(name, valueText, fieldAt(part, "value") ?? fieldAt(part, "name") ?? part, isString(part), workspace);
   });
 }
 
@@ -107,7 +102,8 @@ async function readFileParameters(request: SourceRenderRequest, folder: SourceFo
   const values: ValuesSource[] = [];
   for (const parameter of itemsAt(request.source, "helm", "fileParameters")) {
     const [name, pathField] = [stringAt(parameter.value, "name") ?? "", fieldAt(parameter, "path") ?? parameter];
-    const fileText = await readFileParameter(pathField, request, folder);
+    const location = await locateValuesFile(pathField, request, folder);
+    const fileText = location && (await request.workspace.readText(location.file, location.top, pathField));
     const locatedValues = fileText === undefined ? undefined : convertSetFlagToValues(name, fileText, pathField, true);
     values.push(
       ...(locatedValues

@@ -77,18 +77,8 @@ async function resolveValueFileEntry(
   );
 }
 
-/** Reads the file of a `fileParameters` entry; undefined if it is not available. */
-export async function readFileParameter(
-  entry: LocatedValue,
-  request: SourceRenderRequest,
-  folder: SourceFolder | undefined,
-): Promise<string | undefined> {
-  const fileLocation = await locateValuesFile(entry, request, folder);
-  return fileLocation && request.workspace.readText(fileLocation.file, fileLocation.top, entry);
-}
-
 /** Resolves a values file to its path on disk; undefined for a file inside a chart from a registry. */
-async function locateValuesFile(
+export async function locateValuesFile(
   entry: LocatedValue,
   request: SourceRenderRequest,
   folder: SourceFolder | undefined,

@@ -17,10 +17,8 @@ import { isRegistrySource, listSources } from "../sources/source.ts";
 export async function compareWithLastSync(controller: GitOpsObject, history: UnitHistory): Promise<LastSyncFacts> {
   const { spec, gap: ruleGap } = await findKeptSpec(controller, history);
   const application = spec === undefined || !isMap(controller.value) ? controller.value : new Map(controller.value).set("spec", spec);
-  const [unwatchedEdits, gap] = [
-    await listUnwatchedEdits(application, history),
-    ruleGap ?? (await findUnknownBranch(application, history)),
-  ];
+  const unwatchedEdits = await listUnwatchedEdits(application, history);
+  const gap = ruleGap ?? (await findUnknownBranch(application, history));
   return { ...(spec !== undefined && { spec }), ...(unwatchedEdits && { unwatchedEdits }), ...(gap && { gap }) };
 }
 
