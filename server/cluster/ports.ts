@@ -1,18 +1,12 @@
 /** The cluster module's public interface. Failures are returned as states with a message. */
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../shared/manifest/helmMetadata.ts";
+import type { ObjectKey } from "../../shared/manifest/model.ts";
 import type { DryRunOutcome, LiveLookupResult, LiveSource } from "../../shared/ownership/snapshot.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import type { StoredRelease } from "../files/releaseSecret.ts";
 
-/** Identifies an object. An undefined namespace means the context's default. */
-export interface ObjectKey {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly namespace: string | undefined;
-  readonly name: string;
-}
-
+export type { ObjectKey };
 export type ApiVersionKind = Pick<ObjectKey, "apiVersion" | "kind">;
 
 /** The result of reading one object. Failures are states, never exceptions. */

@@ -112,7 +112,6 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     options.onUnread?.(file, code);
   };
   const savedObjects = createSavedLiveObjectIndex(onUnread);
-  let revision = {};
   const [kustomizationGaps, indexGaps] = [createUnindexedPaths(), createUnindexedPaths()];
   const createUnreadableRecorder =
     (gaps: UnindexedPaths): UnreadableFileHandler =>
@@ -133,8 +132,9 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   const kustomizations = createKustomizationIndex(createUnreadableRecorder(kustomizationGaps), isDiskUnchanged, getUnsavedText);
   const customKinds = createWorkspaceCrdIndex(onUnread, getUnsavedText);
   const explicitKindCache = new Map<string, CustomKind | undefined>();
+  const listLiveGlobs = (): readonly string[] => options.liveGlobs.slice(0, maxSavedObjectGlobs);
   const isSavedLive = (file: string): boolean =>
-    matchesAnyGlob(file, options.liveGlobs.slice(0, maxSavedObjectGlobs), options.roots, getConfiningRoots());
+    matchesAnyGlob(file, { globs: listLiveGlobs(), roots: options.roots, allowedRoots: getConfiningRoots() });
   const index = createRepositoryIndex({
     getDeclarationReaders: () => options.deployers ?? [],
     kustomizations,
@@ -155,13 +155,10 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     return realRoots && [...options.roots, ...(await Promise.all(realRoots))];
   };
   /** A component may serve hundreds of units, and each of them asks about its files. */
-  let caches = { revision, appliedFolders: new Map<string, readonly AppliedFolder[]>(), roles: new Map<string, FileRole>() };
-  function getCaches(): typeof caches {
-    if (caches.revision !== revision) caches = { revision, appliedFolders: new Map(), roles: new Map() };
-    return caches;
-  }
+  const createCaches = () => ({ appliedFolders: new Map<string, readonly AppliedFolder[]>(), roles: new Map<string, FileRole>() });
+  let caches = createCaches();
   const findAppliedFoldersOf = (file: string): readonly AppliedFolder[] =>
-    getOrCompute(getCaches().appliedFolders, file, () => findAppliedFolders(file, index));
+    getOrCompute(caches.appliedFolders, file, () => findAppliedFolders(file, index));
   const listDeclarations = (file: string): readonly ApplyDeclaration[] =>
     findAppliedFoldersOf(file).flatMap(({ declaration }) => declaration ?? []);
   const listNewNamespaceNames = (file: string): readonly string[] => [
@@ -212,7 +209,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     configure(changes) {
       options = { ...options, ...changes };
       explicitKindCache.clear();
-      revision = {};
+      caches = createCaches();
     },
     setUnsavedTexts(texts, touchedFiles) {
       unsavedTexts = texts;
@@ -221,7 +218,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     async refresh(manifestFiles = []) {
       const files = new Set(manifestFiles.map((file) => path.resolve(file)));
       const allowedRoots = await resolveAllowedRoots();
-      const hasSavedChanged = await savedObjects.refresh(options.liveGlobs.slice(0, maxSavedObjectGlobs), options.roots, allowedRoots);
+      const hasSavedChanged = await savedObjects.refresh({ globs: listLiveGlobs(), roots: options.roots, allowedRoots });
       const collectFolders = (): ReadonlySet<string> => new Set([...files].map((file) => path.dirname(file)));
       const hasDeployers = index.listUnrenderedDeclarations().length > 0;
       await kustomizationGaps.rescan(
@@ -229,7 +226,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
         () => !isDiskUnchanged(),
       );
       areKustomizationsCurrent = true;
-      revision = {};
+      caches = createCaches();
       // Also load the configuration for the files of the deployer objects that apply these files, transitively.
       for (const file of index.listFilesNeedingRendering()) files.add(file);
       for (const file of hasDeployers ? files : [])
@@ -237,7 +234,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       const folders = collectFolders();
       await chartFiles.refresh([...folders].flatMap(listPossibleChartFiles), allowedRoots);
       await projectConfigs.refresh(folders, allowedRoots);
-      [loadedFolders, revision] = [folders, {}];
+      [loadedFolders, caches] = [folders, createCaches()];
       return hasSavedChanged;
     },
     hasSavedLiveObjects: () => !savedObjects.isEmpty(),
@@ -266,7 +263,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
           return gap.code !== limitExceededCode && isIndexedFileName(gap.path) && changedFiles.includes(gap.path);
         },
       );
-      revision = {};
+      caches = createCaches();
       return hasChanged || !isSameJson(earlierGap, indexGaps.findFirst());
     },
     mayHaveSubstitutedVariables: (file) =>
@@ -280,21 +277,21 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     index,
     setRenderedDeclarations(builtDeclarations, replaced) {
       index.setBuilt(builtDeclarations, replaced);
-      revision = {};
+      caches = createCaches();
     },
-    getRevisionToken: () => revision,
+    getRevisionToken: () => caches,
     isTransformedBeforeApply: (file) => findModifyingFile(file) !== undefined,
     findFirstUnindexedPath: () => indexGaps.findFirst() ?? kustomizationGaps.findFirst(),
     getWorkspaceScope: () => ({ repositoryRoots: getRepositoryRoots(), trusted: options.trusted !== false }),
     listAppliedFolders: (file) => findAppliedFoldersOf(path.resolve(file)),
-    getRole: (file) => getOrCompute(getCaches().roles, file, () => findRole(file)),
+    getRole: (file) => getOrCompute(caches.roles, file, () => findRole(file)),
     async isSaved(file, text) {
       const content = readTextFile(path.resolve(file), 4 * text.length + 3);
       const timeout = new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), options.isSavedTimeoutMs ?? 250));
       return (await Promise.race([content.catch(() => undefined), timeout])) === text;
     },
     listGlobProblems: () =>
-      options.liveGlobs.slice(0, maxSavedObjectGlobs).flatMap((glob) => {
+      listLiveGlobs().flatMap((glob) => {
         const reason = findGlobProblem(glob, options.roots, getConfiningRoots());
         return reason === undefined ? [] : `fieldOwnership.live.files: ${glob.length > 60 ? `${glob.slice(0, 60)}…` : glob} ${reason}`;
       }),

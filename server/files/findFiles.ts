@@ -6,43 +6,34 @@ import { getErrorCode, limitExceededCode, listFolder, pathExistsSync, resolveRea
 const skippedFolders: ReadonlySet<string> = new Set([".git", "node_modules"]);
 const maxDirectoryEntries = 200_000;
 
-/** Returns the absolute paths of the files that match the globs, sorted. For `allowedRoots`, see `findGlobProblem`. */
-export async function findMatchingFiles(
-  globs: readonly string[],
-  roots: readonly string[],
-  allowedRoots: readonly string[] | undefined,
-  onUnread: UnreadableFileHandler,
-): Promise<readonly string[]> {
+export interface GlobScope {
+  readonly globs: readonly string[];
+  /** The folders that relative globs start from. */
+  readonly roots: readonly string[];
+  /** See `findGlobProblem`. */
+  readonly allowedRoots: readonly string[] | undefined;
+}
+
+/** Returns the absolute paths of the files that match the globs, sorted. */
+export async function findMatchingFiles(scope: GlobScope, onUnread: UnreadableFileHandler): Promise<readonly string[]> {
   const matchingFiles = new Set<string>();
-  for (const glob of globs.flatMap((pattern) => resolveAllowedGlobs(pattern, roots, allowedRoots))) {
+  for (const glob of resolveAllowedGlobs(scope)) {
     if (getGlobBaseFolder(glob) === glob) matchingFiles.add(path.normalize(glob));
-    else for (const file of await walkGlob(glob, allowedRoots, onUnread)) matchingFiles.add(file);
+    else for (const file of await walkGlob(glob, scope, onUnread)) matchingFiles.add(file);
   }
   return [...matchingFiles].sort();
 }
 
 /** Whether a file's path matches one of the globs, without looking at the disk. */
-export function matchesAnyGlob(
-  file: string,
-  globs: readonly string[],
-  roots: readonly string[],
-  allowedRoots: readonly string[] | undefined,
-): boolean {
+export function matchesAnyGlob(file: string, scope: GlobScope): boolean {
   const slashPath = toSlashes(path.resolve(file));
-  return globs.some((glob) =>
-    resolveAllowedGlobs(glob, roots, allowedRoots).some((absoluteGlob) => parseGlob(absoluteGlob).test(slashPath)),
-  );
+  return resolveAllowedGlobs(scope).some((glob) => parseGlob(glob).test(slashPath));
 }
 
 /** Whether `findMatchingFiles` would return this file if it existed. */
-export function isInSearchScope(
-  file: string,
-  globs: readonly string[],
-  roots: readonly string[],
-  allowedRoots: readonly string[] | undefined,
-): boolean {
-  const folders = toSlashes(path.dirname(getDisplayName(file, roots))).split("/");
-  return !folders.some((name) => skippedFolders.has(name)) && matchesAnyGlob(file, globs, roots, allowedRoots);
+export function isInSearchScope(file: string, scope: GlobScope): boolean {
+  const folders = toSlashes(path.dirname(getDisplayName(file, scope.roots))).split("/");
+  return !folders.some((name) => skippedFolders.has(name)) && matchesAnyGlob(file, scope);
 }
 
 /**
@@ -58,8 +49,8 @@ export function findGlobProblem(glob: string, roots: readonly string[], allowedR
   return resolveGlob(glob, roots).some(isOutside) ? "lies outside the workspace, which is not trusted" : undefined;
 }
 
-function resolveAllowedGlobs(glob: string, roots: readonly string[], allowedRoots: readonly string[] | undefined): readonly string[] {
-  return findGlobProblem(glob, roots, allowedRoots) === undefined ? resolveGlob(glob, roots) : [];
+function resolveAllowedGlobs({ globs, roots, allowedRoots }: GlobScope): readonly string[] {
+  return globs.flatMap((glob) => (findGlobProblem(glob, roots, allowedRoots) === undefined ? resolveGlob(glob, roots) : []));
 }
 
 function resolveGlob(glob: string, roots: readonly string[]): readonly string[] {
@@ -71,11 +62,7 @@ function resolveGlob(glob: string, roots: readonly string[]): readonly string[] 
   );
 }
 
-async function walkGlob(
-  glob: string,
-  allowedRoots: readonly string[] | undefined,
-  onUnread: UnreadableFileHandler,
-): Promise<readonly string[]> {
+async function walkGlob(glob: string, { allowedRoots }: GlobScope, onUnread: UnreadableFileHandler): Promise<readonly string[]> {
   const pattern = parseGlob(glob);
   const files: string[] = [];
   const pendingFolders = [getGlobBaseFolder(glob)];

@@ -2,7 +2,7 @@
 
 import { setImmediate } from "node:timers/promises";
 import { mapConcurrently } from "../common/mapConcurrently.ts";
-import { findMatchingFiles, isInSearchScope, resolvesInside } from "./findFiles.ts";
+import { findMatchingFiles, type GlobScope, isInSearchScope, resolvesInside } from "./findFiles.ts";
 import { findConfinedRoot, findInputRefusal } from "./readPolicy.ts";
 import { getErrorCode, limitExceededCode, readTextFile, statRegularFile, type UnreadableFileHandler } from "./regularFile.ts";
 
@@ -12,20 +12,12 @@ export interface ParsedFileCache<T> {
    * `allowedRoots` is treated as missing.
    */
   refresh(files: Iterable<string>, allowedRoots?: readonly string[]): Promise<boolean>;
-  /** Like `refresh`, for all files matching the scope. If `changedFiles` is given, only those are checked. */
-  refreshByGlobs(scope: GlobSearchScope, changedFiles: readonly string[] | undefined): Promise<boolean>;
+  /** Like `refresh`, for at most `maxFiles` files that match the scope. If `changedFiles` is given, only those are checked. */
+  refreshByGlobs(scope: GlobScope, maxFiles: number, changedFiles?: readonly string[]): Promise<boolean>;
   /** Returns a file's parsed content; undefined if the file is missing. */
   get(file: string): T | undefined;
   isEmpty(): boolean;
   all(): Iterable<readonly [file: string, found: ParsedFile<T>]>;
-}
-
-/** The globs and roots to search, and the maximum number of files to read. */
-export interface GlobSearchScope {
-  readonly globs: readonly string[];
-  readonly roots: readonly string[];
-  readonly within: readonly string[] | undefined;
-  readonly max: number;
 }
 
 export interface ParsedFile<T> {
@@ -46,7 +38,7 @@ export interface ParsedFileCacheOptions<T> {
   readonly maxTotalBytes: number;
   readonly onUnread: UnreadableFileHandler;
   /** Provides the value for an unreadable file, which is otherwise treated as missing. */
-  readonly createUnreadableValue?: (reason: string) => T;
+  readonly createUnreadableValue?: (reason: string, file: string) => T;
   /** As in `ReadScope`. */
   readonly isUserSupplied?: boolean;
   readonly getUnsavedText?: GetUnsavedText | undefined;
@@ -84,7 +76,7 @@ export function createParsedFileCache<T>({
       if (stats === undefined) return undefined;
       const refusal = findConfinedRoot(file) === undefined ? undefined : await findInputRefusal(file, isUserSupplied);
       if (refusal !== undefined)
-        return { fingerprint: refusal.cause, size: 0, modifiedAt: 0, parsedContent: createUnreadableValue?.(refusal.message) };
+        return { fingerprint: refusal.cause, size: 0, modifiedAt: 0, parsedContent: createUnreadableValue?.(refusal.message, file) };
       const { mtimeMs, size } = stats;
       const unsavedText = getUnsavedText?.(file);
       const fingerprint = unsavedText ?? `${mtimeMs}/${size}`;
@@ -99,7 +91,7 @@ export function createParsedFileCache<T>({
       if (createUnreadableValue === undefined) return undefined;
       // If the disk hangs, the previous result is better than none.
       if (cachedFile !== undefined && (code === "ETIMEDOUT" || cachedFile.fingerprint === code)) return cachedFile;
-      return { fingerprint: code, size: 0, modifiedAt: 0, parsedContent: createUnreadableValue(code) };
+      return { fingerprint: code, size: 0, modifiedAt: 0, parsedContent: createUnreadableValue(code, file) };
     }
   }
 
@@ -132,21 +124,15 @@ export function createParsedFileCache<T>({
 
   return {
     refresh: (files, allowedRoots) => rebuildCache(files, allowedRoots, new Map()),
-    async refreshByGlobs({ globs, roots, within, max }, changedFiles) {
-      if (changedFiles === undefined) {
-        const matchingFiles = await findMatchingFiles(globs, roots, within, onUnread);
-        const firstSkipped = matchingFiles[max];
-        if (firstSkipped !== undefined) onUnread(firstSkipped, limitExceededCode);
-        return rebuildCache(matchingFiles.slice(0, max), within, new Map());
-      }
-      const changedInScope = changedFiles.filter((file) => isInSearchScope(file, globs, roots, within));
-      if (changedInScope.length === 0) return false;
-      const unchangedFiles = new Map(cache);
-      for (const file of changedInScope) unchangedFiles.delete(file);
-      const freeSlots = Math.max(0, max - unchangedFiles.size);
-      const firstSkipped = changedInScope[freeSlots];
+    async refreshByGlobs(scope, maxFiles, changedFiles) {
+      const files = changedFiles?.filter((file) => isInSearchScope(file, scope)) ?? (await findMatchingFiles(scope, onUnread));
+      if (changedFiles !== undefined && files.length === 0) return false;
+      const unchangedFiles = new Map(changedFiles === undefined ? [] : cache);
+      for (const file of files) unchangedFiles.delete(file);
+      const freeSlots = Math.max(0, maxFiles - unchangedFiles.size);
+      const firstSkipped = files[freeSlots];
       if (firstSkipped !== undefined) onUnread(firstSkipped, limitExceededCode);
-      const hasChanged = await rebuildCache(changedInScope.slice(0, freeSlots), within, unchangedFiles);
+      const hasChanged = await rebuildCache(files.slice(0, freeSlots), scope.allowedRoots, unchangedFiles);
       cache = new Map([...cache].sort(([a], [b]) => (a < b ? -1 : 1)));
       return hasChanged;
     },

@@ -4,7 +4,7 @@
  * `outOfScope` accumulate.
  */
 import path from "node:path";
-import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
+import { memoize } from "../../shared/fieldpath/collections.ts";
 import { type Glob, parseGlob } from "../../shared/manifest/glob.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { type ParsedPathRules, type PathRule, type ProjectConfigProblem, parsePathRules } from "../../shared/manifest/pathRules.ts";
@@ -45,6 +45,7 @@ export interface ConfiguredRelease extends ReleaseEntry {
 }
 
 interface ProjectConfig extends ParsedPathRules {
+  readonly file: string;
   readonly pathGlobs: readonly Glob[];
   readonly text: string;
 }
@@ -59,21 +60,16 @@ export function createProjectConfigs(onUnread: UnreadableFileHandler, getReposit
     onUnread,
     createUnreadableValue: createUnreadableConfig,
   });
-  const releasesByConfig = new WeakMap<ProjectConfig, readonly ConfiguredRelease[]>();
+  const getReleases = memoize((config: ProjectConfig) => listReleases(config, getRepositoryRoots()));
 
-  function findNearestConfig(file: string): readonly [file: string, ProjectConfig] | readonly [] {
-    if (configFiles.isEmpty()) return [];
-    for (const candidatePath of listCandidatePaths(path.dirname(file), getRootSet(getRepositoryRoots()))) {
-      const config = configFiles.get(candidatePath);
-      if (config !== undefined) return [candidatePath, config];
-    }
-    return [];
+  function findNearestConfig(file: string): ProjectConfig | undefined {
+    if (configFiles.isEmpty()) return undefined;
+    return listCandidatePaths(path.dirname(file), getRootSet(getRepositoryRoots())).map(configFiles.get).find(Boolean);
   }
 
   function listNearestConfigReleases(file: string): readonly ConfiguredRelease[] {
-    const [configFile, config] = findNearestConfig(path.resolve(file));
-    if (configFile === undefined || config === undefined) return [];
-    return getOrCompute(releasesByConfig, config, () => listReleases(config, configFile, getRepositoryRoots()));
+    const config = findNearestConfig(path.resolve(file));
+    return config === undefined ? [] : getReleases(config);
   }
 
   const listConfiguredReleases = (file: string): readonly ConfiguredRelease[] =>
@@ -86,13 +82,12 @@ export function createProjectConfigs(onUnread: UnreadableFileHandler, getReposit
     },
     getRules(givenFile) {
       const file = path.resolve(givenFile);
-      const [configFile, config] = findNearestConfig(file);
-      if (configFile === undefined || config === undefined) return undefined;
+      const config = findNearestConfig(file);
+      if (config === undefined) return undefined;
       // A values file takes the rules of its release, including the cluster and namespace.
       const release = listConfiguredReleases(file).findLast(({ values }) => values.includes(file));
       if (release !== undefined) return release.rules;
-      const problems = listConfigProblems(config, getDisplayName(configFile, getRepositoryRoots()));
-      return { file: configFile, ...problems, ...mergeConfigEntries(config, createEntryMatcher(config, configFile, file)) };
+      return { ...describeConfig(config, getRepositoryRoots()), ...mergeConfigEntries(config, createEntryMatcher(config, file)) };
     },
     listConfiguredReleases,
     listRemoteReleasesIn: (file) =>
@@ -100,22 +95,22 @@ export function createProjectConfigs(onUnread: UnreadableFileHandler, getReposit
   };
 }
 
-function createEntryMatcher({ pathGlobs }: ProjectConfig, configFile: string, file: string): (index: number) => boolean {
+function createEntryMatcher({ pathGlobs, file: configFile }: ProjectConfig, file: string): (index: number) => boolean {
   const relativePath = toSlashes(path.relative(path.dirname(configFile), file));
   return (index) => pathGlobs[index]?.test(relativePath) === true;
 }
 
-function listReleases(config: ProjectConfig, file: string, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
-  const entries = listReleaseEntries(config.rules, path.dirname(file));
+function listReleases(config: ProjectConfig, repositoryRoots: readonly string[]): readonly ConfiguredRelease[] {
+  const entries = listReleaseEntries(config.rules, path.dirname(config.file));
   const releaseIndexes = new Set(entries.map(({ index }) => index));
-  const problems = listConfigProblems(config, getDisplayName(file, repositoryRoots));
+  const description = describeConfig(config, repositoryRoots);
   const releasesByIdentity = new Map<string, ConfiguredRelease>();
   for (const entry of entries) {
-    const matchesAnchor = createEntryMatcher(config, file, entry.anchor);
+    const matchesAnchor = createEntryMatcher(config, entry.anchor);
     // Skip later entries that define other releases of the same chart: their paths match too, but they configure only their own release.
     const appliesToRelease = (index: number): boolean =>
       index === entry.index || (!(index > entry.index && releaseIndexes.has(index)) && matchesAnchor(index));
-    const rules = { file, ...problems, ...mergeConfigEntries(config, appliesToRelease) };
+    const rules = { ...description, ...mergeConfigEntries(config, appliesToRelease) };
     // A later entry for the same release replaces the earlier one.
     const identity = JSON.stringify([entry.anchor, entry.name, rules.namespace, rules.context]);
     releasesByIdentity.delete(identity);
@@ -141,32 +136,29 @@ function normalizeCase(folder: string): string {
   return path.sep === "/" ? folder : folder.toLowerCase();
 }
 
-function parseProjectConfig(text: string): ProjectConfig {
+function parseProjectConfig(text: string, file: string): ProjectConfig {
   const { rules, problems } = parsePathRules(text);
-  return {
-    text,
-    rules,
-    problems,
-    pathGlobs: rules.map((rule) => parseGlob(rule.path.replace(/^\.?\//, "").replace(/\/$/, "/**"))),
-  };
+  const pathGlobs = rules.map((rule) => parseGlob(rule.path.replace(/^\.?\//, "").replace(/\/$/, "/**")));
+  return { file, text, rules, problems, pathGlobs };
 }
 
 /**
  * An unreadable config could name any cluster, so it is reported as an error and the files that it covers are not compared with a cluster.
  */
-function createUnreadableConfig(reason: string): ProjectConfig {
+function createUnreadableConfig(reason: string, file: string): ProjectConfig {
   const message = `it cannot be read (${reason})`;
-  return { text: "", rules: [], pathGlobs: [], problems: [{ severity: "error", message, range: { start: 0, end: 0 } }] };
+  return { file, text: "", rules: [], pathGlobs: [], problems: [{ severity: "error", message, range: { start: 0, end: 0 } }] };
 }
 
-function listConfigProblems({ text, problems }: ProjectConfig, displayName: string): Pick<ResolvedProjectConfig, "error" | "warnings"> {
+function describeConfig({ file, text, problems }: ProjectConfig, repositoryRoots: readonly string[]): ResolvedProjectConfig {
+  const displayName = getDisplayName(file, repositoryRoots);
   const lineIndex = createLineIndex(problems.length === 0 ? "" : text);
   const formatProblems = (wantedSeverity: ProjectConfigProblem["severity"]): string[] =>
     problems
       .filter(({ severity }) => severity === wantedSeverity)
       .map(({ message, range }) => `${displayName}, line ${lineIndex.positionAt(range.start).line + 1}: ${message}`);
   const [error] = formatProblems("error");
-  return { ...(error !== undefined && { error }), warnings: formatProblems("warning") };
+  return { file, ...(error !== undefined && { error }), warnings: formatProblems("warning") };
 }
 
 function mergeConfigEntries({ rules }: ProjectConfig, isEntryApplicable: (index: number) => boolean): Partial<ResolvedProjectConfig> {

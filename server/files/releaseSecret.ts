@@ -2,7 +2,7 @@
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
 import { parseJson } from "../../shared/fieldpath/json.ts";
-import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
+import { asMap, stringAt, type Value, type ValueMap, valueAt } from "../../shared/fieldpath/value.ts";
 
 /** What Helm stores of a revision, including Secret values. */
 export interface StoredRelease {
@@ -32,10 +32,11 @@ export async function decodeReleaseSecret(
   const release = jsonBytes && parseJson(jsonBytes.toString(), "copies", limit.values).value;
   const manifest = stringAt(release, "manifest");
   if (manifest === undefined) return undefined;
-  const mapAt = (...keys: readonly string[]): ValueMap => [valueAt(release, ...keys)].find(isMap) ?? new Map();
   return {
     manifest,
     ...(stringAt(release, "apply_method") === "ssa" && { isServerSide: true }),
-    ...(withValues && { values: { supplied: mapAt("config"), chartDefaults: mapAt("chart", "values") } }),
+    ...(withValues && {
+      values: { supplied: asMap(valueAt(release, "config")), chartDefaults: asMap(valueAt(release, "chart", "values")) },
+    }),
   };
 }

@@ -7,8 +7,9 @@ import { groupByEachKey } from "../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import type { ObjectKey } from "../../shared/manifest/model.ts";
 import { getApiGroup } from "../../shared/schema/kindNames.ts";
-import { getDisplayName } from "./findFiles.ts";
+import { type GlobScope, getDisplayName } from "./findFiles.ts";
 import { createParsedFileCache, type ParsedFile } from "./parsedFiles.ts";
 import type { UnreadableFileHandler } from "./regularFile.ts";
 
@@ -23,18 +24,12 @@ export interface SavedLiveObject {
   readonly value: () => Value;
 }
 
-export interface SavedLiveObjectQuery {
-  /** Group and kind must match; the version may differ. */
-  readonly apiVersion: string;
-  readonly kind: string;
-  /** The namespace to look in. Undefined matches any namespace if the match is unique. */
-  readonly namespace: string | undefined;
-  readonly name: string;
-}
+/** Group and kind must match; the version may differ. An undefined namespace matches any, if the match is unique. */
+export type SavedLiveObjectQuery = ObjectKey;
 
 export interface SavedLiveObjectIndex {
   /** Rereads changed files and returns true if there were any. Files outside `allowedRoots` are ignored. */
-  refresh(globs: readonly string[], roots: readonly string[], allowedRoots: readonly string[] | undefined): Promise<boolean>;
+  refresh(scope: GlobScope): Promise<boolean>;
   isEmpty(): boolean;
   find(query: SavedLiveObjectQuery): SavedLiveObject | undefined;
   /** Returns the objects of all documents that contain this text. Other documents are not parsed. */
@@ -56,11 +51,14 @@ export function createSavedLiveObjectIndex(onUnread: UnreadableFileHandler): Sav
   /** Indexed by object name, because thousands of objects are looked up in thousands of files. */
   let mentionsByName: ReadonlyMap<string, readonly ObjectNameMention[]> = new Map();
   return {
-    async refresh(globs, nextRoots, allowedRoots) {
-      roots = nextRoots;
-      const hasChanged = await files.refreshByGlobs({ globs, roots, within: allowedRoots, max: Number.POSITIVE_INFINITY }, undefined);
-      if (hasChanged) mentionsByName = indexByMentionedName(files.all());
-      return hasChanged;
+    async refresh(scope) {
+      roots = scope.roots;
+      if (!(await files.refreshByGlobs(scope, Number.POSITIVE_INFINITY))) return false;
+      const mentions = [...files.all()].flatMap(([file, parsedFile]) =>
+        (parsedFile.parsedContent ?? []).map((savedDocument) => ({ file, parsedFile, savedDocument })),
+      );
+      mentionsByName = groupByEachKey(mentions, ({ savedDocument }) => savedDocument.mentionedObjectNames);
+      return true;
     },
     isEmpty: files.isEmpty,
     findObjectsContaining: (text) =>
@@ -75,15 +73,6 @@ interface ObjectNameMention {
   readonly file: string;
   readonly parsedFile: ParsedFile<readonly SavedDocument[]>;
   readonly savedDocument: SavedDocument;
-}
-
-function indexByMentionedName(
-  files: Iterable<readonly [string, ParsedFile<readonly SavedDocument[]>]>,
-): ReadonlyMap<string, readonly ObjectNameMention[]> {
-  const mentions = [...files].flatMap(([file, parsedFile]) =>
-    (parsedFile.parsedContent ?? []).map((savedDocument) => ({ file, parsedFile, savedDocument })),
-  );
-  return groupByEachKey(mentions, ({ savedDocument }) => [...savedDocument.mentionedObjectNames]);
 }
 
 function splitSavedDocuments(text: string): readonly SavedDocument[] {

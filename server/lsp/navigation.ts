@@ -28,7 +28,7 @@ export function handleNavigation({ connection, documents, answer }: LspHandlerCo
     const name = origins[0]?.name;
     if (name === undefined) return [];
     const openByFile = new Map([...documents.values()].map((document) => [toFilePath(document.uri) ?? document.uri, document]));
-    const onDisk = await findMatchingFiles(["**/*.{yaml,yml}"], listRoots(), listRoots(), () => undefined);
+    const onDisk = await findMatchingFiles({ globs: ["**/*.{yaml,yml}"], roots: listRoots(), allowedRoots: listRoots() }, () => undefined);
     const files = [...new Set([ownFile, ...openByFile.keys(), ...onDisk])]
       .map((file) => ({ file, distance: file === ownFile ? -1 : countLevelsToCommonFolder(ownFile, file) }))
       .sort((a, b) => a.distance - b.distance);

@@ -3,7 +3,7 @@
  * Invariant: nothing is guessed. An edit outside rendered values only shifts the source ranges after it.
  */
 import { splitJsonPointer } from "../../shared/fieldpath/jsonPointer.ts";
-import { isCollection, isList, isMap, type Value, valueAt } from "../../shared/fieldpath/value.ts";
+import { isCollection, isList, isMap, mapItems, mapValues, type Value } from "../../shared/fieldpath/value.ts";
 import { computeSpanningEdit } from "../../shared/manifest/applyEdits.ts";
 import type { Range } from "../../shared/manifest/model.ts";
 import { parseDocumentsIfValid } from "./locatedValues.ts";
@@ -100,9 +100,7 @@ function parseScalar(yamlText: string): Value | undefined {
 /** Replaces the scalar at a JSON pointer's segments. The maps around an edit contain it too, and are not worth parsing. */
 function replaceScalar(value: Value, [key, ...rest]: readonly string[], compute: () => Value | undefined): Value {
   if (key === undefined) return isCollection(value) ? value : (compute() ?? value);
-  const child = isList(value) ? value[Number(key)] : valueAt(value, key);
-  const newChild = child === undefined ? child : replaceScalar(child, rest, compute);
-  if (newChild === undefined || newChild === child) return value;
-  if (isList(value)) return value.with(Number(key), newChild);
-  return isMap(value) ? new Map(value).set(key, newChild) : value;
+  const visit = (child: Value, name: string | number): Value => (String(name) === key ? replaceScalar(child, rest, compute) : child);
+  if (isList(value)) return mapItems(value, visit);
+  return isMap(value) ? mapValues(value, visit) : value;
 }

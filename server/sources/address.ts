@@ -21,6 +21,7 @@ export interface SourceAddress {
   readonly rangeOf?: "flux" | "argo" | undefined;
 }
 
+export const gitProtocols: readonly string[] = ["https:", "http:", "ssh:", "git:"];
 export const pinOciChartAdvice = "To have it checked, select the chart by its digest or version";
 
 export function parseSourceAddress(source: RemoteSource): SourceAddress {
@@ -30,12 +31,7 @@ export function parseSourceAddress(source: RemoteSource): SourceAddress {
     if (rangeOf !== undefined && !isVersionRange(ref)) throw new FetchError("its version range is not valid", "Correct the range");
     const version = rangeOf === undefined ? validateAddressField(ref, /^(?:\w[\w./@+-]*)?$/, "Git ref") : ref.trim().split(/\s+/).join(" ");
     const scpForm = /^\w[\w.-]*@\w[\w.-]*:[\w~/][\w.~/-]*$/.test(source.url) && !source.url.includes("..") ? source.url : undefined;
-    const url = parseSourceUrl(scpForm === undefined ? source.url : `ssh://${scpForm.replace(/:\/?/, "/")}`, [
-      "https:",
-      "http:",
-      "ssh:",
-      "git:",
-    ]);
+    const url = parseSourceUrl(scpForm === undefined ? source.url : `ssh://${scpForm.replace(/:\/?/, "/")}`, gitProtocols);
     return { kind: "git", url, scpForm, chart: "", version, rangeOf };
   }
   // helmfile accepts `1.2.3@sha256:…`, in which the digest takes precedence over the version.

@@ -6,11 +6,11 @@
  *     entries/DIGEST-BYTES/    the content; the folder's mtime is its last use
  *     tmp/                     fetches and removals in progress
  */
-import { mkdir, readdir, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { mkdir, readdir, rename, rm, utimes, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { createSemaphore } from "../common/semaphore.ts";
 import { pathExists } from "../files/git/repository.ts";
-import { readRegularFile } from "../files/regularFile.ts";
+import { findStats, readRegularFile } from "../files/regularFile.ts";
 import { withTemporaryFolder } from "../files/temporaryFolder.ts";
 import type { SourceAddress } from "./address.ts";
 import { FetchError } from "./fetchError.ts";
@@ -109,14 +109,10 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
 }
 
 async function listEntriesOldestFirst(folder: string): Promise<readonly { readonly name: string; readonly ageMs: number }[]> {
-  const names = await readdir(folder);
-  const entryAges = await Promise.all(
-    names.map((name) =>
-      stat(path.join(folder, name)).then(
-        ({ mtimeMs }) => [{ name, ageMs: Date.now() - mtimeMs }],
-        () => [],
-      ),
-    ),
-  );
-  return entryAges.flat().sort((a, b) => b.ageMs - a.ageMs);
+  const entryAges: { name: string; ageMs: number }[] = [];
+  for (const name of await readdir(folder)) {
+    const stats = await findStats(path.join(folder, name));
+    if (stats !== undefined) entryAges.push({ name, ageMs: Date.now() - stats.mtimeMs });
+  }
+  return entryAges.sort((a, b) => b.ageMs - a.ageMs);
 }

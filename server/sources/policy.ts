@@ -1,5 +1,5 @@
 /** The user's fetch policy: the allowed hosts and the mirrors. Files in a workspace cannot change it. */
-import { parseSourceUrl, type SourceAddress } from "./address.ts";
+import { gitProtocols, parseSourceUrl, type SourceAddress } from "./address.ts";
 import { FetchError, HostNotAllowedError } from "./fetchError.ts";
 
 export interface FetchPolicy {
@@ -26,7 +26,7 @@ function isHostAllowed({ allowedHosts }: FetchPolicy, { host, hostname }: URL): 
 const mirrorProtocolsByKind: Readonly<Record<SourceAddress["kind"], readonly string[]>> = {
   repository: ["https:", "http:", "oci:"],
   oci: ["oci:", "https:", "http:"],
-  git: ["https:", "http:", "ssh:", "git:"],
+  git: gitProtocols,
   file: ["https:", "http:"],
 };
 

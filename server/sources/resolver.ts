@@ -12,17 +12,13 @@ import { type CachedSource, createSourceCache, evictionGraceMs } from "./cache.t
 import { createChartIndexSharing } from "./chartIndexes.ts";
 import { fetchChart, type HelmRepositoryUrlsByName, listHelmRepositories, normalizeRepositoryUrl } from "./fetchChart.ts";
 import { FetchError, HostNotAllowedError, VersionGoneError } from "./fetchError.ts";
-import { defaultFetchLimits, type FetchLimits } from "./fetcher.ts";
+import { defaultFetchLimits, type FetchContext, type FetchLimits } from "./fetcher.ts";
 import { fetchFile } from "./fetchFile.ts";
 import { fetchGit } from "./fetchGit.ts";
 import type { RemoteSource, RemoteSourceResolver, SourceLookupResult, StaleSource } from "./model.ts";
-import { authorizeAddress, type FetchPolicy } from "./policy.ts";
+import { authorizeAddress } from "./policy.ts";
 
-export interface SourceResolverOptions {
-  readonly policy: FetchPolicy;
-  /** The workspace's root folders. Programs inside them are never run. */
-  readonly roots: readonly string[];
-  readonly env: NodeJS.ProcessEnv;
+export interface SourceResolverOptions extends Pick<FetchContext, "policy" | "roots" | "env"> {
   /** Called when an uncached source needs a host that is not allowed. Returns how the user can allow it. */
   readonly onConsentNeeded: (host: string) => string;
   /** How long a fetched range, branch or file counts as current. By default each resolver refreshes it once. */

@@ -2,9 +2,11 @@
  * Parses and matches versions and ranges as Helm, helmfile, Flux and Argo CD do. They use Masterminds/semver, whose syntax and prerelease
  * rule differ from npm's, so npm's `semver` only evaluates one constraint at a time.
  */
+
 import compare from "semver/functions/compare.js";
 import satisfies from "semver/functions/satisfies.js";
 import valid from "semver/functions/valid.js";
+import { groupBy } from "../../shared/fieldpath/collections.ts";
 
 interface VersionConstraint {
   readonly operator: string;
@@ -39,16 +41,10 @@ export function isVersionInRange(version: string, range: string): boolean {
 /** Returns the highest version in the range. Returns several if they differ only in spelling or build metadata. */
 export function listHighestVersionsInRange(versions: readonly string[], range: string): readonly string[] {
   const alternatives = parseVersionRange(range) ?? [];
-  let highestMatch: { readonly version: string; readonly spellings: string[] } | undefined;
-  for (const rawVersion of versions) {
-    const version = normalizeVersion(rawVersion);
-    if (version === undefined) continue;
-    const order = highestMatch === undefined ? 1 : compare(version, highestMatch.version);
-    if (order === 0) highestMatch?.spellings.push(rawVersion);
-    else if (order > 0 && alternatives.some((comparisons) => satisfiesAllConstraints(version, comparisons)))
-      highestMatch = { version, spellings: [rawVersion] };
-  }
-  return highestMatch?.spellings ?? [];
+  const spellingsByVersion = groupBy(versions, normalizeVersion);
+  const highestFirst = [...spellingsByVersion.keys()].filter((version) => version !== undefined).sort((a, b) => compare(b, a));
+  const match = highestFirst.find((version) => alternatives.some((constraints) => satisfiesAllConstraints(version, constraints)));
+  return match === undefined ? [] : (spellingsByVersion.get(match) ?? []);
 }
 
 function parseVersionRange(text: string): readonly (readonly VersionConstraint[])[] | undefined {

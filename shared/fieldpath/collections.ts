@@ -55,8 +55,8 @@ export function getOrCompute<K, V>(
 }
 
 /** Like `groupBy`, but an item may have several keys. */
-export function groupByEachKey<T>(items: Iterable<T>, getKeys: (item: T) => readonly string[]): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
+export function groupByEachKey<T, Key>(items: Iterable<T>, getKeys: (item: T) => Iterable<Key>): ReadonlyMap<Key, readonly T[]> {
+  const groups = new Map<Key, T[]>();
   for (const item of items) for (const key of new Set(getKeys(item))) getOrCompute(groups, key, (): T[] => []).push(item);
   return groups;
 }

@@ -131,3 +131,11 @@ export function shiftRange({ start, end }: Range, delta: number): Range {
 export function rangesTouch(a: Range, b: Range): boolean {
   return a.start <= b.end && b.start <= a.end;
 }
+
+/** Identifies an object. An undefined namespace means the context's default. */
+export interface ObjectKey {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly namespace: string | undefined;
+  readonly name: string;
+}

@@ -3,7 +3,7 @@ import type { ManagedFieldsEntry, ObjectWithManagedFields } from "../apply/model
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { FieldSet } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
-import type { ManifestDocument, ManifestObject, UndeployedFile } from "../manifest/model.ts";
+import type { ManifestDocument, ManifestObject, ObjectKey, UndeployedFile } from "../manifest/model.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { PodPolicies } from "./admission/model.ts";
 import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";
@@ -82,7 +82,7 @@ export interface Snapshot {
 }
 
 interface UninstalledObject {
-  readonly key: { readonly apiVersion: string; readonly kind: string; readonly namespace: string | undefined; readonly name: string };
+  readonly key: ObjectKey;
   readonly live: Value | undefined;
 }
 

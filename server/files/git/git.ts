@@ -5,17 +5,14 @@
 import os from "node:os";
 import { findWorkingTree } from "../mounts.ts";
 import { findProgramOutsideRoots } from "../programs/findProgram.ts";
-import { hasSucceeded, runProgram } from "../programs/runProgram.ts";
+import { hasSucceeded, type ProgramOptions, runProgram } from "../programs/runProgram.ts";
 
 /** Runs git and returns its output; undefined if it fails or exceeds a limit. */
 export type LocalGit = (args: readonly string[], input?: string) => Promise<Buffer | undefined>;
 
-export interface GitOptions {
+export interface GitOptions extends Pick<ProgramOptions, "env" | "maxMs" | "maxBytes"> {
   /** The workspace folders, from which no program may be run. */
   readonly roots: readonly string[];
-  readonly env: NodeJS.ProcessEnv;
-  readonly maxMs: number;
-  readonly maxBytes: number;
   /** Receives the stderr of a command that fails. */
   readonly onFailure?: (stderr: string) => void;
 }

@@ -5,6 +5,8 @@ import type { ApplyDeclaration, DeclaredSource } from "./declarations.ts";
 import type { GitOpsObject } from "./gitOps.ts";
 import type { RepositoryIndex } from "./repositoryIndex.ts";
 
+type Index = Omit<RepositoryIndex, "refresh" | "setBuilt">;
+
 export interface AppliedFolder {
   readonly folder: string;
   /** `declaration` and `deployer` are both absent if kubectl applies the folder. */
@@ -16,22 +18,10 @@ export interface AppliedFolder {
  * Lists the folders through which a file is applied: first those that a deployer applies, then the outermost kustomizations that include
  * the file and that no deployer applies.
  */
-export function findAppliedFolders(file: string, index: RepositoryIndex): readonly AppliedFolder[] {
+export function findAppliedFolders(file: string, index: Index): readonly AppliedFolder[] {
   const { listIncludingFolders, isOutermost, existsIn } = index;
-  const findFoldersByReadMode = (
-    targets: readonly string[],
-    ...readModes: readonly DeclaredSource["readMode"][]
-  ): readonly AppliedFolder[] =>
-    targets.flatMap((target) =>
-      index.findNaming(target).flatMap((declaration) => {
-        const source = declaration.sources.find(
-          (candidate) => readModes.includes(candidate.readMode) && (candidate.folder === target || candidate.inputs.includes(target)),
-        );
-        return source === undefined
-          ? []
-          : { folder: source.folder ?? target, declaration, ...(declaration.deployer && { deployer: declaration.deployer }) };
-      }),
-    );
+  const findFoldersByReadMode = (targets: readonly string[], ...readModes: readonly DeclaredSource["readMode"][]) =>
+    targets.flatMap((target) => findReaders(target, readModes, index));
   const findRecursivelyAppliedParents = (target: string): readonly AppliedFolder[] => {
     const ancestorFolders = listFolderAndAncestors(path.dirname(target));
     if (ancestorFolders.every((folder) => index.findNaming(folder).length === 0)) return [];
@@ -63,17 +53,19 @@ export function findAppliedFolders(file: string, index: RepositoryIndex): readon
   ];
 }
 
+/** Finds the deployments that read a folder or an input in one of these modes. */
+function findReaders(target: string, readModes: readonly DeclaredSource["readMode"][], index: Index): readonly AppliedFolder[] {
+  return index.findNaming(target).flatMap((declaration) => {
+    const { sources, deployer } = declaration;
+    const source = sources.find(({ readMode, folder, inputs }) => readModes.includes(readMode) && [folder, ...inputs].includes(target));
+    return source === undefined ? [] : { folder: source.folder ?? target, declaration, ...(deployer && { deployer }) };
+  });
+}
+
 /** Finds the declarations that install the chart containing `file`, or that use `file` as a values file. */
-export function findChartDeclarations(
-  file: string,
-  index: Pick<RepositoryIndex, "findNaming" | "findDeclaredIn">,
-): readonly ApplyDeclaration[] {
+export function findChartDeclarations(file: string, index: Index): readonly ApplyDeclaration[] {
   const findChartsReferencing = (target: string): readonly ApplyDeclaration[] =>
-    index
-      .findNaming(target)
-      .filter(({ sources }) =>
-        sources.some((source) => source.readMode === "chart" && (source.folder === target || source.inputs.includes(target))),
-      );
+    findReaders(target, ["chart"], index).flatMap(({ declaration }) => declaration ?? []);
   const declarationsUsingValues = findChartsReferencing(file);
   // A file such as values-prod.yaml is inside the chart, but belongs only to the releases that list it.
   const isOptionalValuesFile =

@@ -17,18 +17,16 @@ import { getDisplayName } from "../findFiles.ts";
 import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";
 import { readTextFile, type UnreadableFileHandler } from "../regularFile.ts";
 
+type ListNewNames = (file: string) => readonly string[];
+
 export interface WorkspaceCrdIndex {
   /** Rescans all files, or only `changedFiles`. Returns true if a CRD may have changed. */
   refresh(roots: readonly string[], allowedRoots?: readonly string[], changedFiles?: readonly string[]): Promise<boolean>;
   findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
   /** Whether any scanned file defines a Namespace with this name, as it is written or as `listNewNames` says a build renames it. */
-  hasNamespace(name: string, listNewNames: (file: string) => readonly string[]): boolean;
+  hasNamespace(name: string, listNewNames: ListNewNames): boolean;
   /** Returns that Namespace, unless its copies have different labels, or a patch may change its Pod Security level. */
-  findNamespace(
-    name: string,
-    listNewNames: (file: string) => readonly string[],
-    isElsewhere?: (file: string) => boolean,
-  ): Value | undefined;
+  findNamespace(name: string, listNewNames: ListNewNames, isElsewhere?: (file: string) => boolean): Value | undefined;
 }
 
 /** A CustomResourceDefinition. */
@@ -176,7 +174,7 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsa
     return undefined;
   }
 
-  const listNamespaces = (name: string, listNewNames: (file: string) => readonly string[]) =>
+  const listNamespaces = (name: string, listNewNames: ListNewNames) =>
     [...scannedFiles.all()].flatMap(([file, { parsedContent }]) =>
       (parsedContent?.namespaces ?? [])
         .filter((one) => stringAt(one, "metadata", "name") === name || listNewNames(file).includes(name))
@@ -186,8 +184,8 @@ export function createWorkspaceCrdIndex(onUnread: UnreadableFileHandler, getUnsa
   return {
     async refresh(nextRoots, allowedRoots, changedFiles) {
       roots = nextRoots;
-      const scope = { globs: ["**/*.{yaml,yml,json}"], roots, within: allowedRoots, max: maxFiles };
-      const hasChanged = await scannedFiles.refreshByGlobs(scope, changedFiles);
+      const scope = { globs: ["**/*.{yaml,yml,json}"], roots, allowedRoots };
+      const hasChanged = await scannedFiles.refreshByGlobs(scope, maxFiles, changedFiles);
       if (hasChanged || changedFiles === undefined) kindsById.clear();
       return hasChanged;
     },

@@ -1,5 +1,6 @@
 /** Types for the Flux and Argo CD objects that tell a GitOps controller what to apply. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { ObjectKey } from "../../../shared/manifest/model.ts";
 
 export interface DeployerObject {
   /** The file that declares the object. */
@@ -43,19 +44,9 @@ export interface CommitView {
   /** The Namespaces that are created first. */
   readonly namespaces?: readonly string[];
   /** See `PodPolicyChange`. */
-  readonly podPolicies?: readonly {
-    readonly kind: string;
-    readonly name: string;
-    readonly namespace: string | undefined;
-    readonly value: Value | undefined;
-  }[];
+  readonly podPolicies?: readonly (Omit<ObjectKey, "apiVersion"> & { readonly value: Value | undefined })[];
   /** The objects that the unit no longer has and does not delete, and that another unit of the commit takes over. */
-  readonly adoptedObjects?: readonly {
-    readonly apiVersion: string;
-    readonly kind: string;
-    readonly namespace: string | undefined;
-    readonly name: string;
-  }[];
+  readonly adoptedObjects?: readonly ObjectKey[];
   /** Set if the commit changes none of the paths that the object watches. Lists the unit's inputs that it changes all the same. */
   readonly unwatchedEdits?: readonly string[];
   /** Set if the prediction only answers a question, and is not the unit's plan. Nothing is sent as a dry run for it. */

@@ -42,8 +42,8 @@ const configMapOrSecretPattern = /^kind:[ \t]*["']?(ConfigMap|Secret)\b/m;
 const maxParsedLength = 2 * 1024 * 1024;
 
 export function indexFile(text: string, file: string, readers: readonly ApplyDeclarationReader[]): IndexedFile | undefined {
-  if (text.length > maxParsedLength && sumDeployerDocumentLengths(text, file, readers) > maxParsedLength)
-    return { ...emptyIndexedFile, isTooLarge: true };
+  const sumParsedLengths = (): number => listDeployerDocuments(text, file, readers).reduce((sum, { text }) => sum + text.length, 0);
+  if (text.length > maxParsedLength && sumParsedLengths() > maxParsedLength) return { ...emptyIndexedFile, isTooLarge: true };
   const objects = findIndexedObjects(text, file, readers);
   const names = [
     ...objects.map(({ value }) => formatKindAndName(value)),
@@ -58,13 +58,11 @@ export function indexFile(text: string, file: string, readers: readonly ApplyDec
   return ["Chart.yaml", ...kustomizationNames].includes(path.basename(file)) ? emptyIndexedFile : undefined;
 }
 
-/** Sums the lengths of the documents that indexing would parse. */
-function sumDeployerDocumentLengths(text: string, file: string, readers: readonly ApplyDeclarationReader[]): number {
+/** Lists the documents that indexing parses. */
+function listDeployerDocuments(text: string, file: string, readers: readonly ApplyDeclarationReader[]): ReturnType<typeof splitDocuments> {
   const matchingReaders = readers.filter((reader) => reader.mayDeclareApplies(text, file));
   const documents = matchingReaders.length === 0 ? [] : splitDocuments(text);
-  return documents
-    .filter((document) => matchingReaders.some((reader) => reader.mayDeclareApplies(document.text, file)))
-    .reduce((length, document) => length + document.text.length, 0);
+  return documents.filter((document) => matchingReaders.some((reader) => reader.mayDeclareApplies(document.text, file)));
 }
 
 interface Parse {
@@ -85,11 +83,8 @@ export function findIndexedObjects(text: string, file: string, readers: readonly
 }
 
 function parseIndexedObjects(text: string, file: string, readers: readonly ApplyDeclarationReader[]): readonly IndexedObject[] {
-  const matchingReaders = readers.filter((reader) => reader.mayDeclareApplies(text, file));
-  if (matchingReaders.length === 0) return [];
   const makeUnique = createNameDeduplicator();
-  return splitDocuments(text).flatMap(({ text: document, start }) => {
-    if (!matchingReaders.some((reader) => reader.mayDeclareApplies(document, file))) return [];
+  return listDeployerDocuments(text, file, readers).flatMap(({ text: document, start }) => {
     const { documents } = readDocumentsAsKubectl(copyText(document));
     const kindLine = /^kind:.*/m.exec(document);
     const offset = start + (kindLine?.index ?? 0);

@@ -2,6 +2,7 @@
  * Tells a base from an overlay that others include, such as a `prod` that `staging` copies into another namespace. The kustomizations alone
  * cannot settle that, so this only picks the candidates, and keeps plain bases from being rendered at all.
  */
+import { collectReachable } from "../../../shared/fieldpath/collections.ts";
 
 export interface KustomizationSummary {
   readonly modifiesResources: boolean;
@@ -46,12 +47,8 @@ export function findInnerOverlay(folder: string, graph: KustomizationGraph): Inn
 
 /** Lists the first kustomization that modifies the folder's objects on each way outwards. */
 function listNearestModifiers(folder: string, graph: KustomizationGraph): readonly KustomizationSummary[] {
-  const modifiers: KustomizationSummary[] = [];
-  const includers = new Set(graph.listDirectIncluders(folder));
-  for (const includer of includers) {
-    const summary = graph.getSummary(includer);
-    if (summary?.modifiesResources) modifiers.push(summary);
-    else for (const outerIncluder of graph.listDirectIncluders(includer)) includers.add(outerIncluder);
-  }
-  return modifiers;
+  const includers = collectReachable(graph.listDirectIncluders(folder), (includer) =>
+    graph.getSummary(includer)?.modifiesResources ? [] : graph.listDirectIncluders(includer),
+  );
+  return [...includers].flatMap((includer) => graph.getSummary(includer) ?? []).filter(({ modifiesResources }) => modifiesResources);
 }

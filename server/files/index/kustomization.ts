@@ -5,7 +5,7 @@
  */
 import path from "node:path";
 import { collectReachable, getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
-import { isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isBlank, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { findMatchingFiles, isWithin, listFolderAndAncestors } from "../findFiles.ts";
 import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";
@@ -85,10 +85,7 @@ export function createKustomizationIndex(
     (usagesByPath.get(target) ?? []).map(({ kustomization }) => path.dirname(kustomization));
   const graph: KustomizationGraph = { listDirectIncluders, getSummary: (folder) => kustomizationsByFolder.get(folder) };
 
-  function withIncluders(initialFolders: readonly string[]): ReadonlySet<string> {
-    return collectReachable(initialFolders, listDirectIncluders);
-  }
-
+  const withIncluders = (paths: readonly string[]): ReadonlySet<string> => collectReachable(paths, listDirectIncluders);
   const listIncludingFolders: KustomizationIndex["listIncludingFolders"] = (file) => [
     ...withIncluders(kustomizationNames.includes(path.basename(file)) ? [path.dirname(file)] : listDirectIncluders(file)),
   ];
@@ -107,7 +104,8 @@ export function createKustomizationIndex(
         allKustomizationFiles.length > 0 ||
         nearbyCandidates.some((file) => (kustomizations.get(file)?.references ?? []).length > 0)
       ) {
-        allKustomizationFiles = await findMatchingFiles([`**/{${kustomizationNames.join(",")}}`], repositoryRoots, allowedRoots, onUnread);
+        const globs = [`**/{${kustomizationNames.join(",")}}`];
+        allKustomizationFiles = await findMatchingFiles({ globs, roots: repositoryRoots, allowedRoots }, onUnread);
         const firstSkipped = allKustomizationFiles[maxFiles];
         if (firstSkipped !== undefined) onUnread(firstSkipped, limitExceededCode);
         await kustomizations.refresh(new Set([...nearbyCandidates, ...allKustomizationFiles.slice(0, maxFiles)]), allowedRoots);
@@ -123,16 +121,8 @@ export function createKustomizationIndex(
     },
     findUsage(file) {
       // Follow the file, then the folders of the kustomizations that list it, since overlays reference folders.
-      const pathsToVisit = new Set([file]);
-      let lastUsage: KustomizationUsage | undefined;
-      for (const visitedPath of pathsToVisit) {
-        for (const usage of usagesByPath.get(visitedPath) ?? []) {
-          if (usage.changes) return usage;
-          lastUsage = usage;
-          pathsToVisit.add(path.dirname(usage.kustomization));
-        }
-      }
-      return lastUsage;
+      const usages = [...withIncluders([file])].flatMap((target) => usagesByPath.get(target) ?? []);
+      return usages.find(({ changes }) => changes) ?? usages.at(-1);
     },
     listIncludingFolders,
     isOutermost,
@@ -189,7 +179,8 @@ const nonResourcePathFields: readonly string[] = [
 function parseKustomization(text: string, file: string): ParsedKustomization | undefined {
   const [kustomization] = readDocumentsAsKubectl(text).documents;
   if (!isMap(kustomization)) return undefined;
-  const modifiesResources = [...kustomization].some(([name, value]) => !nonModifyingFields.has(name) && !isEmpty(value));
+  const isSet = (value: Value): boolean => (isMap(value) ? value.size > 0 : !isBlank(value));
+  const modifiesResources = [...kustomization].some(([name, value]) => !nonModifyingFields.has(name) && isSet(value));
   const references = listReferences(kustomization, file, modifiesResources);
   return {
     references,
@@ -238,12 +229,7 @@ function listChartInputs(kustomization: Value): readonly string[] {
  * are skipped.
  */
 function listPathEntries(list: Value | undefined): readonly string[] {
-  if (!isList(list)) return [];
-  return list
+  return listAt(list)
     .flatMap((entry) => (typeof entry === "string" ? [entry] : (stringAt(entry, "path") ?? [])))
     .filter((name) => !name.includes("\n"));
-}
-
-function isEmpty(value: Value): boolean {
-  return value === null || value === "" || (isList(value) && value.length === 0) || (isMap(value) && value.size === 0);
 }

@@ -12,7 +12,7 @@ import { createRepositoryFinder } from "../git/repository.ts";
 import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";
 import { omitIgnored } from "../readPolicy.ts";
 import { limitExceededCode, type UnreadableFileHandler } from "../regularFile.ts";
-import type { ApplyDeclaration, ApplyDeclarationReader, Repository } from "./declarations.ts";
+import type { ApplyDeclaration, ApplyDeclarationReader, DeployerSetting, Repository } from "./declarations.ts";
 import { type IndexedObject, indexFile } from "./indexedFile.ts";
 import { type KustomizationIndex, kustomizationNames } from "./kustomization.ts";
 
@@ -68,7 +68,6 @@ const [maxBytes, maxTotalBytes] = [32 * 1024 * 1024, 512 * 1024 * 1024];
 const [maxFiles, maxDeclarations] = [50_000, 20_000];
 /** Limits the deployer objects that share a name, because they are compared pairwise to tell their clusters apart. */
 const maxSameNameObjects = 200;
-const noDeclarations: readonly ApplyDeclaration[] = [];
 
 export function createRepositoryIndex({
   getDeclarationReaders,
@@ -91,7 +90,7 @@ export function createRepositoryIndex({
   let [declarationsByReference, renderedDeclarationsByFile] = [indexByPath([]), indexByPath([])];
   let replacedDeclarations: ReadonlySet<ApplyDeclaration> = new Set();
   let filesByName: ReadonlyMap<string, readonly string[]> = new Map();
-  let settingsByName: ReadonlyMap<string, readonly { readonly file: string; readonly value: string }[]> = new Map();
+  let settings: readonly (DeployerSetting & { readonly file: string })[] = [];
   let objectsByToolAndName = new Map<string, Set<Value>>();
   /**
    * Set once a generator, such as an ApplicationSet's, has listed the repository's files. Any change on disk may then affect the
@@ -119,7 +118,7 @@ export function createRepositoryIndex({
         .filter((value) => stringAt(value, "kind") === kind && (name === undefined || stringAt(value, "metadata", "name") === name));
     const repository = await findRepository(file);
     const findSetting = (name: string): readonly string[] =>
-      (settingsByName.get(name) ?? []).flatMap((setting) => (isWithin(setting.file, repository.top) ? setting.value : []));
+      settings.flatMap((setting) => (setting.name === name && isWithin(setting.file, repository.top) ? setting.value : []));
     const readText: Repository["readText"] = async (name) => getUnsavedText?.(name) ?? repository.readText(name);
     return { ...repository, folder: path.dirname(file), findObjects, findSetting, readText };
   }
@@ -164,7 +163,8 @@ export function createRepositoryIndex({
     ...kustomizations,
     async refresh(roots, allowedRoots, changedFiles) {
       const hasChanged = await parsedFiles.refreshByGlobs(
-        { globs: ["**/*.{yaml,yml,gotmpl}"], roots, within: allowedRoots, max: maxFiles },
+        { globs: ["**/*.{yaml,yml,gotmpl}"], roots, allowedRoots },
+        maxFiles,
         changedFiles,
       );
       searchCount++;
@@ -177,17 +177,16 @@ export function createRepositoryIndex({
       [indexedFilesKey, hasListedFiles] = [filesKey, false];
       findRepository = createRepositoryFinder(roots, allowedRoots, async (folder) => {
         hasListedFiles = true;
-        const files = await findMatchingFiles(["**/*.{yaml,yml,json}"], [folder], allowedRoots, onUnread);
+        const files = await findMatchingFiles({ globs: ["**/*.{yaml,yml,json}"], roots: [folder], allowedRoots }, onUnread);
         // A deployer's patterns match only what is in Git. In an untrusted workspace git is not run.
         return allowedRoots === undefined ? omitIgnored(files, folder, createIgnoreLookup({ roots, env: process.env })) : files;
       });
       filesByName = groupByEachKey(filesWithObjects, (file) =>
         (parsedFiles.get(file)?.objectKindsAndNames ?? []).flatMap((name) => [name, ...name.split(" ", 1)]),
       );
-      const deployerSettings = [...parsedFiles.all()].flatMap(([file, { parsedContent }]) =>
+      settings = [...parsedFiles.all()].flatMap(([file, { parsedContent }]) =>
         (parsedContent?.settings ?? []).map((setting) => ({ ...setting, file })),
       );
-      settingsByName = groupByEachKey(deployerSettings, ({ name }) => [name]);
       writtenDeclarations = await collectDeclarations(filesWithObjects);
       declarationsByFile = groupByEachKey(writtenDeclarations, ({ file }) => [file]);
       declarationsByPath = indexByPath(writtenDeclarations);
@@ -204,12 +203,10 @@ export function createRepositoryIndex({
       ),
     findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (declarationsByFile.get(file) ?? [])),
     findNaming(target) {
-      const writtenMatches = declarationsByPath.get(target);
-      const builtMatches = renderedDeclarationsByPath.get(target) ?? noDeclarations;
-      const effectiveMatches = writtenMatches?.filter(
+      const writtenMatches = (declarationsByPath.get(target) ?? []).filter(
         (declaration) => !replacedDeclarations.has(declaration) && !kustomizations.isFragment(declaration.file) && !needsBuild(declaration),
       );
-      return effectiveMatches === undefined ? builtMatches : [...effectiveMatches, ...builtMatches];
+      return [...writtenMatches, ...(renderedDeclarationsByPath.get(target) ?? [])];
     },
     findDeclarationsReferringTo: (file) =>
       (parsedFiles.get(file)?.objectKindsAndNames ?? [])

@@ -25,14 +25,10 @@ export function findSystemProgram(name: string): string {
 function quoteForCmd(argument: string): string {
   // cmd.exe cannot quote a line break.
   if (/[\r\n]/.test(argument)) throw createErrorWithCode("EINVAL");
-  // Backslashes are doubled only before a quote.
-  const parts = argument
-    .split('"')
-    .map((part) =>
-      part.replace(/\\+/g, (backslashes, offset: number) =>
-        offset + backslashes.length === part.length ? backslashes + backslashes : backslashes,
-      ),
-    );
+  // Backslashes are doubled only before a quote, including the closing one.
+  const escaped = `${argument}"`.replace(/(\\+)("?)/g, (match, backslashes: string, quote: string) =>
+    quote ? backslashes + match : match,
+  );
   // An empty substring of %cd% after each percent sign keeps cmd.exe from expanding %NAME%.
-  return `"${parts.join('""').replaceAll("%", "%%cd:~,%")}"`;
+  return `"${escaped.slice(0, -1).replaceAll('"', '""').replaceAll("%", "%%cd:~,%")}"`;
 }

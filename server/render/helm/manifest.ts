@@ -1,6 +1,5 @@
 /** Renders the objects of a release and determines what is unknown about them offline. An ordinary chart needs only one run of Helm. */
 
-import { memoize } from "../../../shared/fieldpath/collections.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { evaluateYaml } from "../../../shared/yaml/evaluate.ts";
 import { type FileRange, RenderError, type Rendering, type RenderProblem } from "../model.ts";
@@ -41,7 +40,7 @@ interface RenderedOutput extends Required<Pick<Rendering, "errors" | "leftOut" |
 
 /** Renders a release's objects and marks the fields that depend on unknown inputs. Throws `RenderError` if Helm fails. */
 export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): Promise<ReleaseManifest> {
-  const candidateInputs = findUnknownInputsCached(inputs);
+  const candidateInputs = findUnknownInputs(inputs);
   const rendering = renderOutput(inputs, candidateInputs, runHelm).then((result) => {
     const { output, notes } = selectHooks(result.output, inputs.release);
     return { ...result, output, notes: [...result.notes, ...notes], ...parseHelmOutput(output) };
@@ -87,7 +86,7 @@ function reportUnservedLookup(inputs: HelmInputs): readonly RenderProblem[] {
     chart.leftOut.length > 0 ||
     hasUnresolvedValues(inputs) ||
     layers.some(({ unknown }) => unknown !== undefined) ||
-    findUnknownInputsCached(inputs).some((input) => input.kind === "lookup" && input.bodies.some((body) => body.name === template));
+    findUnknownInputs(inputs).some((input) => input.kind === "lookup" && input.bodies.some((body) => body.name === template));
   const gap = createRenderGap(
     location,
     `Helm may fail: ${detail}`,
@@ -106,10 +105,8 @@ function locateInTemplate(chart: Chart, template: string, range: Range): FileRan
 
 /** The template edits for the first run of Helm. `ReleaseManifest.edits` has more only if that run fails. */
 function listInitialTemplateEdits(inputs: HelmInputs): TemplateEdits {
-  return disableLookupValidations(findUnknownInputsCached(inputs));
+  return disableLookupValidations(findUnknownInputs(inputs));
 }
-
-const findUnknownInputsCached = memoize(findUnknownInputs);
 
 /** Starts further runs of Helm without waiting for the first. They are repeated if it turns out to need more than the initial edits. */
 export async function runAlongsideFirstHelmRun<T>(

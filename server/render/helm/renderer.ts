@@ -5,7 +5,8 @@ import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { createLatestResultCache, LRUCache } from "../../common/lruCache.ts";
 import { sha256 } from "../../sources/fetcher.ts";
-import { getFields, type LocatedValue, listItems, locateValue, refuseLockedFile } from "../locatedValues.ts";
+import { mapFieldSourcesAsWritten } from "../kustomize/sources.ts";
+import { refuseLockedFile } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering } from "../model.ts";
 import { toRenderProblem, withoutCertainty } from "../refusals.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
@@ -185,14 +186,10 @@ const hashChartFile: (file: ChartFile) => Buffer = memoize(({ file, content }) =
 function hashHelmInputs({ release, chart, layers, capabilities }: HelmInputs): string {
   const { deployer: _deployer, values, ...settings } = release;
   const valuesWithPositions = values.map((source) =>
-    typeof source !== "string" && "part" in source ? listPositions(source.part) : source,
+    typeof source !== "string" && "part" in source ? [...mapFieldSourcesAsWritten(source.part)] : source,
   );
   const hash = createHash("sha256").update(JSON.stringify([settings, valuesWithPositions, capabilities]));
   for (const [name, file] of chart.files) hash.update(name).update(hashChartFile(file));
   for (const { name, content } of layers) if (!name.startsWith("chart/")) hash.update(`${content}\0`);
   return hash.digest("base64");
-}
-
-function listPositions(locatedValue: LocatedValue): readonly unknown[] {
-  return [locateValue(locatedValue), ...[...getFields(locatedValue).values(), ...listItems(locatedValue)].map(listPositions)];
 }

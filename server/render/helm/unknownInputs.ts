@@ -1,6 +1,6 @@
 /** The inputs that a chart gets at apply time and that an offline render lacks, each with the template lines that depend on it. */
 
-import { collectReachable, groupBy } from "../../../shared/fieldpath/collections.ts";
+import { collectReachable, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../shared/fieldpath/value.ts";
 import { chartDigestInputName, kubePatchInputName } from "../../../shared/ownership/renderFacts.ts";
@@ -32,7 +32,7 @@ export interface UnknownChartInput {
 export const lookupCallPattern: RegExp = /(?<![\w.$])lookup\b/g;
 const failCallPattern = /(?<![\w.$])fail\b/g;
 
-export function findUnknownInputs(inputs: HelmInputs): readonly UnknownChartInput[] {
+export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInput[] = memoize((inputs) => {
   const { release, capabilities, layers, templates, chart } = inputs;
   const taintedInputs: UnknownChartInput[] = [];
 
@@ -115,7 +115,7 @@ export function findUnknownInputs(inputs: HelmInputs): readonly UnknownChartInpu
     });
   }
   return taintedInputs;
-}
+});
 
 /** The values that must be true for a condition to hold: its only operand, or those of an outermost `and`. */
 function findValuesRequiredTruthy({ code }: TemplateAction): readonly (readonly string[])[] {
@@ -213,12 +213,9 @@ function isValidationOnlyTemplate({ allActions, hasLiteralText }: TaintedTemplat
  */
 export function findBodiesValidatingLookups(taintedInputs: readonly UnknownChartInput[]): ReadonlySet<TaintedTemplateBody> {
   const bodies = listLookupTaintedBodies(taintedInputs);
-  const callsByCallee = groupBy(
-    bodies.flatMap((caller) => [...caller.includedTemplates].map((callee) => ({ caller, callee }))),
-    ({ callee }) => callee,
-  );
+  const callersByBody = groupByEachKey(bodies, ({ includedTemplates }) => includedTemplates);
   const checkingBodies = bodies.filter((body) => disableLookupValidationsInBody(body).length > 0);
-  return collectReachable(checkingBodies, (body) => callsByCallee.get(body)?.map(({ caller }) => caller) ?? []);
+  return collectReachable(checkingBodies, (body) => callersByBody.get(body) ?? []);
 }
 
 /** Disables the `fail` and `required` calls that depend on `.Release.IsUpgrade` or `.Release.IsInstall`. */

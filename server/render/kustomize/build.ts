@@ -57,13 +57,9 @@ export function createKustomizeBuild(
     const [objects, firstAttempt] = await Promise.all([plainObjects, runWithSentinels(true)]);
     // Some transformers reject the sentinel keys added to maps, so retry without them.
     const tracedBuild = "objects" in firstAttempt ? firstAttempt : await runWithSentinels(false);
-    if ("objects" in tracedBuild)
-      return [...(crds ?? []), ...attachFieldSources(objects, tracedBuild.objects, tracedBuild.sentinels, layers)];
+    if ("objects" in tracedBuild) return attachFieldSources(objects, tracedBuild.objects, tracedBuild.sentinels, layers);
     const annotated = await runWithOrigins();
-    return [
-      ...(crds ?? []),
-      ...locateByOriginAnnotation(objects, "objects" in annotated ? annotated.objects : [], annotated.findOriginal, root),
-    ];
+    return locateByOriginAnnotation(objects, "objects" in annotated ? annotated.objects : [], annotated.findOriginal, root);
   }
 
   return {
@@ -87,6 +83,6 @@ export function createKustomizeBuild(
       const matchedObjects = locateObjectsByKindAndName(await plainObjects, layers);
       return matchedObjects && [...(crds ?? []), ...matchedObjects];
     },
-    locateFields,
+    locateFields: async (plainObjects) => [...(crds ?? []), ...(await locateFields(plainObjects))],
   };
 }

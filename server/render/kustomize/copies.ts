@@ -38,7 +38,6 @@ export function createSanitizedTree(
   const sentinels = tracing === "origins" ? undefined : tracing;
   const files = new Map<string, string | Buffer>();
   const originalsByPath = new Map<string, KustomizeLayer | ReferencedFile>();
-  const writtenLayers = new Set<KustomizeLayer>();
   const numbers = new Map(listTreePaths(listKustomizeLayers(root)).map((original, index) => [original, index]));
   const getFolderName = ({ file }: KustomizeLayer): string => `layer${numbers.get(path.dirname(file))}`;
   let copyOperationCount = 0;
@@ -51,11 +50,10 @@ export function createSanitizedTree(
   }
 
   function writeLayer(layer: KustomizeLayer): void {
-    if (writtenLayers.has(layer)) return;
-    writtenLayers.add(layer);
+    const copyPath = `${getFolderName(layer)}/kustomization.yaml`;
+    if (files.has(copyPath)) return;
     // Write outer layers last, so that their sentinels get the higher numbers.
     for (const child of [...layer.resources, ...layer.components]) if (isLayer(child)) writeLayer(child);
-    const copyPath = `${getFolderName(layer)}/kustomization.yaml`;
     originalsByPath.set(copyPath, layer);
     files.set(copyPath, `${printJson(regenerateKustomization(layer))}\n`);
   }
@@ -205,19 +203,16 @@ function copyMap(copiers: Readonly<Record<string, Copier>>, copyOtherField = kee
 export function collectFieldsUsedInSelectors(layers: Iterable<KustomizeLayer>): Omit<SentinelOptions, "addsSentinelKeys"> {
   const preservedFields = new Set<string>();
   const delimiters = new Set<string>();
-  const scanField = (value: Value, name: string): void => {
+  const scanField = (value: Value | undefined, name = ""): void => {
     if (name === "labelSelector" && value !== "") preservedFields.add("labels");
     if (name === "annotationSelector" && value !== "") preservedFields.add("annotations");
     if (name === "delimiter" && typeof value === "string" && value !== "") delimiters.add(value);
     if (typeof value === "string") for (const [, key = ""] of value.matchAll(/\[([\w./-]+)=/g)) preservedFields.add(key);
-    scanChildren(value);
-  };
-  const scanChildren = (value: Value | undefined): void => {
     if (isMap(value) || isList(value)) for (const [key, child] of value.entries()) scanField(child, String(key));
   };
   for (const { fields, inputs } of layers) {
-    for (const name of ["patches", "patchesJson6902", "replacements"]) scanChildren(fields.get(name)?.value);
-    for (const { value } of listDocuments(inputs.values())) if (stringAt(value, "kind") === undefined) scanChildren(value);
+    for (const name of ["patches", "patchesJson6902", "replacements"]) scanField(fields.get(name)?.value);
+    for (const { value } of listDocuments(inputs.values())) if (stringAt(value, "kind") === undefined) scanField(value);
   }
   return { preservedFields, delimiters: [...delimiters] };
 }

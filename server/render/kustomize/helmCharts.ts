@@ -45,10 +45,10 @@ export function createChartInflater(
   options: ChartOptions & { readonly overrides?: DeployerBuildOptions },
 ): ChartInflater {
   const { overrides, ...helmOptions } = options;
-  const inflatedCharts: InflatedChart[] = [];
+  const restorers: ((builtRendering: Rendering) => Rendering)[] = [];
   let chartCount = 0;
   return {
-    hasInflated: () => inflatedCharts.length > 0,
+    hasInflated: () => restorers.length > 0,
     async inflate(chart) {
       const { entry, top } = chart;
       if (overrides !== undefined && !overrides.inflatesCharts)
@@ -70,19 +70,14 @@ export function createChartInflater(
         }));
       const entryPosition = entry.text.getLineIndex().positionAt(locateValue(entry).value.start);
       const generatedFile = createInMemoryManifestFile(`${entry.text.file}:${entryPosition.line + 1}:${entryPosition.column + 1}`, objects);
-      inflatedCharts.push({ rendering, generatedFile });
+      restorers.push((builtRendering) => restoreSourcesOfChart(builtRendering, rendering, generatedFile));
       return generatedFile;
     },
-    restoreChartSources: (builtRendering) => inflatedCharts.reduce(restoreSourcesOfChart, builtRendering),
+    restoreChartSources: (builtRendering) => restorers.reduce((rendering, restore) => restore(rendering), builtRendering),
   };
 }
 
-interface InflatedChart {
-  readonly rendering: Rendering;
-  readonly generatedFile: InMemoryManifestFile;
-}
-
-function restoreSourcesOfChart(builtRendering: Rendering, { rendering, generatedFile }: InflatedChart): Rendering {
+function restoreSourcesOfChart(builtRendering: Rendering, rendering: Rendering, generatedFile: InMemoryManifestFile): Rendering {
   const { files, leftOut, errors, notes } = rendering;
   return {
     ...builtRendering,

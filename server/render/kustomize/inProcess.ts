@@ -3,10 +3,12 @@
  * Whatever `knownShapes.ts` does not list, and special cases of these fields, fall back to kustomize.
  * Models a subset of kustomize's namespace, label and image filters.
  */
+
 import path from "node:path";
 import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { appendToPointer, splitJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import { isList, isMap, listAt, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
+import { hasChildren, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { removeSelectedFields } from "../../../shared/ownership/comparison/normalize.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import { type FieldSource, RenderError, type RenderedObject, type RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
@@ -159,9 +161,7 @@ function locatePointer(document: LocatedValue, pointer: string): FieldSource | u
 }
 
 function dropEmptyAnnotations(object: Value): Value {
-  const [metadata, annotations] = [valueAt(object, "metadata"), valueAt(object, "metadata", "annotations")];
-  if (!isMap(object) || !isMap(metadata) || annotations === undefined || (isMap(annotations) && annotations.size > 0)) return object;
-  return withEntry(object, "metadata", withEntry(metadata, "annotations", undefined));
+  return hasChildren(valueAt(object, "metadata", "annotations")) ? object : removeSelectedFields(object, ["metadata", "annotations"]);
 }
 
 /** The kinds that kustomize knows to have no namespace. It sets one on all others, which the API server ignores where there is none. */

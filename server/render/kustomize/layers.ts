@@ -90,10 +90,10 @@ export async function readKustomizationTree(
     if (referrer !== undefined && unresolvedByFolder.size + pendingFolders.size > maxLayers)
       throwInputError("tooLarge", `more than ${maxLayers} kustomizations belong to this one`, referrer);
   }
-  const layersByFolder = new Map<string, KustomizeLayer>();
-  /** The expanded size of each layer, counting shared layers once per use. Diamond-shaped includes grow exponentially. */
-  const expandedSizes = new Map<KustomizeLayer, number>();
-  const assembleLayer = (layerFolder: string, includingFolders: readonly string[]): KustomizeLayer => {
+  /** `size` is the expanded size, counting shared layers once per use. Diamond-shaped includes grow exponentially. */
+  type SizedLayer = KustomizeLayer & { readonly size: number };
+  const layersByFolder = new Map<string, SizedLayer>();
+  const assembleLayer = (layerFolder: string, includingFolders: readonly string[]): SizedLayer => {
     const cachedLayer = layersByFolder.get(layerFolder);
     if (cachedLayer !== undefined) return cachedLayer;
     const layer = unresolvedByFolder.get(layerFolder) as UnresolvedLayer;
@@ -103,13 +103,10 @@ export async function readKustomizationTree(
     const includeChain = [...includingFolders, layerFolder];
     const resources = layer.resources.map((resource) => (typeof resource === "string" ? assembleLayer(resource, includeChain) : resource));
     const components = layer.components.map((componentFolder) => assembleLayer(componentFolder, includeChain));
-    const assembledLayer = { ...layer, resources, components };
-    const childSizes = [...resources, ...components].map((child) =>
-      isLayer(child) ? (expandedSizes.get(child) ?? 0) : child.content.length,
-    );
+    const childSizes = [...resources, ...components].map((child) => (isLayer(child) ? child.size : child.content.length));
     const size = childSizes.reduce((sum, childSize) => sum + childSize, layerOverheadBytes);
     if (size > maxInputBytes) throw new RenderError("tooLarge", "this kustomization uses others too many times over", layer.file);
-    expandedSizes.set(assembledLayer, size);
+    const assembledLayer = { ...layer, resources, components, size };
     layersByFolder.set(layerFolder, assembledLayer);
     return assembledLayer;
   };

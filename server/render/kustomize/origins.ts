@@ -92,8 +92,7 @@ function recordUnchangedFieldSources(value: Value, locatedValue: LocatedValue, p
     const childValue = valueAt(value, name);
     if (childValue !== undefined) recordUnchangedFieldSources(childValue, field, appendToPointer(pointer, name), sources);
   }
-  if (!isList(value)) return;
   const items = listItems(locatedValue);
-  if (items.length === value.length)
+  if (isList(value) && items.length === value.length)
     for (const [index, item] of items.entries()) recordUnchangedFieldSources(value[index] ?? null, item, `${pointer}/${index}`, sources);
 }

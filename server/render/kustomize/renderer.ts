@@ -6,10 +6,9 @@
 
 import { createHash } from "node:crypto";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { isCollection, type Value } from "../../../shared/fieldpath/value.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
 import { createLatestResultCache } from "../../common/lruCache.ts";
 import { createChartRenderer } from "../helm/renderer.ts";
-import { getFields, type LocatedValue, listItems, locateValue } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../model.ts";
 import { addRenderOmissions, throwRenderError, toRenderProblem, withoutCertainty } from "../refusals.ts";
 import type { RenderContext, Renderer } from "../renderer.ts";
@@ -19,10 +18,11 @@ import { createBuildQueue } from "./buildQueue.ts";
 import { markGeneratedReferences } from "./generators.ts";
 import { createChartInflater } from "./helmCharts.ts";
 import { renderWithoutKustomize } from "./inProcess.ts";
-import { type KustomizationFields, type KustomizeLayer, type KustomizeReadOptions, listKustomizeLayers } from "./layerModel.ts";
+import { type KustomizeLayer, type KustomizeReadOptions, listKustomizeLayers } from "./layerModel.ts";
 import { type ExternalInputs, type KustomizationTree, readKustomizationTree } from "./layers.ts";
 import { extractTreeWithoutRemotes, type TreeWithoutRemotes } from "./localPart.ts";
 import { createRemoteResourceResolver } from "./remoteEntries.ts";
+import { mapFieldSourcesAsWritten } from "./sources.ts";
 
 export interface KustomizeRenderOptions extends KustomizeReadOptions, RenderContext, Omit<IsolationOptions, "signal"> {
   /** Distinguishes cached builds of the same folder that use different overrides. */
@@ -139,18 +139,9 @@ function hashBuildInputs(layers: readonly KustomizeLayer[], files: ReadonlyMap<s
   // Hash the raw bytes too, since inputs may be binary.
   for (const { inputs } of layers)
     for (const { file, content } of inputs.values()) hash.update(`${shorten(file)}\0${content.length}\0`).update(content);
-  const hashFields = (fields: KustomizationFields): void => {
-    for (const [name, field] of fields) {
-      hash.update(`${name}\0`);
-      hashLocatedValue(field);
-    }
-  };
-  const hashLocatedValue = (locatedValue: LocatedValue): void => {
-    const { file, value } = locateValue(locatedValue);
-    hash.update(`${shorten(file)}\0${value.start}\0${isCollection(locatedValue.value) ? "" : printJson(locatedValue.value)}\0`);
-    hashFields(getFields(locatedValue));
-    for (const item of listItems(locatedValue)) hashLocatedValue(item);
-  };
-  hashFields(layers[0]?.fields ?? new Map());
+  for (const [name, field] of layers[0]?.fields ?? []) {
+    const positions = Array.from(mapFieldSourcesAsWritten(field).values(), ({ file, value }) => [shorten(file), value.start]);
+    hash.update(JSON.stringify([name, printJson(field.value), positions]));
+  }
   return hash.digest("base64");
 }

@@ -12,9 +12,9 @@ test("a new file beyond the limit on files is reported by a partial scan too", a
     maxTotalBytes: 100,
     onUnread: (...args) => unread.push(args),
   });
-  const scope = { globs: ["*.yaml"], roots: [root], within: undefined, max: 1 };
-  await files.refreshByGlobs(scope, undefined);
+  const scope = { globs: ["*.yaml"], roots: [root], allowedRoots: undefined };
+  await files.refreshByGlobs(scope, 1);
   const added = write("b.yaml", "b");
-  await files.refreshByGlobs(scope, [added]);
+  await files.refreshByGlobs(scope, 1, [added]);
   expect(unread).toEqual([[added, limitExceededCode]]);
 });

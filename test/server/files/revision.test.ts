@@ -33,7 +33,9 @@ test("has the revision's files, whatever happened to them since, and is not on d
   for (const name of ["edited.yaml", "added/a.yaml", "now-a-folder/a.yaml", "now-a-file", "ignored.tgz"]) write(name, "new");
   utimesSync(path.join(root, "same.yaml"), 1, 1);
   const revision = await open(root, "v1");
-  const files = await findMatchingFiles(["**/*"], [revision.folder], undefined, (file) => expect.unreachable(file));
+  const files = await findMatchingFiles({ globs: ["**/*"], roots: [revision.folder], allowedRoots: undefined }, (file) =>
+    expect.unreachable(file),
+  );
   const names = files.map((file) => path.relative(revision.folder, file).replaceAll(path.sep, "/"));
   expect(Object.fromEntries(await Promise.all(names.map(async (name) => [name, await read(revision, name)])))).toEqual({
     ".gitignore": "*.tgz\n",
