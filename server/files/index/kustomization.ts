@@ -121,8 +121,17 @@ export function createKustomizationIndex(
     },
     findUsage(file) {
       // Follow the file, then the folders of the kustomizations that list it, since overlays reference folders.
-      const usages = [...withIncluders([file])].flatMap((target) => usagesByPath.get(target) ?? []);
-      return usages.find(({ changes }) => changes) ?? usages.at(-1);
+      // The search ends early, because thousands of overlays may include one base.
+      const pathsToVisit = new Set([file]);
+      let lastUsage: KustomizationUsage | undefined;
+      for (const visitedPath of pathsToVisit) {
+        for (const usage of usagesByPath.get(visitedPath) ?? []) {
+          if (usage.changes) return usage;
+          lastUsage = usage;
+          pathsToVisit.add(path.dirname(usage.kustomization));
+        }
+      }
+      return lastUsage;
     },
     listIncludingFolders,
     isOutermost,

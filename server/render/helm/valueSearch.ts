@@ -42,7 +42,6 @@ export interface ChartValueSearch {
 
 export function createChartValueSearch({ templates, layers, release }: HelmInputs): ChartValueSearch {
   const templatesByFile = new Map([...templates.values()].map((file) => [file.file, file]));
-  const actionsByFile = new Map([...templatesByFile].map(([file, template]) => [file, listTemplateActions(template)]));
   const scalarsByName = groupBy(layers.flatMap(listRootValues).flatMap(listScalars), ({ name }) => name);
   const getQualifiedKeys = (value: ChartValueNode): readonly string[] => toReleaseKeyPath(value.layer.scope, getValueKeyPath(value));
 
@@ -59,7 +58,8 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
 
   /** Returns the code of a line's actions, followed by the action that last set each variable or `.` that they use. */
   function readLineActions({ file, value }: TemplateLine): readonly string[] {
-    const actions = actionsByFile.get(file) ?? [];
+    const template = templatesByFile.get(file);
+    const actions = template === undefined ? [] : listTemplateActions(template);
     const lineActions = actions
       .filter(({ start, end, hasOutput }) => hasOutput && start >= value.start && end <= value.end)
       .map(({ code }) => code);
@@ -73,6 +73,11 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
     ];
   }
 
+  function hasComputedKey({ file, key }: TemplateLine): boolean {
+    const template = templatesByFile.get(file);
+    return template !== undefined && listTemplateActions(template).some(({ start, end }) => start === key.start && end === key.end);
+  }
+
   return {
     findValueReferencedOnLine(line, name, renderedValue, scope) {
       const code = readLineActions(line).join(" ");
@@ -82,8 +87,7 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
       if (referencedValue !== undefined) return referencedValue;
       const relativeReferences = (code.match(/[$.][\w.]*/g) ?? []).filter((chain) => !/\.[A-Z]/.test(chain) && chain.includes("."));
       const names = relativeReferences.map((chain) => chain.slice(chain.lastIndexOf(".") + 1));
-      const hasComputedKey = actionsByFile.get(line.file)?.some(({ start, end }) => start === line.key.start && end === line.key.end);
-      const candidates = [...names, ...(name !== "" && hasComputedKey ? [name] : [])]
+      const candidates = [...names, ...(name !== "" && hasComputedKey(line) ? [name] : [])]
         .flatMap((candidateName) => findEffectiveValues(candidateName, scope))
         .filter(isEqual);
       return candidates.length === 1 ? candidates[0] : undefined;
