@@ -33,8 +33,12 @@ export async function listInputChanges({ head, revision }: Sides, { unit, gaps }
       readScalars(file, revision.root),
     ]);
     if (before === undefined || after === undefined) continue;
-    const print = (scalars: ReadonlyMap<string, Value>): string =>
-      Array.from(scalars, ([key, value]) => {
+    // A key that only moved is no change, so both sides list the keys that they share in the new order.
+    const sharedKeys = [...after.keys()].filter((key) => before.has(key));
+    const print = (scalars: ReadonlyMap<string, Value>, order = sharedKeys.values()): string =>
+      Array.from(scalars.keys(), (writtenKey) => {
+        const key = before.has(writtenKey) && after.has(writtenKey) ? (order.next().value ?? writtenKey) : writtenKey;
+        const value = scalars.get(key);
         const isPublic =
           typeof value === "boolean" || (publicKeyPattern.test(key) && /^[\w.:/+^~*<>= -]{0,200}(?:@sha256:\w+)?$/.test(String(value)));
         return `${key}: ${isPublic ? value : scalars === after && before.has(key) && before.get(key) !== value ? "(hidden, changed)" : "(hidden)"}\n`;

@@ -197,6 +197,13 @@ spec:
 
   test("shows its diff", async () => expect(await reviewEdit("web/values.yaml")).toContain("no known release takes this values file"));
 
+  test("does not show keys that only moved", async () => {
+    const { edit, review } = open("phantom-diff", { "web/values.yaml": "old: a\nregion: b\nreplicas: 1\nport: 80\nzone: c\n" });
+    edit("web/values.yaml", /.+/s, "zone: c\nport: 80\nadded: d\nreplicas: 2\nregion: b\n");
+    const { stdout } = await review();
+    expect(stdout.match(/^[+-]\w.*/gm)?.sort()).toEqual(["+added: (hidden)", "+replicas: 2", "-old: (hidden)", "-replicas: 1"]);
+  });
+
   test.each(["$values/roles/{{name}}/web.yaml", "/roles/edge/web.yaml", "../../roles/{{name}}/web.yaml"])(
     "affects the generators that name it as %s",
     async (valuesFile) => {
