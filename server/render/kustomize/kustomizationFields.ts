@@ -81,13 +81,13 @@ const allowedSubKeysByKey: ReadonlyMap<string, readonly string[]> = new Map([
   ["secretGenerator", generatorKeys],
 ]);
 
-export function assertOnlySupportedKeys(fields: ReadonlyMap<string, LocatedValue>): void {
+export function assertOnlySupportedKeys(fields: ReadonlyMap<string, LocatedValue>, isRoot: boolean): void {
   for (const [name, field] of fields) {
     const refusal = unsupportedKeyErrors.get(name);
     if (refusal !== undefined && !isEmpty(field.value)) throwInputError(...refusal, field);
     if (!allowedKeys.has(name) && refusal === undefined) throwInputError("broken", `"${name}" is not a key of a kustomization`, field);
-    // The other buildMetadata options would record paths of our temporary copy.
-    if (name === "buildMetadata" && isList(field.value) && field.value.some((option) => option !== "managedByLabel"))
+    // The other buildMetadata options would record paths of our temporary copy. kustomize reads them only at the root of a build.
+    if (isRoot && name === "buildMetadata" && isList(field.value) && field.value.some((option) => option !== "managedByLabel"))
       throwInputError("broken", "its buildMetadata would write into each object where it comes from", field);
     const allowedSubKeys = allowedSubKeysByKey.get(name);
     if (allowedSubKeys === undefined) continue;

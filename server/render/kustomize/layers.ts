@@ -229,7 +229,7 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
   return async (folder: string, referrer: LocatedValue | undefined, overrides?: DeployerBuildOptions): Promise<UnresolvedLayer> => {
     const { file, fields: originalFields } = await readKustomization(folder, referrer, overrides);
     const fields = overrides?.editKustomization(originalFields) ?? originalFields;
-    assertOnlySupportedKeys(fields);
+    assertOnlySupportedKeys(fields, referrer === undefined);
     refuseMalformedLists(fields);
     if (referrer !== undefined && hasNoContent(fields)) throw new RenderError("broken", "kustomize refuses an empty kustomization", file);
     for (const entry of listEntries(fields, "transformers")) await assertNotPluginTransformer(entry, folder);

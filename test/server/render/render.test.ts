@@ -190,6 +190,20 @@ test("kustomize runs on copies, whose sentinels locate the fields", async () => 
   });
 });
 
+test.each([
+  ["resources", "Kustomization"],
+  ["components", "Component"],
+])("buildMetadata, which kustomize ignores below the root, does not refuse one of the %s", async (field, kind) => {
+  const files = {
+    "kustomization.yaml": `${field}: [part]\n`,
+    "part/kustomization.yaml": `kind: ${kind}\nresources: [web.yaml]\nbuildMetadata: [originAnnotations, transformerAnnotations]\n`,
+    "part/web.yaml": web,
+  };
+  const { objects, refusal } = await rendered(files, ".", { trusted: true, env: programIn('exec /bin/cat "$2"/../*/object*.yaml') });
+  expect(refusal).toBeUndefined();
+  expect(objects).toHaveLength(1);
+});
+
 test("each of many kustomizations is built once, and again only when it changes", async () => {
   const folders = Array.from({ length: 40 }, (_, index) => `app-${index}`);
   const files = folders.flatMap((folder) => Object.entries(needsKubectl).map(([name, text]) => [`${folder}/${name}`, text]));
