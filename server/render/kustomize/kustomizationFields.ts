@@ -3,7 +3,7 @@
  * the whole build, because kustomize may read a path or a command from it.
  */
 import path from "node:path";
-import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isBlank, isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 import { throwInputError } from "./inputFiles.ts";
@@ -84,7 +84,7 @@ const allowedSubKeysByKey: ReadonlyMap<string, readonly string[]> = new Map([
 export function assertOnlySupportedKeys(fields: ReadonlyMap<string, LocatedValue>, isRoot: boolean): void {
   for (const [name, field] of fields) {
     const refusal = unsupportedKeyErrors.get(name);
-    if (refusal !== undefined && !isEmpty(field.value)) throwInputError(...refusal, field);
+    if (refusal !== undefined && !isBlank(field.value)) throwInputError(...refusal, field);
     if (!allowedKeys.has(name) && refusal === undefined) throwInputError("broken", `"${name}" is not a key of a kustomization`, field);
     // The other buildMetadata options would record paths of our temporary copy. kustomize reads them only at the root of a build.
     if (isRoot && name === "buildMetadata" && isList(field.value) && field.value.some((option) => option !== "managedByLabel"))
@@ -120,12 +120,8 @@ export function refuseMalformedLists(fields: ReadonlyMap<string, LocatedValue>):
 export function hasNoContent(fields: ReadonlyMap<string, LocatedValue>): boolean {
   return [...fields].every(
     ([name, { value }]) =>
-      name === "apiVersion" || name === "kind" || value === null || value === "" || (name === "bases" && isEmpty(value)),
+      name === "apiVersion" || name === "kind" || value === null || value === "" || (name === "bases" && isBlank(value)),
   );
-}
-
-function isEmpty(value: Value): boolean {
-  return value === null || (isList(value) && value.length === 0);
 }
 
 export function listPathReferences(fields: ReadonlyMap<string, LocatedValue>): readonly PathReference[] {
