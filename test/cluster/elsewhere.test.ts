@@ -66,10 +66,34 @@ test("local objects render the same without the remote base, and those it may af
     `kustomization.yaml: ${address} is elsewhere, and nothing is fetched. Copy it into the repository`,
     "kustomization.yaml: it is for an object that lies elsewhere, which is not read",
     "kustomization.yaml: it is for an object that lies elsewhere, which is not read",
-    "near.yaml: it names ServiceAccount far, which may come from elsewhere under another name",
-    "near.yaml: it names ConfigMap made, which may come from elsewhere under another name",
+    "near.yaml: it names a ServiceAccount that may come from elsewhere under another name",
+    "near.yaml: it names a ConfigMap that may come from elsewhere under another name",
   ]);
   // Any object may refer to one that is renamed.
   write("kustomization.yaml", kustomization(address, "namePrefix: a-\n"));
   expect(await render()).toMatchObject({ objects: [], refusal: { code: "remote" } });
+});
+
+test("a base that renames its own objects renders beside a remote one", async () => {
+  const { kubectlPath } = inject("clusterAddress");
+  vi.stubEnv("PATH", path.dirname(kubectlPath));
+  const { root, write } = folderWith({
+    ...tree,
+    "kustomization.yaml": "resources: [own, vendored]\n",
+    "own/kustomization.yaml": "namePrefix: a-\nresources: [web.yaml]\nconfigMapGenerator: [{name: settings, literals: [a=b]}]\n",
+    "own/web.yaml": object("Deployment", "web", using("settings"), "apps/v1"),
+    "suffix/kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nnameSuffix: -b\n",
+  });
+  const { stdout } = await runProgram(kubectlPath, ["kustomize", root]);
+  const whole = readDocumentsAsKubectl(stdout).documents;
+  const render = (more = "") => {
+    write("kustomization.yaml", `resources: [own, ${address}]\n${more}`);
+    return createKustomizeRenderer().render(root, { top: root, roots: [root], trusted: true });
+  };
+  const own = whole.filter((value) => nameOf(value).includes(" a-"));
+  expect(own).toHaveLength(2);
+  expect((await render()).objects.map(({ value }) => printJson(value))).toEqual(own.map((value) => printJson(value)));
+  // The component also renames the remote objects, and the entry could be for a remote one.
+  for (const more of ["components: [suffix]", "replicas: [{name: a-web, count: 2}]"])
+    expect(await render(more)).toMatchObject({ objects: [], refusal: { code: "remote" } });
 });

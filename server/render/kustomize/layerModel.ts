@@ -15,6 +15,8 @@ export interface KustomizeLayer {
   /** True if the deployer's edits changed a field. */
   readonly isEditedByDeployer: boolean;
   readonly isComponent: boolean;
+  /** True if a resource of this layer or of a nested one is not available. */
+  readonly isIncomplete: boolean;
   /** The nested kustomizations and manifest files, in the order in which the kustomization lists them. */
   readonly resources: readonly (KustomizeLayer | ReferencedFile)[];
   readonly components: readonly KustomizeLayer[];

@@ -45,7 +45,7 @@ const maxLayers = 1_000;
 const layerOverheadBytes = 1_000;
 
 /** A kustomization whose nested kustomizations are still folder paths rather than layers. */
-interface UnresolvedLayer extends Omit<KustomizeLayer, "resources" | "components"> {
+interface UnresolvedLayer extends Omit<KustomizeLayer, "resources" | "components" | "isIncomplete"> {
   /** The listed resources. A string is the path of a nested kustomization's folder. */
   readonly resources: readonly (string | ReferencedFile)[];
   readonly components: readonly string[];
@@ -106,7 +106,8 @@ export async function readKustomizationTree(
     const childSizes = [...resources, ...components].map((child) => (isLayer(child) ? child.size : child.content.length));
     const size = childSizes.reduce((sum, childSize) => sum + childSize, layerOverheadBytes);
     if (size > maxInputBytes) throw new RenderError("tooLarge", "this kustomization uses others too many times over", layer.file);
-    const assembledLayer = { ...layer, resources, components, size };
+    const isIncomplete = layer.leftOut !== undefined || [...resources, ...components].some((child) => isLayer(child) && child.isIncomplete);
+    const assembledLayer = { ...layer, resources, components, size, isIncomplete };
     layersByFolder.set(layerFolder, assembledLayer);
     return assembledLayer;
   };

@@ -3,7 +3,7 @@
  * Invariant: each remaining object renders exactly as in the full tree. If that is uncertain, the object or the whole result is
  * dropped.
  */
-import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { collectReachable, memoize } from "../../../shared/fieldpath/collections.ts";
 import { appendToPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isBlank, isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatKindAndName } from "../../files/index/indexedFile.ts";
@@ -12,15 +12,13 @@ import type { RenderProblem } from "../model.ts";
 import { isInlinePatch } from "./kustomizationFields.ts";
 import { isLayer, type KustomizeLayer, listDocuments, listEntries, listKustomizeLayers } from "./layerModel.ts";
 
-export interface TreeWithoutRemotes {
+interface TreeWithoutRemotes {
   readonly root: KustomizeLayer;
   /** Patches that were dropped because their targets are not local. */
   readonly leftOut: readonly RenderProblem[];
-  /** Returns a reference in the object whose target a remote base might rename, if there is one. */
-  findExternalReference(object: Value): string | undefined;
 }
 
-/** Kustomization fields that can rename any object or copy values from any object, including remote ones. */
+/** Kustomization fields that can rename, or copy values from, any object that their layer has, including remote ones. */
 const treeWideFieldNames: readonly string[] = [
   "namePrefix",
   "nameSuffix",
@@ -34,7 +32,13 @@ const treeWideFieldNames: readonly string[] = [
 /** Extracts the part of the tree that needs no remote resource. Returns undefined if every local object may depend on a remote one. */
 export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemotes | undefined {
   const layers = [...listKustomizeLayers(root)];
-  if (layers.some(({ fields }) => treeWideFieldNames.some((name) => !isBlank(fields.get(name)?.value)))) return undefined;
+  // A component works on the objects of the layer that lists it.
+  const exposedLayers = collectReachable(
+    layers.filter(({ isIncomplete }) => isIncomplete),
+    ({ components }) => components,
+  );
+  const renamingLayers = layers.filter(({ fields }) => treeWideFieldNames.some((name) => !isBlank(fields.get(name)?.value)));
+  if (renamingLayers.some((layer) => exposedLayers.has(layer))) return undefined;
   const localNames = new Set(layers.flatMap(listLocalObjectNames));
   const namesWithoutKind = new Set([...localNames].map((kindAndName) => kindAndName.replace(/^\S* /, "")));
   const isLocalName = (name: Value | undefined): boolean => namesWithoutKind.has(String(name));
@@ -72,14 +76,13 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemo
 
   const toLocalLayer: (layer: KustomizeLayer) => KustomizeLayer = memoize((layer) => ({
     ...layer,
-    fields: dropEntriesForRemoteObjects(layer),
+    fields: exposedLayers.has(layer) ? dropEntriesForRemoteObjects(layer) : layer.fields,
     resources: layer.resources.map((resource) => (isLayer(resource) ? toLocalLayer(resource) : resource)),
     components: layer.components.map(toLocalLayer),
   }));
   const localRoot = toLocalLayer(root);
-  return hasLocalAndRemotePatch
-    ? undefined
-    : { root: localRoot, leftOut, findExternalReference: (object) => listExternalReferences(object, localNames)[0]?.name };
+  // A dropped entry may be for a local object under its new name.
+  return hasLocalAndRemotePatch || (renamingLayers.length > 0 && leftOut.length > 0) ? undefined : { root: localRoot, leftOut };
 }
 
 const objectTargetingFields: readonly string[] = ["patches", "patchesStrategicMerge", "replicas", "configMapGenerator", "secretGenerator"];

@@ -8,6 +8,7 @@ import { createHash } from "node:crypto";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { createLatestResultCache } from "../../common/lruCache.ts";
+import { formatKindAndName } from "../../files/index/indexedFile.ts";
 import { createChartRenderer } from "../helm/renderer.ts";
 import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../model.ts";
 import { addRenderOmissions, throwRenderError, toRenderProblem, withoutCertainty } from "../refusals.ts";
@@ -20,7 +21,7 @@ import { createChartInflater } from "./helmCharts.ts";
 import { renderWithoutKustomize } from "./inProcess.ts";
 import { type KustomizeLayer, type KustomizeReadOptions, listKustomizeLayers } from "./layerModel.ts";
 import { type ExternalInputs, type KustomizationTree, readKustomizationTree } from "./layers.ts";
-import { extractTreeWithoutRemotes, type TreeWithoutRemotes } from "./localPart.ts";
+import { extractTreeWithoutRemotes, listExternalReferences } from "./localPart.ts";
 import { createRemoteResourceResolver } from "./remoteEntries.ts";
 import { mapFieldSourcesAsWritten } from "./sources.ts";
 
@@ -87,8 +88,10 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
     const objects = await objectsPromise.catch((error: unknown) => {
       throw error instanceof RenderError && error.refusal.code === "failed" ? leftOut : error;
     });
-    const uncertaintyGaps = objects.flatMap((object) => explainRemoteDependency(object, treeWithoutRemotes) ?? []);
-    const certainObjects = objects.filter((object) => explainRemoteDependency(object, treeWithoutRemotes) === undefined);
+    // The built names, since references have the same prefixes and hashes.
+    const localNames = new Set(objects.map(({ value }) => formatKindAndName(value)));
+    const uncertaintyGaps = objects.flatMap((object) => explainRemoteDependency(object, localNames) ?? []);
+    const certainObjects = objects.filter((object) => explainRemoteDependency(object, localNames) === undefined);
     if (certainObjects.length === 0) throw leftOut;
     return toRendering(certainObjects, [...treeWithoutRemotes.leftOut, ...uncertaintyGaps]);
   }
@@ -115,13 +118,11 @@ export function canRenderWithoutRemotes(root: KustomizeLayer): boolean {
 }
 
 /** Explains why an object's rendering is uncertain, if it depends on a remote object. */
-function explainRemoteDependency(
-  { value, sources }: RenderedObject,
-  { findExternalReference }: TreeWithoutRemotes,
-): RenderProblem | undefined {
-  const [name, source] = [findExternalReference(value), sources.get("")];
+function explainRemoteDependency({ value, sources }: RenderedObject, localNames: ReadonlySet<string>): RenderProblem | undefined {
+  const [name, source] = [listExternalReferences(value, localNames)[0]?.name, sources.get("")];
   if (name === undefined) return undefined;
-  const message = `it names ${name}, which may come from elsewhere under another name`;
+  // Without the name, reports fold the many objects that have this gap.
+  const message = `it names a ${name.split(" ")[0]} that may come from elsewhere under another name`;
   return { code: "remote", message, file: source?.file ?? "", range: source?.value ?? { start: 0, end: 0 } };
 }
 
