@@ -159,6 +159,13 @@ describe("a Flux repository", () => {
     ],
     ["a file that nothing reads", { "notes.txt": "hello", ".github/workflows/test.yaml": "on: push\njobs: {}\n" }, []],
   ])("%s", async (_, change, names) => expect(await listAffected(tree, change)).toEqual(names));
+
+  test("a unit that renders as before, if its files change together with its variables", async () => {
+    const files = { "apps/cart/app/a.yaml": account(`cart-\${basket}`) };
+    const before = { ...tree, "cluster/vars.yaml": variables("ConfigMap", "vars", "cart: a, basket: a") };
+    expect(await listAffected(before, files)).toEqual([]);
+    expect(await listAffected(tree, { ...files, "cluster/vars.yaml": variables("ConfigMap", "vars", "basket: a") })).toContain("cart");
+  });
 });
 
 test("a release is affected by a local dependency of its chart", async () => {
