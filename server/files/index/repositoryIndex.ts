@@ -199,7 +199,7 @@ export function createRepositoryIndex({
     listUnrenderedDeclarations: () => writtenDeclarations ?? [],
     listUnrenderedObjects: () =>
       [...parsedFiles.all()].flatMap(([file]) =>
-        holdsSavedLiveObjects(file) ? [] : listObjectsIn(file).map((object) => ({ ...object, file })),
+        listObjectsIn(file).length === 0 || holdsSavedLiveObjects(file) ? [] : listObjectsIn(file).map((object) => ({ ...object, file })),
       ),
     findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (declarationsByFile.get(file) ?? [])),
     findNaming(target) {
