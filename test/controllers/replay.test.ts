@@ -20,7 +20,7 @@ const replayed = [
   ...sampleInShortRun("recorded races", races, races.length),
 ];
 const ofControllers = replayed.filter(({ commit }) => commit.command === undefined);
-const inEachFrontEnd = new Set(sampleInShortRun("recorded commits in each front end", ofControllers, 4));
+const inEachFrontEnd = new Set(sampleInShortRun("recorded commits in each front end", ofControllers, 7));
 
 describe.concurrent("recorded commits", () => {
   for (const recording of replayed) {
