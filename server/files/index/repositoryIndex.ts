@@ -198,8 +198,8 @@ export function createRepositoryIndex({
     hasCompletedFirstScan: () => writtenDeclarations !== undefined,
     listUnrenderedDeclarations: () => writtenDeclarations ?? [],
     listUnrenderedObjects: () =>
-      [...parsedFiles.all()].flatMap(([file]) =>
-        listObjectsIn(file).length === 0 || holdsSavedLiveObjects(file) ? [] : listObjectsIn(file).map((object) => ({ ...object, file })),
+      [...parsedFiles.all()].flatMap(([file, { parsedContent }]) =>
+        parsedContent?.objects.length && !holdsSavedLiveObjects(file) ? parsedContent.objects.map((object) => ({ ...object, file })) : [],
       ),
     findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (declarationsByFile.get(file) ?? [])),
     findNaming(target) {

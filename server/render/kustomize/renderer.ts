@@ -90,10 +90,10 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
     });
     // The built names, since references have the same prefixes and hashes.
     const localNames = new Set(objects.map(({ value }) => formatKindAndName(value)));
-    const uncertaintyGaps = objects.flatMap((object) => explainRemoteDependency(object, localNames) ?? []);
-    const certainObjects = objects.filter((object) => explainRemoteDependency(object, localNames) === undefined);
+    const gaps = objects.map((object) => explainRemoteDependency(object, localNames));
+    const certainObjects = objects.filter((_, index) => gaps[index] === undefined);
     if (certainObjects.length === 0) throw leftOut;
-    return toRendering(certainObjects, [...treeWithoutRemotes.leftOut, ...uncertaintyGaps]);
+    return toRendering(certainObjects, [...treeWithoutRemotes.leftOut, ...gaps.filter((gap) => gap !== undefined)]);
   }
 
   return {
