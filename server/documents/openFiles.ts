@@ -57,7 +57,7 @@ export function createOpenFiles(graph: IncrementalGraph, disk: WorkspaceFiles, t
       levels: targets.resolveSeverities(path, rules),
       ignores: targets.listActiveIgnores(rules),
       outOfScope: rules?.outOfScope ?? [],
-      names: { aliases: rules?.aliases ?? {}, us: rules?.us ?? [] },
+      names: { aliases: rules?.aliases ?? {}, us: rules?.us ?? [], roles: rules?.roles },
       deployers: path === undefined ? [] : disk.listAppliedFolders(path).flatMap(({ deployer }) => deployer ?? []),
     };
   }

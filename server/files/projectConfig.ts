@@ -171,6 +171,7 @@ function mergeConfigEntries({ rules }: ProjectConfig, isEntryApplicable: (index:
       ...((mergedRules.ignores || rule.ignores) && { ignores: [...(mergedRules.ignores ?? []), ...(rule.ignores ?? [])] }),
       ...((mergedRules.aliases || rule.aliases) && { aliases: { ...mergedRules.aliases, ...rule.aliases } }),
       ...((mergedRules.outOfScope || rule.outOfScope) && { outOfScope: [...(mergedRules.outOfScope ?? []), ...(rule.outOfScope ?? [])] }),
+      ...((mergedRules.roles || rule.roles) && { roles: { ...mergedRules.roles, ...rule.roles } }),
       ...((mergedRules.us || rule.us) && { us: [...(mergedRules.us ?? []), ...(rule.us ?? [])] }),
     };
     mergedRules =

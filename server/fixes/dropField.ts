@@ -1,8 +1,8 @@
 import { isList, isMap } from "../../shared/fieldpath/value.ts";
 import { keepsLiveValueIfOmitted } from "../../shared/ownership/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../shared/ownership/fields/injectedFields.ts";
-import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { type ContestedField, type FieldConflict, findContestedField } from "../../shared/ownership/predict.ts";
+import { classifyManager } from "../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
 import { findRemainingOwners, isRequiredField } from "../../shared/ownership/writes/withoutField.ts";
@@ -84,7 +84,8 @@ function canLeaveFieldToOtherManager(snapshot: Snapshot, conflict: FieldConflict
     return false;
   const entriesKeepingField = findRemainingOwners(snapshot, conflict);
   return (
-    entriesKeepingField.some((owner) => findKnownManager(owner)?.kind !== "nobody") && !isRequiredField(snapshot.object, conflict.path)
+    entriesKeepingField.some((owner) => classifyManager(snapshot, owner).kind !== "nobody") &&
+    !isRequiredField(snapshot.object, conflict.path)
   );
 }
 

@@ -40,7 +40,21 @@ export type FixDrawback = "reverted" | "dropsItems" | "discardsEdit" | "pinsValu
 export type FixWording = Pick<FixProposal, "remarks" | "shortTitle" | "link" | "drawback">;
 
 /** One way to resolve a finding: by editing the document, by removing fields from it, or by a command for the user to copy. */
-export interface FixProposal {
+export type FixProposal = FixDescription & (NoCommand | ModelledCommand);
+
+interface NoCommand {
+  readonly copies?: undefined;
+  readonly afterCommand?: undefined;
+}
+
+interface ModelledCommand {
+  /** A command or flag that is copied to the clipboard for the user to run. It never contains a secret. */
+  readonly copies: string;
+  /** The snapshot after the command has run, and after the fix's edits. Undefined if the command would fail. */
+  readonly afterCommand: () => Snapshot | undefined;
+}
+
+interface FixDescription {
   /** At most 60 characters (see titles.ts). It states whether the fix edits the file or copies a command. */
   readonly title: string;
   /** The consequences of the fix, shown in parentheses in the title as far as they fit. */
@@ -57,8 +71,6 @@ export interface FixProposal {
   readonly drawback?: FixDrawback;
   /** The file's value still differs from the live one, so the fix is simulated with a forced apply. Its title says so. */
   readonly needsForce?: boolean;
-  /** Simulates the copied command by returning the snapshot after it has run. Not needed for edits, which are simulated from the text. */
-  readonly afterCommand?: () => Snapshot;
   /** The fix only declares how or whether the object is applied, so new findings after it do not count as caused by it. */
   readonly isDeclarationOnly?: true;
   readonly edits?: readonly TextEdit[];
@@ -66,19 +78,19 @@ export interface FixProposal {
   readonly fieldRemovals?: readonly FieldRemoval[];
   /** The values to write. The fix is not offered if that takes no edit, or if the text cannot be edited that way. */
   readonly writes?: readonly FieldValueWrite[];
-  /** A command that is copied to the clipboard for the user to run. It never contains a secret. */
-  readonly copies?: string;
   /** All findings that the fix resolves, if there are more than the requested one. */
   readonly resolves?: OfferedFix["resolves"];
 }
 
 /** A proposal with defaults filled in for its optional properties. */
-export interface OfferedFix extends FixProposal {
+export interface OfferedFix extends FixDescription {
   /** The id of the fix that made the offer. */
   readonly id: string;
   readonly preferred: boolean;
   /** Empty if the offer copies a command. */
   readonly edits: readonly TextEdit[];
+  readonly copies?: ModelledCommand["copies"] | undefined;
+  readonly afterCommand?: ModelledCommand["afterCommand"] | undefined;
   readonly resolves: readonly { readonly snapshot: Snapshot; readonly code: string; readonly path: FieldPath }[];
 }
 

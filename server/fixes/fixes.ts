@@ -6,6 +6,7 @@
 import { computeRemovalEdits } from "../../shared/manifest/dropFields.ts";
 import { buildValueWriteEdits } from "../../shared/manifest/writeValues.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
+import { findNextRunHarm } from "../rules/commands/harm.ts";
 import { declareFieldManager, declarePartialOrComplete } from "./applyAs.ts";
 import { removeServerSetFields } from "./cleanExport.ts";
 import { annotateAsCreateOnly } from "./createOnly.ts";
@@ -88,9 +89,10 @@ function rankFix(target: FindingToFix, { offer, endsFinding }: JudgedFix): numbe
 function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefined {
   const { snapshot, simulate = (before, edits) => simulateEdits([before], edits)?.[0] } = target;
   if (offer.isDeclarationOnly) return { offer, endsFinding: true };
-  const fixed = offer.afterCommand?.() ?? simulate(snapshot, offer.edits);
+  const fixed = offer.afterCommand === undefined ? simulate(snapshot, offer.edits) : offer.afterCommand();
   const after = fixed !== undefined && offer.needsForce ? toForcedSnapshot(fixed) : fixed;
   if (after === undefined || causesNewError(snapshot, after)) return undefined;
+  if (offer.copies !== undefined && findNextRunHarm(snapshot, after) !== undefined) return undefined;
   // An unknown field is needed on no cluster, and hides what else the file lacks.
   const removesKnownField = offer.fieldRemovals !== undefined && target.code !== "unknown-field";
   const editsContestedField = offer.edits.length > 0 && findContestedField(snapshot, target.path) !== undefined;

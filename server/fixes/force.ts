@@ -3,12 +3,13 @@ import { has } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt } from "../../shared/fieldpath/value.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
 import { findDroppedFields, isPartialManifest } from "../../shared/ownership/fields/droppedFields.ts";
-import { findKnownManager, getForceConflictsOption } from "../../shared/ownership/managers.ts";
+import { getForceConflictsOption } from "../../shared/ownership/managers.ts";
 import { attributeCollectionChanges, hasOwnChange } from "../../shared/ownership/mergeBase.ts";
 import { getFinalApplyOutcome } from "../../shared/ownership/outcome.ts";
 import { isApplyEntryOf } from "../../shared/ownership/owners.ts";
 import { assumeNoManagedFields, type FieldConflict, findContestedField, predict } from "../../shared/ownership/predict.ts";
-import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { classifyManager } from "../../shared/ownership/roles.ts";
+import type { Applier, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { shortenDifferingValues } from "../../shared/ownership/text/differingText.ts";
 import { composeApplyCommand, findCommonKubectlTarget } from "../../shared/ownership/text/kubectlCommands.ts";
 import { describeForceDamage } from "../rules/advice/force.ts";
@@ -34,17 +35,17 @@ export const forceConflicts: Fix = {
     const conflict =
       code === "first-apply" ? predict(assumeNoManagedFields(snapshot)).conflicts[0] : findContestedField(snapshot, path)?.conflict;
     const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
-    if (conflict === undefined || forceMethod === undefined || isAutoscaled(conflict)) return [];
+    if (conflict === undefined || forceMethod === undefined || isAutoscaled(snapshot, conflict)) return [];
     const affectedSnapshots = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.tool) && listConflictingSnapshots?.()) || [])];
     const isForceSafe = affectedSnapshots.every(canBeForcedSafely);
     const afterCommand = (): Snapshot => toForcedSnapshot(snapshot);
     const dropsItems = affectedSnapshots.some((affected) => predict(affected).conflicts.some((one) => wouldForceDropItems(affected, one)));
     const commonProperties = { afterCommand, ...(dropsItems && { drawback: "dropsItems" as const }) };
-    const resetsReplicas = listConflicts({ objects: affectedSnapshots }).some(isAutoscaled);
+    const resetsReplicas = affectedSnapshots.some(hasAutoscaledConflict);
     if (forceMethod.tool !== "kubectl") {
       const isFromKubectl = conflict.managers.every(({ manager }) => manager.startsWith("kubectl"));
       const skipOffers =
-        forceMethod.tool === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [skipCrdsProposal] : [];
+        forceMethod.tool === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [proposeSkippingCrds(snapshot)] : [];
       if (!isForceSafe) return skipOffers;
       const title = forceTitlesByTool[forceMethod.tool];
       return [
@@ -88,7 +89,7 @@ function describeReplacedValue({ object }: Snapshot, { live, sent }: FieldConfli
 function proposePreviousManagerName(snapshot: Snapshot, { path, managers }: FieldConflict): readonly FixProposal[] {
   const { applier, live } = snapshot;
   const [owner] = managers;
-  const isRelease = owner?.operation === "Apply" && findKnownManager(owner)?.kind === "release";
+  const isRelease = owner?.operation === "Apply" && classifyManager(snapshot, owner).kind === "release";
   if (!isRelease || managers.length > 1 || !applier.decided || live.state !== "live") return [];
   if (live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return [];
   const asFormerManager: Snapshot = { ...snapshot, applier: { ...applier, manager: owner.manager } };
@@ -109,7 +110,7 @@ function composeForcedApply(file: SavedFile): readonly [noun: "command" | "flag"
   const [firstSnapshot] = file.objects;
   if (firstSnapshot === undefined || !firstSnapshot.applier.decided) return undefined;
   const { manager } = firstSnapshot.applier;
-  if (!file.objects.every((snapshot) => isCompleteKubectlApply(snapshot, manager)) || listConflicts(file).some(isAutoscaled))
+  if (!file.objects.every((snapshot) => isCompleteKubectlApply(snapshot, manager)) || file.objects.some(hasAutoscaledConflict))
     return undefined;
   if (file.objects.every(({ live }) => "source" in live && live.source.from === "file")) return forceFlag;
   const target = findCommonKubectlTarget(file.objects);
@@ -132,22 +133,29 @@ function sendsCompleteObject(snapshot: Snapshot): boolean {
   return isPredictable && !isPartialManifest(snapshot) && findDroppedFields(snapshot).removed.length === 0;
 }
 
-function isAutoscaled({ managers }: FieldConflict): boolean {
-  return managers.some((owner) => findKnownManager(owner)?.kind === "autoscaler");
+function hasAutoscaledConflict(snapshot: Snapshot): boolean {
+  return predict(snapshot).conflicts.some((conflict) => isAutoscaled(snapshot, conflict));
+}
+
+function isAutoscaled(snapshot: Snapshot, { managers }: FieldConflict): boolean {
+  return managers.some((owner) => classifyManager(snapshot, owner).kind === "autoscaler");
 }
 
 /** Whether forcing would drop list items or map keys that other managers added and will not restore. */
 function wouldForceDropItems(snapshot: Snapshot, conflict: FieldConflict): boolean {
-  const willBeRestored = conflict.managers.every((owner) => findKnownManager(owner)?.revertsChanges === "yes");
+  const willBeRestored = conflict.managers.every((owner) => classifyManager(snapshot, owner).revertsChanges === "yes");
   return !willBeRestored && (attributeCollectionChanges(snapshot, conflict)?.lacks.length ?? 0) > 0;
 }
 
 /** Offers `--skip-crds`, for a chart whose CRDs were installed with kubectl. */
-const skipCrdsProposal: FixProposal = {
-  title: "Copy Helm's flag to skip the chart's crds folder",
-  copies: "--skip-crds",
-  isDeclarationOnly: true,
-};
+function proposeSkippingCrds(snapshot: Snapshot): FixProposal {
+  const applier: Applier = { decided: false, ask: false, candidates: [], isExempt: true, evidence: "--skip-crds" };
+  return {
+    title: "Copy Helm's flag to skip the chart's crds folder",
+    copies: "--skip-crds",
+    afterCommand: () => ({ ...snapshot, applier }),
+  };
+}
 
 /** Fix titles for the force options of tools other than kubectl. */
 const forceTitlesByTool = {

@@ -3,10 +3,10 @@ import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { findDroppedExceptRekeyed, type RemovedField } from "../../shared/ownership/fields/droppedFields.ts";
 import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/fields/leftovers.ts";
 import { findMissingIgnoredFields } from "../../shared/ownership/fields/missingIgnoredFields.ts";
+import { areAllAutomaticWriters } from "../../shared/ownership/roles.ts";
 import { findAncestorGroup } from "../../shared/ownership/text/groupByAncestor.ts";
 import { formatCount, formatShortValue } from "../../shared/ownership/words.ts";
 import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
-import { areAllAutomaticWriters } from "../rules/ownership/applyConflict.ts";
 import type { FindingToFix, Fix } from "./fix.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 import { useLiveValueName } from "./useLiveValue.ts";
@@ -23,7 +23,7 @@ export const addLiveFieldsToFile: Fix = {
     // The one value that is not the live one, see `listMissingFields`.
     if (missingFields.some(({ isReplacement }) => isReplacement)) return { title: defaultAccountTitle, link: defaultAccountTitle, writes };
     const pinsValue = missingFields.some(
-      (missing) => isLeftToOwner(snapshot, { others: [], ...missing }) && areAllAutomaticWriters(missing.others ?? []),
+      (missing) => isLeftToOwner(snapshot, { others: [], ...missing }) && areAllAutomaticWriters(snapshot, missing.others ?? []),
     );
     return {
       title: composeAddFieldsTitle(missingFields, path),

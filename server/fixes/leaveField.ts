@@ -1,25 +1,21 @@
 /** Decides whether a field can be left to the manager that writes it, and what the first apply without the field does. */
-import { lastAppliedPath } from "../../shared/apply/lastApplied.ts";
+
 import { equalValues } from "../../shared/fieldpath/compare.ts";
-import { printJson } from "../../shared/fieldpath/json.ts";
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { hasChildren } from "../../shared/fieldpath/value.ts";
-import { toKeyPath } from "../../shared/manifest/keyPaths.ts";
-import { withValueAtKeyPath } from "../../shared/manifest/setValue.ts";
 import { predictObjectAfterApply } from "../../shared/ownership/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../shared/ownership/fields/injectedFields.ts";
 import type { AdvisedCommand } from "../../shared/ownership/finding.ts";
-import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { readLastAppliedObject } from "../../shared/ownership/owners.ts";
 import { type FieldConflict, listOverwrittenFields, predict, withoutFields } from "../../shared/ownership/predict.ts";
+import { areAllAutomaticWriters, classifyManager } from "../../shared/ownership/roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
 import { findDefaultOfLiveField } from "../../shared/ownership/writes/defaults.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
-import { buildLastAppliedRemoval, predictLastApplied } from "../rules/advice/lastApplied.ts";
-import { areAllAutomaticWriters } from "../rules/ownership/applyConflict.ts";
-import { replaceLiveObject } from "./simulate.ts";
+import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
+import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
 
 /** A field of the manifest, with the other managers that own it. */
 export type OwnedField = Pick<FieldConflict, "path" | "managers">;
@@ -30,14 +26,14 @@ export type OwnedField = Pick<FieldConflict, "path" | "managers">;
  */
 export function keepsWritingField(snapshot: Snapshot, { path, managers }: OwnedField): boolean {
   if (isFilledByClusterIfOmitted(snapshot, path, managers)) return true;
-  return managers.length > 0 && areAllAutomaticWriters(managers) && !hasContent(snapshot, path);
+  return managers.length > 0 && areAllAutomaticWriters(snapshot, managers) && !hasContent(snapshot, path);
 }
 
 /** Like `keepsWritingField`, but also true for an operator or a program that is not known. */
 export function mayKeepWritingField(snapshot: Snapshot, field: OwnedField): boolean {
   const { path, managers } = field;
   const arePrograms = managers.every(
-    (owner) => areAllAutomaticWriters([owner]) || (findKnownManager(owner)?.kind ?? "program") === "program",
+    (owner) => areAllAutomaticWriters(snapshot, [owner]) || classifyManager(snapshot, owner).kind === "program",
   );
   return keepsWritingField(snapshot, field) || (managers.length > 0 && arePrograms && !hasContent(snapshot, path));
 }
@@ -58,7 +54,8 @@ function hasContent({ object, kind }: Snapshot, path: FieldPath): boolean {
 
 /** The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field. */
 export function getInitialReplicas(snapshot: Snapshot, { path, managers }: OwnedField): string | undefined {
-  if (printPath(path) !== ".spec.replicas" || !managers.every((owner) => findKnownManager(owner)?.kind === "autoscaler")) return undefined;
+  if (printPath(path) !== ".spec.replicas" || !managers.every((owner) => classifyManager(snapshot, owner).kind === "autoscaler"))
+    return undefined;
   const initialReplicas = findDefaultOfLiveField(snapshot, path);
   return typeof initialReplicas === "string" ? undefined : formatShortValue(initialReplicas.value);
 }
@@ -90,11 +87,10 @@ export function findResetPrevention(snapshot: Snapshot, ...paths: readonly Field
   const { applier, live, kind, policy } = snapshot;
   if (!applier.decided || applier.with !== "client-side" || policy !== undefined || live.state !== "live") return undefined;
   const lastApplied = readLastAppliedObject(live.live);
-  const annotationKeys = toKeyPath(live.live.object, lastAppliedPath, kind.type);
-  if (annotationKeys === undefined || paths.some((path) => valueAtPath(lastApplied, path, kind.type) === undefined)) return undefined;
-  const annotation = `${printJson(predictLastApplied(snapshot, paths))}\n`;
-  const snapshotAfter = replaceLiveObject(snapshot, { object: withValueAtKeyPath(live.live.object, annotationKeys, annotation) });
+  if (paths.some((path) => valueAtPath(lastApplied, path, kind.type) === undefined)) return undefined;
   const command = buildLastAppliedRemoval(snapshot, ...paths);
+  const snapshotAfter = command && isLiveObjectEffect(command.effect) ? simulateCommand(snapshot, command.effect) : undefined;
+  if (command === undefined || snapshotAfter === undefined) return undefined;
   const fixed = withoutManifestFields(snapshotAfter, paths);
-  return command && paths.every((path) => keepsLiveValue(fixed, path)) ? { command, snapshot: snapshotAfter } : undefined;
+  return paths.every((path) => keepsLiveValue(fixed, path)) ? { command, snapshot: snapshotAfter } : undefined;
 }

@@ -43,7 +43,9 @@ function listMergeableEntries({ snapshot, code, path }: FindingToFix): readonly 
   }
   if (code === "keeps-field") {
     const { live } = snapshot;
-    return live.state === "live" ? live.live.managedFields.filter((entry) => isOrphanedEntry(entry) && has(entry.fields, path)) : [];
+    return live.state === "live"
+      ? live.live.managedFields.filter((entry) => isOrphanedEntry(snapshot, entry) && has(entry.fields, path))
+      : [];
   }
   return listFormerEntries(snapshot, findContestedField(snapshot, path)?.conflict.managers ?? []);
 }

@@ -1,4 +1,5 @@
 /** Plays what follows a fix: the apply, the other manager's next write, and a second apply. */
+
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { predictUpdate } from "../../shared/apply/predictUpdate.ts";
 import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
@@ -9,10 +10,10 @@ import { has } from "../../shared/fieldpath/set.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../shared/manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../shared/manifest/setValue.ts";
-import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { mergeWithLiveValue } from "../../shared/ownership/mergeBase.ts";
 import { isEntryOfApplier } from "../../shared/ownership/owners.ts";
 import { findContestedField, predict } from "../../shared/ownership/predict.ts";
+import { classifyManager } from "../../shared/ownership/roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import { replaceLiveObject } from "./simulate.ts";
@@ -21,7 +22,7 @@ import { replaceLiveObject } from "./simulate.ts";
 export function findStandingWriter(snapshot: Snapshot, path: FieldPath): ManagedFieldsEntry | undefined {
   const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
   return entries.find(
-    (entry) => findKnownManager(entry)?.revertsChanges === "yes" && has(entry.fields, path) && !isEntryOfApplier(snapshot, entry),
+    (entry) => classifyManager(snapshot, entry).revertsChanges === "yes" && has(entry.fields, path) && !isEntryOfApplier(snapshot, entry),
   );
 }
 
@@ -62,7 +63,7 @@ function playSecondApply(before: Snapshot, after: Snapshot, path: FieldPath, wri
 /** An autoscaler moves on, a controller adds its items again, and anything else restores its value. */
 function predictNextValue(before: Snapshot, path: FieldPath, appliedValue: Value, writer: ManagedFieldsEntry): Value {
   const live = valueAtPath(getUpToDateLiveObject(before.live), path, before.kind.type) ?? null;
-  const writerKind = findKnownManager(writer)?.kind;
+  const writerKind = classifyManager(before, writer).kind;
   if (writerKind === "autoscaler" && typeof live === "number") return Math.max(live, Number(appliedValue) || 0) + 1;
   return (writerKind === "deployer" ? undefined : mergeWithLiveValue(before, { path, live, sent: appliedValue })) ?? live;
 }

@@ -9,7 +9,7 @@ import { withoutFields } from "../../shared/ownership/predict.ts";
 import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findAncestorGroup } from "../../shared/ownership/text/groupByAncestor.ts";
 import {
-  composePatchCommand,
+  buildPatchCommand,
   createMergeKeyTests,
   createPatchOperation,
   toKubectlObjectTarget,
@@ -30,7 +30,7 @@ export const removeFromLiveObject: Fix = {
     const liveTarget = wantsPreferredOnly ? undefined : toKubectlObjectTarget(snapshot);
     const paths = liveTarget === undefined ? [] : listFieldsApplyCannotRemove(target);
     const patch = liveTarget && buildRemovalPatch(snapshot, liveTarget.live, paths);
-    const copies = liveTarget && patch && composePatchCommand(liveTarget, patch);
+    const copies = liveTarget && patch && buildPatchCommand(liveTarget, "remove the fields", patch)?.line;
     if (liveTarget === undefined || copies === undefined) return [];
     const afterCommand = (): Snapshot =>
       replaceLiveObject(snapshot, { object: withoutFields(liveTarget.live.object, paths, snapshot.kind.type) });

@@ -123,7 +123,9 @@ export async function findCollisions(
         advice: isRestored
           ? `Remove the old ${holderKey.kind} in a commit of its own, and add this one once that is applied`
           : `Delete the old ${holderKey.kind} first, then apply at once`,
-        command: isRestored ? undefined : toAdvisedCommand(source, `delete the old ${holderKey.kind}`, line),
+        command: isRestored
+          ? undefined
+          : toAdvisedCommand(source, `delete the old ${holderKey.kind}`, line, { kind: "deleteRemovedObject", live: holder.live }),
       });
       if (finding !== undefined) return { finding, predecessor: holder.removal };
     }

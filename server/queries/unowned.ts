@@ -6,6 +6,7 @@ import { sortEdits } from "../../shared/manifest/applyEdits.ts";
 import { dropFields, type FieldRemovalResult } from "../../shared/manifest/dropFields.ts";
 import { findFieldLocations } from "../../shared/manifest/locate.ts";
 import { type Range, shiftEdits, shiftRange } from "../../shared/manifest/model.ts";
+import { isManualEdit } from "../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { joinCommandsToRunFirst } from "../analysis/commandFixes.ts";
@@ -15,7 +16,6 @@ import { isExportedFromCluster } from "../fixes/unowned/candidates.ts";
 import { findUnownedFields, type UnownedField } from "../fixes/unowned/unownedFields.ts";
 import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../model/unowned.ts";
 import { findFieldSource } from "../render/model.ts";
-import { isManualEdit } from "../rules/ownership/applyConflict.ts";
 import type { UnitBuild } from "../units/builds.ts";
 import { findUnitProblem, listBuilds } from "../units/fileUnits.ts";
 import { removeFieldsFromSourceFile } from "../units/fixes/removals.ts";
@@ -224,7 +224,8 @@ function planObjectFieldRemoval(
         ? `the file also serves ${formatList(fieldEditor.overlaysSharingFile)}`
         : undefined;
     const reason = [field.reason, refusalReasonByPath.get(path) ?? sharedFileReason].filter(Boolean).join("; ");
-    const isKept = (field.command && skipsCommands) || (keepsManualEdits && field.lack !== undefined && isManualEdit(field.owners));
+    const isKept =
+      (field.command && skipsCommands) || (keepsManualEdits && field.lack !== undefined && isManualEdit(snapshot, field.owners));
     const isTicked = selectedIds?.has(id) ?? (field.state === "ticked" && sharedFileReason === undefined && !isKept);
     return [{ ...row, reason, state: refusalReasonByPath.has(path) ? "locked" : isTicked ? "ticked" : "unticked" }];
   });

@@ -17,6 +17,7 @@ import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { softenFindingForUnknownInputs } from "../../shared/ownership/unknownInputs.ts";
 import { getDecisiveSnapshot } from "../../shared/ownership/writes/decisiveWrite.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../shared/ownership/writes/driftCorrection.ts";
+import { findCommandHarm } from "./commands/harm.ts";
 import { applyFails } from "./deployment/applyFails.ts";
 import type { Rule, RuleFinding, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
@@ -33,7 +34,7 @@ export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize
   const findingsByField = new Map([...findFindingsForEveryManager(snapshot), ...runRules(snapshot)]);
   const findings = [...findingsByField.values()];
   return [...findings, ...reportUnexplainedFailure(snapshot, findings)]
-    .map((draft) => toFinding(deferIfPaused(snapshot, draft)))
+    .map((draft) => toFinding(deferIfPaused(snapshot, draft), snapshot))
     .sort((a, b) => a.range.start - b.range.start);
 });
 
@@ -149,8 +150,20 @@ export function createFindingUnlessSuppressed(config: RuleConfig, rule: UnitRule
   return draft && toFinding(draft);
 }
 
-function toFinding(draft: Draft): Finding {
-  return { ...draft, message: composeFindingMessage(draft) };
+/** Every finding passes through here, so no command reaches the user without its simulation. */
+function toFinding(draft: Draft, snapshot?: Snapshot): Finding {
+  const safeDraft = withoutHarmfulCommand(draft, snapshot);
+  return { ...safeDraft, message: composeFindingMessage(safeDraft) };
+}
+
+function withoutHarmfulCommand(draft: Draft, snapshot: Snapshot | undefined): Draft {
+  const harm = draft.command && findCommandHarm(draft.command.effect, snapshot);
+  if (harm === undefined) return draft;
+  return {
+    ...draft,
+    command: undefined,
+    advice: [draft.advice ?? [], `No command is offered, because it would ${harm}`].flat().join(". "),
+  };
 }
 
 function draftUnlessSuppressed(config: RuleConfig, rule: UnitRule, partialFinding: PartialFinding): Draft | undefined {

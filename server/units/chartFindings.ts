@@ -2,8 +2,8 @@
 
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import type { Advice, Finding, FindingStatement } from "../../shared/ownership/finding.ts";
-import { findKnownManager } from "../../shared/ownership/managers.ts";
 import { type FieldConflict, findContestedField, predict } from "../../shared/ownership/predict.ts";
+import { classifyManager } from "../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { compareCollections, explainEquivalentValues } from "../../shared/ownership/text/changeText.ts";
 import { shortenDifferingValues } from "../../shared/ownership/text/differingText.ts";
@@ -160,5 +160,8 @@ function advisesWritingLiveValue(snapshot: Snapshot, code: string, conflict: Fie
   if (live === undefined || isSecretData(snapshot, conflict.path)) return false;
   if (code === applyConflict.code) return adviseSafeResolution(snapshot, conflict) === undefined;
   if (code !== takesOver.code && code !== replacesList.code) return false;
-  return advisePlatformOptOut(snapshot, managers) === undefined && !managers.every((owner) => findKnownManager(owner)?.kind === "deployer");
+  return (
+    advisePlatformOptOut(snapshot, managers) === undefined &&
+    !managers.every((owner) => classifyManager(snapshot, owner).kind === "deployer")
+  );
 }

@@ -49,6 +49,8 @@ export interface PathRule {
   readonly aliases?: Readonly<Record<string, string>>;
   /** Additional field manager names that belong to the user. */
   readonly us?: readonly string[];
+  /** Corrected roles by field manager name. */
+  readonly roles?: Readonly<Record<string, ConfigurableRole>>;
   /** The causes and kinds that need not be checked. */
   readonly outOfScope?: readonly string[];
 }
@@ -72,6 +74,8 @@ export interface ParsedPathRules {
 export type ProjectConfigProblem = Omit<ManifestProblem, "code">;
 
 export const applyMethods = ["server-side", "client-side", "helm3"] as const;
+const configurableRoles = ["deployer", "hand", "controller", "unknown"] as const;
+export type ConfigurableRole = (typeof configurableRoles)[number];
 const severityLevels = ["error", "warning", "information", "hint", "off"] as const;
 
 /** Parses the config file's single document. An empty file has no rules. */
@@ -167,7 +171,18 @@ function buildEditsToUpdateLastRule(
 
 const plainStringKeys = ["context", "namespace", "manager", "overlay", "release"] as const;
 const stringValuedRuleKeys = ["path", "applyWith", "chart", "version", ...plainStringKeys];
-const knownRuleKeys = [...stringValuedRuleKeys, "values", "force", "partial", "severities", "ignores", "aliases", "us", "outOfScope"];
+const knownRuleKeys = [
+  ...stringValuedRuleKeys,
+  "values",
+  "force",
+  "partial",
+  "severities",
+  "ignores",
+  "aliases",
+  "us",
+  "roles",
+  "outOfScope",
+];
 const knownIgnoreKeys = ["code", "reason", "field", "until"];
 
 class PathRulesReader {
@@ -210,6 +225,7 @@ class PathRulesReader {
       ignores: readIfSet("ignores", this.readIgnores),
       aliases: readIfSet("aliases", this.readAliases),
       us: readIfSet("us", this.readUserManagerNames),
+      roles: readIfSet("roles", this.readRoles),
       ...Object.fromEntries(plainStringKeys.map((key) => [key, this.readString(rulePath, item, key)])),
       values: readIfSet("values", this.readValuesFiles),
       outOfScope: readIfSet("outOfScope", this.readScopeNames),
@@ -265,6 +281,16 @@ class PathRulesReader {
     const entries = [...value].flatMap(([name, displayName]) => {
       if (typeof displayName === "string" && displayName.trim() !== "") return [[name, displayName] as const];
       return this.reportWarning([...settingPath, field(name)], `the alias of ${name} must be a text`) ?? [];
+    });
+    return Object.fromEntries(entries);
+  }
+
+  private readRoles(settingPath: FieldPath, value: Value): PathRule["roles"] {
+    if (!isMap(value)) return this.reportWarning(settingPath, "roles must be a map of managers' names, such as {jenkins: deployer}");
+    const entries = [...value].flatMap(([name, rawRole]) => {
+      const role = configurableRoles.find((knownRole) => knownRole === rawRole);
+      if (role !== undefined) return [[name, role] as const];
+      return this.reportWarning([...settingPath, field(name)], `the role of ${name} is ${configurableRoles.join(", ")}`) ?? [];
     });
     return Object.fromEntries(entries);
   }

@@ -1,4 +1,5 @@
 /** Which previously applied fields a manifest lacks, and whether the manifest is everything that its field manager applies. */
+
 import { kubectlManager } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
 import { stripMeta } from "../apply/stripMeta.ts";
@@ -10,8 +11,9 @@ import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../manifest/placeh
 import { valueAtPath } from "../typed/atPath.ts";
 import { computeFieldSet } from "../typed/toFieldSet.ts";
 import { getTrackingLabelManager, isMetadataAddedByManager } from "./deployers.ts";
-import { findKnownManager, forcesConflicts } from "./managers.ts";
+import { forcesConflicts } from "./managers.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "./owners.ts";
+import { classifyManager } from "./roles.ts";
 import { renameStringDataToData } from "./secrets.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { readLastSentManifest } from "./writes/clientSideApply.ts";
@@ -25,7 +27,7 @@ export function findPreviouslySentFields(snapshot: Snapshot): Pick<ManagedFields
   const { applier, kind, live } = snapshot;
   if (applier.decided && applier.with === "replace") {
     const nonControllerEntries =
-      live.state === "live" ? live.live.managedFields.filter((owner) => findKnownManager(owner)?.kind !== "controller") : [];
+      live.state === "live" ? live.live.managedFields.filter((owner) => classifyManager(snapshot, owner).kind !== "controller") : [];
     return { manager: applier.manager, fields: nonControllerEntries.reduce((set, { fields }) => union(set, fields), emptySet) };
   }
   if (!applier.decided || applier.with === "server-side") return findAppliersManagedFieldsEntry(snapshot);

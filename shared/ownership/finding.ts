@@ -1,6 +1,7 @@
 import type { ManagedFieldsEntry, PredictionCertainty } from "../apply/model.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { Range } from "../manifest/model.ts";
+import type { CommandEffect } from "./commandEffect.ts";
 
 export type Severity = "error" | "warning" | "information" | "hint";
 
@@ -72,6 +73,8 @@ export interface AdvisedCommand {
   readonly line: string;
   /** What the command does, in at most 44 characters that follow "Copy command to": "annotate the live object". */
   readonly purpose: string;
+  /** What the command does. A finding keeps its command only if the simulation of this effect shows no harm. */
+  readonly effect: CommandEffect;
   /** The line names no context, because the live object was read from a file. */
   readonly lacksContext?: boolean;
   /** The file as it is must not be applied before the command has run. */

@@ -1,11 +1,12 @@
 /**
  * The table of known field managers: which tool each is, whether and how it applies manifests, and whether it reverts changes to its
  * fields. Programs choose their own names, so each row describes typical behaviour.
- * Invariant: an unlisted name is shown verbatim and may be an applier. The only guesses from a name are that "autoscaler" and "injector"
- * identify such tools, and that controllers, operators and backup tools apply no manifests.
+ * Invariant: an unlisted name is shown verbatim and may be an applier. The only guesses from a name are that "autoscaler", "injector" and
+ * "mcp" identify such tools, and that controllers, operators and backup tools apply no manifests.
  */
 import type { ManagerIdentity } from "../apply/model.ts";
 import { groupBy } from "../fieldpath/collections.ts";
+import type { ConfigurableRole } from "../manifest/pathRules.ts";
 import type { ApplyMethod, ManagerNameSettings } from "./snapshot.ts";
 
 /** The behaviour of a known field manager. */
@@ -19,6 +20,22 @@ export interface KnownManager {
 export function findKnownManager(owner: ManagerIdentity): KnownManager | undefined {
   const row = findManagerProfile(owner);
   return row?.displayName === undefined ? undefined : { revertsChanges: traitsByManagerKind[row.kind].reverts, kind: row.kind };
+}
+
+/** The category that a manager's name suggests, also where the name is only a guess. `roles.ts` decides what follows from it. */
+export function getTypicalKind(owner: ManagerIdentity): ManagerKind {
+  return findManagerProfile(owner)?.kind ?? "program";
+}
+
+export function getRevertBehavior(kind: ManagerKind): KnownManager["revertsChanges"] {
+  return traitsByManagerKind[kind].reverts;
+}
+
+/** The role that the user gave this manager name. An exact name wins over a pattern. */
+export function findConfiguredRole(manager: string, { roles }: Pick<ManagerNameSettings, "roles">): ConfigurableRole | undefined {
+  if (roles === undefined) return undefined;
+  if (Object.hasOwn(roles, manager)) return roles[manager];
+  return Object.entries(roles).findLast(([pattern]) => createManagerNameMatcher(pattern)(manager))?.[1];
 }
 
 /** A manager's display name: "the autoscaler", "Flux", "kubectl edit". User aliases take precedence; unknown names are quoted. */
@@ -38,12 +55,6 @@ export function isUsersOwnManager(manager: string, ownManagerPatterns: ManagerNa
 export function mayApplyManifests(manager: string): boolean {
   const row = findManagerProfileForApply(manager);
   return row === undefined || (row.applies ?? traitsByManagerKind[row.kind].applies);
-}
-
-/** Whether the manager is a command, dashboard or script that edits live objects and applies no manifests. */
-export function isManualClient(manager: string): boolean {
-  const kind = findManagerProfileForApply(manager)?.kind;
-  return (kind === "hand" || kind === "library") && !mayApplyManifests(manager);
 }
 
 /** Whether the manager is a cloud's add-on manager or an operator, which writes objects from its own configuration. */
@@ -173,7 +184,12 @@ const knownManagerProfiles: readonly ManagerProfile[] = [
   { name: "kubectl-expose", kind: "hand", displayName: "kubectl expose", writesWholeObjects: true },
   { name: "kubectl-autoscale", kind: "hand", displayName: "kubectl autoscale", writesWholeObjects: true },
   { name: "k9s", kind: "hand", displayName: "k9s" },
-  { name: "Mozilla", kind: "hand", displayName: "a dashboard" },
+  ...["Mozilla", "dashboard", "dashboard-api", "kubernetes-dashboard", "GoogleCloudConsole", "octant", "kubenav"].map(
+    (name): ManagerProfile => ({ name, kind: "hand", displayName: "a dashboard" }),
+  ),
+  ...["headlamp", "headlamp-server", "Headlamp"].map((name): ManagerProfile => ({ name, kind: "hand", displayName: "Headlamp" })),
+  ...["lens", "Lens", "OpenLens", "Freelens"].map((name): ManagerProfile => ({ name, kind: "hand", displayName: "Lens" })),
+  { name: "argocd-server", kind: "hand", displayName: "Argo CD's UI or CLI" },
 
   { name: fluxManager, kind: "deployer", displayName: "Flux", alwaysForcesConflicts: true },
   { name: "helm-controller", kind: "release", displayName: "Flux", alwaysForcesConflicts: true },
@@ -242,6 +258,13 @@ const knownManagerProfiles: readonly ManagerProfile[] = [
   ...["eks", "aks", "gke-*", "deploy@*", "*addon-manager*", "olm", "catalog", "*operator*", "*Operator*", "*controller-manager"].map(
     (name): ManagerProfile => ({ name, kind: "platform" }),
   ),
+  { name: "cert-manager*", kind: "controller" },
+  // These come last, so that an operator or controller with such a word in its name stays one.
+  ...["*mcp*", "*MCP*", "kubectl-ai", "kagent*", "claude*", "copilot*"].map(
+    (name): ManagerProfile => ({ name, kind: "hand", displayName: 'the AI tool "*"' }),
+  ),
+  // kubectl's plugins write under their own names. An apply under such a name is somebody's pipeline.
+  { name: "kubectl-*", operation: "Update", kind: "hand", displayName: quotedManagerNameTemplate },
 ];
 
 /**

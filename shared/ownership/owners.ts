@@ -96,8 +96,14 @@ export function findAppliersManagedFieldsEntry({
  * Whether a managedFields entry belongs to the applier but is not its Apply entry: for example its Update entry, or one under another of
  * the user's manager names.
  */
-export function isAppliersSecondaryEntry({ applier, names }: Pick<Snapshot, "applier" | "names">, owner: ManagerIdentity): boolean {
+export function isAppliersSecondaryEntry(
+  { applier, names }: Pick<Snapshot, "applier" | "names">,
+  owner: ManagerIdentity & Partial<Pick<ManagedFieldsEntry, "fields">>,
+): boolean {
   if (!applier.decided || owner.subresource !== "" || isApplyEntryOf(applier.manager, owner)) return false;
+  // `kubectl rollout undo` writes under the name of kubectl's server-side apply, and is none of the file's applies.
+  if (owner.manager === kubectlManager && owner.operation === "Update" && applier.with === "server-side")
+    return applier.manager === kubectlManager && ownsLastAppliedAnnotation(owner);
   if (owner.manager === applier.manager || isUsersOwnManager(owner.manager, names.us)) return true;
   return applier.manager === kubectlManager && owner.manager === kubectlClientSideManager;
 }
@@ -125,8 +131,11 @@ export function computeAppliedLeafFields(objects: readonly Value[], kind: Pick<K
  */
 export const readLastAppliedObject: (live: LiveObject) => ValueMap | undefined = memoize(({ object }) => parseLastApplied(object).value);
 
-export function ownsLastAppliedAnnotation({ operation, fields }: ManagedFieldsEntry): boolean {
-  return operation === "Update" && has(fields, lastAppliedPath);
+export function ownsLastAppliedAnnotation({
+  operation,
+  fields,
+}: Pick<ManagedFieldsEntry, "operation"> & Partial<ManagedFieldsEntry>): boolean {
+  return operation === "Update" && fields !== undefined && has(fields, lastAppliedPath);
 }
 
 export function listOwnersAtOrBelow(live: LiveObject, path: FieldPath, type: SchemaType): readonly ManagedFieldsEntry[] {

@@ -4,6 +4,7 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { FieldSet } from "../fieldpath/set.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { ManifestDocument, ManifestObject, ObjectKey, UndeployedFile } from "../manifest/model.ts";
+import type { ConfigurableRole } from "../manifest/pathRules.ts";
 import type { SchemaType } from "../schema/model.ts";
 import type { PodPolicies } from "./admission/model.ts";
 import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";
@@ -92,6 +93,8 @@ export interface ManagerNameSettings {
   readonly aliases: Readonly<Record<string, string>>;
   /** Other field manager names that the user applies under, now or in the past. */
   readonly us: readonly string[];
+  /** Corrected roles by manager name. */
+  readonly roles?: Readonly<Record<string, ConfigurableRole>> | undefined;
 }
 
 export type SeverityByRuleCode = Readonly<Record<string, SeverityOrOff>>;

@@ -1,5 +1,6 @@
 /** What Helm checks or discards before it applies any object of a release. Counterpart in Go: `prepareUpgrade` and `performUpgrade`. */
 
+import type { CommandEffect } from "../../../shared/ownership/commandEffect.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { composeCommandLine, getCommandContext } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../shared/ownership/words.ts";
@@ -21,7 +22,7 @@ function findBlockedRelease(request: PreflightRequest): readonly PreflightFindin
   const { number, status } = lastRevision;
   const deployedRevision = revisions.findLast((revision) => revision.status === "deployed");
   const block = (detail: string, advice: string, purpose: string, rollbackNumber: number): readonly PreflightFinding[] => {
-    const command = buildHelmCommand(request, purpose, ["rollback", release.name, String(rollbackNumber)]);
+    const command = buildHelmCommand(request, purpose, { kind: "rollBackRelease" }, ["rollback", release.name, String(rollbackNumber)]);
     return [{ rule: releaseBlocked, verdict: "fails", operation: "Upgrade", detail, advice, command }];
   };
   if (["pending-install", "pending-upgrade", "pending-rollback"].includes(status)) {
@@ -51,7 +52,13 @@ export function findRemovedApis(request: PreflightRequest, storageNamespace?: st
         ? { advice: "Serve that version for one more upgrade, or rewrite the stored release with helm mapkubeapis --mapfile" }
         : {
             advice: "Rewrite the stored release with the mapkubeapis plugin",
-            command: buildHelmCommand(request, "rewrite the stored release", ["mapkubeapis", release.name], storageNamespace),
+            command: buildHelmCommand(
+              request,
+              "rewrite the stored release",
+              { kind: "rewriteStoredRelease" },
+              ["mapkubeapis", release.name],
+              storageNamespace,
+            ),
           }),
     },
   ];
@@ -94,6 +101,7 @@ function findDroppedValues({ rendering: { droppedValues = [] } }: PreflightReque
 function buildHelmCommand(
   { source, release }: PreflightRequest,
   purpose: string,
+  effect: CommandEffect,
   args: readonly string[],
   namespace = release.namespace,
 ): AdvisedCommand | undefined {
@@ -103,5 +111,5 @@ function buildHelmCommand(
     ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
     ...(context === undefined ? [] : [`--kube-context=${context}`]),
   ]);
-  return line === undefined || release.name.startsWith("-") ? undefined : { line, purpose, lacksContext: context === undefined };
+  return line === undefined || release.name.startsWith("-") ? undefined : { line, purpose, effect, lacksContext: context === undefined };
 }

@@ -81,7 +81,7 @@ function buildApplyCommand(
     localFiles.length === files.length
       ? [composeApply([...new Set(localFiles)])]
       : [isShowable && chartArguments ? composeCommandLine(["helm", "show", "crds", ...chartArguments]) : undefined, composeApply(["-"])];
-  return toAdvisedCommand(source, "apply the CRDs", parts.includes(undefined) ? undefined : parts.join(" | "));
+  return toAdvisedCommand(source, "apply the CRDs", parts.includes(undefined) ? undefined : parts.join(" | "), { kind: "applyCrds" });
 }
 
 /** How the helm command names a release's chart; undefined if it cannot, or if the address holds a login. */

@@ -2,6 +2,7 @@
  * Walks a manifest and finds the fields that its applier does not own.
  * Invariants: no candidate is inside another one, and none contains a field that the applier owns or that the file is adding.
  */
+
 import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { identityFields } from "../../../shared/apply/stripMeta.ts";
@@ -11,8 +12,9 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow, union } from "../../../shared/fieldpath/set.ts";
 import { hasChildren, isMap, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { findServerSetFields } from "../../../shared/ownership/fields/exportLeftovers.ts";
-import { findKnownManager, mayApplyManifests, writesWholeObjects } from "../../../shared/ownership/managers.ts";
+import { mayApplyManifests, writesWholeObjects } from "../../../shared/ownership/managers.ts";
 import { describeMergeStrategy, isEntryOfApplier, readLastAppliedObject } from "../../../shared/ownership/owners.ts";
+import { classifyManager } from "../../../shared/ownership/roles.ts";
 import { renameStringDataToData } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { findServerDefault, withDefaults } from "../../../shared/ownership/writes/defaults.ts";
@@ -42,7 +44,7 @@ export function isExportedFromCluster({ object }: Snapshot): boolean {
 export function isUsersManagedFieldsEntry(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
   if (entry.subresource !== "") return false;
   if (isEntryOfApplier(snapshot, entry) || writesWholeObjects(entry.manager) || has(entry.fields, lastAppliedPath)) return true;
-  return findKnownManager(entry)?.kind === "nobody" || (!snapshot.applier.decided && mayApplyManifests(entry.manager));
+  return classifyManager(snapshot, entry).kind === "nobody" || (!snapshot.applier.decided && mayApplyManifests(entry.manager));
 }
 
 /** Returns the manifest that the last Helm release or client-side apply sent, if it is known. */

@@ -4,6 +4,7 @@
  * Invariant: without the ticked fields the manifest still creates the object, and applying it after their commands leaves their
  * live values unchanged.
  */
+
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
@@ -13,7 +14,7 @@ import { dropFields } from "../../../shared/manifest/dropFields.ts";
 import { predictObjectAfterApply } from "../../../shared/ownership/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import { findKnownManager, isManualClient } from "../../../shared/ownership/managers.ts";
+import { classifyManager, getManagerRole } from "../../../shared/ownership/roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { lastAppliedPinsResourceVersion } from "../../../shared/ownership/validation/stateRefusals.ts";
 import { formatList, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
@@ -91,17 +92,16 @@ function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidat
   if (cause === "noManager") return "no manager owns it, but it is not a known default";
   if (live.state !== "live" || !mayExpressUserIntent(snapshot, candidate)) return undefined;
   const isOwnedAtomically = containsAtomic({ value, type: typeAtPath(kind.type, path) });
-  if (!isOwnedAtomically && owners.every((owner) => findKnownManager(owner)?.kind === "autoscaler")) return undefined;
+  if (!isOwnedAtomically && owners.every((owner) => classifyManager(snapshot, owner).kind === "autoscaler")) return undefined;
   if (!live.live.managedFields.some((entry) => isUsersManagedFieldsEntry(snapshot, entry))) {
-    const areControllers = owners.every((owner) => ["controller", "injector"].includes(findKnownManager(owner)?.kind ?? ""));
+    const areControllers = owners.every((owner) => ["controller", "injector"].includes(classifyManager(snapshot, owner).kind));
     if (isExportedFromCluster(snapshot) || !areControllers) return "this file owns nothing in the cluster yet";
   }
   if (isExportedFromCluster(snapshot)) {
     if (!equalValues(value, valueAtPath(live.live.object, path, kind.type) ?? null)) return "the file has a different value";
     if (wasAddedByOwner(snapshot, candidate)) return undefined;
   }
-  if (owners.some((owner) => isManualClient(owner.manager) || findKnownManager(owner)?.kind === "hand"))
-    return "may be your own field, changed in the cluster";
+  if (owners.some((owner) => getManagerRole(snapshot, owner) === "hand")) return "may be your own field, changed in the cluster";
   return isOwnedAtomically && path.at(-1)?.kind === "field" ? "owned as a whole, so your own entries would go too" : undefined;
 }
 

@@ -30,5 +30,10 @@ export function adviseApplyingChartCrds({ renderFacts, kind, live, keepsLiveCrd 
     "-f",
     "-",
   ]);
-  return { advice, command: toAdvisedCommand(live.source, "apply the CRDs (fill in CHART)", apply && `helm show crds CHART | ${apply}`) };
+  return {
+    advice,
+    command: toAdvisedCommand(live.source, "apply the CRDs (fill in CHART)", apply && `helm show crds CHART | ${apply}`, {
+      kind: "applyCrds",
+    }),
+  };
 }

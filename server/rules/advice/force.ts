@@ -1,14 +1,15 @@
 /** Finds the conflicts that force must not settle. Force takes every conflict of an apply, so one of them rules it out for all. */
+
 import { equalPaths, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { findInjectedPlaceholders, isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
 import type { Advice, Finding } from "../../../shared/ownership/finding.ts";
-import { findKnownManager, isManualClient } from "../../../shared/ownership/managers.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
+import { classifyManager } from "../../../shared/ownership/roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import { deletesClaims } from "./dataLoss.ts";
-import { isEmptySecretValue, listFilledSecretKeys } from "./secrets.ts";
+import { isEmptySecretValue, listFilledSecretKeys, wasWrittenByPerson } from "./secrets.ts";
 
 /** A value of an injector that is longer than this is a certificate or a key, rather than a setting. */
 const maxSettingLength = 40;
@@ -18,7 +19,9 @@ export function isInjectedValue(snapshot: Snapshot, { path, managers, live }: Fi
   return (
     isFilledByClusterIfOmitted(snapshot, path, managers) ||
     findInjectedPlaceholders(snapshot).some((placeholder) => equalPaths(placeholder.path, path)) ||
-    (typeof live === "string" && live.length > maxSettingLength && managers.some((owner) => findKnownManager(owner)?.kind === "injector"))
+    (typeof live === "string" &&
+      live.length > maxSettingLength &&
+      managers.some((owner) => classifyManager(snapshot, owner).kind === "injector"))
   );
 }
 
@@ -28,7 +31,7 @@ export function describeForceDamage(snapshot: Snapshot, conflict: FieldConflict)
   if (isInjectedValue(snapshot, conflict)) return `overwrite the injected ${formatShortFieldPath(path.slice(-1))}`;
   const filledKeys = listFilledSecretKeys(getUpToDateLiveObject(snapshot.live));
   const filled = filledKeys.find(({ key }) => equalPaths(path, fieldPath("data", key)));
-  if (filled !== undefined && (isEmptySecretValue(sent) || !filled.owners.every(({ manager }) => isManualClient(manager))))
+  if (filled !== undefined && (isEmptySecretValue(sent) || !wasWrittenByPerson(snapshot, filled.owners)))
     return `overwrite ${filled.key}, which may have no other copy`;
   const cutsReplicas = printPath(path) === ".spec.replicas" && typeof live === "number" && typeof sent === "number" && sent < live;
   return cutsReplicas && deletesClaims(snapshot.object.value, "whenScaled") ? "cut replicas and delete claims" : undefined;

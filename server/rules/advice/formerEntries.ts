@@ -1,4 +1,5 @@
 /** Builds the command that merges the applier's former managedFields entries into its current one. It changes no value. */
+
 import { encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { memoize } from "../../../shared/fieldpath/collections.ts";
@@ -6,15 +7,10 @@ import { union } from "../../../shared/fieldpath/set.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findDroppedExceptRekeyed } from "../../../shared/ownership/fields/droppedFields.ts";
 import type { Advice, AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import { isAppliersSecondaryEntry, isApplyEntryOf, ownsLastAppliedAnnotation } from "../../../shared/ownership/owners.ts";
+import { classifyManager } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import {
-  composePatchCommand,
-  createPatchOperation,
-  toAdvisedCommand,
-  toKubectlObjectTarget,
-} from "../../../shared/ownership/text/kubectlCommands.ts";
+import { buildPatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
 
 export interface EntryMerge {
@@ -27,7 +23,9 @@ export interface EntryMerge {
 
 /** Selects the owners that are the applier's own past: its other names and operations, client-side applies, and orphaned entries. */
 export function listFormerEntries(snapshot: Snapshot, owners: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
-  return owners.filter((entry) => isOrphanedEntry(entry) || isAppliersSecondaryEntry(snapshot, entry) || ownsLastAppliedAnnotation(entry));
+  return owners.filter(
+    (entry) => isOrphanedEntry(snapshot, entry) || isAppliersSecondaryEntry(snapshot, entry) || ownsLastAppliedAnnotation(entry),
+  );
 }
 
 /** The advice for a conflict whose owners are all former entries. */
@@ -59,31 +57,31 @@ function computeEntryMerge(snapshot: Snapshot, formerEntries: readonly ManagedFi
   );
   const resourceVersion = stringAt(target.live.object, "metadata", "resourceVersion");
   if (managedFields === target.live.managedFields || resourceVersion === undefined) return undefined;
-  const line = composePatchCommand(target, [
+  const command = buildPatchCommand(target, "merge the old entry", [
     createPatchOperation("replace", ["metadata", "managedFields"], encodeManagedFields(managedFields) ?? []),
     // Makes the server reject the patch if the object has changed since it was computed.
     createPatchOperation("replace", ["metadata", "resourceVersion"], resourceVersion),
   ]);
-  const command = toAdvisedCommand(live.source, "merge the old entry", line);
   const merged = { ...snapshot, live: { ...live, live: { ...live.live, managedFields } } };
   return command && { command, snapshot: merged, removedCount: findDroppedExceptRekeyed(merged).removed.length };
 }
 
-export function isOrphanedEntry(entry: ManagedFieldsEntry): boolean {
-  return findKnownManager(entry)?.kind === "nobody";
+export function isOrphanedEntry(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
+  return classifyManager(snapshot, entry).kind === "nobody";
 }
 
 /** Returns the managedFields after merging `formerEntry` into the applier's entry; undefined if they cannot be merged. */
 function mergeIntoApplierEntry(
-  { applier }: Snapshot,
+  snapshot: Snapshot,
   managedFields: readonly ManagedFieldsEntry[],
   formerEntry: ManagedFieldsEntry,
 ): readonly ManagedFieldsEntry[] | undefined {
+  const { applier } = snapshot;
   if (!applier.decided || applier.with !== "server-side" || formerEntry.subresource !== "" || isApplyEntryOf(applier.manager, formerEntry))
     return undefined;
   const ownEntry = managedFields.find((entry) => isApplyEntryOf(applier.manager, entry));
   // If the applier has no entry yet, its first apply must be forced instead.
-  if (isOrphanedEntry(formerEntry)) return ownEntry && managedFields.filter((entry) => entry !== formerEntry);
+  if (isOrphanedEntry(snapshot, formerEntry)) return ownEntry && managedFields.filter((entry) => entry !== formerEntry);
   if (!managedFields.includes(formerEntry)) return undefined;
   // Entries of different API versions cannot be merged, because the same path may mean a different field. Dropping one ends its conflicts too.
   if (ownEntry !== undefined && ownEntry.apiVersion !== formerEntry.apiVersion)

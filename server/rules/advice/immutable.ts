@@ -21,7 +21,9 @@ export function adviseOnImmutableChange(snapshot: Snapshot, change: ImmutableFie
   if (recreateAdvice !== undefined) return { advice: recreateAdvice };
   return {
     advice: `To ${recreationGoalsByKind.get(kind) ?? "recreate the object"}, delete it and ${describeNextApply(snapshot)}`,
-    command: buildKubectlPipeline(snapshot, "delete the live object", (resource) => [["delete", resource]]),
+    command: buildKubectlPipeline(snapshot, "delete the live object", { kind: "delete", orphans: false }, (resource) => [
+      ["delete", resource],
+    ]),
   };
 }
 
@@ -70,7 +72,9 @@ function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldCh
   ];
   return {
     advice: sentences.join(". "),
-    command: buildKubectlPipeline(snapshot, "delete it and keep its pods", (resource) => [["delete", resource, "--cascade=orphan"]]),
+    command: buildKubectlPipeline(snapshot, "delete it and keep its pods", { kind: "delete", orphans: true }, (resource) => [
+      ["delete", resource, "--cascade=orphan"],
+    ]),
   };
 }
 

@@ -2,12 +2,13 @@
  * A chart may install a webhook with `failurePolicy: Ignore`, so that the cluster works before the webhook's server runs. That server then
  * sets `Fail`. An install needs the line, and an upgrade must not send it.
  */
+
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Advice } from "../../../shared/ownership/finding.ts";
-import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import { isEditedByUser } from "../../../shared/ownership/mergeBase.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
+import { classifyManager } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatOwnerNames } from "../../../shared/ownership/words.ts";
 import { isFromChart } from "./charts.ts";
@@ -20,7 +21,7 @@ export function isWebhookFailurePolicy({ object }: Snapshot, path: FieldPath): b
 export function isTightenedAfterInstall(snapshot: Snapshot, { path, managers, live, sent }: FieldConflict): boolean {
   if (!isFromChart(snapshot) || !isWebhookFailurePolicy(snapshot, path) || live !== "Fail" || sent !== "Ignore") return false;
   if (isEditedByUser(snapshot, path)) return false;
-  return managers.every((owner) => ["program", "platform", "controller", "injector"].includes(findKnownManager(owner)?.kind ?? "program"));
+  return managers.every((owner) => ["program", "platform", "controller", "injector"].includes(classifyManager(snapshot, owner).kind));
 }
 
 export function adviseInstallOnly(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {

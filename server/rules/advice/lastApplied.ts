@@ -2,6 +2,7 @@
  * The command that edits kubectl's last-applied annotation, so that the next client-side apply leaves some fields alone.
  * Invariant: a clipboard holds one command, so each command covers all that its object needs now, and can be run twice.
  */
+import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
@@ -10,15 +11,16 @@ import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
+import type { LiveObjectEffect } from "../../../shared/ownership/commandEffect.ts";
 import { findDroppedFields, type RemovedField } from "../../../shared/ownership/fields/droppedFields.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { readLastAppliedObject } from "../../../shared/ownership/owners.ts";
 import { listOverwrittenFields, withoutFields } from "../../../shared/ownership/predict.ts";
+import { areAllAutomaticWriters, isManualEdit } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { createMergeKeyTests, createPatchOperation } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { lastAppliedPinsResourceVersion } from "../../../shared/ownership/validation/stateRefusals.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../shared/typed/atPath.ts";
-import { areAllAutomaticWriters, isManualEdit } from "../ownership/applyConflict.ts";
 import { buildKubectlPipeline } from "./tool.ts";
 
 /** What `buildLastAppliedRemoval` does, for use in advice. */
@@ -30,14 +32,20 @@ export const lastAppliedRemovalInstruction = "make kubectl forget that it set th
  */
 export function buildLastAppliedRemoval(snapshot: Snapshot, ...paths: readonly FieldPath[]): AdvisedCommand | undefined {
   const patchArgs = buildPatchArguments(snapshot, [...listFieldsForOwners(snapshot), ...paths]);
+  const annotation = `${printJson(predictLastApplied(snapshot, paths))}\n`;
   return (
     patchArgs &&
-    buildKubectlPipeline(snapshot, "edit the last-applied annotation", (resource) => [
+    buildKubectlPipeline(snapshot, "edit the last-applied annotation", toLastAppliedEffect(annotation), (resource) => [
       ["apply", "view-last-applied", resource],
       ["patch", "--local", "-f-", ...patchArgs, "-ojson"],
       ["apply", "set-last-applied", "-f-"],
     ])
   );
+}
+
+/** The effect of setting the last-applied annotation, or of removing it with null. */
+export function toLastAppliedEffect(annotation: string | null): LiveObjectEffect {
+  return { kind: "mergePatch", patch: withValueAtKeyPath(new Map(), ["metadata", "annotations", lastAppliedAnnotation], annotation) };
 }
 
 /** Like `buildLastAppliedRemoval`, for an apply that does harm until the command has run. */
@@ -47,7 +55,7 @@ export function buildOverdueRemoval(snapshot: Snapshot): AdvisedCommand | undefi
 }
 
 /** The last-applied object after the command for `paths`. */
-export function predictLastApplied(snapshot: Snapshot, paths: readonly FieldPath[]): Value {
+function predictLastApplied(snapshot: Snapshot, paths: readonly FieldPath[]): Value {
   return withoutFields(readLastApplied(snapshot), [...listFieldsForOwners(snapshot), ...paths], snapshot.kind.type);
 }
 
@@ -58,14 +66,14 @@ export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<Removed
     return value !== undefined && !(isList(value) && value.length > 0) && others.some(({ fields }) => hasAtOrBelow(fields, at));
   };
   const { applier, kind } = snapshot;
-  if (!applier.decided || applier.with !== "client-side" || path.at(-1)?.kind !== "field" || isManualEdit(others)) return false;
+  if (!applier.decided || applier.with !== "client-side" || path.at(-1)?.kind !== "field" || isManualEdit(snapshot, others)) return false;
   return isTakenOver(path, valueAtPath(readLastApplied(snapshot), path, kind.type));
 }
 
 /** The fields that the file has left to their owners, or is advised to. It does no harm to drop a field that the file still has. */
 const listFieldsForOwners = memoize((snapshot: Snapshot): readonly FieldPath[] => {
   const overwritten = listOverwrittenFields(snapshot).flatMap(({ path, managers }) =>
-    areAllAutomaticWriters(managers) ? [{ path, others: managers }] : [],
+    areAllAutomaticWriters(snapshot, managers) ? [{ path, others: managers }] : [],
   );
   const fields = [...findDroppedFields(snapshot).removed, ...overwritten].filter((candidate) => isLeftToOwner(snapshot, candidate));
   return [

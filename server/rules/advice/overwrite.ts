@@ -1,13 +1,12 @@
 import { hasChildren } from "../../../shared/fieldpath/value.ts";
 import { keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
 import { type Advice, adviseFieldRemoval } from "../../../shared/ownership/finding.ts";
-import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import { attributeCollectionChanges, isEditedByUser } from "../../../shared/ownership/mergeBase.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
+import { areAllAutomaticWriters, classifyManager } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatList, formatOwnerNames } from "../../../shared/ownership/words.ts";
 import { isRequiredField } from "../../../shared/ownership/writes/withoutField.ts";
-import { areAllAutomaticWriters } from "../ownership/applyConflict.ts";
 import { adviseOnIgnoreRule } from "./ignoreRule.ts";
 import { adviseInstallOnly } from "./installOnly.ts";
 import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./lastApplied.ts";
@@ -21,9 +20,9 @@ export function adviseOnOverwrite(snapshot: Snapshot, conflict: FieldConflict): 
   if (optOutAdvice !== undefined) return optOutAdvice;
   if (isSecretData(snapshot, conflict.path))
     return adviseLeavingToController(snapshot, conflict) ?? { advice: `To keep it, first ${separateSecretInstruction}` };
-  if (managers.every((owner) => findKnownManager(owner)?.kind === "deployer"))
+  if (managers.every((owner) => classifyManager(snapshot, owner).kind === "deployer"))
     return { advice: "Use the same value in both. To deploy it from one place only, first protect it from pruning in the other" };
-  const leavingAdvice = areAllAutomaticWriters(managers) ? adviseLeavingToController(snapshot, conflict) : undefined;
+  const leavingAdvice = areAllAutomaticWriters(snapshot, managers) ? adviseLeavingToController(snapshot, conflict) : undefined;
   return adviseInstallOnly(snapshot, conflict) ?? leavingAdvice ?? { advice: adviseKeepingLiveValue(snapshot, conflict) };
 }
 

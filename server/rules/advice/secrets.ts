@@ -1,10 +1,12 @@
 /** Finds the values of a Secret that exist only in the cluster. Invariant: no advice puts a Secret's value into a file. */
+
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { findKnownManager, isBackupTool } from "../../../shared/ownership/managers.ts";
+import { findKnownManager, isBackupTool, writesWholeObjects } from "../../../shared/ownership/managers.ts";
 import { readLastAppliedObject } from "../../../shared/ownership/owners.ts";
+import { getManagerRole, type RoleContext } from "../../../shared/ownership/roles.ts";
 import { hasSecretKind, mergeStringDataIntoData, readMaskedByteLength } from "../../../shared/ownership/secrets.ts";
 import { decodeLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 
@@ -27,6 +29,11 @@ export function listFilledSecretKeys(secret: Value | undefined): readonly Filled
     const owners = live.managedFields.filter(({ fields }) => has(fields, fieldPath("data", key)));
     return owners.length === 0 || owners.some(hasOtherCopy) ? [] : { key, value, owners };
   });
+}
+
+/** Whether a person chose a Secret's value, by editing or creating the object, so that no program's only copy is in it. */
+export function wasWrittenByPerson(context: RoleContext, owners: readonly ManagedFieldsEntry[]): boolean {
+  return owners.every((owner) => getManagerRole(context, owner) === "hand" || writesWholeObjects(owner.manager));
 }
 
 function hasOtherCopy(owner: ManagedFieldsEntry): boolean {

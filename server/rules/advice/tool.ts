@@ -1,5 +1,7 @@
 /** Builds the flags and kubectl commands that appear in advice text. A deployer's own options are in `ApplyPolicy.advice`. */
+
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import type { CommandEffect } from "../../../shared/ownership/commandEffect.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { getForceConflictsOption } from "../../../shared/ownership/managers.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
@@ -26,6 +28,7 @@ type KubectlArgs = readonly string[];
 export function buildKubectlPipeline(
   { live, kind }: Snapshot,
   purpose: string,
+  effect: CommandEffect,
   buildArgs: (resource: string) => readonly KubectlArgs[],
 ): AdvisedCommand | undefined {
   if (live.state !== "live") return undefined;
@@ -37,5 +40,5 @@ export function buildKubectlPipeline(
   const line = commands.join(" | ");
   // Messages are shown with their whitespace collapsed, and a backtick would end the quotation early.
   if (resource.startsWith("-") || commands.includes(undefined) || /`|\s\s/.test(line)) return undefined;
-  return toAdvisedCommand(live.source, purpose, line);
+  return toAdvisedCommand(live.source, purpose, line, effect);
 }

@@ -1,6 +1,7 @@
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
+import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { findHelmOwnershipMismatches, type HelmReleaseMetadataEntry } from "../../../shared/ownership/releaseOwnership.ts";
 import {
   composeKubectlCommand,
@@ -40,7 +41,11 @@ export const releaseOwnership: Rule = {
       verdict: "fails",
       detail: `${object.kind} ${object.name} ${ownershipText} (invalid ownership metadata)`,
     } as const;
-    const command = toAdvisedCommand(live.source, "adopt it into this release", line);
+    const patch = errors.reduce<Value>(
+      (root, { section, key, value }) => withValueAtKeyPath(root, ["metadata", section, key], value),
+      new Map(),
+    );
+    const command = toAdvisedCommand(live.source, "adopt it into this release", line, { kind: "mergePatch", patch });
     const moveAdvice = `Rename it. To move it here instead, first upgrade release ${otherRelease?.name} with "helm.sh/resource-policy: keep" on the object, then without the object, or that release will delete it`;
     report({ ...finding, command, advice: otherRelease === undefined ? adoptionAdvice : `${moveAdvice}. ${adoptionAdvice}` });
   },

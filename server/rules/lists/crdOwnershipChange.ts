@@ -1,5 +1,6 @@
+import { printJson } from "../../../shared/fieldpath/json.ts";
 import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson, listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
 import {
   type CrdVersion,
@@ -117,13 +118,15 @@ function adviseStorageMigration(snapshot: Snapshot, removedVersionNames: readonl
     return {
       advice: `Keep ${formatList(removedVersionNames)} with storage: false for this apply, then rewrite the stored objects and update status.storedVersions`,
     };
-  const rewriteCommand = buildKubectlPipeline(snapshot, "migrate the stored objects", () => [
+  const patch = fromPlainJson({ status: { storedVersions: [storageVersion] } });
+  // Replacing each object with itself changes no value, so the status patch is the only effect.
+  const effect = { kind: "mergePatch", patch, subresource: "status" } as const;
+  const rewriteCommand = buildKubectlPipeline(snapshot, "migrate the stored objects", effect, () => [
     ["get", snapshot.object.name ?? "", "-A", "-ojson"],
     ["replace", "-f-"],
   ]);
-  const patch = JSON.stringify({ status: { storedVersions: [storageVersion] } });
-  const updateStatusCommand = buildKubectlPipeline(snapshot, "update status.storedVersions", (resource) => [
-    ["patch", resource, "--subresource=status", "--type=merge", "-p", patch],
+  const updateStatusCommand = buildKubectlPipeline(snapshot, "update status.storedVersions", effect, (resource) => [
+    ["patch", resource, "--subresource=status", "--type=merge", "-p", printJson(patch)],
   ]);
   return {
     advice: "First rewrite the stored objects, then update status.storedVersions",

@@ -26,7 +26,7 @@ export const movedItem: Rule = {
       const ownerNames = formatOwnerNames(snapshot, managers);
       const consequence =
         keepers.length > 0
-          ? `add ${newItem} and leave ${oldItem}, which ${ownerNames} ${conjugateSetForManagers(managers)} too`
+          ? `add ${newItem} and leave ${oldItem}, which ${ownerNames} ${conjugateSetForManagers(snapshot, managers)} too`
           : `delete ${oldItem} and add ${newItem}${losers.length > 0 ? `, without what ${ownerNames} set in it` : ": its key has changed"}`;
       const copyAdvice = losers.length > 0 ? "Copy those fields into the new item, or keep the old key" : undefined;
       const advice = keepers.length > 0 ? "Remove the old item there too, or keep the old key" : copyAdvice;

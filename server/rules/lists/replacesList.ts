@@ -1,11 +1,12 @@
 import type { Advice } from "../../../shared/ownership/finding.ts";
 import { type AttributedChanges, attributeCollectionChanges } from "../../../shared/ownership/mergeBase.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../../shared/ownership/predict.ts";
+import { areAllAutomaticWriters, isManualEdit } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { describeItemsOrKeys } from "../../../shared/ownership/text/changeText.ts";
 import { formatOwnerNames, formatShortFieldPath, pluralize } from "../../../shared/ownership/words.ts";
 import { adviseOnOverwrite } from "../advice/overwrite.ts";
-import { areAllAutomaticWriters, isManualEdit, locateConflict } from "../ownership/applyConflict.ts";
+import { locateConflict } from "../ownership/applyConflict.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -40,8 +41,9 @@ function adviseOnReplacement(snapshot: Snapshot, conflict: FieldConflict): Advic
 function describeReplacement(snapshot: Snapshot, { path, managers }: FieldConflict, changes: AttributedChanges): string {
   const ownerNames = formatOwnerNames(snapshot, managers);
   const removal = `remove ${describeItemsOrKeys(changes, changes.lacks)} from ${formatShortFieldPath(path)}`;
-  if (areAllAutomaticWriters(managers))
+  if (areAllAutomaticWriters(snapshot, managers))
     return `briefly ${removal}: ${ownerNames} adds ${pluralize(changes.lacks.length, "it", "them")} back`;
-  if (isManualEdit(managers)) return `${removal}, ${changes.isProven ? "added" : "which was changed"} in the cluster with ${ownerNames}`;
+  if (isManualEdit(snapshot, managers))
+    return `${removal}, ${changes.isProven ? "added" : "which was changed"} in the cluster with ${ownerNames}`;
   return changes.isProven ? `${removal}, added by ${ownerNames}` : `${removal}, which ${ownerNames} set`;
 }

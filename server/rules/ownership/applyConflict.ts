@@ -7,10 +7,11 @@ import { keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppe
 import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
 import { type Advice, adviseFieldRemoval } from "../../../shared/ownership/finding.ts";
-import { findKnownManager } from "../../../shared/ownership/managers.ts";
+import { getTypicalKind } from "../../../shared/ownership/managers.ts";
 import { attributeCollectionChanges, isEditedByUser } from "../../../shared/ownership/mergeBase.ts";
 import { computeAppliedLeafFields, isAppliersSecondaryEntry, isApplyEntryOf, isSelfConflict } from "../../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
+import { areAllAutomaticWriters, classifyManager, isManualEdit } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { describeItemsOrKeys, explainEquivalentValues, formatLiveAndFileValues } from "../../../shared/ownership/text/changeText.ts";
 import { findInvalidFields } from "../../../shared/ownership/validation/invalidFields.ts";
@@ -78,9 +79,9 @@ export function describeConflict(
   if (itemDiff === undefined) {
     if (managers.every(({ manager }) => manager === beforeFirstApplyManager))
       return `no field manager is recorded for ${fieldName} (${valuesText})`;
-    return isManualEdit(managers)
+    return isManualEdit(snapshot, managers)
       ? `${fieldName} was changed in the cluster with ${ownerNames} (${valuesText})`
-      : `${ownerNames} ${conjugateSetForManagers(managers)} ${fieldName} (${valuesText})`;
+      : `${ownerNames} ${conjugateSetForManagers(snapshot, managers)} ${fieldName} (${valuesText})`;
   }
   const { lacks, addedNames, removedNames, changeDescriptions, isProven } = itemDiff;
   const changePhrases = [
@@ -100,14 +101,9 @@ export function describeConflict(
 /** The manager name that the server gives to fields that existed before it tracked managedFields. */
 const beforeFirstApplyManager = "before-first-apply";
 
-/** Whether all managers are manual clients: kubectl edit, a dashboard, a script. */
-export function isManualEdit(managers: readonly ManagedFieldsEntry[]): boolean {
-  return managers.length > 0 && managers.every((owner) => ["hand", "library"].includes(findKnownManager(owner)?.kind ?? ""));
-}
-
 /** Chooses the tense: "sets" for a manager that will write the field again, otherwise "set". */
-export function conjugateSetForManagers(managers: readonly ManagedFieldsEntry[]): string {
-  return managers.length === 1 && managers.every((owner) => !["hand", "library", "nobody"].includes(findKnownManager(owner)?.kind ?? ""))
+export function conjugateSetForManagers(snapshot: Snapshot, managers: readonly ManagedFieldsEntry[]): string {
+  return managers.length === 1 && managers.every((owner) => !["hand", "library", "nobody"].includes(classifyManager(snapshot, owner).kind))
     ? "sets"
     : "set";
 }
@@ -155,13 +151,13 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
   const forceOption = getForceOption(snapshot);
   const hasOwnApplyEntry =
     snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry));
-  const areOwnersAnonymous = managers.every((owner) => findKnownManager(owner)?.kind === "nobody");
+  const areOwnersAnonymous = managers.every((owner) => classifyManager(snapshot, owner).kind === "nobody");
   if (areOwnersAnonymous && hasOwnApplyEntry) return adviseMergingEntries(snapshot, managers);
   if (areOwnersAnonymous && forceOption !== undefined) return adviseForce(`Force this apply once (${forceOption})`);
   const [owner] = managers;
   if (managers.length === 1 && owner !== undefined && wasAppliedByOtherDeployer(snapshot, owner))
     return { advice: `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}` };
-  if (!areAllAutomaticWriters(managers) || !keepsLiveValueIfOmitted(snapshot, conflict)) return undefined;
+  if (!areAllAutomaticWriters(snapshot, managers) || !keepsLiveValueIfOmitted(snapshot, conflict)) return undefined;
   if (!isList(live) && !isMap(live)) return adviseFieldRemoval(` to keep ${formatShortValue(live ?? null, 40)}`);
   const noun = isList(live) ? "list" : "map";
   return adviseFieldRemoval(
@@ -172,7 +168,7 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
 
 /** The option that forces the apply; undefined against an autoscaler, which would write the field again. */
 export function getForceOptionUnlessAutoscaled(snapshot: Snapshot, { managers }: FieldConflict): string | undefined {
-  return managers.some((owner) => findKnownManager(owner)?.kind === "autoscaler") ? undefined : getForceOption(snapshot);
+  return managers.some((owner) => classifyManager(snapshot, owner).kind === "autoscaler") ? undefined : getForceOption(snapshot);
 }
 
 /** Advises using the live value or forcing, since only the user knows which value is right. */
@@ -197,14 +193,10 @@ function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): Advic
   return forceOption === undefined ? { advice } : adviseForce(`${advice}, or overwrite it with ${forceOption}`, advice);
 }
 
-/** Whether all managers set the field automatically on every cluster that they run in. */
-export function areAllAutomaticWriters(managers: readonly ManagedFieldsEntry[]): boolean {
-  return managers.every((owner) => ["autoscaler", "controller", "injector"].includes(findKnownManager(owner)?.kind ?? ""));
-}
-
 /** Whether a deployer with a different manager name applied this same file, and the current applier never has. */
-function wasAppliedByOtherDeployer({ applier, live, object, kind }: Snapshot, owner: ManagedFieldsEntry): boolean {
-  const isDeployer = ["release", "deployer"].includes(findKnownManager(owner)?.kind ?? "");
+function wasAppliedByOtherDeployer(snapshot: Snapshot, owner: ManagedFieldsEntry): boolean {
+  const { applier, live, object, kind } = snapshot;
+  const isDeployer = ["release", "deployer"].includes(getTypicalKind(owner));
   if (owner.operation !== "Apply" || !isDeployer || live.state !== "live") return false;
   if (!applier.decided || live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return false;
   return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].every((path) => hasAtOrBelow(owner.fields, path));

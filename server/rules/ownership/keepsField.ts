@@ -56,7 +56,7 @@ function describeFieldsKeptByOthers(snapshot: Snapshot, group: NonEmptyArray<Fie
   const [{ path, live }] = group;
   const managers = [...new Set(group.flatMap((field) => field.remainingOwners))];
   const ownerNames = formatOwnerNames(snapshot, managers);
-  const detail = `delete ${describeFieldGroup(group, live)}: ${ownerNames} ${conjugateSetForManagers(managers)} ${pluralize(group.length, "it", "them")} too`;
+  const detail = `delete ${describeFieldGroup(group, live)}: ${ownerNames} ${conjugateSetForManagers(snapshot, managers)} ${pluralize(group.length, "it", "them")} too`;
   return { path, verdict: "keeps", detail, managers };
 }
 

@@ -8,6 +8,7 @@ import {
   getClientSideToolName,
   getServerSideOptionName,
 } from "../../../shared/ownership/writes/clientSideApply.ts";
+import { toLastAppliedEffect } from "../advice/lastApplied.ts";
 import { buildKubectlPipeline } from "../advice/tool.ts";
 import type { Rule } from "../rule.ts";
 
@@ -78,7 +79,7 @@ export const unreadableLastApplied: Rule = {
     const { applier, live } = snapshot;
     if (!applier.decided || applier.with !== "client-side" || live.state !== "live" || live.stale !== undefined) return;
     if (parseLastApplied(live.live.object).problem === undefined) return;
-    const command = buildKubectlPipeline(snapshot, "remove the annotation", (resource) => [
+    const command = buildKubectlPipeline(snapshot, "remove the annotation", toLastAppliedEffect(null), (resource) => [
       ["annotate", resource, `${lastAppliedAnnotation}-`],
     ]);
     report({

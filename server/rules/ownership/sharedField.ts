@@ -32,7 +32,7 @@ export const sharedField: Rule = {
       const [manifestValue, liveValue] = [object.value, live.live.object].map((value) => valueAtPath(value, path, kind.type));
       if (manifestValue === undefined || liveValue === undefined || !equalValues(manifestValue, liveValue)) continue;
       if (hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
-      const detail = `Works until you change it: ${formatOwnerNames(snapshot, managers)} ${conjugateSetForManagers(managers)} ${formatShortFieldPath(path)} to the same value`;
+      const detail = `Works until you change it: ${formatOwnerNames(snapshot, managers)} ${conjugateSetForManagers(snapshot, managers)} ${formatShortFieldPath(path)} to the same value`;
       report({ path, verdict: "note", detail, managers });
     }
   },

@@ -1,15 +1,15 @@
 import { mayBeRewritten } from "../../../shared/ownership/comparison/settling.ts";
 import type { FindingStatement } from "../../../shared/ownership/finding.ts";
-import { findKnownManager } from "../../../shared/ownership/managers.ts";
 import { attributeCollectionChanges, hasOnlyOwnChanges } from "../../../shared/ownership/mergeBase.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../../shared/ownership/predict.ts";
+import { classifyManager, isManualEdit } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { compareCollections, describeValueChange, explainEquivalentValues } from "../../../shared/ownership/text/changeText.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import { adviseOnOverwrite } from "../advice/overwrite.ts";
 import { describeOverwrittenSecretKeys } from "../removals/lostSecretKeys.ts";
 import type { Rule } from "../rule.ts";
-import { isManualEdit, locateConflict } from "./applyConflict.ts";
+import { locateConflict } from "./applyConflict.ts";
 
 /**
  * This apply silently overwrites a value that another field manager set. A server-side apply does this when forced; a client-side apply
@@ -34,10 +34,14 @@ export const takesOver: Rule = {
     for (const conflict of listOverwrittenFields(snapshot)) {
       const { managers } = conflict;
       // Every client-side apply reverts manual edits; the edited-by-hand rule reports those.
-      if ((attributeCollectionChanges(snapshot, conflict)?.lacks ?? []).length > 0 || (isClientSideApply && isManualEdit(managers)))
+      if (
+        (attributeCollectionChanges(snapshot, conflict)?.lacks ?? []).length > 0 ||
+        (isClientSideApply && isManualEdit(snapshot, managers))
+      )
         continue;
       // Another deployer restores its whole list, whatever the file has kept of it.
-      if (hasOnlyOwnChanges(snapshot, conflict) && !managers.some((owner) => findKnownManager(owner)?.kind === "deployer")) continue;
+      if (hasOnlyOwnChanges(snapshot, conflict) && !managers.some((owner) => classifyManager(snapshot, owner).kind === "deployer"))
+        continue;
       const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
       report({
         ...locateConflict(conflict),
@@ -58,9 +62,9 @@ function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): Fi
       ? { verdict: "changes", detail: `change only the spelling: ${equivalence.detail}` }
       : { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set, and change nothing but defaults` };
   const changeText = describeValueChange(snapshot, conflict);
-  if (isManualEdit(managers))
+  if (isManualEdit(snapshot, managers))
     return { verdict: "changes", detail: `undo a change made in the cluster with ${ownerNames}: ${fieldName} (${changeText})` };
-  if (!managers.every((owner) => findKnownManager(owner)?.revertsChanges === "yes")) {
+  if (!managers.every((owner) => classifyManager(snapshot, owner).revertsChanges === "yes")) {
     const risk = mayBeRewritten(snapshot, conflict) ? `. If that is written again, ${snapshot.policy?.comparison?.consequence}` : "";
     return { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set (${changeText})${risk}` };
   }

@@ -1,5 +1,7 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import { printJson } from "../../../shared/fieldpath/json.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { isServerSideOrUnknownApplier } from "../../../shared/ownership/validation/schemaProblems.ts";
 import { formatOwnerNames, getServerSideFailureVerdict } from "../../../shared/ownership/words.ts";
@@ -32,9 +34,12 @@ export const unreadableOwners: Rule = {
         verdict: getServerSideFailureVerdict(snapshot),
         detail: `forced or not, the server can't read ${problems.length} of its managedFields entries (${firstProblem})`,
         advice: "Reset managedFields with kubectl patch",
-        command: buildKubectlPipeline(snapshot, "reset managedFields", (resource) => [
-          ["patch", resource, "--type=merge", "-p", resetManagedFieldsPatch],
-        ]),
+        command: buildKubectlPipeline(
+          snapshot,
+          "reset managedFields",
+          { kind: "mergePatch", patch: resetManagedFieldsPatch },
+          (resource) => [["patch", resource, "--type=merge", "-p", printJson(resetManagedFieldsPatch)]],
+        ),
       });
     } else if (unservedEntry !== undefined) {
       const { apiVersion } = unservedEntry;
@@ -51,7 +56,7 @@ export const unreadableOwners: Rule = {
   },
 };
 
-const resetManagedFieldsPatch = '{"metadata":{"managedFields":[{}]}}';
+const resetManagedFieldsPatch = fromPlainJson({ metadata: { managedFields: [{}] } });
 
 /** Finds a managedFields entry whose version of the object's API group is not served. */
 function findEntryAtUnservedVersion({ kind, object }: Snapshot, entries: readonly ManagedFieldsEntry[]): ManagedFieldsEntry | undefined {

@@ -14,12 +14,7 @@ import {
   groupByExistingAncestor,
   type NonEmptyArray,
 } from "../../../shared/ownership/text/groupByAncestor.ts";
-import {
-  composePatchCommand,
-  createPatchOperation,
-  toAdvisedCommand,
-  toKubectlObjectTarget,
-} from "../../../shared/ownership/text/kubectlCommands.ts";
+import { buildPatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { capitalize, pluralize } from "../../../shared/ownership/words.ts";
 import { listValueChildren, typeAtPath } from "../../../shared/typed/atPath.ts";
 import { adviseAddingField } from "../advice/charts.ts";
@@ -97,11 +92,10 @@ function buildHandOverCommand(snapshot: Snapshot, owner: ManagedFieldsEntry): Ad
   const [target, manager] = [toKubectlObjectTarget(snapshot), "kubectl-hand-over"];
   if (target === undefined || !isEntryAdoptedByApplier(snapshot, { ...owner, manager })) return undefined;
   const path = ["metadata", "managedFields", target.live.managedFields.indexOf(owner), "manager"];
-  const line = composePatchCommand(target, [
+  return buildPatchCommand(target, "hand the old fields over", [
     createPatchOperation("test", path, owner.manager),
     createPatchOperation("replace", path, manager),
   ]);
-  return toAdvisedCommand(target.source, "hand the old fields over", line);
 }
 
 /** Names what left the field behind, such as "an older release" or "older writes as old-cd". */

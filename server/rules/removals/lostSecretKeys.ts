@@ -1,4 +1,5 @@
 /** The findings of `removes-field` and `takes-over` for the keys of a Secret whose only copy may be in the cluster. */
+
 import { type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
@@ -12,8 +13,13 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/
 import { findUnknownInputAffecting } from "../../../shared/ownership/unknownInputs.ts";
 import { formatList, formatOwnerNames, pluralize } from "../../../shared/ownership/words.ts";
 import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "../advice/lastApplied.ts";
-import { type FilledSecretKey, isEmptySecretValue, listFilledSecretKeys, separateSecretInstruction } from "../advice/secrets.ts";
-import { isManualEdit } from "../ownership/applyConflict.ts";
+import {
+  type FilledSecretKey,
+  isEmptySecretValue,
+  listFilledSecretKeys,
+  separateSecretInstruction,
+  wasWrittenByPerson,
+} from "../advice/secrets.ts";
 import type { RuleFinding } from "../rule.ts";
 
 export function describeDeletedSecretKeys(snapshot: Snapshot): readonly RuleFinding[] {
@@ -25,7 +31,7 @@ export function describeDeletedSecretKeys(snapshot: Snapshot): readonly RuleFind
 export function describeOverwrittenSecretKeys(snapshot: Snapshot): readonly RuleFinding[] {
   return listChangedKeys(snapshot).flatMap((changed) => {
     const isEmptied = isEmptySecretValue(changed.sent);
-    if (changed.sent === undefined || (!isEmptied && isManualEdit(changed.owners))) return [];
+    if (changed.sent === undefined || (!isEmptied && wasWrittenByPerson(snapshot, changed.owners))) return [];
     return describeLoss(snapshot, [changed], isEmptied ? "empty" : "overwrite");
   });
 }

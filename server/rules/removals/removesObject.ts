@@ -113,7 +113,7 @@ function buildKeepCommand({ live, keepAnnotation, keepsManualAnnotation }: Prune
   if (!keepsManualAnnotation) return undefined;
   const args = ["annotate", "--overwrite", formatResourceArgument({ live: decodeLiveObject(live) }), keepAnnotation.replace(": ", "=")];
   const line = composeKubectlCommand({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
-  return toAdvisedCommand(source, "annotate the live object", line);
+  return toAdvisedCommand(source, "annotate the live object", line, { kind: "keepRemovedObject" });
 }
 
 function formatObjectName({ live }: PrunedObject): string {

@@ -14,10 +14,11 @@ import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { findScalarNotationDifference } from "../compareValues.ts";
 import { findListsWithLostEdits } from "../fields/ignoredFields.ts";
 import { isEmptyGeneratorTemplate } from "../generatorTemplates.ts";
-import { findKnownManager, isSetWriteBack } from "../managers.ts";
+import { isSetWriteBack } from "../managers.ts";
 import { getFinalApplyOutcome } from "../outcome.ts";
 import { isEntryOfApplier, readLastAppliedObject } from "../owners.ts";
 import { type FieldConflict, listOverwrittenFields } from "../predict.ts";
+import { classifyManager } from "../roles.ts";
 import { decodeLiveObject, type Snapshot } from "../snapshot.ts";
 import { getDecisiveSnapshot } from "../writes/decisiveWrite.ts";
 import { compareAsDeployer, compareWithObject } from "./compareAsDeployer.ts";
@@ -94,7 +95,7 @@ export function mayBeRewritten(snapshot: Snapshot, { path, managers }: FieldConf
   if (snapshot.policy?.comparison === undefined || findUnsettledField(snapshot, path) !== undefined) return false;
   // The ApplicationSet controller owns a set's generators only because it once wrote them back with empty defaults.
   const arePrograms = managers.every(
-    (owner) => !isSetWriteBack(owner) && ["program", "platform"].includes(findKnownManager(owner)?.kind ?? "program"),
+    (owner) => !isSetWriteBack(owner) && ["program", "platform"].includes(classifyManager(snapshot, owner).kind),
   );
   return arePrograms && getDifferences(compareAsDeployer(snapshot)).some((difference) => isAtOrBelow(difference.path, path));
 }
@@ -165,7 +166,7 @@ function listRewrittenFields(snapshot: Snapshot, { wasJustCorrected }: Compariso
     ),
   );
   const writesAgain = (owner: ManagedFieldsEntry): boolean => {
-    const revertsChanges = findKnownManager(owner)?.revertsChanges ?? "maybe";
+    const revertsChanges = classifyManager(snapshot, owner).revertsChanges;
     return revertsChanges === "yes" || (revertsChanges === "maybe" && wasJustCorrected === true);
   };
   const rewrittenFields = listOverwrittenFields(snapshot).filter(

@@ -18,9 +18,10 @@ import { resolveSchemaType } from "../../schema/resolve.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { findPreviouslySentFields, getManifestCompleteness, listOwnedPathsNotInManifest } from "../completeness.ts";
 import { isEntryAdoptedByApplier } from "../deployers.ts";
-import { isManualClient, writesWholeObjects } from "../managers.ts";
+import { writesWholeObjects } from "../managers.ts";
 import { findAppliersManagedFieldsEntry, isAppliersSecondaryEntry, ownsLastAppliedAnnotation } from "../owners.ts";
 import { dropRefusedFields, type FieldConflict, listOverwrittenFields, predict, withoutFields } from "../predict.ts";
+import { getManagerRole } from "../roles.ts";
 import { isSameData } from "../sameData.ts";
 import { mergeStringDataIntoData } from "../secrets.ts";
 import type { LiveObject, Snapshot } from "../snapshot.ts";
@@ -143,7 +144,7 @@ export function isPartialManifest(snapshot: Snapshot): boolean {
 function findAdoptedPathsNotInManifest(snapshot: Snapshot): readonly FieldPath[] {
   const { live, object } = snapshot;
   const isReportedByOtherRule = (entry: ManagedFieldsEntry): boolean =>
-    (isManualClient(entry.manager) && !writesWholeObjects(entry.manager)) ||
+    (getManagerRole(snapshot, entry) === "hand" && !writesWholeObjects(entry.manager)) ||
     ownsLastAppliedAnnotation(entry) ||
     isAppliersSecondaryEntry(snapshot, entry);
   return (live.state === "live" ? live.live.managedFields : [])

@@ -3,13 +3,14 @@
  * aggregated ClusterRole, an allocated address or port.
  * Invariant: a certificate authority that the user really set is no placeholder, unless an annotation asks for injection.
  */
+
 import type { ManagerIdentity } from "../../apply/model.ts";
 import { memoize } from "../../fieldpath/collections.ts";
 import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import { listValueChildren, typeAtPath } from "../../typed/atPath.ts";
-import { findKnownManager } from "../managers.ts";
+import { classifyManager } from "../roles.ts";
 import type { Snapshot } from "../snapshot.ts";
 
 /** A manifest field whose value the cluster supplies. `filledBy` names the component that supplies it. */
@@ -41,7 +42,9 @@ export function isFilledByClusterIfOmitted(snapshot: Snapshot, path: FieldPath, 
   const filledField = getFilledFieldsByPath(snapshot).get(printPath(path));
   return (
     filledField !== undefined &&
-    (filledField.isEmptyValue || filledField.isInjectionRequested || owners.some((owner) => findKnownManager(owner)?.kind === "injector"))
+    (filledField.isEmptyValue ||
+      filledField.isInjectionRequested ||
+      owners.some((owner) => classifyManager(snapshot, owner).kind === "injector"))
   );
 }
 

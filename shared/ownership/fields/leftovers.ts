@@ -5,6 +5,7 @@
  * Invariant: ownership comes only from managedFields, and server defaults do not count. A client-side entry includes defaults, so only the
  * fields in its last-applied annotation count.
  */
+
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { memoize } from "../../fieldpath/collections.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
@@ -14,7 +15,7 @@ import type { Value } from "../../fieldpath/value.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { isEntryAdoptedByApplier, isMetadataAddedByManager } from "../deployers.ts";
-import { isManualClient, writesWholeObjects } from "../managers.ts";
+import { writesWholeObjects } from "../managers.ts";
 import {
   computeAppliedLeafFields,
   findAppliersManagedFieldsEntry,
@@ -23,6 +24,7 @@ import {
   ownsLastAppliedAnnotation,
   readLastAppliedObject,
 } from "../owners.ts";
+import { getManagerRole } from "../roles.ts";
 import { mergeStringDataIntoData } from "../secrets.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { readLastSentManifest } from "../writes/clientSideApply.ts";
@@ -50,7 +52,7 @@ export const findFieldsLeftByEarlierApplies: (snapshot: Snapshot) => readonly Fi
   const isClientSideEntry = (entry: ManagedFieldsEntry): boolean => entry.subresource === "" && ownsLastAppliedAnnotation(entry);
   // Manual edits that the deployer adopts are excluded here, because they are reported as manual edits.
   const isMigrated = (entry: ManagedFieldsEntry): boolean =>
-    isEntryAdoptedByApplier(snapshot, entry) && (!isManualClient(entry.manager) || writesWholeObjects(entry.manager));
+    isEntryAdoptedByApplier(snapshot, entry) && (getManagerRole(snapshot, entry) !== "hand" || writesWholeObjects(entry.manager));
   const isFormerEntry = (entry: ManagedFieldsEntry): boolean =>
     applier.with === "server-side"
       ? isClientSideEntry(entry) ||

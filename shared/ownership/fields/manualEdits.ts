@@ -3,6 +3,7 @@
  * Invariant: only fields with no other owner count. Commands that write whole objects (create, replace, run, expose) are not edits, nor are
  * defaults or values equivalent to the manifest's.
  */
+
 import { lastAppliedAnnotation } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { memoize } from "../../fieldpath/collections.ts";
@@ -15,7 +16,8 @@ import { mayResolveToLiveValue } from "../../manifest/placeholders.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { findNotationDifferences } from "../compareValues.ts";
 import { isDeployerMetadata, isEntryAdoptedByApplier } from "../deployers.ts";
-import { isManualClient, writesWholeObjects } from "../managers.ts";
+import { writesWholeObjects } from "../managers.ts";
+import { getManagerRole } from "../roles.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { compareLiveValueWithDefault } from "../writes/defaults.ts";
 import { withIgnoredFieldsFromLive } from "./ignoredFields.ts";
@@ -35,10 +37,10 @@ export interface ManualEdit {
 export const findManualEdits: (snapshot: Snapshot) => readonly ManualEdit[] = memoize((snapshot) => {
   const { applier, live } = snapshot;
   if (!applier.decided || live.state !== "live" || live.stale !== undefined) return [];
-  const nonManualEntries = live.live.managedFields.filter((entry) => !isManualClient(entry.manager));
+  const nonManualEntries = live.live.managedFields.filter((entry) => getManagerRole(snapshot, entry) !== "hand");
   const editsByPath = new Map<string, ManualEdit>();
   for (const owner of live.live.managedFields) {
-    if (!isManualEditEntry(owner) || owner.apiVersion !== snapshot.object.apiVersion) continue;
+    if (!isManualEditEntry(snapshot, owner) || owner.apiVersion !== snapshot.object.apiVersion) continue;
     for (const leaf of iteratePaths(leaves(owner.fields))) {
       const edit = findManualEditAt(snapshot, nonManualEntries, owner, leaf);
       if (edit !== undefined) editsByPath.set(printPath(edit.path), edit);
@@ -47,10 +49,8 @@ export const findManualEdits: (snapshot: Snapshot) => readonly ManualEdit[] = me
   return [...editsByPath.values()];
 });
 
-/** The manager `kubectl` normally means an apply, but on the scale subresource it means `kubectl scale`. */
-function isManualEditEntry({ manager, subresource }: ManagedFieldsEntry): boolean {
-  if (subresource === "scale") return manager === "kubectl" || isManualClient(manager);
-  return subresource === "" && isManualClient(manager) && !writesWholeObjects(manager);
+function isManualEditEntry(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
+  return entry.subresource !== "status" && getManagerRole(snapshot, entry) === "hand" && !writesWholeObjects(entry.manager);
 }
 
 /**

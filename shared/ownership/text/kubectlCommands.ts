@@ -4,12 +4,14 @@
  * contain terminal control or hidden characters. A command can change only the intended object: it names the context and namespace that the
  * object was read from, and a patch for a saved object, whose context is unknown, tests the uid.
  */
+
 import { kubectlManager } from "../../apply/lastApplied.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import { toJsonPointer } from "../../fieldpath/jsonPointer.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../fieldpath/value.ts";
 import { type KeyPath, valueAtKeyPath } from "../../manifest/setValue.ts";
+import type { CommandEffect } from "../commandEffect.ts";
 import type { AdvisedCommand } from "../finding.ts";
 import type { LiveObject, LiveSource, Snapshot } from "../snapshot.ts";
 
@@ -62,8 +64,13 @@ export function composeKubectlCommand({ source, namespace }: KubectlTarget, args
 }
 
 /** A finding's command; undefined if no safe line could be built. */
-export function toAdvisedCommand(source: LiveSource, purpose: string, line: string | undefined): AdvisedCommand | undefined {
-  return line === undefined ? undefined : { line, purpose, lacksContext: getCommandContext(source).context === undefined };
+export function toAdvisedCommand(
+  source: LiveSource,
+  purpose: string,
+  line: string | undefined,
+  effect: CommandEffect,
+): AdvisedCommand | undefined {
+  return line === undefined ? undefined : { line, purpose, effect, lacksContext: getCommandContext(source).context === undefined };
 }
 
 /** Builds the server-side apply command for a field manager. `source`: kubectl's input flag and its argument. */
@@ -82,10 +89,15 @@ export function composeCommandLine(words: readonly string[]): string | undefined
 }
 
 /** Builds a `kubectl patch` command from JSON patch operations. For an object saved to a file, the patch first tests the uid. */
-export function composePatchCommand(target: KubectlObjectTarget, operations: readonly Value[]): string | undefined {
+function composePatchCommand(target: KubectlObjectTarget, operations: readonly Value[]): string | undefined {
   const uid = target.source.from === "file" ? getUid(target.live) : undefined;
   const patch = uid === undefined ? operations : [createPatchOperation("test", ["metadata", "uid"], uid), ...operations];
   return composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "-p", printJson(patch)]);
+}
+
+/** A finding's command that sends a JSON patch. The patch is its own model. */
+export function buildPatchCommand(target: KubectlObjectTarget, purpose: string, operations: readonly Value[]): AdvisedCommand | undefined {
+  return toAdvisedCommand(target.source, purpose, composePatchCommand(target, operations), { kind: "jsonPatch", operations });
 }
 
 export function getUid({ object }: LiveObject): string | undefined {

@@ -5,9 +5,9 @@ import {
   getApplyMethod,
   getForceConflictsOption,
   getManagerDisplayName,
-  isManualClient,
   mayApplyManifests,
 } from "../../../shared/ownership/managers.ts";
+import { getManagerRole } from "../../../shared/ownership/roles.ts";
 
 const identity = (manager: string, operation: "Apply" | "Update" = "Update", subresource = "") => ({
   manager,
@@ -94,7 +94,7 @@ describe("the apply method and force of known deployers", () => {
     const way = getApplyMethod(manager);
     expect({
       applies,
-      byHand: isManualClient(manager),
+      byHand: getManagerRole({ names: { aliases: {}, us: [] } }, identity(manager, applies ? "Apply" : "Update")) === "hand",
       way: applies ? way : undefined,
       forces: applies ? forcesConflicts(manager, way) : undefined,
       toldBy: applies ? getForceConflictsOption(manager)?.tool : undefined,

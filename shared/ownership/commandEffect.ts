@@ -1,0 +1,21 @@
+/** What a printed or copied command does to the cluster, as plain data. `server/rules/commands` simulates it before it is offered. */
+import type { Value } from "../fieldpath/value.ts";
+
+export type CommandEffect = LiveObjectEffect | UnitEffect;
+
+/** A write to the live object of the finding's manifest. A patch is the very one that the command sends. */
+export type LiveObjectEffect =
+  | { readonly kind: "jsonPatch"; readonly operations: readonly Value[] }
+  | { readonly kind: "mergePatch"; readonly patch: Value; readonly subresource?: "status" }
+  /** `orphans`: the objects that it owns stay. */
+  | { readonly kind: "delete"; readonly orphans: boolean };
+
+/** A write to something that has no manifest in the apply, and therefore no snapshot. */
+export type UnitEffect =
+  /** Deletes an object that the files no longer have. */
+  | { readonly kind: "deleteRemovedObject"; readonly live: Value }
+  | { readonly kind: "keepRemovedObject" }
+  | { readonly kind: "applyCrds" }
+  | { readonly kind: "rollBackRelease" }
+  /** Renames API versions in Helm's stored release, and writes no object. */
+  | { readonly kind: "rewriteStoredRelease" };
