@@ -99,7 +99,9 @@ async function applyFix(host: FeatureHost, params: ApplyFixParams): Promise<void
 }
 
 /** Copies a fix's command to the clipboard without running it. */
-async function copyFixCommand({ text, runsBeforeApply }: CopyToClipboardParams): Promise<void> {
+async function copyFixCommand({ text, runsBeforeApply, preview }: CopyToClipboardParams): Promise<void> {
+  const detail = preview?.sentences.map((sentence) => `${sentence}.`).join("\n\n");
+  if (preview !== undefined && !(await confirm(preview.title, detail ?? "", "Copy Command"))) return;
   await vscode.env.clipboard.writeText(text);
   // A button makes VS Code show the whole text instead of its first line.
   const warning = "Run the copied command before the next apply. Otherwise that apply resets the removed field.";

@@ -331,6 +331,8 @@ export interface CopyToClipboardParams {
   readonly text: string;
   /** Set if a file was edited too, and applying it without this command would reset a field. */
   readonly runsBeforeApply?: boolean;
+  /** What the command leads to, which the user confirms before it is copied. */
+  readonly preview?: { readonly title: string; readonly sentences: readonly string[] };
 }
 
 /** The command that says why a fix cannot be made. Takes the reason, a string. */

@@ -124,7 +124,8 @@ test("only server/deployers imports from the folders of Flux, Argo CD and helmfi
 
 test("rules reach source text only through writtenText.ts, which withholds Secret values", () => {
   // The runner reads the text for positions and ignore comments, and quotes none of it.
-  const rules = sources.filter((file) => file.startsWith("server/rules/") && file !== "server/rules/check.ts");
+  const runner = ["check", "locateFinding", "missingFields"].map((name) => `server/rules/${name}.ts`);
+  const rules = sources.filter((file) => file.startsWith("server/rules/") && !runner.includes(file));
   const sourceAccess =
     /\b(?:object|document)\??\.(?:source|text)\b|\b(?:object|document): \{[^}]*\b(?:source|text)\b|\bsource\.(?:text|root)\b|\b(?:scalarAt|nodeAt)\b|shared\/yaml\//;
   expect(rules.filter((file) => sourceAccess.test(readFileSync(path.join(root, file), "utf8")))).toEqual([]);

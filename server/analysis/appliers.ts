@@ -90,6 +90,7 @@ export function createApplierResolver(sources: SessionSources, placements: Place
       live: isLive ? answer.live : undefined,
       kind,
       isNamespaceAssumed: kind.namespaced && (key.namespace ?? file.target.namespace) === undefined,
+      names: file.names,
       vote,
     });
   }
@@ -155,7 +156,9 @@ export function createApplierResolver(sources: SessionSources, placements: Place
           ? detectedApplier
           : inferObjectApplier(file, summary, answer, vote);
       const directives = { ...file.head, ...summary.directives };
-      const chosenApplier = chooseApplier(directives, file.applier, inferredApplier);
+      const isPlainFile =
+        file.path !== undefined && file.rendered === undefined && deployer === undefined && config.lastRelease === undefined;
+      const chosenApplier = chooseApplier(directives, file.applier, inferredApplier, isPlainFile);
       const isMethodConfigured = directives.applyWith !== undefined || file.applier.with !== undefined;
       return adjustApplierForDeployer(chosenApplier, request, isMethodConfigured);
     },

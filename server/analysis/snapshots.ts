@@ -21,12 +21,14 @@ import type { LocatedObject, OpenFile } from "../documents/openFile.ts";
 import { isLiveDumpWithoutFindings } from "../live/dumps.ts";
 import type { LiveAnswerWithObject } from "../live/liveAnswers.ts";
 import type { LiveObjectStore, SavedObjectOrLiveAnswer } from "../live/liveStore.ts";
+import type { ReleaseHistory } from "../live/releaseHistory.ts";
 import type { SessionSources } from "../live/sources.ts";
 import { type ApplierResolver, createApplierResolver } from "./appliers.ts";
 import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } from "./applySet.ts";
 import { createDryRunFactStore, type DryRunFactStore } from "./dryRunFacts.ts";
 import { explainUncompared, getHookAnswer, isCreatedHook, withHookName } from "./hooks.ts";
 import { withLiteralTexts } from "./literalTexts.ts";
+import { findOtherUnits } from "./otherUnits.ts";
 import { createPlacementResolver } from "./placements.ts";
 import { collectPodPolicies, isSamePodPolicies, type PodPolicySources } from "./podPolicies.ts";
 import { createPruneAnalyzer, type RenderWholeUnit } from "./pruning.ts";
@@ -55,11 +57,13 @@ export interface ResolvedApplier {
   /** Index into the file's `deployers`; -1 if none is known to apply the object. */
   readonly deployerIndex: number;
   readonly timestamps: readonly (string | number)[];
+  readonly otherUnits?: Snapshot["otherUnits"];
 }
 
 export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProblem" | "podPolicies"> {
   /** What the snapshot takes over as it is. Each is compared by identity. */
-  readonly plainInputs?: Pick<Snapshot, "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "dryRun">;
+  readonly plainInputs?: Pick<Snapshot, "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "dryRun" | "otherUnits"> &
+    ReleaseHistory;
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
@@ -93,8 +97,11 @@ export function resolveObjectApplier(sources: SnapshotDependencies, object: Loca
   }
   const answer = live.answer(file.target, summary.key);
   const deployer = appliers.findDeployer(file, answer);
+  const applier = appliers.resolve(object);
+  const otherUnits = "live" in answer ? findOtherUnits(sources, object, answer.live, applier) : [];
   return {
-    applier: appliers.resolve(object),
+    applier,
+    ...(otherUnits.length > 0 && { otherUnits }),
     deployerIndex: deployer === undefined ? -1 : file.deployers.indexOf(deployer),
     timestamps: "live" in answer ? listShownTimestamps(answer) : [],
   };
@@ -119,7 +126,7 @@ function listShownTimestamps({ live, readAt, ...answer }: LiveAnswerWithObject):
 export function collectSnapshotFacts(
   sources: SnapshotDependencies,
   object: LocatedObject,
-  { applier, deployerIndex, timestamps }: ResolvedApplier,
+  { applier, deployerIndex, timestamps, otherUnits }: ResolvedApplier,
   { duplicates, provided, beforeNamespace, podPolicies: declaredPolicies }: ApplySet,
 ): SnapshotFacts {
   const { live, crds, namespaces, pruning } = sources;
@@ -155,6 +162,8 @@ export function collectSnapshotFacts(
     plainInputs: {
       dryRun: sources.dryRunFacts.get(object, storedAnswer),
       storageClass: judgeStorageClass(sources, object),
+      ...(otherUnits && { otherUnits }),
+      ...findReleaseHistory(sources, file, config),
       ...(precedesNamespace && { precedesNamespace }),
       ...(liveState === "noSuchKind" && isKindDefined() && !isCrdSkippedOnUpgrade(sources, object) && { definesKind: true }),
       ...((liveState === "live" || liveState === "absent") && keepsLiveCrd(sources, object, applier, config) && { keepsLiveCrd: true }),
@@ -167,6 +176,10 @@ export function collectSnapshotFacts(
         installsCrdFirst: true,
       }),
   };
+}
+
+function findReleaseHistory({ releases }: SessionSources, { target }: OpenFile, { release }: DeployerConfig): ReleaseHistory {
+  return release?.namespace === undefined ? {} : releases.getHistory(target, { name: release.name, namespace: release.namespace });
 }
 
 /** Whether the object's CRD is one that only the first install applies, while the release already has live objects. */

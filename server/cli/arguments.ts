@@ -91,4 +91,14 @@ export interface ChartFlags {
 export interface MigrateOptions extends CheckOptions {
   /** The path of the undo script; undefined to use a default name. */
   readonly undoScriptPath: string | undefined;
+  /** Set to retire former deployers, in place of the migration to server-side apply. */
+  readonly retire?: RetireOptions | undefined;
+}
+
+export interface RetireOptions {
+  /** A field manager, a tool, or "all". */
+  readonly manager: string;
+  /** The only object to plan, as KIND/NAME. */
+  readonly object: string | undefined;
+  readonly scriptPath: string | undefined;
 }

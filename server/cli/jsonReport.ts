@@ -87,6 +87,8 @@ export interface JsonFinding {
   readonly file: string;
   readonly range: { readonly start: Position; readonly end: Position };
   readonly path: string;
+  /** All fields of a finding that covers several. */
+  readonly fields?: readonly string[];
   /** Absent for a finding about the whole unit. */
   readonly object: ObjectKey | undefined;
   readonly managers: readonly JsonManager[];
@@ -193,6 +195,7 @@ function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlanFindin
     file: getFileName(finding.file),
     range: { start: toJsonPosition(plan, finding.file, finding.range.start), end: toJsonPosition(plan, finding.file, finding.range.end) },
     path: printPath(finding.path),
+    ...(finding.fields && { fields: finding.fields.map((path) => printPath(path)) }),
     object: finding.object && toJsonKey(finding.object),
     managers: finding.managers.map(toJsonManager),
     certainty: finding.certainty,

@@ -39,6 +39,8 @@ export interface Deployer {
   getPrunePolicy(config: DeployerConfig, liveObject: Value): PrunePolicy;
   /** Returns the Application, Kustomization or release that last applied a live object, according to its tracking labels or annotations. */
   findTrackingOwner(liveObject: Value, config: DeployerConfig): TrackingOwner | undefined;
+  /** Returns the key of the controller object that an object's tracking metadata names. Absent for a command-line tool. */
+  getControllerKey?(owner: TrackingOwner): ObjectKey;
   /** Lists the objects without which the controller applies nothing. It reads them from its own cluster. */
   listRequiredObjects?(controller: ControllerObject): readonly ObjectReference[];
   /** Lists the objects that the deployer last applied, from the status of its live controller object. */
@@ -162,12 +164,14 @@ export interface UnitOrdering {
   readonly createdNamespace?: string | undefined;
 }
 
-/** What a user must know to move the tool's objects to server-side apply, and back. */
+/** What a user must know to move the tool's objects to server-side apply and back, or to another tool. */
 export interface MigrationAdvice {
   /** How the tool migrates its objects by itself; absent if the user runs a command. */
   readonly automaticMigrationNote?: string;
   /** The step that returns the tool to client-side apply, in addition to the undo script. */
   readonly rollbackStep: string;
+  /** How to make a unit let go of an object without deleting it, as a clause. */
+  readonly retirementStep: string;
 }
 
 /** The list of a controller object whose entries name fields to ignore. */

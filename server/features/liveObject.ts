@@ -14,6 +14,7 @@ import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { printYaml, type YamlLayout } from "../../shared/manifest/printYaml.ts";
 import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
 import { describeMergeStrategy, findFieldOwners } from "../../shared/ownership/owners.ts";
+import { describeRole } from "../../shared/ownership/roles.ts";
 import { describeMaskTokens } from "../../shared/ownership/secrets.ts";
 import type { KindInfo, LiveLookupResult, LiveObject, ManagerNameSettings, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { describeLiveSource, describeWriteMethod, formatCount, formatList, toSanitizedLine } from "../../shared/ownership/words.ts";
@@ -141,13 +142,14 @@ function buildHeader({ object, live, names }: LiveObjectWithSchema): string[] {
 
 const ownerCommentLegend = "Each comment names the manager of its line and of everything indented below it";
 
-/** Formats an entry: "- the autoscaler: kube-controller-manager (by scaling), last write 2026-11-28 17:40 UTC". */
+/** Formats an entry: "- the autoscaler: kube-controller-manager (by scaling), a controller, last write 2026-11-28 17:40 UTC". */
 function formatManagedFieldsEntry(entry: ManagedFieldsEntry, names: ManagerNameSettings): string {
   const { manager, time } = entry;
   const name = getManagerDisplayName(entry, names);
   const operationText = describeWriteMethod(entry);
+  const role = describeRole({ names }, entry);
   const lastWriteText = time === undefined ? "" : `, last write ${formatTime(Date.parse(time))}`;
-  return `- ${name === `"${manager}"` ? name : `${name}: ${manager}`} (${operationText})${lastWriteText}`;
+  return `- ${name === `"${manager}"` ? name : `${name}: ${manager}`} (${operationText})${role === undefined ? "" : `, ${role}`}${lastWriteText}`;
 }
 
 function describeOperation({ operation, subresource }: ManagedFieldsEntry): string {

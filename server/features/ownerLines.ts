@@ -1,9 +1,11 @@
 /** Describes the owners of a field or object in Markdown, for hovers in manifests and saved live objects. */
+
 import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
 import { describeMergeStrategy, findFieldOwners, isEntryOfApplier } from "../../shared/ownership/owners.ts";
+import { describeRole } from "../../shared/ownership/roles.ts";
 import type { KindInfo, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import {
   describeWriteMethod,
@@ -96,12 +98,14 @@ function includesManagerName({ names }: OwnerDescriptionContext, entry: ManagedF
   return getManagerDisplayName(entry, names).includes(`"${entry.manager}"`);
 }
 
-/** Formats an entry: "`kube-controller-manager` (by scaling) · last write 3 hours ago". The time is per entry, not per field. */
-function formatManagedFieldsEntry(entry: ManagedFieldsEntry, { live, now }: OwnerDescriptionContext, atomicNote = ""): string {
+/** Formats an entry: "`kube-controller-manager` (by scaling) · a controller · last write 3 hours ago". The time is per entry, not per field. */
+function formatManagedFieldsEntry(entry: ManagedFieldsEntry, subject: OwnerDescriptionContext, atomicNote = ""): string {
+  const { live, now } = subject;
+  const role = describeRole(subject, entry);
   const { manager, apiVersion, time } = entry;
   const operationText = describeWriteMethod(entry) + (apiVersion === stringAt(live.object, "apiVersion") ? "" : `, as ${apiVersion}`);
   const lastWriteText = time === undefined ? "" : ` · last write ${escapeMarkdown(formatAge(time, now))}`;
-  return `${formatCode(manager)} (${escapeMarkdown(operationText)})${lastWriteText}${atomicNote}`;
+  return `${formatCode(manager)} (${escapeMarkdown(operationText)})${role === undefined ? "" : ` · ${role}`}${lastWriteText}${atomicNote}`;
 }
 
 /** Formats the applier's own entry: "Set by this file · `team-cd`, last apply 43 days ago". */

@@ -71,6 +71,8 @@ interface FixDescription {
   readonly drawback?: FixDrawback;
   /** The file's value still differs from the live one, so the fix is simulated with a forced apply. Its title says so. */
   readonly needsForce?: boolean;
+  /** The fix is for a manager that no longer writes, so it cannot undo the fix. */
+  readonly retiresWriter?: true;
   /** The fix only declares how or whether the object is applied, so new findings after it do not count as caused by it. */
   readonly isDeclarationOnly?: true;
   readonly edits?: readonly TextEdit[];

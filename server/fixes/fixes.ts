@@ -98,7 +98,7 @@ function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefine
   const editsContestedField = offer.edits.length > 0 && findContestedField(snapshot, target.path) !== undefined;
   if ((removesKnownField || editsContestedField) && breaksObjectCreation(snapshot, after)) return undefined;
   const endsFinding = resolvesFinding(snapshot, after, target);
-  const drawback = findDrawback(target, offer, after);
+  const drawback = offer.retiresWriter ? undefined : findDrawback(target, offer, after);
   if (drawback === undefined) return { offer, endsFinding };
   const title = addDrawbackToTitle(offer, drawback);
   const shortTitle = addDrawbackToTitle({ title: offer.shortTitle ?? offer.title }, drawback);

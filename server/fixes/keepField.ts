@@ -1,13 +1,13 @@
 import { equalPaths, type FieldPath, field } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../shared/fieldpath/value.ts";
 import { findDroppedExceptRekeyed, type RemovedField } from "../../shared/ownership/fields/droppedFields.ts";
-import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/fields/leftovers.ts";
 import { findMissingIgnoredFields } from "../../shared/ownership/fields/missingIgnoredFields.ts";
 import { areAllAutomaticWriters } from "../../shared/ownership/roles.ts";
 import { findAncestorGroup } from "../../shared/ownership/text/groupByAncestor.ts";
 import { formatCount, formatShortValue } from "../../shared/ownership/words.ts";
 import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
 import type { FindingToFix, Fix } from "./fix.ts";
+import { listLeftoversOfFinding } from "./removeLive.ts";
 import { fitFieldIntoTitle } from "./titles.ts";
 import { useLiveValueName } from "./useLiveValue.ts";
 
@@ -51,22 +51,16 @@ interface FieldMissingFromFile extends Partial<Pick<RemovedField, "others">> {
 }
 
 /** All missing fields that the finding covers. */
-function listMissingFields({ snapshot, code, path }: FindingToFix): readonly FieldMissingFromFile[] {
+function listMissingFields(target: FindingToFix): readonly FieldMissingFromFile[] {
+  const { snapshot, code, path } = target;
+  if (code === "left-behind") return listLeftoversOfFinding(target);
   if (code === "ignored-field")
     return findMissingIgnoredFields(snapshot).filter(
       (missingField) => missingField.atomicAncestor === undefined && equalPaths(missingField.path, path),
     );
-  const leftovers = findFieldsLeftByEarlierApplies(snapshot);
-  const leftover = leftovers.find((missingField) => equalPaths(missingField.path, path));
   const { removed, keptByOtherOwners, defaultedFromSibling } = findDroppedExceptRekeyed(snapshot);
   // The server copies serviceAccountName back from its deprecated alias, serviceAccount, so only an explicit different value changes it.
   if (code === "keeps-field" && defaultedFromSibling.some((missingField) => equalPaths(missingField.path, path)))
     return [{ path: [...path.slice(0, -1), field("serviceAccountName")], live: "default", isReplacement: true }];
-  const candidates: readonly FieldMissingFromFile[] =
-    code === "left-behind"
-      ? leftovers.filter(({ isFromClientSide }) => isFromClientSide === leftover?.isFromClientSide)
-      : code === "removes-field"
-        ? removed
-        : keptByOtherOwners;
-  return findAncestorGroup(snapshot, candidates, path);
+  return findAncestorGroup<FieldMissingFromFile>(snapshot, code === "removes-field" ? removed : keptByOtherOwners, path);
 }

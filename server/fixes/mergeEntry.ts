@@ -1,51 +1,62 @@
-import type { ManagedFieldsEntry } from "../../shared/apply/model.ts";
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
 import { has } from "../../shared/fieldpath/set.ts";
-import { findFieldsLeftByEarlierApplies } from "../../shared/ownership/fields/leftovers.ts";
 import { findContestedField } from "../../shared/ownership/predict.ts";
 import { formatCount, formatList } from "../../shared/ownership/words.ts";
-import { isOrphanedEntry, listFormerEntries, planEntryMerge } from "../rules/advice/formerEntries.ts";
+import { groupLeftBehindFields, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
+import { findHalfRemovedItem, planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
+import { isAnonymous, planRetirement, type Retirement } from "../rules/retirement/planRetirement.ts";
+import { adviseRetirement, nameRetiredDeployers } from "../rules/retirement/retirementText.ts";
 import type { FindingToFix, Fix } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /**
- * Offers a command that merges the applier's former managedFields entry (another name or operation) into its current one. This completes a
- * manager rename or a migration from client-side apply. An orphaned entry from a restore or first apply is deleted instead, once the
- * applier has its own. No values change, but the next apply removes the fields that the manifest lacks; the title counts them.
+ * Offers the command that retires a former deployer, or the applier's own old entry, by merging it into the applier's. No value changes,
+ * but the next apply removes the fields that the manifest lacks. The editor shows them before it copies the command.
  */
 export const mergeManagedFieldsEntry: Fix = {
   id: "hand-over",
-  findingCodes: ["self-conflict", "left-behind", "apply-conflict", "keeps-field"],
+  findingCodes: ["self-conflict", "left-behind", "apply-conflict", "keeps-field", "invalid-field"],
   propose(target) {
-    const { snapshot, wantsPreferredOnly } = target;
-    const formerEntries = wantsPreferredOnly ? [] : listMergeableEntries(target);
-    const merge = planEntryMerge(snapshot, formerEntries);
-    if (merge === undefined) return [];
-    return { title: composeTitle(formerEntries, merge.removedCount), copies: merge.command.line, afterCommand: () => merge.snapshot };
+    const { snapshot, wantsPreferredOnly, wantsHoverLinksOnly } = target;
+    const retirement = wantsPreferredOnly || wantsHoverLinksOnly ? undefined : findRetirement(target);
+    const command = retirement && adviseRetirement(snapshot, retirement)?.command;
+    const step = retirement?.step;
+    if (retirement === undefined || command === undefined || step?.method !== "merge") return [];
+    const deployerNames = nameRetiredDeployers(snapshot, retirement);
+    const title =
+      deployerNames === undefined
+        ? composeMergeTitle(retirement, step.removed.length)
+        : fitTextIntoTitle(deployerNames, (names) => `Copy command to take over from ${names}…`);
+    return { title, copies: command.line, afterCommand: () => step.after, retiresWriter: true };
   },
 };
 
-function composeTitle(formerEntries: readonly ManagedFieldsEntry[], removedCount: number): string {
+function composeMergeTitle({ entries }: Retirement, removedCount: number): string {
   const title = "Copy command to merge the old entry";
   if (removedCount > 0) return `${title} (will remove ${formatCount(removedCount, "field")})`;
-  const names = formatList([...new Set(formerEntries.map(({ manager }) => manager))]);
-  return fitTextIntoTitle(names, (text) => `${title} of ${text}`);
+  return fitTextIntoTitle(formatList([...new Set(entries.map(({ manager }) => manager))]), (names) => `${title} of ${names}`);
 }
 
-/**
- * Lists the managedFields entries behind the finding that can be merged: the applier's former entries, client-side apply entries and
- * orphaned entries.
- */
-function listMergeableEntries({ snapshot, code, path }: FindingToFix): readonly ManagedFieldsEntry[] {
-  if (code === "left-behind") {
-    const leftover = findFieldsLeftByEarlierApplies(snapshot).find((candidate) => equalPaths(candidate.path, path));
-    return leftover === undefined ? [] : [leftover.owner];
+function findRetirement({ snapshot, code, path }: FindingToFix): Retirement | undefined {
+  switch (code) {
+    case "left-behind": {
+      const group = groupLeftBehindFields(snapshot).find(([first]) => equalPaths(first.path, path));
+      return group?.[0].fate === "adopted" ? undefined : group && planLeftoverRetirement(snapshot, group);
+    }
+    case "invalid-field": {
+      const item = findHalfRemovedItem(snapshot, path);
+      return item === undefined || item.role === "hand" ? undefined : planLeftoverRetirement(snapshot, [item]);
+    }
+    case "keeps-field": {
+      const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
+      return planRetirement(
+        snapshot,
+        entries.filter((entry) => isAnonymous(snapshot, entry) && has(entry.fields, path)),
+      );
+    }
+    default: {
+      const conflict = findContestedField(snapshot, path)?.conflict;
+      return conflict && planConflictRetirement(snapshot, conflict);
+    }
   }
-  if (code === "keeps-field") {
-    const { live } = snapshot;
-    return live.state === "live"
-      ? live.live.managedFields.filter((entry) => isOrphanedEntry(snapshot, entry) && has(entry.fields, path))
-      : [];
-  }
-  return listFormerEntries(snapshot, findContestedField(snapshot, path)?.conflict.managers ?? []);
 }

@@ -29,6 +29,7 @@ import type { HelmReleaseStatus, ReadableHelmRelease } from "../model/plan.ts";
 import { connectOffMessage } from "./consent.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import { type LiveObjectStore, readObjectKey } from "./liveStore.ts";
+import { type ReleaseHistory, summarizeRevisions } from "./releaseHistory.ts";
 
 export interface HelmReleaseStore {
   /**
@@ -42,6 +43,8 @@ export interface HelmReleaseStore {
   readReleaseSecret(target: ClusterTarget, release: ReadableHelmRelease, knownAnswer?: StoredReleaseResult): Promise<string | undefined>;
   /** Returns a release's revisions as last listed, or else from its saved Secrets; undefined if neither shows them. */
   getRevisions(target: ClusterTarget, release: HelmRelease): readonly ReleaseRevision[] | undefined;
+  /** Summarizes `getRevisions`. The result keeps its identity while it is unchanged. */
+  getHistory(target: ClusterTarget, release: HelmRelease): ReleaseHistory;
   /** Whether the last attempt to list the revisions in the cluster was refused or failed. */
   isListingUnavailable(target: ClusterTarget, release: HelmRelease): boolean;
   /** Lists the revisions again, from the metadata of the release's Secrets. */
@@ -66,6 +69,7 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
   const givenRelease = released ? parseRelease(released, undefined) : undefined;
   const loadedReleases = graph.input<readonly LoadedRelease[]>([]);
   const revisionsByRelease = graph.createInputTable<readonly ReleaseRevision[] | "unavailable">(isSameJson);
+  const historiesByRelease = new Map<string, Derived<ReleaseHistory>>();
 
   function findLiveObject({ target, key }: ClusterObjectKey): LiveObject | undefined {
     const answer = live.answer(target, key);
@@ -77,6 +81,13 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       .get()
       .find((loadedRelease) => isSameReleaseInCluster(loadedRelease, target, release))
       ?.lastRelease.get() ?? givenRelease;
+
+  function getRevisions(target: ClusterTarget, release: HelmRelease): readonly ReleaseRevision[] | undefined {
+    const listedRevisions = revisionsByRelease.get(getReleaseId(target, release));
+    if (listedRevisions !== undefined && listedRevisions !== "unavailable") return listedRevisions;
+    const keys = live.findSavedObjectKeys(target, releaseSecretPrefix + release.name, (object) => isSecretOfRelease(object, release));
+    return keys.length === 0 ? undefined : toReleaseRevisions(keys.flatMap((key) => findLiveObject({ target, key })?.object ?? []));
+  }
 
   return {
     findLast,
@@ -108,12 +119,11 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       ]);
       return undefined;
     },
-    getRevisions(target, release) {
-      const listedRevisions = revisionsByRelease.get(getReleaseId(target, release));
-      if (listedRevisions !== undefined && listedRevisions !== "unavailable") return listedRevisions;
-      const keys = live.findSavedObjectKeys(target, releaseSecretPrefix + release.name, (object) => isSecretOfRelease(object, release));
-      return keys.length === 0 ? undefined : toReleaseRevisions(keys.flatMap((key) => findLiveObject({ target, key })?.object ?? []));
-    },
+    getRevisions,
+    getHistory: (target, release) =>
+      getOrCompute(historiesByRelease, getReleaseId(target, release), () =>
+        graph.derived(() => summarizeRevisions(getRevisions(target, release) ?? []), isSameJson),
+      ).get(),
     isListingUnavailable: (target, release) => revisionsByRelease.get(getReleaseId(target, release)) === "unavailable",
     async fetchRevisions(target, { name, namespace }) {
       const revisions = await (await clusters.loadAllowed())?.listReleaseRevisions(
@@ -128,6 +138,7 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
     listClusterReleases: async (target) =>
       (await (await clusters.loadAllowed())?.listHelmReleases(target, AbortSignal.timeout(3_000))) ?? [],
     evictAllExcept(ids) {
+      historiesByRelease.clear();
       const keptReleases = loadedReleases
         .get()
         .filter(({ releaseObjectKeys }) => releaseObjectKeys.some(({ target, key }) => ids.has(getClusterObjectId(target, key))));

@@ -118,7 +118,7 @@ export function toCodeAction(
   client: ClientAbilities,
 ): CodeAction {
   const { title, copies, refusal } = fix;
-  const copyParams: Partial<CopyToClipboardParams> = fix.edits.length > 0 ? { runsBeforeApply: true } : {};
+  const copyParams: Partial<CopyToClipboardParams> = fix.edits.length > 0 ? { runsBeforeApply: true } : toCommandPreview(fix);
   const resolvedDiagnosticKeys = new Set(fix.findings.map((finding) => getDiagnosticKey(toDiagnostic(document, finding))));
   return {
     title: toSanitizedLine(fix.title),
@@ -128,6 +128,14 @@ export function toCodeAction(
     ...(fix.edits.length > 0 && toCodeActionEdit(document, fix, client)),
     ...(copies !== undefined && { command: { title, command: copyToClipboardCommand, arguments: [{ text: copies, ...copyParams }] } }),
     ...(refusal !== undefined && { command: { title, command: explainRefusalCommand, arguments: [toSanitizedLine(refusal)] } }),
+  };
+}
+
+function toCommandPreview({ copies, findings }: LocatedFix): Pick<CopyToClipboardParams, "preview"> {
+  const command = findings.find((finding) => finding.command?.line === copies)?.command;
+  if (command?.preview === undefined) return {};
+  return {
+    preview: { title: toSanitizedLine(`Copy the command to ${command.purpose}?`), sentences: command.preview.map(toSanitizedLine) },
   };
 }
 

@@ -1,28 +1,23 @@
 /**
  * Builds the commands that migrate objects to server-side apply, and their undo commands, for the user to run.
- * Invariant: an undo file is never overwritten and contains only managedFields, never field values.
+ * Invariant: an undo file contains only managedFields, never field values.
  */
 
-import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { kubectlManager } from "../../shared/apply/lastApplied.ts";
-import { printJson } from "../../shared/fieldpath/json.ts";
 import { valueAt } from "../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import {
   composeApplyCommand,
   composeCommandLine,
-  composeKubectlCommand,
   createPatchOperation,
   findCommonKubectlTarget,
-  formatResourceArgument,
   toKubectlObjectTarget,
 } from "../../shared/ownership/text/kubectlCommands.ts";
-import { escapeInvisibleCharacters } from "../common/invisible.ts";
 import { findMigrationAdvice } from "../deployers/registry.ts";
-import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
 import type { RenderedHelmRelease } from "../model/session.ts";
+import { composePatchFromStdin, writeScript } from "./scripts.ts";
 
 /** What to apply: kubectl arguments, or a chart with its Helm arguments. */
 export type MigrationSource = readonly ["-f" | "-k", string] | ChartSource;
@@ -88,45 +83,17 @@ export function composeUndoCommand(snapshot: Snapshot): string | undefined {
   const target = toKubectlObjectTarget(snapshot);
   if (target?.source.from !== "cluster") return undefined;
   const managedFields = valueAt(target.live.object, "metadata", "managedFields") ?? [new Map()];
-  const command = composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "--patch-file=/dev/stdin"]);
-  const patch = escapeInvisibleCharacters(printJson([createPatchOperation("replace", ["metadata", "managedFields"], managedFields)]));
-  // Use a here-document, since managedFields can exceed the argument size limit.
-  return command && `${command} <<'END'\n${patch}\nEND\n`;
+  return composePatchFromStdin(target, [createPatchOperation("replace", ["metadata", "managedFields"], managedFields)]);
 }
 
 /** Writes a plan's undo script, or reuses an identical one. Returns its name or an error. */
-export async function writeUndoScript(
+export function writeUndoScript(
   { objects, undo: commands }: { readonly objects: readonly { readonly as?: string }[]; readonly undo: readonly string[] },
   { cwd, name }: { readonly cwd: string; readonly name: string | undefined },
 ): Promise<{ readonly name: string } | { readonly problem: string }> {
-  if (commands.reduce((sum, { length }) => sum + length, 0) > maxUndoFileLength)
-    return { problem: "the managedFields of so many objects don't fit into one file: migrate fewer at a time" };
-  const text = [undoScriptHeader, ...describeRollbackSteps(objects).map((line) => `# ${line}\n`), ...commands].join("");
-  const names = name === undefined ? defaultUndoFileNames : [name];
-  for (const candidate of names) {
-    const file = path.resolve(cwd, candidate);
-    try {
-      await writeFile(file, text, { flag: "wx" });
-      return { name: candidate };
-    } catch (error) {
-      if (getErrorCode(error) !== "EEXIST")
-        return { problem: `cannot write ${candidate}: ${error instanceof Error ? error.message : String(error)}` };
-      const existingText = await readRegularFile(file, maxUndoFileLength).then(String, () => undefined);
-      if (existingText === text) return { name: candidate };
-    }
-  }
-  return { problem: `${names.at(-1)} is there already and is not written over: name another file with --undo` };
+  const parts = [undoScriptHeader, ...describeRollbackSteps(objects).map((line) => `# ${line}`), ...commands];
+  return writeScript(parts, { cwd, name, defaultName: "undo-migration", flag: "--undo" });
 }
 
 const undoScriptHeader = `# Restores managedFields as they were before the migration to server-side apply. Run it with sh.
-# It does not restore removed values, and it discards the ownership that other managers have gained since.
-`;
-
-/** Candidate file names, tried in order until one is free or has identical content. */
-const defaultUndoFileNames: readonly string[] = Array.from(
-  { length: 99 },
-  (_, index) => `undo-migration${index === 0 ? "" : `-${index + 1}`}.sh`,
-);
-
-/** The undo file's size limit; enough for tens of thousands of objects. */
-const maxUndoFileLength = 100 * 1024 * 1024;
+# It does not restore removed values, and it discards the ownership that other managers have gained since.`;

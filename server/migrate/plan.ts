@@ -20,6 +20,7 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import { describeMigrationEffects } from "../features/migration.ts";
 import type { Plan } from "../model/plan.ts";
 import { listSentObjects, type SentObject } from "../plan/summary.ts";
+import { findMigrationHarm } from "../rules/commands/harm.ts";
 import { buildFails } from "../rules/deployment/buildFails.ts";
 import { composeMigrationCommands, composeUndoCommand, describeRollbackSteps, type MigrationSource, toChartSource } from "./commands.ts";
 
@@ -51,6 +52,8 @@ export interface MigratedObject {
   readonly notPredicted?: string;
   /** Why the API server refuses the object, with or without conflicts. */
   readonly refused?: string;
+  /** What the migration would destroy. Its apply then gets no command. */
+  readonly harm?: string;
   /** The conflicts that will fail the apply; empty if it is forced. */
   readonly conflicts: readonly string[];
   /** The managers whose fields are transferred to the new manager. */
@@ -118,9 +121,10 @@ function planSingleApplyMigration(
     !hasUnknownObjects &&
     snapshots.every((snapshot) => predictions.some((candidate) => candidate.snapshot === snapshot) || isWithoutConflict(snapshot));
   const undoCommands = predictions.flatMap(({ snapshot }) => composeUndoCommand(snapshot) ?? []);
-  // Offer no commands unless every object has an undo command.
+  const migratedObjects = predictions.map(({ snapshot, migration }) => toMigratedObject(name, snapshot, migration));
+  // Offer no commands unless every object has an undo command, and none is harmed: one command applies them all.
   const commands =
-    undoCommands.length < predictions.length
+    undoCommands.length < predictions.length || migratedObjects.some(({ harm }) => harm !== undefined)
       ? []
       : [...groupBy(migrations, ({ applier }) => applier.manager)].flatMap(([manager, managerMigrations]) => {
           const force =
@@ -128,7 +132,7 @@ function planSingleApplyMigration(
           return composeMigrationCommands(source, snapshots, { manager, force });
         });
   return {
-    objects: predictions.map(({ snapshot, migration }) => toMigratedObject(name, snapshot, migration)),
+    objects: migratedObjects,
     unread: snapshots.filter(({ live }) => live.state !== "live" && live.state !== "absent").length,
     gaps: [],
     absent: snapshots.filter(({ live }) => live.state === "absent").length,
@@ -179,11 +183,16 @@ function toMigratedObject(file: string, snapshot: Snapshot, migration: ServerSid
     return { file, object, ...outcome, conflicts: [], takenOver: [], removed: [], changed: [] };
   }
   const { applier, conflicts, migratedEntries, removedFields, changedPaths } = migration;
+  const harm = findMigrationHarm(snapshot, applier, migration.after.object);
   return {
     file,
     object,
     as: applier.manager,
-    summary: describeMigrationEffects(snapshot, migration),
+    summary: [
+      ...describeMigrationEffects(snapshot, migration),
+      ...(harm === undefined ? [] : [`no command is given, because it would ${harm}: first write the live value into the file`]),
+    ],
+    ...(harm !== undefined && { harm }),
     conflicts: applier.force === true || conflictsOnlyWithMigratedEntries(migration) ? [] : conflicts.map(({ path }) => printPath(path)),
     takenOver: migratedEntries.map(({ manager }) => manager),
     removed: removedFields.map(({ path }) => printPath(path)),

@@ -5,10 +5,7 @@
  */
 
 import { memoize } from "../../shared/fieldpath/collections.ts";
-import { type FieldPath, fieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
-import { findFieldLocations } from "../../shared/manifest/locate.ts";
-import { clipToFirstLine, type FieldLocation, type Range } from "../../shared/manifest/model.ts";
 import { listSnapshotsPerApplier } from "../../shared/ownership/appliers/inferApplier.ts";
 import { composeFindingMessage, type Finding, type FindingStatement } from "../../shared/ownership/finding.ts";
 import { findDeployerVersionCaveat, findPendingCrdCaveat, pendingCrdAdvice } from "../../shared/ownership/outcome.ts";
@@ -19,8 +16,10 @@ import { getDecisiveSnapshot } from "../../shared/ownership/writes/decisiveWrite
 import { failsDriftCheck, hasCorrectedDrift } from "../../shared/ownership/writes/driftCorrection.ts";
 import { findCommandHarm } from "./commands/harm.ts";
 import { applyFails } from "./deployment/applyFails.ts";
+import { findDiagnosticRange } from "./locateFinding.ts";
 import type { Rule, RuleFinding, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
+import { isFindingSuppressed, type Suppressions } from "./suppression.ts";
 
 /** A finding whose message is not composed yet. */
 type Draft = Omit<Finding, "message">;
@@ -137,10 +136,8 @@ function downgradeIfVersionDependent(snapshot: Snapshot, rule: Rule, { severity,
   return caveat === undefined ? {} : { severity: "warning", detail: `${detail} (${caveat})` };
 }
 
-/** The user's severities and suppressions, with the text that may contain ignore comments. */
-interface RuleConfig extends Pick<Snapshot, "levels" | "ignores"> {
-  readonly text: string;
-}
+/** The user's severities and suppressions. */
+type RuleConfig = Pick<Snapshot, "levels"> & Suppressions;
 
 type PartialFinding = Partial<Draft> & FindingStatement & Pick<Finding, "path" | "range">;
 
@@ -176,75 +173,3 @@ function draftUnlessSuppressed(config: RuleConfig, rule: UnitRule, partialFindin
 
 /** Defaults for the properties that a rule omits from a finding. */
 const findingDefaults = { ordinal: 0, related: [], managers: [], certainty: { kind: "certain" } } as const;
-
-/**
- * Finds the diagnostic's range: the field's key, a list item's first line, or the key of an absent field's nearest ancestor. A value from a
- * YAML anchor is marked at the alias, and the anchor becomes a related location.
- */
-function findDiagnosticRange(snapshot: Snapshot, ruleFinding: RuleFinding): Pick<Finding, "range" | "ordinal" | "related"> {
-  const { document, object } = snapshot;
-  if (ruleFinding.range !== undefined) return { range: ruleFinding.range, ordinal: ruleFinding.ordinal ?? 0, related: [] };
-  const related = (ruleFinding.related ?? []).flatMap(({ path, ordinal, message }) => {
-    const location = locateField(snapshot, path, ordinal);
-    return location === undefined ? [] : [{ message, range: selectKeyRange(document.text, location) }];
-  });
-  const location = locateField(snapshot, ruleFinding.path, ruleFinding.ordinal) ?? locateNearestAncestor(snapshot, ruleFinding.path);
-  if (location === undefined) return { range: clipToFirstLine(document.text, object.range), ordinal: 0, related };
-  if (location.anchor !== undefined) {
-    related.unshift({ message: "the value stands here, at its anchor", range: clipToFirstLine(document.text, location.anchor) });
-  }
-  return { range: selectKeyRange(document.text, location), ordinal: location.ordinal, related };
-}
-
-function locateNearestAncestor(snapshot: Snapshot, path: FieldPath): FieldLocation | undefined {
-  for (let length = path.length - 1; length > 0; length--) {
-    const location = locateField(snapshot, path.slice(0, length));
-    if (location !== undefined) return location;
-  }
-  return undefined;
-}
-
-/** Locates a field in the text. If it occurs several times, picks the occurrence with this ordinal, or else the one that takes effect. */
-function locateField({ object, kind }: Snapshot, path: FieldPath, ordinal?: number): FieldLocation | undefined {
-  const locations = findFieldLocations(object, path, kind.type);
-  const match = locations.find((location) => location.ordinal === ordinal) ?? locations.find((location) => location.effective);
-  const [firstElement, ...remainingPath] = path;
-  if (match !== undefined || object.kind !== "Secret" || firstElement?.kind !== "field" || firstElement.name !== "data") return match;
-  // A key of a Secret's data may be written in stringData.
-  return findFieldLocations(object, [...fieldPath("stringData"), ...remainingPath], kind.type).find((location) => location.effective);
-}
-
-function selectKeyRange(text: string, { key, value }: FieldLocation): Range {
-  return key ?? clipToFirstLine(text, value);
-}
-
-/** Whether the user ignores this rule here: in `.field-ownership.yaml`, or by a comment at the end of the line or above it. */
-function isFindingSuppressed({ text, ignores }: RuleConfig, code: string, pathText: string, range: Range): boolean {
-  if (ignores.some((ignore) => ignore.code === code && (ignore.field === undefined || ignore.field === pathText))) return true;
-  return hasIgnoreComment(text, code, range);
-}
-
-export function hasIgnoreComment(text: string, code: string, range: Range): boolean {
-  return text.includes("field-ownership-ignore:") && readIgnoreComments(text, range.start).includes(code);
-}
-
-/** Reads the rule codes of `# field-ownership-ignore: CODE reason` comments on or above this line. The reason is required. */
-function readIgnoreComments(text: string, offset: number): readonly string[] {
-  let start = findLineStart(text, offset);
-  const end = text.indexOf("\n", offset);
-  const lines = [text.slice(start, end < 0 ? undefined : end)];
-  while (start > 0 && lines.length < maxCommentLines) {
-    const previousLine = text.slice(findLineStart(text, start - 1), start);
-    if (!previousLine.trimStart().startsWith("#")) break;
-    lines.push(previousLine);
-    start -= previousLine.length;
-  }
-  return lines.flatMap((line) => /#\s*field-ownership-ignore:\s*([a-z0-9.-]+)\s+\S/.exec(line)?.[1] ?? []);
-}
-
-/** The maximum number of comment lines scanned above a field. */
-const maxCommentLines = 50;
-
-function findLineStart(text: string, offset: number): number {
-  return offset === 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1;
-}

@@ -24,7 +24,7 @@ export type UnitRule = Omit<Rule, "check">;
 export interface RuleFinding
   extends FindingStatement,
     Pick<Finding, "path">,
-    Partial<Pick<Finding, "managers" | "certainty" | "causePath">> {
+    Partial<Pick<Finding, "managers" | "certainty" | "causePath" | "fields">> {
   /** Overrides the rule's default severity. */
   readonly severity?: Severity;
   /** The finding is about an unknown input itself, so its dependence on that input makes it no less certain. */

@@ -16,6 +16,7 @@ import { applyEdits } from "./applyEdits.ts";
 import { findEndAfterComments } from "./dropFields.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import { findFieldLocations, nodeAt, scalarAt } from "./locate.ts";
+import { addMissingParents } from "./missingParents.ts";
 import type { ManifestObject, TextEdit } from "./model.ts";
 import { parseDocument } from "./parseDocument.ts";
 import { isJsonText, printFlowStyleEntry, printFlowStyleYaml, printYaml, type YamlLayout } from "./printYaml.ts";
@@ -50,7 +51,7 @@ export function buildUnverifiedWriteEdits(
   // Mask tokens start with a control character, unlike real values.
   if (object.hasMaskedValues && writes.some(({ value }) => someString(value, (text) => text.startsWith("\u0001")))) return undefined;
   const edits: TextEdit[] = [];
-  for (const write of writes) {
+  for (const write of addMissingParents(object, writes, type)) {
     const edit = buildValueWriteEdit(object, write, type);
     if (edit === undefined) return undefined;
     const sameRangeIndex = edits.findIndex(({ range }) => range.start === edit.range.start && range.end === edit.range.end);

@@ -30,7 +30,10 @@ export interface ApplyPolicy {
   readonly hasKnownConfig?: boolean;
   /** The deployer has no default namespace, so a namespaced object must name one. */
   readonly requiresNamespace?: boolean;
-  /** The manifest is the whole object, so fields that only another deployer owns are left over from it. */
+  /**
+   * True if the manifest is the whole object, so that fields which only another deployer owns are left over from it. False if the user has
+   * declared that the object is shared.
+   */
   readonly succeedsOtherDeployers?: boolean;
   /** After the apply, every field of the manifest that is not ignored is reset to the manifest's value. */
   readonly correctsDrift?: boolean;

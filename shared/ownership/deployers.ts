@@ -93,6 +93,30 @@ export function isTrackingLabel(path: FieldPath): boolean {
   return key !== undefined && trackingKeyPatterns.some((pattern) => pattern.test(key));
 }
 
+/** Whether a field comes from routine operations, or is addressed to a deployer, so that no file is expected to have it. */
+export function isBookkeepingField(path: FieldPath): boolean {
+  const key = path.at(-1);
+  return (key?.kind === "field" && toolWrittenAnnotationKeys.includes(key.name)) || isTrackingLabel(path) || isDeletionProtection(path);
+}
+
+const toolWrittenAnnotationKeys: readonly string[] = [
+  "kubectl.kubernetes.io/restartedAt",
+  "deployment.kubernetes.io/revision",
+  "kubernetes.io/change-cause",
+  lastAppliedAnnotation,
+];
+
+/** Whether the path is a label or annotation with which users keep a deployer from deleting the object. */
+export function isDeletionProtection(path: FieldPath): boolean {
+  return deletionProtectionKeys.includes(getLabelOrAnnotationKey(path) ?? "");
+}
+
+const deletionProtectionKeys: readonly string[] = [
+  "helm.sh/resource-policy",
+  "kustomize.toolkit.fluxcd.io/prune",
+  "argocd.argoproj.io/sync-options",
+];
+
 /** Label and annotation keys that identify a deployer. */
 const trackingKeyPatterns: readonly RegExp[] = [
   /^kustomize\.toolkit\.fluxcd\.io\//,

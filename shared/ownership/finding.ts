@@ -75,6 +75,8 @@ export interface AdvisedCommand {
   readonly purpose: string;
   /** What the command does. A finding keeps its command only if the simulation of this effect shows no harm. */
   readonly effect: CommandEffect;
+  /** Sentences that list all its consequences, which the editor shows before it copies the line. */
+  readonly preview?: readonly string[];
   /** The line names no context, because the live object was read from a file. */
   readonly lacksContext?: boolean;
   /** The file as it is must not be applied before the command has run. */
@@ -139,6 +141,8 @@ export interface Finding extends FindingStatement {
   readonly code: string;
   readonly severity: Severity;
   readonly path: FieldPath;
+  /** All fields of a finding that covers several. `path` is the first. */
+  readonly fields?: readonly FieldPath[];
   /** The path within an atomic field that causes the finding. In a rendered object, it may be set by a different source file. */
   readonly causePath?: FieldPath;
   /** Which occurrence is meant if the path appears more than once in the text. */

@@ -6,15 +6,20 @@ import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../fieldpath/value.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { findNotationDifferences } from "./compareValues.ts";
-import { readLastAppliedObject } from "./owners.ts";
+import { ownsLastAppliedAnnotation, readLastAppliedObject } from "./owners.ts";
+import { getManagerRole } from "./roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
 import { type CollectionChanges, compareCollections, type FieldValueChange } from "./text/changeText.ts";
 import { type BaseProof, mergeThreeWays, pairItems } from "./writes/threeWayMerge.ts";
 
 /** The manifest of the last apply, where the deployer records it: in Helm's release, or in the last-applied annotation. */
-function readRecordedManifest({ applier, live, released, isInLastRelease }: Snapshot): Value | undefined {
+function readRecordedManifest(snapshot: Snapshot): Value | undefined {
+  const { applier, live, released, isInLastRelease } = snapshot;
   if (isInLastRelease) return released;
   if (!applier.decided || live.state !== "live") return undefined;
+  // An edit that also changed the annotation has made it agree with the cluster, and not with the last apply.
+  if (live.live.managedFields.some((entry) => ownsLastAppliedAnnotation(entry) && getManagerRole(snapshot, entry) === "hand"))
+    return undefined;
   // Of server-side applies, only kubectl's keep the annotation current.
   return applier.with === "client-side" || applier.manager === kubectlManager ? readLastAppliedObject(live.live) : undefined;
 }

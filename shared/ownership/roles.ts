@@ -3,10 +3,22 @@
  * Invariant: the applier's entries come first, then the user's `roles`, then the table of known managers. A name that the table lacks is
  * a deployer only if its entry looks like an earlier apply of this manifest.
  */
+
 import type { ManagedFieldsEntry, ManagerIdentity } from "../apply/model.ts";
 import { getOrCompute, memoize } from "../fieldpath/collections.ts";
 import { fieldPath } from "../fieldpath/pathElement.ts";
-import { createFieldSet, type FieldSet, intersection, iteratePaths, leaves, recursiveDifference, size } from "../fieldpath/set.ts";
+import {
+  createFieldSet,
+  emptySet,
+  equalSets,
+  type FieldSet,
+  intersection,
+  iteratePaths,
+  leaves,
+  recursiveDifference,
+  size,
+} from "../fieldpath/set.ts";
+import { isHelmManager } from "../manifest/helmMetadata.ts";
 import type { ConfigurableRole } from "../manifest/pathRules.ts";
 import { isTrackingLabel } from "./deployers.ts";
 import {
@@ -20,13 +32,16 @@ import {
 } from "./managers.ts";
 import { computeAppliedLeafFields, isEntryOfApplier, ownsLastAppliedAnnotation } from "./owners.ts";
 import { mergeStringDataIntoData } from "./secrets.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { KindInfo, Snapshot } from "./snapshot.ts";
 
 /** `own`: this file's deployer, under any of its names. `deployer`: another one, former or still active. */
 export type ManagerRole = "own" | ConfigurableRole;
 
 /** What a role depends on. Without a manifest, as in `blame`, no entry is `own` and an unlisted name stays unknown. */
-export type RoleContext = Pick<Snapshot, "names"> & Partial<Pick<Snapshot, "applier" | "object" | "kind" | "policy">>;
+export type RoleContext = Pick<Snapshot, "names"> &
+  Partial<Pick<Snapshot, "applier" | "object" | "policy">> & { readonly kind?: ManifestKind };
+
+type ManifestKind = Pick<KindInfo, "type">;
 
 /** A managedFields entry, or only its identity where the fields are not known, as in an error text. */
 export type ManagerEntry = ManagerIdentity & Partial<Pick<ManagedFieldsEntry, "fields">>;
@@ -97,8 +112,8 @@ function inferRole(context: RoleContext, entry: ManagerEntry): ConfigurableRole 
   if (writesWholeObjects(manager) && manager !== "kubectl-replace") return "deployer";
   if (typicalRole === "deployer") return isReconcilingItsOwnKind(entry) ? "controller" : "deployer";
   if (typicalKind !== "program" || fields === undefined) return typicalRole;
-  const wasSentAsManifest = operation === "Apply" || hasDeploymentRecord({ ...entry, fields });
-  return wasSentAsManifest && coversMostOfManifest(context, manager, fields) ? "deployer" : "unknown";
+  if (hasDeploymentRecord({ operation, fields }) && measureOverlap(context, fields).isLikeManifest) return "deployer";
+  return operation === "Apply" && coversMostOfManifest(context, manager, fields) ? "deployer" : "unknown";
 }
 
 /** Flux and Argo CD also write finalizers and operations to their own objects, which they did not deploy by that. */
@@ -129,12 +144,21 @@ const pipelineNamePattern = /(?:^|[^a-z])(?:ci|cd|deploy|deployer|pipeline|jenki
  */
 export function hasDeployedManifest(context: RoleContext, entry: ManagedFieldsEntry): boolean {
   if (entry.subresource !== "" || getManagerRole(context, entry) !== "deployer") return false;
-  if (findConfiguredRole(entry.manager, context.names) !== undefined || writesWholeObjects(entry.manager)) return true;
+  const { applier, names, policy } = context;
+  if (findConfiguredRole(entry.manager, names) !== undefined) return true;
+  if (policy?.succeedsOtherDeployers === false) return false;
   const { manifestCount, isLikeManifest } = measureOverlap(context, entry.fields);
-  if (isLikeManifest || ownsLastAppliedAnnotation(entry)) return true;
-  // Helm, Flux and Argo CD deploy whole objects, and so does a file that has nothing but metadata, such as a Namespace.
-  return (context.policy !== undefined || manifestCount === 0) && hasDeploymentRecord(entry);
+  if (isLikeManifest) return true;
+  // A client-side apply sends whole objects, and so did the command that created this one.
+  if (writesWholeObjects(entry.manager)) return applier?.decided === true && applier.with !== "server-side";
+  // A retirement leaves the replicas with the old entry.
+  if (equalSets(toBodyFields(entry.fields), replicasField)) return true;
+  const deploysWholeObjects = hasDeploymentRecord(entry) || getTypicalKind(entry) === "deployer" || isHelmManager(entry.manager);
+  // A file that has nothing but metadata, such as a Namespace, has no fields to compare.
+  return deploysWholeObjects && (policy?.succeedsOtherDeployers === true || (manifestCount === 0 && policy !== undefined));
 }
+
+const replicasField = createFieldSet(fieldPath("spec", "replicas"));
 
 interface ManifestOverlap {
   readonly sharedCount: number;
@@ -147,7 +171,9 @@ interface ManifestOverlap {
 function measureOverlap({ object, kind }: RoleContext, fields: FieldSet): ManifestOverlap {
   if (object === undefined || kind === undefined) return { sharedCount: 0, manifestCount: 0, isLikeManifest: false };
   const manifestFields = getOrCompute(getBodyFieldsByKind(object), kind, () =>
-    toBodyFields(computeAppliedLeafFields([object.value, mergeStringDataIntoData(object.value)], kind)),
+    toBodyFields(
+      computeAppliedLeafFields([object.value, mergeStringDataIntoData(object.value)], { type: kind.type, resetFields: emptySet }),
+    ),
   );
   const entryFields = toBodyFields(fields);
   const sharedCount = size(intersection(manifestFields, entryFields));
@@ -155,22 +181,16 @@ function measureOverlap({ object, kind }: RoleContext, fields: FieldSet): Manife
   return { sharedCount, manifestCount: size(manifestFields), isLikeManifest };
 }
 
-const getBodyFieldsByKind = memoize((_: Snapshot["object"]) => new Map<Snapshot["kind"], FieldSet>());
+const getBodyFieldsByKind = memoize((_: Snapshot["object"]) => new Map<ManifestKind, FieldSet>());
 
 const toBodyFields = memoize((fields: FieldSet): FieldSet => leaves(recursiveDifference(fields, boilerplateFields)));
 
 /** Every writer of a Secret sends its `type`. */
 const boilerplateFields = createFieldSet(fieldPath("metadata"), fieldPath("type"), fieldPath("status"));
 
-/** The role in the words of hovers and `blame`. */
-export function describeRole(role: ManagerRole): string {
-  return roleDescriptions[role];
+/** The role in the words of hovers and `blame`. Undefined where it would add nothing to the manager's name. */
+export function describeRole(context: RoleContext, entry: ManagerEntry): string | undefined {
+  const role = getManagerRole(context, entry);
+  if (role === "deployer") return context.applier?.decided ? "another deployer" : "a deployer";
+  return { own: undefined, hand: "an edit by hand", controller: "a controller", unknown: undefined }[role];
 }
-
-const roleDescriptions: Readonly<Record<ManagerRole, string>> = {
-  own: "this deployer",
-  deployer: "a deployer",
-  hand: "an edit by hand",
-  controller: "a controller",
-  unknown: "role unknown",
-};

@@ -44,8 +44,12 @@ export interface Snapshot {
   readonly released?: Value;
   /** Whether the last Helm release contains the object; undefined if that release is unknown. */
   readonly isInLastRelease?: boolean | undefined;
+  /** Set if the release's latest revision failed after a deployed one. Helm compares the next upgrade with the deployed one. */
+  readonly failedRevision?: FailedRevision | undefined;
   /** Another unit that applies the same object: "Application shop", with the annotation that stops it from deleting the object. */
   readonly sharedWith?: { readonly name: string; readonly keepAnnotation: string } | undefined;
+  /** The units of other tools that have deployed the object. */
+  readonly otherUnits?: readonly OtherDeployerUnit[] | undefined;
   readonly undeployed?: UndeployedFile | undefined;
   /** Why the namespace rejects new objects. Set only without a live object, which would prove that the namespace exists. */
   readonly namespaceProblem?: "missing" | "terminating";
@@ -80,6 +84,23 @@ export interface Snapshot {
   /** The findings to suppress in this file. */
   readonly ignores: readonly RuleSuppression[];
   readonly names: ManagerNameSettings;
+}
+
+/** A release, Kustomization, HelmRelease or Application that an object's tracking metadata names. */
+export interface OtherDeployerUnit {
+  /** "release shop", "Application shop" */
+  readonly name: string;
+  /** The names under which its tool has written the object. */
+  readonly managers: readonly string[];
+  /** `exists`: it is in the cluster, but which objects it lists was not read. */
+  readonly presence: "lists" | "exists" | "unknown";
+  /** How to make it let go of the object without deleting it, as a clause. */
+  readonly retirementStep: string;
+}
+
+export interface FailedRevision {
+  readonly number: number;
+  readonly deployedNumber: number;
 }
 
 interface UninstalledObject {

@@ -1,6 +1,8 @@
 /** `blame`: every field of a live object with its managers. */
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { getManagerRole } from "../../../shared/ownership/roles.ts";
 import { listFieldOwners } from "../../features/fieldOwners.ts";
 import { type LiveObjectWithSchema, printLiveObjectWithOwners } from "../../features/liveObject.ts";
 import { createOutputFlags } from "../flagGroups.ts";
@@ -37,9 +39,10 @@ function formatBlameText(liveObject: LiveObjectWithSchema): string {
   return text.split("\n").map(sanitizeLine).join("\n");
 }
 
-function toBlameJson({ object: { apiVersion, kind, name }, live: { live }, kind: { type } }: LiveObjectWithSchema): object {
+function toBlameJson({ object: { apiVersion, kind, name }, live: { live }, kind: { type }, names }: LiveObjectWithSchema): object {
+  const toManagerWithRole = (entry: ManagedFieldsEntry): object => ({ ...toJsonManager(entry), role: getManagerRole({ names }, entry) });
   const fields = [...listFieldOwners(live, type)]
-    .map(({ path, managers }) => ({ path: printPath(path), managers: managers.map(toJsonManager) }))
+    .map(({ path, managers }) => ({ path: printPath(path), managers: managers.map(toManagerWithRole) }))
     .filter(({ path }) => path !== ".metadata.managedFields");
   return { apiVersion, kind, namespace: stringAt(live.object, "metadata", "namespace"), name, fields };
 }

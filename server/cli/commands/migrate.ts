@@ -1,4 +1,4 @@
-/** The `migrate` command: previews the migration to server-side apply and prints the commands that perform it. */
+/** The `migrate` command: previews the migration to server-side apply, or with `--retire` that from another tool, and prints its commands. */
 
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { writeUndoScript } from "../../migrate/commands.ts";
@@ -14,28 +14,47 @@ import type { Plan } from "../../model/plan.ts";
 import { estimatedRemovalsNote } from "../../plan/planFile.ts";
 import { defaultCheckOptions, type MigrateOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
-import { clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "../flagGroups.ts";
-import { type CliCommand, combineFlags } from "../flags.ts";
+import { applyMethodFlags, clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "../flagGroups.ts";
+import { type CliCommand, combineFlags, type ParsedFlags, UsageError } from "../flags.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { planInputs } from "../planInputs.ts";
 import { printSafeJson, sanitizeLine } from "../printable.ts";
+import { runRetire } from "../retire.ts";
 
 const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, createOutputFlags("text", "json"), colorFlags, strictFlags);
 
 export const migrateCommand: CliCommand<MigrateOptions> = {
   name: "migrate",
-  summary: "Plan the migration from client-side apply or Helm 3 to server-side apply",
+  summary: "Plan the move to server-side apply, or retire a former deployer",
   usage: "(-f PATH | -k FOLDER | --helm CHART) [flags]",
-  examples: { "Print what the migration removes, and the commands that perform it": "-R -f deploy --field-manager ci" },
+  examples: {
+    "Print what the migration removes, and the commands that perform it": "-R -f deploy --field-manager ci",
+    "Take over the fields that Helm still holds after a move to another tool": "--retire helm -R -f .",
+  },
   notes: "Exit codes: 0 safe, 1 an apply will fail or remove a field, 2 bad usage or input, 3 no answer or no permission.",
   flags: [
     ...sharedFlags.flags,
-    { name: "server-side", description: "accepted as in kubectl; the migration's apply is always server-side" },
+    { name: "server-side", description: "the apply uses --server-side, as a migration always does" },
     { name: "undo", value: "FILE", description: "where to write the undo script (default: undo-migration.sh)" },
+    { name: "retire", value: "MANAGER", description: "retire a former deployer: a field manager, a tool, or all" },
+    { name: "apply-with", value: "METHOD", description: "with --retire: how the current deployer applies (default: detected)" },
+    { name: "object", value: "KIND/NAME", description: "with --retire: only this object" },
+    { name: "script", value: "FILE", description: "with --retire: where to write the commands (default: retirement.sh)" },
   ],
-  read: (parsedFlags) => ({ ...defaultCheckOptions, ...sharedFlags.read(parsedFlags), undoScriptPath: parsedFlags.getString("undo") }),
-  run: runMigrate,
+  read: readOptions,
+  run: (options, environment) =>
+    options.retire === undefined ? runMigrate(options, environment) : runRetire(options, options.retire, environment),
 };
+
+function readOptions(parsedFlags: ParsedFlags): MigrateOptions {
+  const options = { ...defaultCheckOptions, ...sharedFlags.read(parsedFlags), undoScriptPath: parsedFlags.getString("undo") };
+  const [manager, object, scriptPath] = ["retire", "object", "script"].map((name) => parsedFlags.getString(name));
+  if (manager === "") throw new UsageError("--retire needs a field manager, a tool, or all");
+  if (manager === undefined && (object ?? scriptPath ?? parsedFlags.getString("apply-with")) !== undefined)
+    throw new UsageError("--object, --script and --apply-with need --retire");
+  if (manager === undefined) return options;
+  return { ...options, ...applyMethodFlags.read(parsedFlags), retire: { manager, object, scriptPath } };
+}
 
 /** Prints the migration plan and returns the exit code. */
 async function runMigrate(options: MigrateOptions, environment: CliEnvironment): Promise<number> {

@@ -56,7 +56,11 @@ export const argoApplicationDeployer: Deployer = {
   findHelmValuesKeyPath,
   ignoreList: ignoreDifferences,
   handOverField: handOverFromApplication,
+  // The tracking id names no namespace for an Application in Argo CD's own, which is usually this one.
+  getControllerKey: ({ name, namespace = "argocd" }) => ({ apiVersion: "argoproj.io/v1alpha1", kind: "Application", namespace, name }),
   migrationAdvice: {
+    retirementStep:
+      'delete the Application with --cascade=false, or sync the object with "argocd.argoproj.io/sync-options: Prune=false,Delete=false" and then remove it from its files',
     automaticMigrationNote: "Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true",
     rollbackStep: "Remove ServerSideApply=true first, and sync once.",
   },

@@ -71,7 +71,9 @@ export const fluxHelmRelease: Deployer = {
   findHelmValuesKeyPath: () => ["spec", "values"],
   ignoreList: createIgnoreList("spec", "driftDetection", "ignore"),
   handOverField: handOverFromHelmRelease,
+  getControllerKey: ({ name, namespace }) => ({ apiVersion: `${apiGroup}/v2`, kind: "HelmRelease", namespace, name }),
   migrationAdvice: {
+    retirementStep: "set suspend: true in the HelmRelease, let Flux apply that, then remove the HelmRelease",
     automaticMigrationNote: "Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled",
     rollbackStep: "Set serverSideApply: disabled in the HelmRelease first.",
   },

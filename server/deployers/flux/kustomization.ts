@@ -78,7 +78,9 @@ export const fluxKustomization: Deployer = {
   inventory: readInventory,
   ignoreList: createIgnoreList("spec", "ignore"),
   handOverField: handOverFromKustomization,
+  getControllerKey: ({ name, namespace }) => ({ apiVersion: `${apiGroup}/v1`, kind: "Kustomization", namespace, name }),
   migrationAdvice: {
+    retirementStep: "set prune: false in the Kustomization, let Flux apply that, then remove the object from its files",
     automaticMigrationNote: "Flux migrates its objects by itself when it next applies them",
     rollbackStep: "Suspend Flux for these objects first: it migrates them again at its next run.",
   },

@@ -21,6 +21,8 @@ export const helmCliDeployer: Deployer = {
   policy: createApplyPolicy,
   getPrunePolicy: ({ release }, live) => ({ tool: "Helm", unit: `release ${release?.name ?? ""}`, ...readHelmResourcePolicy(live) }),
   migrationAdvice: {
+    retirementStep:
+      'annotate it with "helm.sh/resource-policy: keep" and upgrade without it, or delete only the Secrets of the whole release. helm uninstall would delete it',
     rollbackStep: "Then upgrade with --server-side=false, or Helm 4 goes on server-side.",
   },
   findTrackingOwner(liveObject) {
@@ -41,6 +43,7 @@ function createApplyPolicy({ release, lastRelease, upgradeFlags, live }: ApplyRe
   const clientSideCause = upgradeFlags?.serverSide === false ? "with --server-side=false" : "if the release was last applied client-side";
   return {
     tool: "Helm",
+    succeedsOtherDeployers: true,
     release: release && { ...release, storageNamespace: release.namespace, skipsOwnershipCheck: upgradeFlags?.takeOwnership === true },
     createdNamespace: upgradeFlags?.createNamespace ? release?.namespace : undefined,
     managerAdoption: migratesToServerSide && readReleaseAnnotations(live?.object) !== undefined ? serverSideMigration : undefined,

@@ -3,13 +3,15 @@
  * Invariant: no command is offered after which that run loses data, cuts replicas or drops a finalizer, unless it would do so anyway. The
  * user's severities and suppressions hide no harm.
  */
+
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { asMap, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { CommandEffect, LiveObjectEffect } from "../../../shared/ownership/commandEffect.ts";
 import { predictObjectAfterApply } from "../../../shared/ownership/fields/droppedFields.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { mergeStringDataIntoData } from "../../../shared/ownership/secrets.ts";
+import { type DecidedApplier, getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
 import { getDecisiveSnapshot } from "../../../shared/ownership/writes/decisiveWrite.ts";
 import { describeDataLostByDeletion, readReplicas } from "../advice/dataLoss.ts";
@@ -62,9 +64,21 @@ export function findNextRunHarm(before: Snapshot, after: Snapshot): string | und
   const live = getUpToDateLiveObject(before.live);
   const result = after.live.state === "absent" ? after.object.value : predictObjectAfterApply(after);
   if (live === undefined || result === undefined) return undefined;
-  const predictBaseline = (): Value => predictObjectAfterApply(before) ?? live;
+  return compareResults(after, live, result, () => predictObjectAfterApply(before) ?? live);
+}
+
+/** The harm of a first server-side apply, after which the tool merges the old entries and applies again. `result` is the object after all that. */
+export function findMigrationHarm(snapshot: Snapshot, applier: DecidedApplier, result: Value): string | undefined {
+  const live = getUpToDateLiveObject(snapshot.live);
+  const firstApply = { ...snapshot, applier: { ...applier, force: true } };
+  if (live === undefined) return undefined;
+  return compareResults(firstApply, live, result, () => live) ?? findNextRunHarm(snapshot, firstApply);
+}
+
+function compareResults(after: Snapshot, live: Value, result: Value, predictBaseline: () => Value): string | undefined {
   return (
     describeReplicaCut(after, live, result, predictBaseline) ??
+    describeLostSecretKeys(live, result, predictBaseline) ??
     // The finalizers of a deleted object run, so they are not dropped.
     (after.live.state === "absent" ? undefined : describeDroppedFinalizers(live, result, predictBaseline))
   );
@@ -76,6 +90,14 @@ function describeReplicaCut({ object }: Snapshot, live: Value, result: Value, pr
   const [liveCount, newCount] = [readReplicas(live), readReplicas(result)];
   if (liveCount === undefined || newCount === undefined || newCount >= liveCount) return undefined;
   return newCount < (readReplicas(predictBaseline()) ?? liveCount) ? `cut replicas from ${liveCount} to ${newCount}` : undefined;
+}
+
+function describeLostSecretKeys(live: Value, result: Value, predictBaseline: () => Value): string | undefined {
+  if (stringAt(live, "kind") !== "Secret") return undefined;
+  const listKeys = (object: Value): readonly string[] => [...asMap(valueAt(mergeStringDataIntoData(object), "data")).keys()];
+  const [keptKeys, baselineKeys] = [new Set(listKeys(result)), new Set(listKeys(predictBaseline()))];
+  const lostKeys = listKeys(live).filter((key) => !keptKeys.has(key) && baselineKeys.has(key));
+  return lostKeys.length === 0 ? undefined : `delete ${formatList(lostKeys)} from the Secret`;
 }
 
 function describeDroppedFinalizers(live: Value, result: Value, predictBaseline: () => Value): string | undefined {

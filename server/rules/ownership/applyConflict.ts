@@ -24,11 +24,13 @@ import {
   pluralize,
 } from "../../../shared/ownership/words.ts";
 import { adviseForce, describeForceDamage, isInjectedValue } from "../advice/force.ts";
-import { adviseMergingEntries } from "../advice/formerEntries.ts";
 import { adviseInstallOnly } from "../advice/installOnly.ts";
 import { advisePlatformOptOut } from "../advice/platforms.ts";
 import { isSecretData } from "../advice/secrets.ts";
 import { getForceOption } from "../advice/tool.ts";
+import { planConflictRetirement } from "../retirement/conflictAdvice.ts";
+import { isAnonymous, isRetirable } from "../retirement/planRetirement.ts";
+import { adviseRetirement } from "../retirement/retirementText.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
@@ -36,6 +38,9 @@ import type { Rule, RuleFinding } from "../rule.ts";
  *
  * Reported only where the manifest is applied server-side and without force: plain `kubectl apply` and Flux don't fail on this. An atomic
  * list or map counts as one field: a change of one item replaces all of it.
+ *
+ * If the other manager is a former deployer of this object, [retire it](../former-deployers.md) with the finding's command. That ends all
+ * conflicts with it, while force takes only the fields that change now.
  *
  * What to do: remove the field from the file, write the live value, or apply with force to get the file's value. If both you and
  * the other manager changed a list, merge them with the quick fix and force once. Force is not advised while it would overwrite an injected value.
@@ -149,14 +154,10 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
   const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
   if (equivalenceAdvice !== undefined) return { advice: equivalenceAdvice };
   const forceOption = getForceOption(snapshot);
-  const hasOwnApplyEntry =
-    snapshot.live.state === "live" && snapshot.live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry));
-  const areOwnersAnonymous = managers.every((owner) => classifyManager(snapshot, owner).kind === "nobody");
-  if (areOwnersAnonymous && hasOwnApplyEntry) return adviseMergingEntries(snapshot, managers);
+  const retirementAdvice = adviseRetiringOwners(snapshot, conflict);
+  if (retirementAdvice !== undefined) return retirementAdvice;
+  const areOwnersAnonymous = managers.every((owner) => isAnonymous(snapshot, owner));
   if (areOwnersAnonymous && forceOption !== undefined) return adviseForce(`Force this apply once (${forceOption})`);
-  const [owner] = managers;
-  if (managers.length === 1 && owner !== undefined && wasAppliedByOtherDeployer(snapshot, owner))
-    return { advice: `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}` };
   if (!areAllAutomaticWriters(snapshot, managers) || !keepsLiveValueIfOmitted(snapshot, conflict)) return undefined;
   if (!isList(live) && !isMap(live)) return adviseFieldRemoval(` to keep ${formatShortValue(live ?? null, 40)}`);
   const noun = isList(live) ? "list" : "map";
@@ -164,6 +165,19 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
     `: the cluster keeps it. Forcing drops that until ${formatOwnerNames(snapshot, managers)} adds it back`,
     `the ${noun} from the file`,
   );
+}
+
+/** Force takes only the fields that change now, so against a former deployer it leaves the next conflict and all leftovers. */
+function adviseRetiringOwners(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
+  const { applier } = snapshot;
+  const { managers } = conflict;
+  const retirement = managers.every((owner) => isRetirable(snapshot, owner)) ? planConflictRetirement(snapshot, conflict) : undefined;
+  const cure = retirement && adviseRetirement(snapshot, retirement);
+  const [owner, otherOwner] = managers;
+  if (!applier.decided || owner === undefined || otherOwner !== undefined || !wasAppliedByOtherDeployer(snapshot, owner))
+    return cure && { ...cure, advice: `${cure.advice}. Force would settle only this apply` };
+  const sameNameAdvice = `This file was applied as ${owner.manager} before, and never as ${applier.manager}: apply it as ${owner.manager}`;
+  return { ...cure, advice: [sameNameAdvice, cure?.advice ?? []].flat().join(". ") };
 }
 
 /** The option that forces the apply; undefined against an autoscaler, which would write the field again. */
@@ -193,11 +207,12 @@ function adviseAcceptOrForce(snapshot: Snapshot, conflict: FieldConflict): Advic
   return forceOption === undefined ? { advice } : adviseForce(`${advice}, or overwrite it with ${forceOption}`, advice);
 }
 
-/** Whether a deployer with a different manager name applied this same file, and the current applier never has. */
+/** Whether a known tool applied this same file, and the applier, whose unknown name may be that tool's new one, never has. */
 function wasAppliedByOtherDeployer(snapshot: Snapshot, owner: ManagedFieldsEntry): boolean {
   const { applier, live, object, kind } = snapshot;
   const isDeployer = ["release", "deployer"].includes(getTypicalKind(owner));
   if (owner.operation !== "Apply" || !isDeployer || live.state !== "live") return false;
-  if (!applier.decided || live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return false;
+  if (!applier.decided || getTypicalKind({ ...owner, manager: applier.manager }) !== "program") return false;
+  if (live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return false;
   return [...iteratePaths(computeAppliedLeafFields([object.value], kind))].every((path) => hasAtOrBelow(owner.fields, path));
 }

@@ -1,27 +1,35 @@
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { isCollection } from "../../../shared/fieldpath/value.ts";
 import { findDroppedFields } from "../../../shared/ownership/fields/droppedFields.ts";
 import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
 import { findIgnoredField } from "../../../shared/ownership/fields/ignoredFields.ts";
+import { findLeftovers, type Leftover } from "../../../shared/ownership/fields/leftovers.ts";
 import { findManualEdits, type ManualEdit } from "../../../shared/ownership/fields/manualEdits.ts";
 import { hasOnlyOwnChanges } from "../../../shared/ownership/mergeBase.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { describeValueChange } from "../../../shared/ownership/text/changeText.ts";
-import { describeFieldGroup, groupByExistingAncestor, type NonEmptyArray } from "../../../shared/ownership/text/groupByAncestor.ts";
-import { formatOwnerNames, formatShortFieldPath, pluralize } from "../../../shared/ownership/words.ts";
+import { describeFieldGroup, type NonEmptyArray } from "../../../shared/ownership/text/groupByAncestor.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } from "../../../shared/ownership/words.ts";
+import { findDefaultOfLiveField } from "../../../shared/ownership/writes/defaults.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { adviseAddingField, isFromChart } from "../advice/charts.ts";
+import { locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
+import { planLiveRemoval } from "../retirement/liveRemoval.ts";
+import { describeRemovalHarm } from "../retirement/protectedFields.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
- * This field was changed in the cluster with `kubectl edit`, `patch`, `set` or `label`, a dashboard, a script or the like, and the file has
- * another value or lacks the field.
+ * This field was changed in the cluster with `kubectl edit`, `patch`, `set`, `label` or `rollout undo`, a dashboard, a script or an AI
+ * agent's tool, and the file has another value or lacks the field. The fields that one manager added share a finding.
  *
  * The next apply restores the file's value. A field that the file lacks stays in the live object, invisible to readers of the file. Flux
  * removes such a field too where kubectl set it, unless `kustomize.toolkit.fluxcd.io/ssa: Merge` tells it not to. Restarts are not
  * reported. Scaling is reported only where the file sets `replicas`.
  *
- * What to do: write the live value into the file to keep it, or apply to undo the edit.
+ * What to do: to keep the edit, write the live value into the file, or run `kubectl ownership fix --keep-live`. To undo a changed value,
+ * apply. To undo a field that the file lacks, write its default into the file, or remove it with the finding's command.
  */
 export const editedByHand: Rule = {
   code: "edited-by-hand",
@@ -37,24 +45,7 @@ export const editedByHand: Rule = {
     for (const edit of edits)
       if (edit.sent !== undefined && revertsEdits && !survivesApply(edit) && !hasOnlyOwnChanges(snapshot, edit))
         report(describeRevertedManualEdit(snapshot, edit));
-    // The excluded-field rule reports a live field that can't be combined with one in the manifest, so skip such fields here.
-    const excludedPaths = findExclusiveFieldPairs(snapshot).map(({ stays }) => printPath(stays));
-    // An edit below a field that the apply removes is covered by the finding for that removal.
-    const { removed } = findDroppedFields(snapshot);
-    // The server may also drop a field that no longer applies, such as `externalTrafficPolicy` after a Service's type changes.
-    const isDroppedByServer = (path: FieldPath): boolean =>
-      result !== undefined && valueAtPath(result.object, path, snapshot.kind.type) === undefined;
-    const editsNotInManifest = edits.filter(
-      ({ path, sent, isDeletedByNextApply }) =>
-        sent === undefined &&
-        !excludedPaths.includes(printPath(path)) &&
-        !removed.some(({ path: removedPath }) => isAtOrBelow(path, removedPath)) &&
-        (isDeletedByNextApply || !isDroppedByServer(path)),
-    );
-    for (const isDeletedByApply of [false, true]) {
-      const editsWithOutcome = editsNotInManifest.filter((edit) => edit.isDeletedByNextApply === isDeletedByApply);
-      for (const group of groupByExistingAncestor(snapshot, editsWithOutcome)) report(describeManuallyAddedFields(snapshot, group));
-    }
+    for (const group of groupAddedFields(snapshot)) report(describeAddedFields(snapshot, group));
   },
 };
 
@@ -64,12 +55,45 @@ function describeRevertedManualEdit(snapshot: Snapshot, { path, owner, live, sen
   return { path, verdict: "changes", detail, managers: [owner], advice: ignoredField?.isApplied ? ignoredField.because : undefined };
 }
 
-function describeManuallyAddedFields(snapshot: Snapshot, group: NonEmptyArray<ManualEdit>): RuleFinding {
-  const [{ path, live, isDeletedByNextApply }] = group;
+/** The fields of each finding about additions. Those that a command can remove come first, so that it ends the finding. */
+export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Leftover>[] {
+  const additions = findLeftovers(snapshot).filter(({ role }) => role === "hand");
+  if (additions.length === 0) return [];
+  // `excluded-field` reports a live field that excludes one of the manifest, and `removes-field` what goes with a removed ancestor.
+  const reportedPaths = [
+    ...findExclusiveFieldPairs(snapshot).map(({ stays }) => stays),
+    ...findDroppedFields(snapshot).removed.map(({ path }) => path),
+  ];
+  const unreported = additions.filter(({ path }) => !reportedPaths.some((reportedPath) => isAtOrBelow(path, reportedPath)));
+  const isProtected = ({ path }: Leftover): number => Number(describeRemovalHarm(snapshot, path) !== undefined);
+  const fields = selectUnsuppressed(snapshot, editedByHand.code, unreported).toSorted((a, b) => isProtected(a) - isProtected(b));
+  return [...groupBy(fields, ({ owner, fate }) => `${fate} ${owner.manager}`).values()];
+}
+
+function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): RuleFinding {
+  const [{ path, live, fate }] = group;
   const managers = [...new Set(group.map(({ owner }) => owner))];
-  const addedFieldsText = `${describeFieldGroup(group, live)}, added in the cluster with ${formatOwnerNames(snapshot, managers)}`;
-  const detail = isDeletedByNextApply
-    ? `delete ${addedFieldsText}: ${snapshot.policy?.managerAdoption?.because}`
-    : `delete ${addedFieldsText}: ${pluralize(group.length, "it is", "they are")} not in the file`;
-  return { path, verdict: isDeletedByNextApply ? "changes" : "keeps", detail, managers };
+  const pronoun = pluralize(group.length, "it", "them");
+  const deletion = `delete ${describeFieldGroup(group, live)}, added in the cluster with ${formatOwnerNames(snapshot, managers)}`;
+  const keepAdvice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun, path)}`;
+  const place = { ...locateMissingFields(snapshot, group), managers };
+  if (fate === "migrated")
+    return { ...place, verdict: "possiblyChanges", detail: `${deletion}: the tool takes over that entry`, advice: keepAdvice };
+  if (fate === "adopted")
+    return { ...place, verdict: "changes", detail: `${deletion}: ${snapshot.policy?.managerAdoption?.because}`, advice: keepAdvice };
+  const detail = `${deletion}: ${pluralize(group.length, "it is", "they are")} not in the file`;
+  const undoAdvice = adviseWritingDefault(snapshot, group);
+  const command = undoAdvice === undefined ? planLiveRemoval(snapshot, group)?.command : undefined;
+  return { ...place, verdict: "keeps", detail, advice: [undoAdvice ?? [], keepAdvice].flat().join(". "), command };
+}
+
+/** A written default undoes the edit now and after each repetition. An apply without force would conflict on it instead. */
+function adviseWritingDefault(snapshot: Snapshot, [{ path }, otherField]: NonEmptyArray<Leftover>): string | undefined {
+  const { applier } = snapshot;
+  const [element, fieldDefault] = [path.at(-1), findDefaultOfLiveField(snapshot, path)];
+  if (otherField !== undefined || element?.kind !== "field" || describeRemovalHarm(snapshot, path) !== undefined) return undefined;
+  if (!applier.decided || (applier.with === "server-side" && applier.force !== true)) return undefined;
+  if (typeof fieldDefault === "string" || isCollection(fieldDefault.value)) return undefined;
+  const place = isFromChart(snapshot) ? "have the chart render" : "write";
+  return `To undo it, ${place} ${element.name}: ${formatShortValue(fieldDefault.value)}${isFromChart(snapshot) ? "" : " into the file"}`;
 }

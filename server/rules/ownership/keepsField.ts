@@ -1,4 +1,4 @@
-import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { difference, hasAtOrBelow, iteratePaths, leaves } from "../../../shared/fieldpath/set.ts";
 import { isList } from "../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
@@ -7,7 +7,7 @@ import {
   findDroppedExceptRekeyed,
   isPartialManifest,
 } from "../../../shared/ownership/fields/droppedFields.ts";
-import { findFieldsLeftByEarlierApplies } from "../../../shared/ownership/fields/leftovers.ts";
+import { findLeftovers } from "../../../shared/ownership/fields/leftovers.ts";
 import { isApplyEntryOf } from "../../../shared/ownership/owners.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
@@ -26,7 +26,8 @@ import { conjugateSetForManagers } from "./applyConflict.ts";
 
 /**
  * You removed this field from the file, but it stays in the live object because another field manager also owns it. After the next apply,
- * only that manager owns it.
+ * only that manager owns it. That manager is a controller or unknown: a former deployer's fields are `left-behind`, and those of an edit
+ * `edited-by-hand`. If you know what the manager is, [give it a role](../former-deployers.md#roles).
  *
  * Items of a list that was atomic when it was applied stay too: the list is recorded as a whole, so no apply removes single items. A field
  * can also stay because of its old name: the server copies `serviceAccountName` back from `serviceAccount`. That is a warning, since the
@@ -40,9 +41,11 @@ export const keepsField: Rule = {
   severity: "hint",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    const leftoverPaths = new Set(findFieldsLeftByEarlierApplies(snapshot).map(({ path }) => printPath(path)));
+    const leftoverPaths = findLeftovers(snapshot).map(({ path }) => path);
     const droppedFields = findDroppedExceptRekeyed(snapshot);
-    const keptFields = droppedFields.keptByOtherOwners.filter(({ path }) => !leftoverPaths.has(printPath(path)));
+    const keptFields = droppedFields.keptByOtherOwners.filter(
+      ({ path }) => !leftoverPaths.some((leftoverPath) => pathsOverlap(leftoverPath, path)),
+    );
     for (const group of groupByExistingAncestor(snapshot, keptFields)) report(describeFieldsKeptByOthers(snapshot, group));
     for (const { path, live, sourceField } of droppedFields.defaultedFromSibling) {
       const detail = `delete ${formatShortFieldPath(path)} (live ${formatShortValue(live)}): the server copies it back from its old name, ${sourceField}`;

@@ -1,107 +1,130 @@
-import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
-import { isEntryAdoptedByApplier } from "../../../shared/ownership/deployers.ts";
-import {
-  type FieldLeftByEarlierApply,
-  findFieldsLeftByEarlierApplies,
-  isPreviousDeployersEntry,
-} from "../../../shared/ownership/fields/leftovers.ts";
-import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
-import { getManagerDisplayName, writesWholeObjects } from "../../../shared/ownership/managers.ts";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import { findDroppedFields } from "../../../shared/ownership/fields/droppedFields.ts";
+import { findDeployerLeftovers, isCurrentEntry, type Leftover } from "../../../shared/ownership/fields/leftovers.ts";
+import type { Advice } from "../../../shared/ownership/finding.ts";
+import { getForceConflictsOption, getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { ownsLastAppliedAnnotation } from "../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import {
-  describeFieldGroup,
-  formatFieldPaths,
-  groupByExistingAncestor,
-  type NonEmptyArray,
-} from "../../../shared/ownership/text/groupByAncestor.ts";
-import { buildPatchCommand, createPatchOperation, toKubectlObjectTarget } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { describeFieldGroup, formatFieldPaths, type NonEmptyArray } from "../../../shared/ownership/text/groupByAncestor.ts";
 import { capitalize, pluralize } from "../../../shared/ownership/words.ts";
-import { listValueChildren, typeAtPath } from "../../../shared/typed/atPath.ts";
 import { adviseAddingField } from "../advice/charts.ts";
+import { locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
+import { planRetirement, type Retirement } from "../retirement/planRetirement.ts";
+import { adviseRetirement, nameFormerDeployer } from "../retirement/retirementText.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
- * This field was applied before under another manager name or operation, and the file lacks it now, but it stays in the live object
- * forever. An apply removes only what the same manager applied before.
+ * The live object has fields that the file lacks, and that an earlier deployer set: Helm before a move to Argo CD, a pipeline under its old
+ * name, or the same tool before it applied server-side. An apply removes only what the same field manager applied before, so they stay for
+ * ever. There is one finding for each object and former deployer, before the apply and after it.
  *
- * Reported if no other manager owns the field and it is not a server default. After a migration from client-side apply, kubectl, Flux and
- * Argo CD take over the old `managedFields` entry and then remove the field. Other tools leave it.
+ * Helm 3 also leaves what only a failed upgrade had, because it compares with the last deployed revision.
  *
- * After a move to Flux, the same holds for the fields of the previous deployer, such as Helm. The finding then gives the command that hands
- * them over to a Kustomization.
+ * Fields of controllers and of unknown managers are not reported, nor are defaults. Where the deployer takes over the old entry by itself,
+ * as kubectl, Flux and Argo CD do with a client-side apply, the finding says that the next apply deletes the fields.
  *
- * A client-side apply removes only what it sent before. Fields set with `kubectl create` are never removed.
- *
- * What to do: write the field into the file if it is wanted, or remove it from the live object.
+ * What to do: write a field into the file if it is wanted. Then [retire the former deployer](../former-deployers.md) with the finding's
+ * command, or with `kubectl ownership migrate --retire`. The command leaves out replicas, finalizers and whatever else would do harm.
  */
 export const leftBehind: Rule = {
   code: "left-behind",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    const leftovers = findFieldsLeftByEarlierApplies(snapshot);
-    for (const isClientSide of [false, true]) {
-      const leftoversOfMethod = leftovers.filter((leftover) => leftover.isFromClientSide === isClientSide);
-      for (const group of groupByExistingAncestor(snapshot, leftoversOfMethod)) report(describeLeftoverFields(snapshot, group));
-    }
+    for (const group of groupLeftBehindFields(snapshot))
+      report({
+        ...locateMissingFields(snapshot, group),
+        managers: listOwners(group),
+        ...(group[0].fate === "stays" ? describeStayingFields(snapshot, group) : describeDeletedFields(snapshot, group)),
+      });
   },
 };
 
-function describeLeftoverFields(snapshot: Snapshot, group: NonEmptyArray<FieldLeftByEarlierApply>): RuleFinding {
-  const [firstLeftover] = group;
-  const managers = [...new Set(group.map(({ owner }) => owner))];
-  const leftoverText = `${describeFieldGroup(group, firstLeftover.live)}, left over from ${nameFormerAppliers(snapshot, firstLeftover)}`;
+/** The fields of each finding. Those that a retirement can remove come first, so that its command ends the finding. */
+export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArray<Leftover>[] {
+  const leftovers = findDeployerLeftovers(snapshot);
+  if (leftovers.length === 0) return [];
+  const { removed } = findDroppedFields(snapshot);
+  const unreported = leftovers.filter(({ path, fate }) => fate !== "adopted" || !removed.some((field) => pathsOverlap(field.path, path)));
+  const groups = groupBy(selectUnsuppressed(snapshot, leftBehind.code, unreported), ({ owner, fate }) => `${fate} ${owner.manager}`);
+  return [...groups.values()].map((group) => {
+    if (group[0].fate !== "stays") return group;
+    const retirement = planLeftoverRetirement(snapshot, group);
+    return group.sort((a, b) => Number(isWithheld(retirement, a)) - Number(isWithheld(retirement, b)));
+  });
+}
+
+/** Retires all former deployers that hold these fields, since a field stays as long as one of them does. */
+export function planLeftoverRetirement(snapshot: Snapshot, group: readonly Leftover[]): Retirement {
+  return planRetirement(snapshot, [...new Set(group.flatMap(({ owner, otherHolders }) => [owner, ...otherHolders]))]);
+}
+
+function listOwners(group: readonly Leftover[]): readonly Leftover["owner"][] {
+  return [...new Set(group.map(({ owner }) => owner))];
+}
+
+function isWithheld({ withheld }: Retirement, { path }: Leftover): boolean {
+  return withheld.some((field) => pathsOverlap(field.path, path));
+}
+
+type Statement = Pick<RuleFinding, "verdict" | "detail"> & Advice;
+
+function describeStayingFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): Statement {
+  const retirement = planLeftoverRetirement(snapshot, group);
+  const cure = group.every((leftover) => isWithheld(retirement, leftover)) ? undefined : adviseRetirement(snapshot, retirement);
+  const withheld = retirement.withheld.filter(({ path }) => group.some((leftover) => pathsOverlap(leftover.path, path)));
+  const harmSentences = [...groupBy(withheld, ({ harm }) => harm)].map(([harm, fields]) => {
+    const instruction = adviseAddingField(snapshot, pluralize(fields.length, "it", "them"), fields[0].path);
+    return `Removing ${formatFieldPaths(fields)} would ${harm}, so no command does: ${instruction}`;
+  });
+  const [{ path, live }] = group;
   const pronoun = pluralize(group.length, "it", "them");
-  const keepInstruction = adviseAddingField(snapshot, pronoun, firstLeftover.path);
-  const finding = { path: firstLeftover.path, managers, advice: `To keep ${pronoun}, ${keepInstruction}` };
-  if (isEntryAdoptedByApplier(snapshot, firstLeftover.owner))
-    return { ...finding, verdict: "changes", detail: `delete ${leftoverText}: ${snapshot.policy?.managerAdoption?.because}` };
-  if (isPreviousDeployersEntry(snapshot, firstLeftover.owner))
-    return {
-      ...finding,
-      verdict: "keeps",
-      detail: `delete ${describeLeftoverItems(snapshot, group)}, left over from ${nameDeployer(snapshot, firstLeftover.owner)}`,
-      advice: `${capitalize(keepInstruction)}, or hand the old fields over so that the next apply deletes ${pronoun}`,
-      command: buildHandOverCommand(snapshot, firstLeftover.owner),
-    };
-  if (firstLeftover.isFromClientSide)
-    return { ...finding, verdict: "changes", detail: `delete ${leftoverText}, if kubectl applies it. Other tools leave it` };
+  const keepInstruction = adviseAddingField(snapshot, pronoun, path);
+  const sentences =
+    cure !== undefined
+      ? [...adviseRollback(snapshot, group), cure.advice, ...harmSentences]
+      : harmSentences.length > 0
+        ? harmSentences
+        : [`${capitalize(keepInstruction)}, or remove ${pronoun} with kubectl edit`];
   return {
-    ...finding,
     verdict: "keeps",
-    detail: `delete ${leftoverText}`,
-    advice: `Remove ${pronoun} with kubectl edit, or ${keepInstruction}`,
+    detail: `delete ${describeFieldGroup(group, live)}, left over from ${nameOrigin(snapshot, group[0])}`,
+    advice: sentences.join(". "),
+    command: cure?.command,
   };
 }
 
-/** Names the items of a list or map that the file lacks as a whole, since the file never showed them. */
-function describeLeftoverItems({ kind }: Snapshot, group: NonEmptyArray<FieldLeftByEarlierApply>): string {
-  const [{ path, live }] = group;
-  const children = group.length === 1 ? listValueChildren(live, typeAtPath(kind.type, path)) : [];
-  if (children.length === 0 || path.at(-1)?.kind !== "field") return describeFieldGroup(group, live);
-  return formatFieldPaths(children.map(({ element }) => ({ path: [...path, element] })));
+/** Helm compares a rollback with the failed revision, but only until the next upgrade. */
+function adviseRollback(snapshot: Snapshot, [leftover]: NonEmptyArray<Leftover>): readonly string[] {
+  const { failedRevision } = snapshot;
+  if (failedRevision === undefined || !isInCurrentEntry(snapshot, leftover)) return [];
+  return [`A helm rollback to revision ${failedRevision.deployedNumber} before this upgrade would undo all of the failed one`];
 }
 
-/** Flux has two controllers, so its display name would not say which one is meant. */
-function nameDeployer({ names, policy }: Snapshot, owner: ManagedFieldsEntry): string {
+function describeDeletedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): Statement {
+  const { applier, policy } = snapshot;
+  const [{ path, live, fate }] = group;
+  const pronoun = pluralize(group.length, "it", "them");
+  const deletion = `delete ${describeFieldGroup(group, live)}, left over from ${nameOrigin(snapshot, group[0])}`;
+  const advice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun, path)}`;
+  if (fate === "adopted") return { verdict: "changes", detail: `${deletion}: ${policy?.managerAdoption?.because}`, advice };
+  if (applier.decided && getForceConflictsOption(applier.manager)?.tool === "pulumi")
+    return { verdict: "possiblyChanges", detail: `${deletion}: Pulumi takes over that entry when it updates the object`, advice };
+  return { verdict: "changes", detail: `${deletion}, if kubectl applies it. Other tools leave it`, advice };
+}
+
+function isInCurrentEntry({ applier }: Snapshot, { owner }: Leftover): boolean {
+  return applier.decided && isCurrentEntry(applier, owner);
+}
+
+/** Names what left the field behind, such as "Helm", "an older release" or "older writes as old-cd". */
+function nameOrigin(snapshot: Snapshot, leftover: Leftover): string {
+  const { failedRevision, names } = snapshot;
+  const { owner, role } = leftover;
+  if (isInCurrentEntry(snapshot, leftover))
+    return failedRevision === undefined ? "a failed upgrade or another release" : `the failed revision ${failedRevision.number}`;
   const name = getManagerDisplayName(owner, names);
-  return name.startsWith(policy?.tool ?? "") ? owner.manager : name;
-}
-
-/** Builds the command that renames an entry to a name that the deployer adopts. Undefined if it adopts none. */
-function buildHandOverCommand(snapshot: Snapshot, owner: ManagedFieldsEntry): AdvisedCommand | undefined {
-  const [target, manager] = [toKubectlObjectTarget(snapshot), "kubectl-hand-over"];
-  if (target === undefined || !isEntryAdoptedByApplier(snapshot, { ...owner, manager })) return undefined;
-  const path = ["metadata", "managedFields", target.live.managedFields.indexOf(owner), "manager"];
-  return buildPatchCommand(target, "hand the old fields over", [
-    createPatchOperation("test", path, owner.manager),
-    createPatchOperation("replace", path, manager),
-  ]);
-}
-
-/** Names what left the field behind, such as "an older release" or "older writes as old-cd". */
-function nameFormerAppliers({ names }: Snapshot, { owner, isFromClientSide }: FieldLeftByEarlierApply): string {
-  if (isFromClientSide) return "a client-side apply";
-  const name = getManagerDisplayName(owner, names);
-  if (writesWholeObjects(owner.manager)) return name;
+  if (ownsLastAppliedAnnotation(owner) && owner.manager.startsWith("kubectl")) return "a client-side apply";
+  if (role === "deployer") return nameFormerDeployer(snapshot, owner);
   return name === "Helm" ? "an older release" : name.startsWith('"') ? `older writes as ${owner.manager}` : `an older ${name}`;
 }

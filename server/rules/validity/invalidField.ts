@@ -1,7 +1,8 @@
 import { type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { isList } from "../../../shared/fieldpath/value.ts";
 import { findRekeyedItems } from "../../../shared/ownership/fields/droppedFields.ts";
-import type { FindingStatement } from "../../../shared/ownership/finding.ts";
+import type { Advice, FindingStatement } from "../../../shared/ownership/finding.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
 import { isApplyEntryOf, isEntryOfApplier, listOwnersAtOrBelow } from "../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { findInvalidFields } from "../../../shared/ownership/validation/invalidFields.ts";
@@ -11,7 +12,11 @@ import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../
 import type { ConstraintViolation } from "../../../shared/schema/bounds.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { Rule } from "../rule.ts";
+import { planLeftoverRetirement } from "../removals/leftBehind.ts";
+import { findHalfRemovedItem } from "../retirement/conflictAdvice.ts";
+import { planLiveRemoval } from "../retirement/liveRemoval.ts";
+import { adviseRetirement } from "../retirement/retirementText.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
  * The API server's validation rejects the resulting object: a required field is missing, a value is not allowed, or two items have the same
@@ -22,7 +27,8 @@ import type { Rule } from "../rule.ts";
  * `maxUnavailable`, and fields that exclude each other. Only what the apply would change is checked, and only a dry run finds
  * everything: CEL rules, admission webhooks, quotas and the rest of the validation.
  *
- * What to do: add the field or correct its value. If the clashing item is in the live object, remove it there.
+ * What to do: add the field or correct its value. If the clashing item is in the live object, remove it there. If you removed a whole item
+ * and another manager keeps a half of it, run the finding's command first.
  */
 export const invalidField: Rule = {
   code: "invalid-field",
@@ -37,10 +43,30 @@ export const invalidField: Rule = {
       // The moved-item rule reports validation errors that a changed merge key causes.
       if (!isValueInvalidInIsolation(violation) && findRekeyedItems(snapshot).some(({ to }) => isAtOrBelow(violation.path, to))) continue;
       const certaintyOverride = !isBuiltInKind(snapshot.object) && { certainty: getSchemaErrorCertainty(snapshot).certainty };
-      report({ path: violation.path, verdict: "fails", ...explainInvalidField(snapshot, violation), ...certaintyOverride });
+      const explanation = explainHalfRemovedItem(snapshot, violation) ?? explainInvalidField(snapshot, violation);
+      report({ path: violation.path, verdict: "fails", ...explanation, ...certaintyOverride });
     }
   },
 };
+
+/** Adding the missing field would undo the user's removal of the whole item, so the cure is to release the rest of it. */
+function explainHalfRemovedItem(
+  snapshot: Snapshot,
+  { path, problem }: InvalidField,
+): (Pick<RuleFinding, "detail" | "managers"> & Advice) | undefined {
+  const item = problem.kind === "missing" ? findHalfRemovedItem(snapshot, path) : undefined;
+  if (item === undefined) return undefined;
+  const [itemName, ownerName] = [formatShortFieldPath(item.path), getManagerDisplayName(item.owner, snapshot.names)];
+  const cure =
+    item.role === "hand"
+      ? { advice: `First remove ${itemName} from the live object`, command: planLiveRemoval(snapshot, [item])?.command }
+      : adviseRetirement(snapshot, planLeftoverRetirement(snapshot, [item]));
+  return {
+    detail: `the entry of ${ownerName} keeps ${itemName}, and the apply removes its required ${formatShortFieldPath(path.slice(item.path.length))}`,
+    managers: [item.owner],
+    ...(cure ?? { advice: `First remove ${itemName} with kubectl edit` }),
+  };
+}
 
 /** Whether the value is invalid by itself, regardless of the rest of the object. */
 export function isValueInvalidInIsolation({ problem }: InvalidField): boolean {

@@ -5,6 +5,8 @@
 
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { readUntilNoNewObjects } from "../../analysis/cascade.ts";
+import { listObjects } from "../../analysis/fileObjects.ts";
+import { listOtherUnitReads } from "../../analysis/otherUnits.ts";
 import { listObjectsAtRisk } from "../../analysis/reinstalls.ts";
 import { listClassesOfGrowingClaims } from "../../analysis/storageClasses.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
@@ -91,10 +93,15 @@ export function createPollScheduler(
       await Promise.all([pruning.render(file), fetchReleaseRevisions(sources, builds, file)]);
       await readUntilNoNewObjects(() => pruning.listPruneCandidates(file).map(({ key }) => key), fetchDueObjects);
       // Which further objects the plan depends on is known only now.
-      await fetchDueObjects([
-        ...listReleaseReads(sources, builds, file),
-        ...listObjectsAtRisk(sources, file),
-        ...listClassesOfGrowingClaims(sources, file),
+      const otherUnits = listOtherUnitReads(sources, file, listObjects(analysis, file));
+      await Promise.all([
+        fetchDueObjects([
+          ...listReleaseReads(sources, builds, file),
+          ...listObjectsAtRisk(sources, file),
+          ...listClassesOfGrowingClaims(sources, file),
+          ...otherUnits.keys,
+        ]),
+        ...otherUnits.releases.map((release) => sources.releases.fetchRevisions(file.target, release)),
       ]);
       await fetchPodPolicies(sources, analysis, file, ageMs);
     }

@@ -1,22 +1,28 @@
 /** Chooses the applier of a manifest: a comment in the file wins over configuration, and configuration over inference. */
+
 import { kubectlManager } from "../../apply/lastApplied.ts";
+import { isHelmManager } from "../../manifest/helmMetadata.ts";
 import type { ManifestObject } from "../../manifest/model.ts";
 import { applyMethods } from "../../manifest/pathRules.ts";
 import { forcesConflicts, getApplyMethod, kubectlClientSideManager } from "../managers.ts";
-import type { Applier, ApplyMethod } from "../snapshot.ts";
+import type { Applier, ApplyMethod, DecidedApplier } from "../snapshot.ts";
 
 /**
  * Chooses the applier (field manager and apply method) that every prediction uses. This is cheap, so callers only need to cache
- * `inferredApplier` across edits.
+ * `recordedApplier` across edits. `isPlainFile`: the manifest is a file on disk, which no chart or deployer renders.
  */
 export function chooseApplier(
   directives: ManifestObject["directives"],
   configuredApplier: ConfiguredApplier,
-  inferredApplier: Applier,
+  recordedApplier: Applier,
+  isPlainFile = false,
 ): Applier {
   const commentManager = directives.manager;
   const explicitManager = commentManager ?? configuredApplier.manager;
   const configuredMethod = applyMethods.find((method) => method === directives.applyWith) ?? configuredApplier.with;
+  // Helm applies only charts, so whoever applies a plain file server-side uses kubectl, and Helm is its former deployer.
+  const leavesHelm = isPlainFile && configuredMethod === "server-side" && recordedApplier.decided && isHelm(recordedApplier);
+  const inferredApplier = leavesHelm && explicitManager === undefined ? plainFileApplier : recordedApplier;
   const manager =
     explicitManager ?? getDefaultFieldManager(configuredMethod, inferredApplier.decided ? inferredApplier.manager : undefined);
   if (manager === undefined) return inferredApplier;
@@ -36,6 +42,19 @@ export function chooseApplier(
     evidence: isInferred ? inferredApplier.evidence : isSetByComment ? "by the comment in this file" : configuredApplier.configSourceText,
   };
 }
+
+function isHelm({ manager, with: method }: DecidedApplier): boolean {
+  return method === "helm3" || isHelmManager(manager);
+}
+
+const plainFileApplier: DecidedApplier = {
+  decided: true,
+  manager: kubectlManager,
+  with: "server-side",
+  force: false,
+  inferred: true,
+  evidence: "because it is a plain file, which Helm does not apply",
+};
 
 /**
  * The field manager name to use if none is configured; kubectl has one per apply method. Client-side patches ignore ownership, so a default

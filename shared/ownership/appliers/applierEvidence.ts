@@ -1,4 +1,5 @@
 /** Measures how much of a manifest each managedFields entry, and the last-applied annotation, covers. */
+
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { groupBy } from "../../fieldpath/collections.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
@@ -21,10 +22,18 @@ import {
 } from "../../fieldpath/set.ts";
 import { isList, isMap, listAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { isDeployerMetadata, isHelmTrackingLabel, isTrackingLabel } from "../deployers.ts";
-import { isBackupTool, isPlatformManager, kubectlClientSideManager, mayApplyManifests, writesWholeObjects } from "../managers.ts";
+import {
+  findConfiguredRole,
+  isBackupTool,
+  isPlatformManager,
+  kubectlClientSideManager,
+  mayApplyManifests,
+  writesWholeObjects,
+} from "../managers.ts";
 import { computeAppliedLeafFields, ownsLastAppliedAnnotation, readLastAppliedObject } from "../owners.ts";
+import { getManagerRole } from "../roles.ts";
 import { renameStringDataToData } from "../secrets.ts";
-import type { KindInfo, LiveObject } from "../snapshot.ts";
+import type { KindInfo, LiveObject, ManagerNameSettings } from "../snapshot.ts";
 
 /** The inputs for inferring which field manager applies an object. */
 export interface ApplierInferenceInput {
@@ -34,13 +43,17 @@ export interface ApplierInferenceInput {
   readonly kind: Pick<KindInfo, "type" | "resetFields" | "schemaSource">;
   /** Neither the file nor the user named the namespace, so the live object may belong to another application. */
   readonly isNamespaceAssumed?: boolean;
+  readonly names?: ManagerNameSettings;
 }
 
 /**
  * Compares the leaf fields that the file sets with those of each managedFields entry of the main resource, and with
  * what the last client-side apply sent. Uses set operations, so that a long file with many managers stays fast.
  */
-export function gatherApplierEvidence({ manifestObjects, kind }: ApplierInferenceInput, live: LiveObject): ApplierEvidence {
+export function gatherApplierEvidence(
+  { manifestObjects, kind, names = noNameSettings }: ApplierInferenceInput,
+  live: LiveObject,
+): ApplierEvidence {
   const entries = live.managedFields.filter((entry) => entry.subresource === "");
   const normalizeSecretPaths = createSecretPathNormalizer(manifestObjects, entries);
   const manifestLeaves = normalizeSecretPaths(computeAppliedLeafFields(manifestObjects, kind));
@@ -62,7 +75,7 @@ export function gatherApplierEvidence({ manifestObjects, kind }: ApplierInferenc
     const trackingFields = findTrackingFields(fields);
     return { entry, fields, trackingFields, hasHelmLabels: trackingFields.some(isHelmTrackingLabel), ...measureOverlap(fields) };
   });
-  const possibleAppliers = overlaps.filter(({ entry }) => mayApplyManifests(entry.manager));
+  const possibleAppliers = overlaps.filter(({ entry }) => mayBeApplier(names, entry));
   const applierOwnedCount = size(unionSharedFields(possibleAppliers));
   const lastApplied = readLastAppliedObject(live);
   const lastAppliedEntry = entries.find(ownsLastAppliedAnnotation);
@@ -76,15 +89,25 @@ export function gatherApplierEvidence({ manifestObjects, kind }: ApplierInferenc
     ownedFraction: divideOrZero(size(unionSharedFields(overlaps)), manifestLeafCount),
     lastAppliedOverlap:
       lastApplied === undefined ? undefined : measureOverlap(normalizeSecretPaths(computeAppliedLeafFields([lastApplied], kind))),
-    lastAppliedOwner: lastAppliedEntry && mayApplyManifests(lastAppliedEntry.manager) ? lastAppliedEntry.manager : kubectlClientSideManager,
-    creatorEntry: lastApplied === undefined ? findCreatorEntry(overlaps) : undefined,
+    lastAppliedOwner: lastAppliedEntry && mayBeApplier(names, lastAppliedEntry) ? lastAppliedEntry.manager : kubectlClientSideManager,
+    creatorEntry: lastApplied === undefined ? findCreatorEntry(overlaps, possibleAppliers) : undefined,
     backupToolManager: overlaps.find(({ entry }) => isBackupTool(entry.manager))?.entry.manager,
     platformManager: overlaps.find(({ entry, fractionOfManifest }) => isPlatformManager(entry.manager) && fractionOfManifest >= 0.5)?.entry
       .manager,
     managerFieldCounts: countFieldsByManager(possibleAppliers),
     hasClientSideEntry: lastAppliedEntry !== undefined,
     trackingLabelEntry: findTrackingLabelEntry(overlaps, lastAppliedEntry),
+    mayBeApplier: (entry) => mayBeApplier(names, entry),
   };
+}
+
+const noNameSettings: ManagerNameSettings = { aliases: {}, us: [] };
+
+/** An edit by hand is never taken for the file's deployer, even if it applied the whole object. */
+function mayBeApplier(names: ManagerNameSettings, entry: ManagedFieldsEntry): boolean {
+  const configuredRole = findConfiguredRole(entry.manager, names);
+  if (configuredRole !== undefined) return configuredRole === "deployer" || configuredRole === "unknown";
+  return mayApplyManifests(entry.manager) && getManagerRole({ names }, entry) !== "hand";
 }
 
 /** The manifest's leaf fields that a managedFields entry owns. With `includesDescendants`, owning a field below a leaf counts too. */
@@ -133,6 +156,7 @@ export interface ApplierEvidence {
   readonly hasClientSideEntry: boolean;
   /** The last managedFields entry that owns a deployer's tracking labels, if it shows which deployer applies this file now. */
   readonly trackingLabelEntry: EntryOverlap | undefined;
+  mayBeApplier(entry: ManagedFieldsEntry): boolean;
 }
 
 /** The fields that both an entry and the file set. */
@@ -187,13 +211,13 @@ function findTrackingLabelEntry(overlaps: readonly EntryOverlap[], clientSide: M
   return fitsManifest && isLatestApply ? tracked : undefined;
 }
 
-function findCreatorEntry(overlaps: readonly EntryOverlap[]): EntryOverlap | undefined {
+function findCreatorEntry(overlaps: readonly EntryOverlap[], possibleAppliers: readonly EntryOverlap[]): EntryOverlap | undefined {
   const creator = overlaps.find(
     ({ entry, fractionOfManifest }) => entry.operation === "Update" && writesWholeObjects(entry.manager) && fractionOfManifest >= 0.5,
   );
-  const isApplied = overlaps.some(
-    ({ entry, sharedFields }) => entry.manager === "kubectl-replace" || (mayApplyManifests(entry.manager) && !isEmpty(sharedFields)),
-  );
+  const isApplied =
+    overlaps.some(({ entry }) => entry.manager === "kubectl-replace") ||
+    possibleAppliers.some(({ sharedFields }) => !isEmpty(sharedFields));
   return isApplied ? undefined : creator;
 }
 

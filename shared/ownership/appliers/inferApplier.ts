@@ -7,7 +7,7 @@ import { kubectlManager } from "../../apply/lastApplied.ts";
 import { memoize } from "../../fieldpath/collections.ts";
 import { difference, type FieldSet, isEmpty, size } from "../../fieldpath/set.ts";
 import { isTrackingLabel } from "../deployers.ts";
-import { forcesConflicts, getManagerDisplayName, kubectlClientSideManager, mayApplyManifests } from "../managers.ts";
+import { forcesConflicts, getManagerDisplayName, kubectlClientSideManager } from "../managers.ts";
 import type { Applier, ApplyMethod, DecidedApplier, LiveObject, Snapshot } from "../snapshot.ts";
 import { formatCount } from "../words.ts";
 import {
@@ -165,15 +165,15 @@ function chooseBestApplyEntry(matchingCandidates: readonly ApplierCandidate[]): 
 }
 
 /** Infers the applier from Helm's tracking labels, which remain even if other managers took all of the file's fields. */
-function inferApplierFromHelmLabels({ trackingLabelEntry }: ApplierEvidence): Applier | undefined {
+function inferApplierFromHelmLabels({ trackingLabelEntry, mayBeApplier }: ApplierEvidence): Applier | undefined {
   if (trackingLabelEntry === undefined) return undefined;
   const { entry, hasHelmLabels } = trackingLabelEntry;
   const { manager, operation } = entry;
   const createReleaseApplier = (name: string, method: ApplyMethod): DecidedApplier =>
     createDecidedApplier(name, method, `the object is marked as part of a release of ${name}`);
-  if (operation === "Apply" && mayApplyManifests(manager)) return createReleaseApplier(manager, "server-side");
+  if (operation === "Apply" && mayBeApplier(entry)) return createReleaseApplier(manager, "server-side");
   if (!hasHelmLabels) return undefined;
-  return mayApplyManifests(manager)
+  return mayBeApplier(entry)
     ? createReleaseApplier(manager, "helm3")
     : { ...createReleaseApplier("helm", "server-side"), isMethodAssumed: true };
 }

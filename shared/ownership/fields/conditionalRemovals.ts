@@ -1,10 +1,9 @@
 import { memoize } from "../../fieldpath/collections.ts";
 import { isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { getManifestCompleteness } from "../completeness.ts";
-import { isEntryAdoptedByApplier } from "../deployers.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { findDroppedFields, type RemovedField } from "./droppedFields.ts";
-import { findFieldsLeftByEarlierApplies } from "./leftovers.ts";
+import { findDeployerLeftovers } from "./leftovers.ts";
 
 /**
  * The fields that the apply would remove, assuming that the manifest is everything its field manager applies. Empty if the manifest is
@@ -15,8 +14,8 @@ export const findRemovalsIfManifestComplete: (snapshot: Snapshot) => readonly Re
   if (!applier.decided || getManifestCompleteness(snapshot) !== "unknown") return [];
   const completeSnapshot = { ...snapshot, applier: { ...applier, partial: false } };
   const { removed } = findDroppedFields(completeSnapshot);
-  const adoptedLeftovers = findFieldsLeftByEarlierApplies(completeSnapshot).filter(
-    ({ owner, path }) => isEntryAdoptedByApplier(completeSnapshot, owner) && !removed.some((field) => isAtOrBelow(path, field.path)),
+  const adoptedLeftovers = findDeployerLeftovers(completeSnapshot).filter(
+    ({ fate, path }) => fate === "adopted" && !removed.some((field) => isAtOrBelow(path, field.path)),
   );
   return [...removed, ...adoptedLeftovers.map(({ path, live }): RemovedField => ({ path, live, becomes: "none", others: [] }))];
 });

@@ -88,11 +88,16 @@ export function composeCommandLine(words: readonly string[]): string | undefined
   return unsafeCharacterPattern.test(line) ? undefined : line;
 }
 
-/** Builds a `kubectl patch` command from JSON patch operations. For an object saved to a file, the patch first tests the uid. */
+/** Builds a `kubectl patch` command from JSON patch operations. */
 function composePatchCommand(target: KubectlObjectTarget, operations: readonly Value[]): string | undefined {
-  const uid = target.source.from === "file" ? getUid(target.live) : undefined;
-  const patch = uid === undefined ? operations : [createPatchOperation("test", ["metadata", "uid"], uid), ...operations];
-  return composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "-p", printJson(patch)]);
+  const patch = printJson(addUidTest(target, operations));
+  return composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json", "-p", patch]);
+}
+
+/** The context of an object that was saved to a file is not known, so its patch first tests the uid. */
+export function addUidTest({ source, live }: KubectlObjectTarget, operations: readonly Value[]): readonly Value[] {
+  const uid = source.from === "file" ? getUid(live) : undefined;
+  return uid === undefined ? operations : [createPatchOperation("test", ["metadata", "uid"], uid), ...operations];
 }
 
 /** A finding's command that sends a JSON patch. The patch is its own model. */

@@ -1,0 +1,36 @@
+/** Turns writes below a map or list that the manifest lacks into one write of that map or list. */
+import { groupBy } from "../fieldpath/collections.ts";
+import type { FieldPath } from "../fieldpath/pathElement.ts";
+import { printPath } from "../fieldpath/printPath.ts";
+import { asMap, type Value } from "../fieldpath/value.ts";
+import type { SchemaType } from "../schema/model.ts";
+import { findExistingPathPrefix } from "../typed/atPath.ts";
+import type { ManifestObject } from "./model.ts";
+
+interface Write {
+  readonly path: FieldPath;
+  readonly value: Value;
+}
+
+export function addMissingParents(object: ManifestObject, writes: readonly Write[], type: SchemaType): readonly Write[] {
+  const getTarget = ({ path }: Write): FieldPath => path.slice(0, findExistingPathPrefix(object.value, path, type).length + 1);
+  return [...groupBy(writes, (write) => printPath(getTarget(write))).values()].flatMap((group) => {
+    const target = getTarget(group[0]);
+    return group.every(({ path }) => path.length === target.length) ? group : { path: target, value: nestValues(group, target.length) };
+  });
+}
+
+/** Builds the value at `depth` that has all of these writes, whose paths agree up to there. */
+function nestValues(writes: readonly [Write, ...Write[]], depth: number): Value {
+  const whole = writes.find(({ path }) => path.length === depth);
+  if (whole !== undefined) return whole.value;
+  const children = [...groupBy(writes, ({ path }) => printPath(path.slice(depth, depth + 1))).values()].map((group) => ({
+    element: group[0].path[depth],
+    value: nestValues(group, depth + 1),
+  }));
+  if (children.every(({ element }) => element?.kind === "field"))
+    return new Map(children.map(({ element, value }) => [element?.kind === "field" ? element.name : "", value]));
+  return children.map(({ element, value }) =>
+    element?.kind === "key" ? new Map([...element.keys.map((key): [string, Value] => [key.name, key.value]), ...asMap(value)]) : value,
+  );
+}
