@@ -1,4 +1,5 @@
 /** `npm run test:controllers`: compares our plans of generated commits with what the real tools do. CONTRIBUTING.md has the options. */
+
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,6 +9,7 @@ import { runCommandLine } from "../../server/cli/run.ts";
 import type { ClusterClient } from "../cluster/connect.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
 import { completeSteps, drawRecipe } from "./generate/scenario.ts";
+import { playHandOvers } from "./handOvers/handOvers.ts";
 import type { Outcome, Programs, Recipe, RunningTool, Tool } from "./model.ts";
 import { pinnedRaces, pinnedSteps } from "./pinned.ts";
 import { type Played, withCluster } from "./play.ts";
@@ -27,6 +29,7 @@ import { describeCase, describeFigures, listDeviations, nameCase } from "./repor
 import { trySettling } from "./settling/settle.ts";
 import { shrink, toSignature } from "./shrink.ts";
 import { argoCd } from "./tools/argo.ts";
+import { kustomizeController } from "./tools/flux.ts";
 import { findHelmPrograms } from "./tools/helm.ts";
 import { findTool, tools } from "./tools/index.ts";
 
@@ -42,10 +45,12 @@ const { values: options, positionals } = parseArgs({
     record: { type: "boolean", default: false },
     blind: { type: "boolean", default: false },
     settling: { type: "boolean", default: false },
+    "hand-overs": { type: "boolean", default: false },
     replay: { type: "boolean", default: false },
   },
 });
-const chosenTools = options.settling ? [argoCd] : (options.tool?.map(findTool) ?? tools);
+const modeTools = options["hand-overs"] ? [kustomizeController, argoCd] : options.settling ? [argoCd] : undefined;
+const chosenTools = modeTools ?? options.tool?.map(findTool) ?? tools;
 /** A cluster gets slower with each CRD, so a long run takes a new one after this many commits. */
 const batchSize = 60;
 /** Carries the programs into the network namespace, where nothing can be installed. */
@@ -190,6 +195,7 @@ function isChosen({ recipe }: Outcome): boolean {
 }
 
 async function runTools(programsByTool: Readonly<Record<string, Programs>>): Promise<number> {
+  if (options["hand-overs"]) return playHandOvers(Object.assign({}, ...Object.values(programsByTool)), options.record);
   const named = positionals.flatMap(readRecordings);
   const all: Played[] = [];
   for (const [name, programs] of Object.entries(programsByTool)) {

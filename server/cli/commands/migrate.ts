@@ -34,10 +34,9 @@ export const migrateCommand: CliCommand<MigrateOptions> = {
   notes: "Exit codes: 0 safe, 1 an apply will fail or remove a field, 2 bad usage or input, 3 no answer or no permission.",
   flags: [
     ...sharedFlags.flags,
-    { name: "server-side", description: "the apply uses --server-side, as a migration always does" },
+    ...applyMethodFlags.flags,
     { name: "undo", value: "FILE", description: "where to write the undo script (default: undo-migration.sh)" },
     { name: "retire", value: "MANAGER", description: "retire a former deployer: a field manager, a tool, or all" },
-    { name: "apply-with", value: "METHOD", description: "with --retire: how the current deployer applies (default: detected)" },
     { name: "object", value: "KIND/NAME", description: "with --retire: only this object" },
     { name: "script", value: "FILE", description: "with --retire: where to write the commands (default: retirement.sh)" },
   ],
@@ -46,12 +45,15 @@ export const migrateCommand: CliCommand<MigrateOptions> = {
     options.retire === undefined ? runMigrate(options, environment) : runRetire(options, options.retire, environment),
 };
 
+/** A migration's apply is always server-side, so it accepts `--server-side` as kubectl does, and no other way of applying. */
+const retireOnlyFlags = ["object", "script", ...applyMethodFlags.flags.map(({ name }) => name).filter((name) => name !== "server-side")];
+
 function readOptions(parsedFlags: ParsedFlags): MigrateOptions {
   const options = { ...defaultCheckOptions, ...sharedFlags.read(parsedFlags), undoScriptPath: parsedFlags.getString("undo") };
   const [manager, object, scriptPath] = ["retire", "object", "script"].map((name) => parsedFlags.getString(name));
   if (manager === "") throw new UsageError("--retire needs a field manager, a tool, or all");
-  if (manager === undefined && (object ?? scriptPath ?? parsedFlags.getString("apply-with")) !== undefined)
-    throw new UsageError("--object, --script and --apply-with need --retire");
+  const strayFlag = manager === undefined ? retireOnlyFlags.find((name) => parsedFlags.getString(name) !== undefined) : undefined;
+  if (strayFlag !== undefined) throw new UsageError(`--${strayFlag} needs --retire`);
   if (manager === undefined) return options;
   return { ...options, ...applyMethodFlags.read(parsedFlags), retire: { manager, object, scriptPath } };
 }
