@@ -15,3 +15,19 @@ test.each([
 test("a secret that is also a name stays", () => {
   expect(maskSecretsInError("no Service my-db", ["my-db"], ["my-db"])).toBe("no Service my-db");
 });
+
+test.each([
+  ["after a user name", "madeUpWord42", "adminmadeUpWord42"],
+  ["between other text", "madeUpWord42", "db_madeUpWord42x"],
+  ["that is short", "x7Qz", "adminx7Qz"],
+  ["of which one word is quoted", "madeUpWord42 and more", "adminmadeUpWord42"],
+  ["in upper case", "madeUpWord42", "ADMINMADEUPWORD42"],
+  ["in base64", "madeUpWord42", "authbWFkZVVwV29yZDQy"],
+])("a secret %s is masked inside a longer word", (_, secret, word) => {
+  expect(maskSecretsInError(`too short: ${word}.`, [secret], [])).toBe("too short: •••.");
+});
+
+test("a word that only contains a public or a short word of a secret stays", () => {
+  const message = "postgresql.metadata is already registered";
+  expect(maskSecretsInError(message, ["postgres", "data", "read only"], ["postgres", "metadata"])).toBe(message);
+});
