@@ -77,6 +77,8 @@ export interface ChartFlags {
   readonly version?: string | undefined;
   readonly allowsPrerelease?: boolean | undefined;
   readonly options: ReleaseOptions;
+  /** The names of the passed flags that tell Helm how to download, such as "--username". Their values are not kept. */
+  readonly downloadFlags?: readonly string[];
   readonly valuesPolicy?: Release["valuesPolicy"];
   /** If true, infers from the live objects whether Helm applies the chart or kubectl applies the output of `helm template`. */
   readonly detectsTool?: boolean;

@@ -4,7 +4,7 @@ import { applyMethods } from "../../shared/manifest/pathRules.ts";
 import type { ChartFlags, CheckOptions, ClusterOptions } from "./arguments.ts";
 import { fetchFlags } from "./fetchFlags.ts";
 import { type CliFlag, type FlagGroup, type ParsedFlags, UsageError } from "./flags.ts";
-import { hiddenHelmFlags, listRefusableFlags, readReleaseOptions } from "./helmFlags.ts";
+import { hiddenHelmFlags, listPassedDownloadFlags, listRefusableFlags, readReleaseOptions } from "./helmFlags.ts";
 
 /** The `--set` flags, which are passed to `helm template` unchanged. */
 const helmSetFlags: readonly CliFlag[] = [
@@ -73,10 +73,12 @@ export const inputFlags: FlagGroup<
 
 function readChartFlags(chart: string, parsedFlags: ParsedFlags): ChartFlags {
   const repository = parsedFlags.getString("repo")?.replace(/\/$/, "");
+  const downloadFlags = listPassedDownloadFlags(parsedFlags);
   return {
     folder: repository === undefined ? chart : `${repository}/${chart}`,
     options: readReleaseOptions(parsedFlags),
     values: parsedFlags.list("values"),
+    ...(downloadFlags.length > 0 && { downloadFlags }),
     release: parsedFlags.getString("release"),
     passed: helmSetFlags.flatMap(({ name }) => parsedFlags.list(name).map((value) => `--${name}=${value}`)),
     version: parsedFlags.getString("chart-version"),

@@ -7,11 +7,30 @@ const switches = [
   ...["render-subchart-notes", "disable-openapi-validation", "enable-dns", "recreate-pods", "force", "force-replace"],
   ...["no-hooks", "skip-crds", "skip-schema-validation", "devel"],
 ];
-const flagsWithValue = ["timeout", "history-max", "description", "burst-limit", "qps", "repo", "set-file", "post-renderer"];
+const flagsWithValue = [
+  ...["timeout", "history-max", "description", "burst-limit", "qps", "repo", "set-file", "post-renderer", "post-renderer-args"],
+  ...["keyring", "repository-cache", "content-cache"],
+];
+/** These flags say how Helm reaches a registry or a repository. A download by `--fetch` does not use them. */
+const downloadFlags: readonly Omit<CliFlag, "description">[] = [
+  ...["plain-http", "insecure-skip-tls-verify", "pass-credentials"].map((name) => ({ name })),
+  ...["username", "password", "ca-file", "cert-file", "key-file", "registry-config", "repository-config"].map(toFlagWithValue),
+];
+/** These flags override the kubeconfig. Ignoring them could compare the release with another cluster. */
+const connectionFlags: readonly Omit<CliFlag, "description">[] = [
+  { name: "kube-insecure-skip-tls-verify" },
+  ...["kube-apiserver", "kube-token", "kube-ca-file", "kube-tls-server-name"].map(toFlagWithValue),
+];
+
+function toFlagWithValue(name: string): Omit<CliFlag, "description"> {
+  return { name, value: "VALUE" };
+}
 
 export const hiddenHelmFlags: readonly CliFlag[] = [
   ...switches.map((name) => ({ name })),
-  ...flagsWithValue.map((name) => ({ name, value: "VALUE" })),
+  ...flagsWithValue.map(toFlagWithValue),
+  ...downloadFlags,
+  ...connectionFlags,
   ...["wait", "dry-run"].map((name) => ({ name, value: "MODE", isValueOptional: true })),
   { name: "install", short: "i" },
   { name: "labels", short: "l", value: "LABELS" },
@@ -20,6 +39,7 @@ export const hiddenHelmFlags: readonly CliFlag[] = [
 const ownSpellings: ReadonlyMap<string, string> = new Map([
   ["-f", "--values"],
   ["--version", "--chart-version"],
+  ["--colour", "--color"],
   ["--kube-context", "--context"],
   ["--kube-as-user", "--as"],
   ["--kube-as-group", "--as-group"],
@@ -43,6 +63,9 @@ export type ReleaseOptions = Pick<Release, "skipsCrds" | "skipsHooksOn" | "skipS
 export function readReleaseOptions(parsedFlags: ParsedFlags): ReleaseOptions {
   if (parsedFlags.getString("post-renderer") !== undefined)
     throw new UsageError("a post-renderer is not run here: pipe the output of helm template into check -f -");
+  const [connectionFlag] = listPassedFlags(parsedFlags, connectionFlags);
+  if (connectionFlag !== undefined && ["base", "live"].every((name) => parsedFlags.getString(name) === undefined))
+    throw new UsageError(`${connectionFlag} is not used here: put it into a kubeconfig, and pass --kubeconfig or --context`);
   return {
     ...(parsedFlags.getBoolean("skip-crds") && { skipsCrds: true }),
     ...(parsedFlags.getBoolean("no-hooks") && { skipsHooksOn: ["install", "upgrade"] }),
@@ -52,6 +75,14 @@ export function readReleaseOptions(parsedFlags: ParsedFlags): ReleaseOptions {
       .flatMap((list) => list.split(","))
       .map((entry) => (entry.split(/[=[]/, 1)[0] ?? "").split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."))),
   };
+}
+
+function listPassedFlags(parsedFlags: ParsedFlags, flags: readonly Pick<CliFlag, "name">[]): readonly string[] {
+  return flags.flatMap(({ name }) => (parsedFlags.list(name).length > 0 ? `--${name}` : []));
+}
+
+export function listPassedDownloadFlags(parsedFlags: ParsedFlags): readonly string[] {
+  return listPassedFlags(parsedFlags, downloadFlags);
 }
 
 /** Lists the passed flags that some Helm refuses. */

@@ -97,6 +97,9 @@ async function planWithSavedLiveFiles(
   const printErrors = (problems: readonly string[]): undefined => {
     for (const problem of problems) printNote(`error: ${problem}`);
   };
+  const { downloadFlags } = options.chart ?? {};
+  if (downloadFlags !== undefined && options.fetch !== undefined)
+    printNote(`warning: --fetch does not use ${downloadFlags.join(", ")}, only the repositories and logins that Helm has stored`);
   const { unit } = subject;
   const candidateInputs = subject.inputs.filter(({ text }) => subject.inputs.length === 1 || !isSavedCluster(text));
   if (fatalProblems.length > 0 || (candidateInputs.length === 0 && unit === undefined))
