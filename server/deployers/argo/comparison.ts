@@ -44,7 +44,7 @@ export function getArgoComparison(request: ApplyRequest): ComparisonPolicy | und
     reportedState,
     wasJustCorrected: wasHealedLast(request),
     dryRunOption: "server-side diff",
-    unsettledApply: reportedState === "differs" ? findUnsettledSync(request) : undefined,
+    unsettledApply: readLiveStatus(request) === "OutOfSync" ? findUnsettledSync(request) : undefined,
     admissionAdvice: `annotate the Application with ${compareOptionsKey}: ServerSideDiff=true,IncludeMutationWebhook=true`,
   };
 }
@@ -69,9 +69,14 @@ function readReportedState(request: ApplyRequest): ComparisonPolicy["reportedSta
   const [rules = null, liveRules = null] = [controller?.value, liveController].map((value) => valueAt(value, "spec", "ignoreDifferences"));
   const liveMethod = chooseMethod({ ...request, controller: toControllerObject(liveController), manifest: live.object });
   if (!equalValues(rules, liveRules) || liveMethod !== chooseMethod(request)) return undefined;
-  const { group, kind, namespace, name } = identifyObject(request);
-  const status = indexResourceStatuses(listAt(liveController, "status", "resources")).get([group, kind, namespace, name].join("/"));
+  const status = readLiveStatus(request);
   return status === "Synced" ? "same" : status === "OutOfSync" ? "differs" : undefined;
+}
+
+function readLiveStatus(request: ApplyRequest): string | undefined {
+  if (request.liveController === undefined || request.live === undefined) return undefined;
+  const { group, kind, namespace, name } = identifyObject(request);
+  return indexResourceStatuses(listAt(request.liveController, "status", "resources")).get([group, kind, namespace, name].join("/"));
 }
 
 /** The last sync, if it applied the object from the sources that the Application is still compared with. */

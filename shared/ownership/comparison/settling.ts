@@ -210,21 +210,23 @@ export function listSuspectedMutations(
 ): readonly { readonly difference: FieldDifference; readonly isSameValue: boolean }[] {
   const { live, applier, kind, object, policy } = snapshot;
   const { reportedState, method, unsettledApply } = policy?.comparison ?? {};
-  if (reportedState !== "differs" || method === "dry-run" || live.state !== "live" || !applier.decided) return [];
+  // A commit that changes how the deployer compares voids the reported state, but not what the last apply has shown.
+  if ((reportedState !== "differs" && unsettledApply === undefined) || method === "dry-run" || live.state !== "live" || !applier.decided)
+    return [];
   const lastApplied = applier.with === "client-side" ? readLastAppliedObject(live.live) : undefined;
   const differences = getDifferences(compareAsDeployer(snapshot));
   const ownDifferences = differences.filter(({ path, live: liveValue, expected }) => {
     const owners = live.live.managedFields.filter((entry) => ownsField(entry, path));
-    return (
-      liveValue !== undefined && expected !== undefined && owners.length > 0 && owners.every((entry) => isEntryOfApplier(snapshot, entry))
-    );
+    // The last apply may have used another method, under the same name.
+    const isOwn = (entry: ManagedFieldsEntry): boolean => isEntryOfApplier(snapshot, entry) || entry.manager === applier.manager;
+    return liveValue !== undefined && expected !== undefined && owners.length > 0 && owners.every(isOwn);
   });
   return ownDifferences.flatMap((difference) => {
     const { path, live: liveValue = null, expected = null } = difference;
     const sent = valueAtPath(lastApplied, path, kind.type);
     if (sent !== undefined && equalValues(sent, expected)) return { difference, isSameValue: true };
     if (typeof liveValue === "object" || object.hasMaskedValues) return [];
-    if (applier.with !== "server-side") {
+    if (lastApplied !== undefined) {
       const isRewritten =
         sent !== undefined && sent !== liveValue && !findScalarNotationDifference(sent, liveValue, typeAtPath(kind.type, path));
       return isRewritten ? { difference, isSameValue: false } : [];
@@ -234,7 +236,9 @@ export function listSuspectedMutations(
     if (images.length > 0 && printPath(path.slice(-1)) === ".image")
       return images.includes(`${liveValue}`) ? [] : { difference, isSameValue: images.includes(`${expected}`) };
     // Nothing records what a server-side apply sent, but something must have differed after it.
-    return differences.length === 1 ? { difference, isSameValue: false } : [];
+    return differences.length === 1 && reportedState === "differs" && applier.with === "server-side"
+      ? { difference, isSameValue: false }
+      : [];
   });
 }
 

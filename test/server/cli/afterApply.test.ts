@@ -35,6 +35,18 @@ describe("admission pinned the image at the last sync", () => {
     expect((await session.getDiagnostics(file)).map(({ message }) => message)).toContainEqual(expect.stringContaining(phrase));
     session.dispose();
   });
+
+  test.each([
+    ["client-side", /automated: .*/, "$&\n    syncOptions: [ServerSideApply=true]"],
+    ["server-side", "ServerSideApply=true", "ServerSideApply=false"],
+  ])("%s, in a commit that changes that method", async (method, from, to) => {
+    const { root, write } = folderWith({ ".git/HEAD": "" });
+    cpSync(path.join(import.meta.dirname, "../../data/afterApply", `admission-${method}`), root, { recursive: true });
+    const application = readFileSync(path.join(root, "argo/tunnel.yaml"), "utf8");
+    write("argo/tunnel.yaml", application.replace(from, to));
+    const { stdout } = await cli("check -f argo -f apps -R --live live.yaml --crds crds.yaml", { cwd: root });
+    expect(stdout).toMatch(/stay OutOfSync: .*IncludeMutationWebhook.*2 to update/s);
+  });
 });
 
 describe("a dry run", () => {
