@@ -11,6 +11,7 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import { getChildValue, listValueChildren, type MapFieldOrListItem } from "../../shared/typed/atPath.ts";
 import type { YamlNode } from "../../shared/yaml/node.ts";
 import { parseYaml } from "../../shared/yaml/parseYaml.ts";
+import { describeCiphertext } from "./ciphertext.ts";
 import { isTooLargeToPrint } from "./liveObject.ts";
 
 /** The part of a plan's `BeforeAfterStates` that is printed. Secrets must already be masked. */
@@ -80,7 +81,7 @@ function sortKeysRecursively(value: Value): Value {
 type TypedValue = Pick<MapFieldOrListItem, "value" | "type">;
 
 /**
- * Replaces masked Secret values and unknown values with placeholders. A Secret value that differs from `previousValue` is labelled as
+ * Replaces masked Secret values, ciphertext and unknown values with placeholders. A Secret value that differs from `previousValue` is labelled as
  * changed, since its length alone may not show that.
  */
 function redact(
@@ -102,7 +103,10 @@ function redact(
   if (typeof value !== "string") return value;
   // Ignore a trailing line break in a mask token: it only records how the base64 text was wrapped.
   const isChanged = typeof previousValue === "string" && previousValue.trimEnd() !== value.trimEnd();
-  return describeMaskTokens(value, (bytes) => `(hidden, ${formatCount(bytes, "byte")}${isChanged ? ", changed" : ""})`);
+  return describeMaskTokens(
+    describeCiphertext(value, previousValue, path),
+    (bytes) => `(hidden, ${formatCount(bytes, "byte")}${isChanged ? ", changed" : ""})`,
+  );
 }
 
 function printObjectYaml(object: Value | undefined, type: SchemaType, redactValues: (object: Value) => Value): PrintedObjectYaml {

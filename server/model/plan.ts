@@ -61,7 +61,7 @@ export interface Plan {
   /** Assumptions made while rendering, such as the version that a version range resolved to. */
   readonly notes?: readonly string[];
   readonly texts: SourceTexts;
-  /** For a chart that was not fetched or is not known: the changed files that hold its version or values. */
+  /** For a chart that was not fetched or is not known: the changed files that hold its version or values. Also the changed SOPS files. */
   readonly inputChanges?: readonly InputChange[];
   /** Proposed edits to the source files. Empty unless `PlanOptions.rewrite` is set. */
   readonly rewrites?: readonly FileRewrite[];
@@ -99,6 +99,8 @@ export interface Gap extends NotCheckedReason, SourceLocation {
   readonly shortReason?: string;
   /** Set if the gap exists only because the plan is limited to one open file. Check Workspace covers the rest of the unit. */
   readonly isOutsideOpenFile?: true;
+  /** Set if the base of a change has the gap too, and the change does not reach it. It counts all the same. */
+  readonly isPreexisting?: true;
 }
 
 /** The texts that a plan's offsets refer to. */

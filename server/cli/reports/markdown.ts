@@ -26,6 +26,7 @@ import { type FindingGroup, groupFindingsByCause } from "./findingGroups.ts";
 import { listChangeItems, listImageItems } from "./markdownChanges.ts";
 import { listFirst, printSections, toCodeSpan } from "./markdownText.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
+import { describeOldGaps, withoutOldGaps } from "./oldGaps.ts";
 import { listTitles, type Placed } from "./places.ts";
 
 /** The last line of a report that has nothing for a reviewer. `scripts/githubComment.ts` posts no new comment for it. */
@@ -47,8 +48,10 @@ interface CommentItem {
 }
 
 export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], options: Pick<CheckOptions, "changedSince">): string {
-  const items = listItems(run);
-  const preexistingItems = listItems({ ...run, plans: run.preexisting ?? [] }).filter(({ topic }) => topic !== "notes");
+  const items = listItems({ ...run, plans: withoutOldGaps(run.plans) });
+  const preexistingItems = listItems({ ...run, plans: run.preexisting ?? [] }).filter(
+    ({ topic }) => topic !== "notes" && topic !== "notChecked",
+  );
   const listTexts = (topic: Topic): readonly string[] => printItems(items.filter((item) => item.topic === topic));
   const countOf = (topic: Topic): number => sumCounts(items.filter((item) => item.topic === topic));
   const sections = printSections([
@@ -76,7 +79,7 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], option
     text === undefined ? [] : `> ${toCodeSpan(text)}`,
   );
   const verdicts = groupUnitsByVerdict(run.plans).map(({ label, names }) => `**${label}:** ${listFirst(names)}`);
-  return `${[headline, ...caveat, ...describeUnfetched(run.plans), ...verdicts, ...sections, ...(isEmpty ? [emptyPlanMarker] : [])].join("\n\n")}\n`;
+  return `${[headline, ...caveat, ...describeUnfetched(withoutOldGaps(run.plans)), ...verdicts, ...sections, ...describeOldGaps(run), ...(isEmpty ? [emptyPlanMarker] : [])].join("\n\n")}\n`;
 }
 
 /** Names the one flag that renders all that was not fetched, outside of the fold. */

@@ -1,0 +1,24 @@
+/** What the base left unchecked too, and the change does not touch. A comment has one line for all of it, since it is the same in each. */
+
+import type { Plan } from "../../model/plan.ts";
+import type { PlanRun } from "../model.ts";
+import { listFirst } from "./markdownText.ts";
+import { listTitles } from "./places.ts";
+
+export function withoutOldGaps(plans: readonly Plan[]): readonly Plan[] {
+  return plans.map((plan) => ({ ...plan, gaps: plan.gaps.filter(({ isPreexisting }) => !isPreexisting) }));
+}
+
+export function describeOldGaps({ plans, preexisting = [] }: PlanRun): readonly string[] {
+  const oldGaps = [
+    ...plans.flatMap((plan) => plan.gaps.flatMap(({ cause, isPreexisting }) => (isPreexisting ? { plan, cause } : []))),
+    ...preexisting.flatMap((plan) => {
+      const objectGaps = plan.objects.flatMap(({ action, notChecked }) => (action === "notChecked" && notChecked) || []);
+      return [...plan.gaps, ...objectGaps].map(({ cause }) => ({ plan, cause }));
+    }),
+  ];
+  if (oldGaps.length === 0) return [];
+  const causes = [...new Set(oldGaps.map(({ cause }) => cause))].sort().join(", ");
+  const units = listTitles(oldGaps.map(({ plan }) => ({ title: plan.unit.name, environment: plan.environment })));
+  return [`Untouched, and not checked in the base either: ${oldGaps.length} (${causes}) in ${listFirst(units)}`];
+}
