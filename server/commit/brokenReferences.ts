@@ -128,7 +128,8 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
 
   function resolve(user: Linked, reference: BrokenReference["reference"]): BrokenReference | undefined {
     const id = getTargetId(reference);
-    const allOffers = offersById.get(id) ?? [];
+    const allOffers = (offersById.get(id) ?? []).filter(({ offer }) => offer.nonCreatingPolicy === undefined);
+    const filler = offersById.get(id)?.find((other) => other.offer.nonCreatingPolicy !== undefined && sharesCluster(user, other));
     const ownOffers = allOffers.filter(({ run }) => run === user.run);
     const nearOffers = ownOffers.length > 0 ? ownOffers : allOffers.filter((other) => sharesCluster(user, other));
     if (nearOffers.some(({ offer }) => satisfies(offer, reference))) return undefined;
@@ -138,6 +139,7 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
     const liveOffer = reference.live === "absent" || loss ? undefined : reference.live;
     const offer: Offer | undefined = nearOffers[0]?.offer ?? liveOffer;
     if ((!loss && !reference.isNew) || (liveOffer && satisfies(liveOffer, reference))) return undefined;
+    if (offer !== undefined && filler !== undefined) return undefined;
     // It is only a guess that another unit deploys elsewhere.
     if (offer === undefined && allOffers.some(({ planned }) => !loss || planned.action === "create")) return undefined;
     const isSeen = loss !== undefined || offer !== undefined || reference.live === "absent";
@@ -146,7 +148,7 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
       (other) => other.planned !== user.planned && sharesCluster(user, other),
     );
     const nearest = findNearestTarget(reference, offer, loss, candidates, context.listDeclared);
-    return isSeen || nearest ? { user, reference, offer, loss, nearest, isSeen } : undefined;
+    return isSeen || nearest ? { user, reference, offer, loss, filler, nearest, isSeen } : undefined;
   }
 
   return linked.flatMap((user) => {

@@ -29,6 +29,8 @@ export interface BrokenReference {
   readonly offer: Offer | undefined;
   /** The change that takes the target away. */
   readonly loss: (Linked & { readonly offer: ObjectLinks["formerOffers"][number] }) | undefined;
+  /** An ExternalSecret that names the target, but does not create it. */
+  readonly filler: (Linked & { readonly offer: Offer }) | undefined;
   /** What the reference should probably say. With `offer`, `name` is that of a key or port. */
   readonly nearest: Name | undefined;
   /** False if only the repository is known to lack the target. */
@@ -79,7 +81,7 @@ export function wordBrokenReferences(broken: readonly BrokenReference[]): Readon
     return [run.unit.id, getObjectId(planned.object), describeTarget(one.reference, one.offer !== undefined)].join("\n");
   });
   for (const group of groups.values()) {
-    const [{ user, reference, offer, loss, nearest, isSeen }] = group;
+    const [{ user, reference, offer, loss, filler, nearest, isSeen }] = group;
     const owner = (isAtLoss(group[0]) && loss) || user;
     const [target, sites] = [describeTarget(reference, offer !== undefined), group.map(getSite)];
     const userNames = [...new Set(group.map((one) => formatObjectKey(one.user.planned.object)))];
@@ -88,13 +90,16 @@ export function wordBrokenReferences(broken: readonly BrokenReference[]): Readon
       loss === undefined
         ? `${target} ${isSeen ? "does not exist" : "is not in the repository"}`
         : `this change removes ${target}${owner === user ? "" : `, which ${formatList(userNames)} still ${pluralize(userNames.length, "needs", "need")}`}`;
-    const remedy = loss ? "Keep it, or remove the reference" : `Add it, or correct the ${reference.user === "pod" ? "name" : "reference"}`;
+    const fillerNote =
+      filler && `, and ${formatObjectKey(filler.planned.object)} does not create it (creationPolicy: ${filler.offer.nonCreatingPolicy})`;
+    const alternative = filler ? "set creationPolicy: Owner" : `correct the ${reference.user === "pod" ? "name" : "reference"}`;
+    const remedy = loss ? "Keep it, or remove the reference" : `Add it, or ${alternative}`;
     const site = owner === loss ? loss.offer.site : getSite(group[0]);
     // It is the Kustomization or HelmRelease itself that waits. Its parent applies it all the same.
     const unitName = owner === user && reference.user === "flux" ? user.planned.object.name : owner.run.unit.name;
     const finding = createFindingAt(site, brokenReference, owner.planned.object, {
       verdict: "note",
-      detail: `${consequenceByUser[reference.user]}: ${cause}`,
+      detail: `${consequenceByUser[reference.user]}: ${cause}${fillerNote ?? ""}`,
       advice:
         suggestion === undefined ? remedy : loss ? `Change the reference to ${suggestion}` : `Did you mean ${suggestion}? Otherwise add it`,
       ...(owner.run.unit.source.kind !== "files" && { unitName }),

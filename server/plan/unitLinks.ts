@@ -56,7 +56,8 @@ export async function readUnitLinks(objects: readonly LinkedObject[], live: Live
     const [key, id] = [{ apiVersion, kind, namespace, name }, getTargetId(reference)];
     const ownOffers = offersById.get(id);
     if (isNew && ownOffers?.some((offer) => satisfies(offer, reference)) === false) isOpen = true;
-    if (!isNew || id === bootstrapSourceId || ownOffers !== undefined || readIds.add(id).size > maxTargetReads) return reference;
+    const isCreatedHere = ownOffers?.some(({ nonCreatingPolicy }) => nonCreatingPolicy === undefined) === true;
+    if (!isNew || id === bootstrapSourceId || isCreatedHere || readIds.add(id).size > maxTargetReads) return reference;
     const answer = await fetchOnce(live, file.target, key);
     const [offer] = listOffers(getUpToDateLiveObject(answer) ?? null);
     // A real cluster has more than the base of a change.

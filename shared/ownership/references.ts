@@ -27,6 +27,8 @@ export interface Offer extends Target {
   readonly parts?: { readonly names: readonly string[]; readonly pointer: string } | undefined;
   /** Set if the object stays when nothing offers it any more. */
   readonly isKept?: boolean;
+  /** The `creationPolicy` of an ExternalSecret that does not create the Secret. It may add keys to one that exists. */
+  readonly nonCreatingPolicy?: string;
 }
 
 interface Row {
@@ -193,16 +195,21 @@ function isUnused(object: Value, pointer: string, reference: Value): boolean {
 
 export function listOffers(object: Value): readonly Offer[] {
   const kind = stringAt(object, "kind") ?? "";
-  const toOffer = (offeredKind: string, paths: readonly string[], facts: Pick<Offer, "parts" | "isKept">): readonly Offer[] => {
+  const toOffer = (offeredKind: string, paths: readonly string[], facts: Omit<Offer, keyof Target>): readonly Offer[] => {
     const [field] = paths.flatMap((path) => selectFields(object, path));
     const name = readName(field?.value);
     return field && name ? [{ kind: offeredKind, namespace: undefined, name, pointer: field.pointer, ...facts }] : [];
   };
   // cert-manager leaves its Secret behind, and so does an ExternalSecret that does not own it.
-  const isKept = kind === "Certificate" || (stringAt(object, "spec", "target", "creationPolicy") ?? "Owner") !== "Owner";
+  const policy = stringAt(object, "spec", "target", "creationPolicy") ?? "Owner";
+  const isKept = kind === "Certificate" || policy !== "Owner";
   return [
     ...toOffer(kind, ["metadata/name"], { parts: readParts(object) }),
-    ...toOffer("Secret", secretNameFieldsByKind.get(kind) ?? [], { isKept, parts: isKept ? undefined : readMadeKeys(object) }),
+    ...toOffer("Secret", secretNameFieldsByKind.get(kind) ?? [], {
+      isKept,
+      parts: isKept ? undefined : readMadeKeys(object),
+      ...((policy === "Merge" || policy === "None") && { nonCreatingPolicy: policy }),
+    }),
   ];
 }
 

@@ -13,7 +13,7 @@ import type { UnitRule } from "../rule.ts";
  *
  * Nothing is reported for an `optional` reference, for one that was broken before, or for an object that a controller makes, as from an
  * ExternalSecret, SealedSecret or Certificate, unless that lists its keys and lacks the one that is needed.
- * The same holds for what a replicator copies or fills.
+ * The same holds for what a replicator copies or fills. An ExternalSecret with `creationPolicy: Merge` or `None` creates no Secret.
  * If the target cannot be read, it is reported only when this change removes it, or when a Flux
  * object names one that the repository has under a similar name or in another namespace.
  *

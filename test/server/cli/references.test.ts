@@ -305,6 +305,21 @@ describe("with a cluster that lacks the target", () => {
     ["a backend", [ingress("a", "web")], /Requests will get no backend: Service shop\/web does not exist/],
     ["a placeholder", [deployment(fromSecret("$(NAME)"))], undefined],
     ["an ExternalSecret", [secretUser, externalSecret("login")], undefined],
+    ...["Merge", "None"].map((creationPolicy): [string, object[], RegExp] => [
+      `an ExternalSecret with ${creationPolicy}`,
+      [secretUser, externalKey("a", { target: { creationPolicy } })],
+      /Secret shop\/login does not exist, and ExternalSecret shop\/login does not create it/,
+    ]),
+    ["an ExternalSecret with Orphan", [secretUser, externalKey("a", { target: { creationPolicy: "Orphan" } })], undefined],
+    [
+      "a key that is merged into a Secret",
+      [
+        passwordUser,
+        createObject("v1", "Secret", "login", { stringData: { user: "a" } }),
+        externalKey("password", { target: { creationPolicy: "Merge" } }),
+      ],
+      undefined,
+    ],
     ["a SealedSecret", [secretUser, createObject("bitnami.com/v1alpha1", "SealedSecret", "login")], undefined],
     ["a Certificate", [secretUser, createObject("cert-manager.io/v1", "Certificate", "a", { spec: { secretName: "login" } })], undefined],
     ["a Job that may make it", [secretUser, job({ args: ["--secret-name=login"] })], undefined],
