@@ -7,6 +7,7 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import {
   findTemplateKeys,
   getPolicyName,
+  isChargedToQuota,
   isPodPolicy,
   type PodPolicies,
   type PodPolicyChange,
@@ -26,9 +27,10 @@ export interface PodPolicySources extends SessionSources {
   readonly pruning: PruneAnalyzer;
 }
 
-/** The namespace in which an object starts pods; undefined if it starts none, or if that is not known. */
+/** The namespace in which an object starts pods or is charged to a quota; undefined for any other object, or if that is not known. */
 export function findPodNamespace({ live, placements }: PodPolicySources, file: OpenFile, { key, hook }: ObjectSummary): string | undefined {
-  if (findTemplateKeys(key) === undefined || hook?.isNeverDeployed || placements.findOtherCluster(file) !== undefined) return undefined;
+  const isJudged = findTemplateKeys(key) !== undefined || isChargedToQuota(key);
+  if (!isJudged || hook?.isNeverDeployed || placements.findOtherCluster(file) !== undefined) return undefined;
   const answer = live.stored(file.target, key);
   if (!("state" in answer)) return answer.namespace;
   return ("source" in answer && answer.source.from === "cluster" && answer.source.namespace) || (key.namespace ?? file.target.namespace);
@@ -75,12 +77,18 @@ export function collectPodPolicies(
   // A failed list may hide a LimitRange. Without a cluster, the files that have the quota are taken to have those too.
   const isFromCluster = "source" in ownAnswer && ownAnswer.source.from === "cluster";
   const knowsLimitRanges = !isFromCluster || resourcePolicies.get(target, namespace, "LimitRange") !== undefined;
-  return after.length === 0 ? undefined : { namespace, before, after, knowsLimitRanges };
+  if (after.length === 0) return undefined;
+  return { namespace, before, after, knowsLimitRanges, serverMinor: resourcePolicies.getServerMinor(target) };
 }
 
 export function isSamePodPolicies(a: PodPolicies | undefined, b: PodPolicies | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
-  return a.knowsLimitRanges === b.knowsLimitRanges && hasSameElements(a.before, b.before) && hasSameElements(a.after, b.after);
+  return (
+    a.knowsLimitRanges === b.knowsLimitRanges &&
+    a.serverMinor === b.serverMinor &&
+    hasSameElements(a.before, b.before) &&
+    hasSameElements(a.after, b.after)
+  );
 }
 
 function hasLevel(namespace: Value | undefined): boolean {

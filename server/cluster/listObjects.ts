@@ -1,5 +1,5 @@
 /** Lists all objects of a custom resource, such as Argo CD's Applications. */
-import { asMap, isMap, listAt, stringAt, type Value, withEntry } from "../../shared/fieldpath/value.ts";
+import { asMap, isMap, listAt, stringAt, type Value, valueAt, withEntry } from "../../shared/fieldpath/value.ts";
 import { isValidPathSegment, toGroupVersionPath } from "./apiPaths.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import type { ListableCustomResource, ObjectList } from "./ports.ts";
@@ -26,7 +26,7 @@ export async function listObjects(
     if (response.state === "denied") return { problem: response.message, isDenied: true };
     if (response.state !== "ok") return { problem: signal.aborted ? "it took too long" : response.message };
     for (const item of listAt(response.body, "items").filter(isMap)) {
-      const fields = isWhole ? item : new Map([["spec", item.get("spec") ?? null]]);
+      const fields = isWhole ? item : new Map([["spec", item.get("spec") ?? null], ...listEnforcedBounds(kind, item)]);
       const metadata = withEntry(asMap(item.get("metadata")), "managedFields", undefined);
       objects.push(new Map([...fields, ["apiVersion", apiVersion], ["kind", kind], ["metadata", metadata]]));
     }
@@ -34,4 +34,10 @@ export async function listObjects(
     if (continueToken === "") return { objects };
   }
   return { problem: `there are more than ${pageSize * maxPages}` };
+}
+
+/** Admission goes by the bounds in a quota's status. Its usage is left out, since that changes all the time. */
+function listEnforcedBounds(kind: string, item: Value): readonly (readonly [string, Value])[] {
+  const hard = kind === "ResourceQuota" ? valueAt(item, "status", "hard") : undefined;
+  return hard === undefined ? [] : [["status", new Map([["hard", hard]])]];
 }

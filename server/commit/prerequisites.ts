@@ -2,7 +2,13 @@
 
 import { memoize } from "../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
-import { findTemplateKeys, isPodPolicy, type PodPolicyChange, toPodPolicyChange } from "../../shared/ownership/admission/model.ts";
+import {
+  findTemplateKeys,
+  isChargedToQuota,
+  isPodPolicy,
+  type PodPolicyChange,
+  toPodPolicyChange,
+} from "../../shared/ownership/admission/model.ts";
 import { enforceLabel } from "../../shared/ownership/admission/podSecurity.ts";
 import { readCrdKindNames } from "../../shared/schema/fromCrd.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
@@ -94,9 +100,10 @@ export function listNeeds(plan: Plan, prerequisites: readonly ProvidedPrerequisi
 }
 
 function createNeedTest({ crd, name, podPolicy }: Prerequisite): Need["isNeededBy"] {
+  const isJudged = ({ object }: PlannedObject): boolean =>
+    findTemplateKeys(object) !== undefined || (podPolicy?.kind !== "Namespace" && isChargedToQuota(object));
   if (podPolicy !== undefined)
-    return (planned) =>
-      planned.action !== "unchanged" && !!findTemplateKeys(planned.object) && getStoredKey(planned).namespace === podPolicy.namespace;
+    return (planned) => planned.action !== "unchanged" && isJudged(planned) && getStoredKey(planned).namespace === podPolicy.namespace;
   if (crd === undefined) return ({ live }) => live?.state === "absent" && live.source.from === "cluster" && live.source.namespace === name;
   const kinds = readCrdKindNames(crd);
   return ({ object, live }) =>

@@ -1,4 +1,7 @@
-/** Reads the ResourceQuotas and LimitRanges of a namespace. They are optional: a failed list is no gap, and a forbidden one is not repeated. */
+/**
+ * Reads the ResourceQuotas and LimitRanges of a namespace, and the server's version. They are optional: a failed read is no gap, and a
+ * forbidden list is not repeated.
+ */
 
 import { equalValues } from "../../shared/fieldpath/compare.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
@@ -10,6 +13,10 @@ export interface ResourcePolicyStore {
   /** Undefined unless the list was read. */
   get(target: ClusterTarget, namespace: string, kind: ResourcePolicyKind): readonly Value[] | undefined;
   fetch(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
+  /** The minor version of the API server, which limits the Pod Security Standard. Undefined unless it was read. */
+  getServerMinor(target: ClusterTarget): number | undefined;
+  /** The cluster client caches the version. */
+  fetchServerMinor(target: ClusterTarget): Promise<void>;
   clear(): void;
 }
 
@@ -22,6 +29,18 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
   const listsById = graph.createInputTable<readonly Value[]>(equalValues);
   const readsById = new Map<string, { readonly done: Promise<void>; startedAt: number }>();
   const getId = (target: ClusterTarget, namespace: string, kind: string): string => `${getTargetId({ ...target, namespace })} ${kind}`;
+
+  const serverMinorsById = graph.createInputTable<number>((a, b) => a === b);
+  let clearCount = 0;
+
+  async function fetchServerMinor(target: ClusterTarget): Promise<void> {
+    const clearCountAtStart = clearCount;
+    const capabilities = await Promise.resolve(clusters.loadAllowed())
+      .then((cluster) => cluster?.getCapabilities(target, AbortSignal.timeout(timeoutMs)))
+      .catch(() => undefined);
+    const [, minor] = /^v?1\.(\d+)/.exec(capabilities?.kubeVersion ?? "") ?? [];
+    if (minor !== undefined && clearCount === clearCountAtStart) serverMinorsById.set(getId(target, "", ""), Number(minor));
+  }
 
   function fetchList(target: ClusterTarget, namespace: string, kind: string, maxAgeMs: number): Promise<void> {
     const id = getId(target, namespace, kind);
@@ -46,7 +65,11 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
     get: (target, namespace, kind) => listsById.get(getId(target, namespace, kind)),
     fetch: async (target, namespace, maxAgeMs) =>
       void (await Promise.all(resourcePolicyKinds.map((kind) => fetchList(target, namespace, kind, maxAgeMs)))),
+    getServerMinor: (target) => serverMinorsById.get(getId(target, "", "")),
+    fetchServerMinor,
     clear() {
+      clearCount++;
+      serverMinorsById.clear();
       readsById.clear();
       listsById.clear();
     },

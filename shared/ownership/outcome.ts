@@ -7,6 +7,7 @@ import { type FieldPath, fieldPath } from "../fieldpath/pathElement.ts";
 import { isList, valueAt } from "../fieldpath/value.ts";
 import { findMetadataTypeError } from "../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../manifest/placeholders.ts";
+import { findQuotaRefusals } from "./admission/objectQuotas.ts";
 import { listSnapshotsPerApplier } from "./appliers/inferApplier.ts";
 import { isEntryAdoptedByApplier } from "./deployers.ts";
 import { findExclusiveFieldPairs, unknownRemovalCaveat } from "./fields/excludedFields.ts";
@@ -201,6 +202,7 @@ export const listRefusedFields: (snapshot: Snapshot) => readonly FieldPath[] = m
       : findImmutableFieldChanges(snapshot);
   return [
     ...(failsOnMissingIgnoredFields(snapshot) ? findMissingIgnoredFields(snapshot) : []),
+    ...findQuotaRefusals(snapshot).filter(({ isCertain }) => isCertain),
     ...immutableChanges.filter((change) => !mayResolveToLiveValue(object, change.path, kind.type, change.live)),
   ]
     .map(({ path }) => path)

@@ -75,7 +75,7 @@ test.each(standards)("Pod Security %s:%s", async (level, version) => {
     const { status, text } = await createInDryRun(name, pod);
     // An invalid pod never reaches admission.
     if (status === 422) continue;
-    const reasons = findSecurityViolations(toTemplate(pod), toValue(namespace), name).map(({ reason }) => reason);
+    const reasons = findSecurityViolations(toTemplate(pod), toValue(namespace), { namespace: name }).map(({ reason }) => reason);
     expect(reasons.length > 0, `${JSON.stringify(pod)}\n${text}\n${reasons}`).toBe(text.includes("violates PodSecurity"));
     answers.add(status);
   }

@@ -1,3 +1,4 @@
+import { findQuotaRefusals } from "../../../shared/ownership/admission/objectQuotas.ts";
 import {
   type ClaimGrowth,
   claimSizePath,
@@ -25,6 +26,8 @@ export const claimCannotGrow: Rule = {
     const { from, to, className, obstacle } = growth;
     const reason = describeObstacle(growth);
     if (!isGrowthRefused(growth)) {
+      // A note must not hide the finding of a quota at the same field.
+      if (findQuotaRefusals(getDecisiveSnapshot(snapshot)).length > 0) return;
       report({ path: claimSizePath, severity: "information", verdict: "note", detail: `The claim can grow only if ${reason}` });
       return;
     }

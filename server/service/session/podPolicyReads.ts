@@ -1,6 +1,9 @@
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { findTemplateKeys, getPodField } from "../../../shared/ownership/admission/model.ts";
 import { findWorkloadWithNewPods } from "../../../shared/ownership/admission/newPods.ts";
+import { listRaisedCharges } from "../../../shared/ownership/admission/objectQuotas.ts";
+import { dependsOnServerVersion, mayDependOnServerVersion } from "../../../shared/ownership/admission/podSecurity.ts";
 import { isSimulated } from "../../../shared/ownership/snapshot.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findPodNamespace } from "../../analysis/podPolicies.ts";
@@ -9,7 +12,7 @@ import type { Cluster, ObjectList, ObjectReadResult } from "../../cluster/ports.
 import type { OpenFile } from "../../documents/openFile.ts";
 import { resourcePolicyKinds } from "../../live/resourcePolicies.ts";
 
-/** Reads the policies of the namespaces in which the file starts new pods. */
+/** Reads the policies of the namespaces in which the file starts new pods, or takes more of a quota. */
 export async function fetchPodPolicies(
   sources: SnapshotDependencies,
   analysis: FileAnalyzer,
@@ -18,22 +21,26 @@ export async function fetchPodPolicies(
 ): Promise<void> {
   const { documentCache, live, namespaces, resourcePolicies, crds } = sources;
   const names = new Set<string>();
-  let isBase = false;
+  let [isBase, needsServerVersion] = [false, false];
   for (const document of file.parts)
     for (const [index, summary] of documentCache.summary(document).objects.entries()) {
       const name = findPodNamespace(sources, file, summary);
-      if (name === undefined || names.has(name)) continue;
+      if (name === undefined || (names.has(name) && !mayDependOnServerVersion(document.text))) continue;
       // Helm's hooks are not looked up. Any other workload shows by its answer whether the cluster may be asked.
       const answer = live.stored(file.target, summary.key);
       if (!("source" in answer || ("state" in answer && summary.hook !== undefined))) continue;
       if (analysis.getDocumentAnalysis(file, document).outcomes[index]?.verdict === "unchanged") continue;
       const snapshot = analysis.getSnapshots(file, document)[index];
-      if (snapshot === undefined || findWorkloadWithNewPods(snapshot) === undefined) continue;
+      const workload = snapshot && findWorkloadWithNewPods(snapshot);
+      if (snapshot === undefined || (workload === undefined && listRaisedCharges(snapshot).length === 0)) continue;
+      const root = { path: [], value: workload, type: snapshot.kind.type };
+      needsServerVersion ||= dependsOnServerVersion(getPodField(root, ...(findTemplateKeys(summary.key) ?? [])));
       names.add(name);
       isBase ||= isSimulated(snapshot.live);
     }
   await Promise.all([
     isBase && crds.scanWorkspace(),
+    needsServerVersion && resourcePolicies.fetchServerMinor(file.target),
     ...[...names].flatMap((name) => [
       namespaces.fetchByName(file.target, name, maxAgeMs),
       resourcePolicies.fetch(file.target, name, maxAgeMs),

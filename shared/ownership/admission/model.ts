@@ -13,6 +13,8 @@ export interface PodPolicies {
   readonly after: readonly Value[];
   /** Unset if there may be further LimitRanges, whose defaults complete a pod. */
   readonly knowsLimitRanges: boolean;
+  /** The API server's minor version, if it was read. */
+  readonly serverMinor?: number | undefined;
 }
 
 /** A Namespace, ResourceQuota or LimitRange that the commit applies, or deletes if it has no `value`. */
@@ -56,6 +58,11 @@ type KindName = { readonly apiVersion: string; readonly kind: string };
 /** The keys that lead to a kind's pod template; undefined if it has none. */
 export function findTemplateKeys({ apiVersion, kind }: KindName): readonly string[] | undefined {
   return templateKeysByKind.get(`${apiVersion} ${kind}`);
+}
+
+/** Whether a quota or LimitRange may refuse the object itself. */
+export function isChargedToQuota({ apiVersion, kind }: KindName): boolean {
+  return apiVersion === "v1" && (kind === "PersistentVolumeClaim" || kind === "Service");
 }
 
 export function isPodPolicy({ apiVersion, kind }: KindName): boolean {

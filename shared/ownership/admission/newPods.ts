@@ -11,7 +11,7 @@ import { withDefaults } from "../writes/defaults.ts";
 import { findTemplateKeys, getPodField, getPolicyName, type PodField, type PodPolicies, type PodViolation } from "./model.ts";
 
 /** Judges a pod template by the policies in `after`. */
-export type PodJudge = (template: PodField, policies: PodPolicies, replicas: number) => readonly PodViolation[];
+export type PodJudge = (template: PodField, policies: PodPolicies, replicas: number, workload: PodField) => readonly PodViolation[];
 
 /** Returns the workload as the apply leaves it, if it has a new pod template or more replicas. One that cannot be looked up counts as new. */
 export const findWorkloadWithNewPods: (snapshot: Snapshot) => Value | undefined = memoize((ownSnapshot) => {
@@ -42,8 +42,10 @@ export function findPodViolations(snapshot: Snapshot, judge: PodJudge): readonly
   const { podPolicies: policies, object, kind, live } = snapshot;
   const workload = policies && findWorkloadWithNewPods(snapshot);
   if (policies === undefined || workload === undefined) return [];
-  const judgeWorkload = (value: Value, after: readonly Value[]): readonly PodViolation[] =>
-    judge(getPodField({ path: [], value, type: kind.type }, ...(findTemplateKeys(object) ?? [])), { ...policies, after }, countPods(value));
+  const judgeWorkload = (value: Value, after: readonly Value[]): readonly PodViolation[] => {
+    const root = { path: [], value, type: kind.type };
+    return judge(getPodField(root, ...(findTemplateKeys(object) ?? [])), { ...policies, after }, countPods(value), root);
+  };
   const violations = judgeWorkload(workload, policies.after).filter(({ path }) => !hasPlaceholderAtOrBelow(object, path, kind.type));
   const liveObject = getUpToDateLiveObject(live);
   const tolerated =

@@ -39,7 +39,7 @@ export function findResourceViolations(template: PodField, policies: Policies, r
   ];
 }
 
-function readAmount(value: Value | undefined): number | undefined {
+export function readAmount(value: Value | undefined): number | undefined {
   return value == null ? undefined : toThousandths(String(value));
 }
 
@@ -85,7 +85,7 @@ function toPod(spec: PodField, containers: readonly Consumer[]): Consumer {
   };
 }
 
-function formatAmount(thousandths: number, resource: string): string {
+export function formatAmount(thousandths: number, resource: string): string {
   const units = thousandths / 1000;
   const [suffix, size] = (resource === "cpu" ? undefined : binarySizes.find(([, bytes]) => units >= bytes)) ?? ["", 1];
   return size === 1 && !Number.isInteger(units) ? `${thousandths}m` : `${Number((units / size).toFixed(2))}${suffix}`;

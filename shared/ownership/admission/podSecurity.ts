@@ -1,7 +1,7 @@
 /** The Pod Security Standards, as the label of a Namespace enforces them. Counterpart in Go: k8s.io/pod-security-admission/policy. */
-import { isMap, listAt, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
+import { fromPlainJson, isMap, listAt, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { formatList, formatShortValue } from "../words.ts";
-import { getPodField, listContainers, type PodField, type PodViolation, selectPodFields } from "./model.ts";
+import { getPodField, listContainers, type PodField, type PodPolicies, type PodViolation, selectPodFields } from "./model.ts";
 
 export const enforceLabel = "pod-security.kubernetes.io/enforce";
 
@@ -78,14 +78,38 @@ const fieldChecks: readonly FieldCheck[] = [
   ["both", "securityContext.runAsUser", (id, standard) => id !== 0 || standard.minor < 23 || !mustBeNonRoot(standard), "another user"],
 ];
 
+/** The first release that enforces the standards by default. */
+const oldestServerMinor = 23;
+
+/** Whether a manifest's text names any of the fields for which `dependsOnServerVersion` can hold. This test needs no parsing. */
+export function mayDependOnServerVersion(text: string): boolean {
+  return /\b(?:hostUsers|sysctls|seLinuxOptions|host|windows)\b/.test(text);
+}
+
+/** Whether servers of different versions may judge the pod differently. Only then is the version worth a request. */
+export function dependsOnServerVersion(template: PodField): boolean {
+  return ["baseline", "restricted"].some((level) => {
+    const namespace = fromPlainJson({ kind: "Namespace", metadata: { labels: { [enforceLabel]: level } } });
+    const [oldest, newest] = [oldestServerMinor, undefined].map((serverMinor) =>
+      findSecurityViolations(template, namespace, { namespace: "", serverMinor }).map(({ reason }) => reason),
+    );
+    return oldest?.join() !== newest?.join();
+  });
+}
+
 /** Lists what the Namespace's level forbids in a pod template, and what it requires of each container in vain. */
-export function findSecurityViolations(template: PodField, namespace: Value, name: string): readonly PodViolation[] {
+export function findSecurityViolations(
+  template: PodField,
+  namespace: Value,
+  { namespace: name, serverMinor = Number.POSITIVE_INFINITY }: Pick<PodPolicies, "namespace" | "serverMinor">,
+): readonly PodViolation[] {
   const level = stringAt(namespace, "metadata", "labels", enforceLabel);
   if (stringAt(namespace, "kind") !== "Namespace" || (level !== "baseline" && level !== "restricted")) return [];
   const [, minor = Number.POSITIVE_INFINITY] =
     /^v1\.(\d+)$/.exec(stringAt(namespace, "metadata", "labels", `${enforceLabel}-version`) ?? "") ?? [];
   const spec = getPodField(template, "spec");
-  const standard = { isRestricted: level === "restricted", minor: Number(minor), spec: spec.value };
+  // A server knows no later standard than that of its own version, which is also what "latest" means.
+  const standard = { isRestricted: level === "restricted", minor: Math.min(Number(minor), serverMinor), spec: spec.value };
   const subject = `namespace ${name} has ${enforceLabel}=${level}, which`;
   const forbid = ({ path }: PodField, what: string, replacement?: string): PodViolation => ({
     path,
@@ -110,6 +134,10 @@ export function findSecurityViolations(template: PodField, namespace: Value, nam
   const forbiddenAnnotations = listSetKeys(annotations.value)
     .filter((key) => key.startsWith("container.apparmor.security.beta.kubernetes.io/") && valueAt(annotations.value, key) === "unconfined")
     .map((key) => forbid(getPodField(annotations, key), "the AppArmor profile unconfined", "runtime/default"));
+  const forbiddenSeccompAnnotations = (standard.minor < 19 ? listSeccompAnnotationKeys(containers) : [])
+    .map((key) => getPodField(annotations, key))
+    .filter(({ value }) => typeof value === "string" && !/^(?:(?:runtime|docker)\/default$|localhost\/)/.test(value))
+    .map((one) => forbid(one, `the seccomp profile ${formatShortValue(one.value ?? null)}`, "runtime/default"));
   // OpenShift annotates each Namespace, and its own admission fills in what the restricted level requires.
   const isCompleted = valueAt(namespace, "metadata", "annotations", "openshift.io/sa.scc.uid-range") !== undefined;
   const omissions = (isCompleted ? [] : containers).flatMap((container) => {
@@ -123,7 +151,13 @@ export function findSecurityViolations(template: PodField, namespace: Value, nam
     const advice = `In the securityContext of ${stringAt(container.value, "name")}, set ${formatList(settings, 4)}`;
     return { path: context.path, policy: namespace, reason, advice };
   });
-  return [...forbiddenFields, ...forbiddenVolumes, ...forbiddenAnnotations, ...omissions];
+  return [...forbiddenFields, ...forbiddenVolumes, ...forbiddenAnnotations, ...forbiddenSeccompAnnotations, ...omissions];
+}
+
+/** Before 1.19, the standard judges seccomp by these annotations, and not by `seccompProfile`. */
+function listSeccompAnnotationKeys(containers: readonly PodField[]): readonly string[] {
+  const containerKeys = containers.map(({ value }) => `container.seccomp.security.alpha.kubernetes.io/${stringAt(value, "name")}`);
+  return ["seccomp.security.alpha.kubernetes.io/pod", ...containerKeys];
 }
 
 function listSetKeys(map: Value | undefined): readonly string[] {

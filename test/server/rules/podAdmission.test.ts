@@ -25,6 +25,13 @@ function web({ image = "web:1", replicas = 1, ...podSpec }: argo.Json = {}): arg
   );
 }
 const exposed = web({ hostNetwork: true });
+const traced: argo.Manifest = JSON.parse(
+  JSON.stringify(web()).replace('"labels"', '"annotations":{"container.seccomp.security.alpha.kubernetes.io/web":"unconfined"},$&'),
+);
+const pinnedNamespace = (version: string): argo.Manifest => ({
+  ...namespace("baseline"),
+  metadata: { name: "shop", labels: { [label]: "baseline", [`${label}-version`]: version } },
+});
 
 function listMessages({ stdout }: { readonly stdout: string }): readonly string[] {
   const { findings }: JsonReport = JSON.parse(stdout);
@@ -74,6 +81,12 @@ describe("with a cluster", () => {
       { before: [web()], after: [web({ replicas: 3 })], otherLiveObjects: [quota({ "limits.cpu": "2" }), defaults].map(toOld) },
       [expect.stringContaining("at most 2 of its pods will start: ResourceQuota compute allows 2 of limits.cpu in all")],
     ],
+    [
+      "a seccomp annotation under a standard before 1.19",
+      { before: [], after: [traced], otherLiveObjects: [toOld(pinnedNamespace("v1.18"))] },
+      [expect.stringContaining('forbids the seccomp profile "unconfined"')],
+    ],
+    ["the same under a later one", { before: [], after: [traced], otherLiveObjects: [toOld(pinnedNamespace("v1.19"))] }, []],
     ["an unchanged workload", { before: [exposed], otherLiveObjects: [toLive(namespace("baseline"))] }, []],
     ["a violation that already runs", { before: [exposed], after: [web({ hostNetwork: true, image: "web:2" })], otherLiveObjects }, []],
     ["no replicas", { before: [], after: [web({ hostNetwork: true, replicas: 0 })], otherLiveObjects }, []],
@@ -109,6 +122,59 @@ describe("with a cluster", () => {
     const cwd = folderWith({ "web.yaml": print(web()) }).root;
     const result = await cli("check -f web.yaml --server-side --strict -o json", { cwd, client: { ...cluster, listObjects } });
     expect([result.code, listMessages(result)]).toEqual([0, []]);
+  });
+});
+
+test.each([
+  ["latest", "v1.28.3-eks", 1],
+  ["v1.33", "v1.28.3", 1],
+  ["v1.28", "v1.34.3", 1],
+  ["latest", "v1.34.3", 0],
+  ["latest", undefined, 0],
+])("the standard %s on the server %s", async (version, kubeVersion, count) => {
+  // Version 1.29 of the standard allows this sysctl. The workload before it has the namespace's policies read first.
+  const tuned = web({ securityContext: { sysctls: [{ name: "net.ipv4.tcp_fin_timeout", value: "30" }] } });
+  const { cluster } = argo.setUp({ before: [], otherLiveObjects: [toOld(pinnedNamespace(version))] });
+  const client: Cluster = { ...cluster, getCapabilities: async () => (kubeVersion === undefined ? {} : { kubeVersion }) };
+  const cwd = folderWith({ "web.yaml": print({ ...web(), metadata: { name: "first", namespace: "shop" } }, tuned) }).root;
+  expect(listMessages(await cli("check -f web.yaml -o json", { cwd, client }))).toHaveLength(count);
+});
+
+describe("claims and Services", () => {
+  const enforced = (hard: argo.Json): argo.Manifest => toOld({ ...quota(hard), status: { hard } });
+  const claimSpec = (storage: string) => ({
+    accessModes: ["ReadWriteOnce"],
+    storageClassName: "gold",
+    resources: { requests: { storage } },
+  });
+  const claim = (storage: string) => inShop(createManifest("v1", "PersistentVolumeClaim", "data", { spec: claimSpec(storage) }));
+  const balancer = inShop(createManifest("v1", "Service", "web", { spec: { type: "LoadBalancer", ports: [{ port: 80 }] } }));
+  const range = inShop(
+    createManifest("v1", "LimitRange", "disks", { spec: { limits: [{ type: "PersistentVolumeClaim", max: { storage: "5Gi" } }] } }),
+  );
+  const volumeClaimTemplates = [{ metadata: { name: "data" }, spec: claimSpec("4Gi") }];
+  const statefulSet = { ...web(), kind: "StatefulSet", spec: { ...(web({ replicas: 3 }).spec as argo.Json), volumeClaimTemplates } };
+  const gold = createManifest("storage.k8s.io/v1", "StorageClass", "gold", { allowVolumeExpansion: true });
+  const tenGi = { "requests.storage": "10Gi" };
+
+  test.each<[string, argo.Manifest[], argo.Manifest[], argo.Manifest, RegExp | undefined]>([
+    ["a claim above the quota", [], [claim("50Gi")], enforced(tenGi), /will fail: ResourceQuota compute allows 10Gi .* needs 50Gi/],
+    ["a claim that grows above it", [claim("5Gi")], [claim("50Gi")], enforced(tenGi), /will fail: ResourceQuota/],
+    ["a class without room", [], [claim("1Gi")], enforced({ "gold.storageclass.storage.k8s.io/persistentvolumeclaims": "0" }), /will fail/],
+    ["a claim above the range", [], [claim("6Gi")], toOld(range), /will fail: LimitRange disks requires a claim of at most 5Gi/],
+    ["a load balancer", [], [balancer], enforced({ "services.loadbalancers": "0" }), /will fail: .* 0 of services.loadbalancers/],
+    ["a quota that is not in force yet", [], [claim("50Gi")], toOld(quota(tenGi)), /may fail/],
+    ["claim templates", [], [statefulSet], enforced(tenGi), /at most 2 of its pods will start: .* each pod needs 4Gi/],
+    ["a claim that just fits", [], [claim("10Gi")], enforced(tenGi), undefined],
+    ["a claim that was there before the quota", [claim("50Gi")], [claim("50Gi"), argo.config("a")], enforced(tenGi), undefined],
+    ["a quota that the commit raises", [], [quota({ "requests.storage": "99Gi" }), claim("50Gi")], enforced(tenGi), undefined],
+  ])("%s", async (_title, before, after, policy, message) => {
+    const commit = { before, after, otherLiveObjects: [policy, toLive(gold)] };
+    const expected = message === undefined ? [] : [expect.stringMatching(message)];
+    const result = await argo.run(commit, "check -R -f . -o json");
+    expect(listMessages(result)).toEqual(expected);
+    expect(result.stdout.includes('"action": "fail"')).toBe(message?.source.startsWith("will fail") === true);
+    expect((await argo.showInEditor(commit, "app/all.yaml")).filter((line) => /in all|requires a claim/.test(line))).toEqual(expected);
   });
 });
 
