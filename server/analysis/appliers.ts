@@ -8,7 +8,7 @@ import { readReleaseAnnotations } from "../../shared/manifest/helmMetadata.ts";
 import { chooseApplier } from "../../shared/ownership/appliers/applier.ts";
 import { createFolderApplierTally, type MajorityApplier } from "../../shared/ownership/appliers/folderVotes.ts";
 import { inferApplier, inferApplierForFirstApply } from "../../shared/ownership/appliers/inferApplier.ts";
-import { type Applier, getUpToDateLiveObject, type LiveLookupResult } from "../../shared/ownership/snapshot.ts";
+import { type Applier, getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../shared/ownership/snapshot.ts";
 import { type Derived, hasSameElements } from "../common/graph.ts";
 import { findTrackingController, getControllerKey, readDeployerConfig, readLiveController } from "../deployers/deployedBy.ts";
 import { adjustApplierForDeployer, findUnitApplier } from "../deployers/policy.ts";
@@ -149,7 +149,9 @@ export function createApplierResolver(sources: SessionSources, placements: Place
         applierFromEntries;
       const vote = detectedApplier.decided ? undefined : getFolderVoteState(file).vote.get();
       const createdBy = detectedApplier.decided ? undefined : detectedApplier.createdBy;
-      const isFirstApply = !detectedApplier.decided && (answer.state === "absent" || createdBy !== undefined);
+      // The base of a change was applied as a first apply, which leaves no record in an object that has only a name.
+      const isBareInBase = answer.state === "live" && isSimulated(answer) && answer.live.managedFields.length === 0;
+      const isFirstApply = !detectedApplier.decided && (answer.state === "absent" || createdBy !== undefined || isBareInBase);
       const inferredApplier = isFirstApply
         ? inferApplierForFirstApply(vote, createdBy)
         : vote === undefined

@@ -1,11 +1,13 @@
 /** The warnings and notes that the base of a change has too. Errors and data loss always count, and so does what the apply changes. */
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Plan, PlanFinding } from "../model/plan.ts";
+import { deployerOption } from "../rules/deployment/deployerOption.ts";
 import { unusedFile } from "../rules/deployment/unusedFile.ts";
 import { listFindings } from "./summary.ts";
 
-/** The note on an unused file is never old, since it tells why the edit of that file will not arrive. */
+/** The notes on an unused file and on an ignored option are never old, since they tell why the apply does not do what the files suggest. */
 export function mayBePreexisting({ code, severity, dataLoss, verdict }: PlanFinding): boolean {
+  if (code === deployerOption.code && verdict === "note" && severity === "information") return false;
   return (severity === "warning" || severity === "information") && dataLoss !== true && verdict !== "fails" && code !== unusedFile.code;
 }
 

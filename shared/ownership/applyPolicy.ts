@@ -4,6 +4,7 @@
  */
 
 import type { ManagerIdentity } from "../apply/model.ts";
+import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { Value } from "../fieldpath/value.ts";
 import type { ComparisonPolicy } from "./comparison/model.ts";
 import type { FieldSelector } from "./fieldSelector.ts";
@@ -52,8 +53,8 @@ export interface ApplyPolicy {
   readonly clientSideVersionsText?: string | undefined;
   readonly release?: HelmReleaseIdentity | undefined;
   readonly advice?: DeployerAdviceTexts;
-  /** Consequences of the deployer's options that concern the whole object. */
-  readonly warnings?: readonly FindingStatement[];
+  /** Consequences of the deployer's options that concern the whole object. By default each is a warning at `kind`. */
+  readonly warnings?: readonly (FindingStatement & { readonly severity?: Severity; readonly path?: FieldPath })[];
   /** One sentence for each option that affects the apply and is not modelled. Any of them makes the result uncertain. */
   readonly unmodelled?: readonly string[];
 }

@@ -1,5 +1,6 @@
 /** How Argo CD syncs an Application. Counterparts in Go: its `SyncAppState`, and `applyObject` of gitops-engine. */
 
+import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { ApplyPolicy, ManagerAdoptionPolicy, ObjectRecreationPolicy } from "../../../shared/ownership/applyPolicy.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
@@ -29,10 +30,19 @@ import { findHelmValuesKeyPath } from "./sources/valuesKeys.ts";
 import { checkHookType, isIdleHook } from "./sync/hooks.ts";
 import { getArgoPrunePolicy, hasAutomatedSync } from "./sync/pruneOptions.ts";
 import { runSync } from "./sync/syncDecision.ts";
-import { findUnknownSyncOptions, hasSyncOption, readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./sync/syncOptions.ts";
+import {
+  describeIgnoredSyncOptions,
+  findUnresolvedSyncOptions,
+  hasSyncOption,
+  readAppSyncOptions,
+  readObjectSyncOptions,
+  syncOptionsKey,
+} from "./sync/syncOptions.ts";
 import { listSyncWindowWarnings } from "./sync/syncWindows.ts";
 import { findFirstSyncAnnotations, findTrackingApplication, findTrackingLabels } from "./tracking.ts";
 import { isVersionAtLeast } from "./version.ts";
+
+const syncOptionsPath = fieldPath("metadata", "annotations", syncOptionsKey);
 
 export const argoApplicationDeployer: Deployer = {
   discovery: applicationDiscovery,
@@ -143,10 +153,11 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
       ...checkReplaceOptionOnLiveObject(request, method),
       ...checkFailOnSharedResource(request),
       ...checkHookType(request.manifest),
+      ...describeIgnoredSyncOptions(readObjectSyncOptions(request.manifest)).map((note) => ({ ...note, path: syncOptionsPath })),
     ],
     unmodelled: [
       ...unmodelled,
-      ...[findUnknownSyncOptions, listSettingsWarnings, listSyncWindowWarnings, listSkippedPatternWarnings].flatMap((list) =>
+      ...[findUnresolvedSyncOptions, listSettingsWarnings, listSyncWindowWarnings, listSkippedPatternWarnings].flatMap((list) =>
         list(request),
       ),
     ],

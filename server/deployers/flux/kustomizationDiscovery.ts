@@ -73,6 +73,7 @@ export const kustomizationDiscovery: UnitDiscovery = {
       editKustomization: applySpecOptions,
       listResources,
       loadsOutsideRoot: true,
+      toolWithoutPlugins: "Flux",
     });
     const rendering = await substituteVariables(
       relocateToDeclaringField(builtRendering, folder, pathField),

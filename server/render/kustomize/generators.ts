@@ -12,24 +12,47 @@ import { listExternalReferences } from "./localPart.ts";
 /** Reads a file that a kustomization or its generator names. Throws `RenderError`. */
 type ReadInput = (name: string, role: "yaml" | "raw") => Promise<ReferencedFile>;
 
+/** Fails as kustomize does without plugins, if an entry of `generators`, `transformers` or `validators` configures one. */
+export async function refusePlugin(entry: LocatedValue, tool: string, readInput: ReadInput): Promise<void> {
+  const isPlugin = (config: Value): boolean => /^(?!builtin$)[\w./-]+$/.test(stringAt(config, "apiVersion") ?? "");
+  const plugin = (await readConfigs(entry, readInput))?.find(({ value }) => isPlugin(value))?.value;
+  const kind = stringAt(plugin, "kind");
+  if (plugin === undefined || kind === undefined) return;
+  const nextStep =
+    listEncryptedSources(plugin) === undefined
+      ? "Commit the plugin's output, and list that under resources"
+      : "List the encrypted files under resources or secretGenerator, and set spec.decryption in the Flux Kustomization";
+  const message = `${tool} runs no kustomize plugins, and ${kind.slice(0, 100)} is one`;
+  throw new RenderError("broken", message, locateValueOnly(entry), { nextStep, failure: {} });
+}
+
+async function readConfigs(entry: LocatedValue, readInput: ReadInput): Promise<readonly LocatedValue[] | undefined> {
+  if (isInlinePatch(entry.value)) return parseInlineDocuments(entry);
+  return (await readInput(String(entry.value), "yaml").catch(ignoreRenderError))?.documents;
+}
+
+function ignoreRenderError(error: unknown): undefined {
+  if (!(error instanceof RenderError)) throw error;
+}
+
 /** Returns, for an entry of `generators`, the files that can be built as resources in its place, and what is missing then. */
 export async function replaceGenerator(entry: LocatedValue, readInput: ReadInput): Promise<readonly (ReferencedFile | RenderProblem)[]> {
-  const tryToRead = (...args: Parameters<ReadInput>): Promise<ReferencedFile | undefined> =>
-    readInput(...args).catch((error: unknown) => (error instanceof RenderError ? undefined : Promise.reject(error)));
   const describeUnknown = (name: string): RenderProblem => ({
     code: "plugin",
     message: `the generator ${name.slice(0, 100)} is a plugin, which is never run, so objects and deletions may be missing`,
     ...locateValueOnly(entry),
   });
-  const configs = isInlinePatch(entry.value) ? parseInlineDocuments(entry) : (await tryToRead(String(entry.value), "yaml"))?.documents;
+  const configs = await readConfigs(entry, readInput);
   if (configs === undefined) return [describeUnknown(String(entry.value))];
   const results: (ReferencedFile | RenderProblem)[] = [];
   for (const { value: config } of configs) {
     const sources = listEncryptedSources(config);
     if (sources === undefined) results.push(describeUnknown(stringAt(config, "kind") ?? "without a kind"));
     for (const { name, secret } of sources ?? []) {
-      const input = await tryToRead(name, secret === undefined ? "yaml" : "raw");
+      const input = await readInput(name, secret === undefined ? "yaml" : "raw").catch(ignoreRenderError);
       if (input === undefined) results.push(describeUnknown(`that reads ${name}`));
+      else if (!isEncrypted(input))
+        results.push(describePlainFile(name, stringAt(config, "kind") ?? "", entry), ...(secret === undefined ? [input] : []));
       else if (secret === undefined && input.documents.every(({ value }) => canBuildEncrypted(value))) results.push(input);
       else {
         const message = `${secret === undefined ? name : `Secret ${secret}`} is encrypted with SOPS`;
@@ -40,6 +63,22 @@ export async function replaceGenerator(entry: LocatedValue, readInput: ReadInput
     }
   }
   return results;
+}
+
+/** SOPS always writes an encrypted checksum, in any format. In a manifest it lies below the key `sops`. */
+function isEncrypted({ text, documents }: ReferencedFile): boolean {
+  return text.includes("ENC[") && (documents.length === 0 || documents.some(({ value }) => isMap(valueAt(value, "sops"))));
+}
+
+/** The problem is reported at the generator, since a code frame of the file would show its secrets. */
+function describePlainFile(name: string, generatorKind: string, entry: LocatedValue): RenderProblem {
+  return {
+    code: "broken",
+    message: `${name} is not encrypted with SOPS, so ${generatorKind} cannot decrypt it`,
+    nextStep: "Encrypt it with sops --encrypt --in-place. If it was pushed, Git has its secrets as plain text: replace them",
+    failure: {},
+    ...locateValueOnly(entry),
+  };
 }
 
 /** The files that KSOPS or SopsSecretGenerator decrypts: manifests, or the data of `secret`. Undefined for any other generator. */

@@ -51,6 +51,8 @@ export interface DeployerBuildOptions extends Pick<KustomizeReadOptions, "loadsO
   editKustomization(fields: KustomizationFields): KustomizationFields;
   /** Lists the resources for the kustomization that the deployer generates if the folder has none. */
   listResources?(): Promise<readonly string[]>;
+  /** The deployer's name, if it always builds with plugins disabled. */
+  readonly toolWithoutPlugins?: string;
   /** True if the deployer can build with `--enable-helm`. */
   readonly inflatesCharts?: boolean;
   /** True if the deployer passes the cluster's Kubernetes version and API versions to the charts in `helmCharts`. */

@@ -9,7 +9,7 @@ import { isLackedByDeployer } from "../../files/readPolicy.ts";
 import { statPath } from "../../files/regularFile.ts";
 import { getFields, type LocatedValue, locateGeneratedText, parseLocatedDocuments } from "../locatedValues.ts";
 import { RenderError, type RenderProblem } from "../model.ts";
-import { replaceGenerator } from "./generators.ts";
+import { refusePlugin, replaceGenerator } from "./generators.ts";
 import type { ChartInflater } from "./helmCharts.ts";
 import {
   createKustomizeInputReader,
@@ -230,6 +230,10 @@ function createLayerReader(options: KustomizeReadOptions, inputReader: Kustomize
   return async (folder: string, referrer: LocatedValue | undefined, overrides?: DeployerBuildOptions): Promise<UnresolvedLayer> => {
     const { file, fields: originalFields } = await readKustomization(folder, referrer, overrides);
     const fields = overrides?.editKustomization(originalFields) ?? originalFields;
+    const { toolWithoutPlugins } = options.overrides ?? {};
+    if (toolWithoutPlugins !== undefined)
+      for (const entry of listEntries(fields, "generators", "transformers", "validators"))
+        await refusePlugin(entry, toolWithoutPlugins, (name, role) => readInput({ path: name, role, entry }, folder));
     assertOnlySupportedKeys(fields, referrer === undefined);
     refuseMalformedLists(fields);
     if (referrer !== undefined && hasNoContent(fields)) throw new RenderError("broken", "kustomize refuses an empty kustomization", file);

@@ -12,6 +12,8 @@ import type { Rule } from "../rule.ts";
  * the file. `FailOnSharedResource=true` fails the sync if another Application tracks the object. An object whose hook annotation names no known
  * phase is never applied, and is pruned if it exists.
  *
+ * A sync option that Argo CD does not know, such as one in the wrong letter case, has no effect. That is information.
+ *
  * What to do: remove the option, from the live object too, unless you mean it.
  */
 export const deployerOption: Rule = {

@@ -9,6 +9,7 @@ import { has, iteratePaths } from "../../fieldpath/set.ts";
 import { isList, stringAt, type Value } from "../../fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
+import { isMetadataAddedByManager } from "../deployers.ts";
 import { listEarlierValues } from "../mergeBase.ts";
 import { computeAppliedLeafFields, findAtomicAncestor, isEntryOfApplier, readLastAppliedObject } from "../owners.ts";
 import type { FieldConflict } from "../predict.ts";
@@ -23,12 +24,14 @@ export interface DiscardedEdit extends FieldValueChange, Pick<FieldConflict, "ma
 }
 
 export function listDiscardedEdits(snapshot: Snapshot): readonly DiscardedEdit[] {
-  const { live, object, kind } = snapshot;
+  const { live, object, kind, applier, policy } = snapshot;
   if (live.state !== "live" || live.stale !== undefined) return [];
   return listKeptFields(snapshot, live.live).flatMap((path) => {
     const [liveValue, sent] = [live.live.object, object.value].map((value) => valueAtPath(value, path, kind.type));
     const change = { path, live: liveValue, sent };
     if ((sent !== undefined && isSatisfiedByLive(sent, liveValue)) || explainEquivalentValues(snapshot, change) !== undefined) return [];
+    // The deployer writes its tracking metadata itself, so its absence from the file is no edit.
+    if (sent === undefined && applier.decided && isMetadataAddedByManager(applier.manager, path, policy)) return [];
     if (hasPlaceholderAtOrBelow(object, path, kind.type) || findUnknownInputAffecting(snapshot, path) !== undefined) return [];
     const owners = live.live.managedFields.filter(({ fields }) => has(fields, findAtomicAncestor(kind.type, path) ?? path));
     const managers = owners.filter((owner) => !isEntryOfApplier(snapshot, owner));

@@ -89,7 +89,7 @@ test.each<[string, string, string, ...Edit[]]>([
     "client-side notChecked",
     ["argo/app.yaml", "jqPathExpressions: [", "jqPathExpressions: ['.. | .a?', "],
   ],
-  ["argo-jq-quoted", "with an unknown option", "client-side notChecked", syncOption("Future=true")],
+  ["argo-jq-quoted", "with an option that is a variable", "client-side notChecked", syncOption(`"Replace=\${REPLACE}"`)],
   [
     "argo-jq-quoted",
     "of an excluded kind",
@@ -169,6 +169,6 @@ chartTest("a forced HelmRelease is described in Flux's terms", async () => {
 });
 
 test("an object that is not checked names the option", async () => {
-  const { report } = await check("argo-jq-quoted", [syncOption("Future=true")]);
-  expect(report.units[0]?.objects[0]?.reason).toBe("the sync option Future=true is not modelled");
+  const { report } = await check("argo-jq-quoted", [syncOption(`"Replace=\${REPLACE}"`)]);
+  expect(report.units[0]?.objects[0]?.reason).toBe(`the sync option Replace=\${REPLACE} is known only at apply time`);
 });

@@ -43,6 +43,7 @@ const applyRelevantFields: readonly (readonly string[])[] = [
   ["syncPolicy"],
   ["ignoreDifferences"],
 ];
+const resourcesFinalizer = "resources-finalizer.argocd.argoproj.io";
 const applicationTypeMeta = asMap(fromPlainJson({ apiVersion: "argoproj.io/v1alpha1", kind: "Application" }));
 
 export async function expandApplicationSet(applicationSet: Value, repository: Repository): Promise<ExpandedApplicationSet> {
@@ -87,8 +88,9 @@ async function generateApplications(spec: Value | undefined, repository: Reposit
     const parameterSets = await generateParameters(generator, expansion);
     if (!expansion.usesGoTemplate && parameterSets.length > 0)
       refuseGoSyntax(template, parameterSets.length > 1 || listAt(spec, "generators").length > 1);
+    const completedTemplate = addDefaultFinalizer(template, spec);
     for (const templateData of parameterSets) {
-      const application = renderApplication(template, stringAt(spec, "templatePatch") ?? "", templateData, expansion);
+      const application = renderApplication(completedTemplate, stringAt(spec, "templatePatch") ?? "", templateData, expansion);
       if (expansion.budget.remaining < 0) return { applications, gap: "generates too many Applications" };
       if (application !== undefined) applications.push(application);
       else
@@ -102,6 +104,26 @@ async function generateApplications(spec: Value | undefined, repository: Reposit
     hasEmptyGenerator: expansion.gitGeneratorsWithoutMatch.length > 0,
     ...(incompleteReason !== undefined && { gap: incompleteReason }),
   };
+}
+
+/** An Application takes its resources along unless the set says otherwise. Counterpart in Go: `RenderTemplateParams`. */
+function addDefaultFinalizer(template: ValueMap, spec: Value | undefined): ValueMap {
+  const preservesResources = valueAt(spec, "syncPolicy", "preserveResourcesOnDeletion") === true;
+  return preservesResources || listFinalizers(template).length > 0 ? template : withFinalizers(template, [resourcesFinalizer]);
+}
+
+function listFinalizers(application: Value): readonly string[] {
+  return stringsAt(application, "metadata", "finalizers");
+}
+
+function withFinalizers(application: ValueMap, finalizers: readonly string[]): ValueMap {
+  return applyJsonMergePatch(application, asMap(fromPlainJson({ metadata: { finalizers } })));
+}
+
+/** A templatePatch is a strategic merge patch, so its finalizers join those of the template. */
+function mergeFinalizers(patch: ValueMap, application: Value): ValueMap {
+  if (!isList(valueAt(patch, "metadata", "finalizers"))) return patch;
+  return withFinalizers(patch, [...new Set([patch, application].flatMap(listFinalizers))]);
 }
 
 /** Without goTemplate, `{{ .name }}` stays as text. That is an error only in the fields that cannot hold such text. */
@@ -141,7 +163,7 @@ function renderApplication(
   const rendered = asMap(renderTemplateStrings(template, templateData));
   // A templatePatch cannot change the project.
   const project = new Map([["spec", new Map([["project", valueAt(rendered, "spec", "project") ?? null]])]]);
-  const application = [patchFields, project, applicationTypeMeta].reduce(applyJsonMergePatch, rendered);
+  const application = [mergeFinalizers(patchFields, rendered), project, applicationTypeMeta].reduce(applyJsonMergePatch, rendered);
   const texts = applyRelevantFields.flatMap((field) => listScalars(valueAt(application, "spec", ...field)));
   return texts.some((text) => String(text).includes("{{")) ? undefined : application;
 }

@@ -8,6 +8,7 @@ import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldp
 import { formatObjectKey } from "../../../../shared/ownership/words.ts";
 import { getGroupKind } from "../../../../shared/schema/kindNames.ts";
 import { deferredApply } from "../../../rules/deployment/deferredApply.ts";
+import { deployerOption } from "../../../rules/deployment/deployerOption.ts";
 import { generateName } from "../../../rules/validity/generateName.ts";
 import type { DeployerConfig, UnitDecision, UnitRun } from "../../deployer.ts";
 import { looksPinned } from "../../sourceFolders.ts";
@@ -18,7 +19,7 @@ import { isRegistrySource, listSources } from "../sources/source.ts";
 import { predictArgoHook, readList, runsInSync } from "./hooks.ts";
 import { findPruneOption, hasAutomatedOption, hasAutomatedSync } from "./pruneOptions.ts";
 import { findClosedWindow, findSkippedReconciliation, findStuckSync, findUnwatchedEdits } from "./syncHolds.ts";
-import { readAppSyncOptions, syncOptionsKey } from "./syncOptions.ts";
+import { describeIgnoredSyncOptions, readAppSyncOptions, syncOptionsKey } from "./syncOptions.ts";
 import { block, isRefused, type SyncOutcome, startNothing } from "./syncOutcome.ts";
 import {
   describeExtraSteps,
@@ -65,6 +66,7 @@ export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
         (finding): StepFinding => (finding.verdict === "note" ? finding : { unitName: name, operation: "Sync", ...finding }),
       ),
       ...(decision !== undefined && (hasStoppedChange || decision.nextStep !== undefined) ? [explainWaiting(name, decision)] : []),
+      ...describeIgnoredSyncOptions(readAppSyncOptions(config)).map((note) => ({ ...note, rule: deployerOption })),
     ],
   };
 }

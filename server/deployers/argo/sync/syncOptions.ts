@@ -1,5 +1,7 @@
 /** Argo CD's sync options: a list in the Application, and a comma-separated annotation on each object. */
 import { stringAt, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import type { FindingStatement } from "../../../../shared/ownership/finding.ts";
+import { formatList, pluralize } from "../../../../shared/ownership/words.ts";
 import type { ApplyRequest, DeployerConfig } from "../../deployer.ts";
 
 export const syncOptionsKey = "argocd.argoproj.io/sync-options";
@@ -21,24 +23,42 @@ export function hasSyncOption(request: ApplyRequest, option: string): boolean {
   return readObjectSyncOptions(request.manifest).includes(option) || readAppSyncOptions(request).includes(option);
 }
 
-export function findUnknownSyncOptions(request: ApplyRequest): readonly string[] {
+/** An option that still holds a variable may turn out to be any other. */
+export function findUnresolvedSyncOptions(request: ApplyRequest): readonly string[] {
   return [...readAppSyncOptions(request), ...readObjectSyncOptions(request.manifest)]
-    .filter((option) => !knownSyncOptions.has(/^(\w+)=\w+$/.exec(option)?.[1]?.toLowerCase() ?? ""))
-    .slice(0, 5)
-    .map((option) => `the sync option ${option.slice(0, 60)} is not modelled`);
+    .filter(hasVariable)
+    .slice(0, maxReportedOptions)
+    .map((option) => `the sync option ${option.slice(0, 60)} is known only at apply time`);
 }
 
-/**
- * The sync options of Argo CD 3.5, in lower case. Argo CD ignores an option with the wrong letter case, so it is not reported as
- * unmodelled.
- */
-const knownSyncOptions: ReadonlySet<string> = new Set(
-  [
+/** Argo CD looks an option up by its exact text, so any other has no effect. Returns one note for all of those, or none. */
+export function describeIgnoredSyncOptions(
+  options: readonly string[],
+): readonly (FindingStatement & { readonly severity: "information" })[] {
+  const ignoredOptions = [...new Set(options)].filter((option) => !knownSyncOptions.includes(option) && !hasVariable(option));
+  const [firstOption] = ignoredOptions;
+  if (firstOption === undefined) return [];
+  const names = formatList(
+    ignoredOptions.map((option) => option.slice(0, 60)),
+    maxReportedOptions,
+  );
+  const intendedOption = knownSyncOptions.find((known) => known.toLowerCase() === firstOption.toLowerCase());
+  const detail = `Argo CD ignores the unknown sync ${pluralize(ignoredOptions.length, "option", "options")} ${names}`;
+  return [{ severity: "information", verdict: "note", detail, advice: intendedOption && `Write ${intendedOption}` }];
+}
+
+function hasVariable(option: string): boolean {
+  return option.includes("${") || option.includes("{{");
+}
+
+const maxReportedOptions = 5;
+
+/** The sync options of Argo CD 3.5, including those that only state a default. */
+const knownSyncOptions: readonly string[] = [
+  ...[
     ...["ServerSideApply", "Replace", "Force", "Prune", "CreateNamespace", "RespectIgnoreDifferences", "ClientSideApplyMigration"],
-    ...["FailOnSharedResource"],
-    // These options do not affect the object that a sync stores.
-    ...["Validate", "SkipDryRunOnMissingResource", "ApplyOutOfSyncOnly", "PruneLast", "PrunePropagationPolicy", "Delete"],
-    // These settings belong elsewhere in an Application, and Argo CD ignores them as sync options.
-    ...["ServerSideDiff", "SelfHeal"],
-  ].map((name) => name.toLowerCase()),
-);
+    ...["FailOnSharedResource", "Validate", "SkipDryRunOnMissingResource", "ApplyOutOfSyncOnly", "PruneLast", "Delete"],
+  ].flatMap((name) => [`${name}=true`, `${name}=false`]),
+  ...["Prune=confirm", "Delete=confirm"],
+  ...["foreground", "background", "orphan"].map((policy) => `PrunePropagationPolicy=${policy}`),
+];
