@@ -164,10 +164,17 @@ describe("a sync option that Argo CD does not know", () => {
 
   test("gets that note in the editor, with the right spelling", async () => {
     const after = [argo.config("a", "debug", { "sync-options": "replace=True" })];
-    const commitWithOptions = { before: [argo.config("a")], after, spec: { syncPolicy } };
-    expect(await argo.showInEditor(commitWithOptions, "app/all.yaml")).toEqual([
+    expect(await argo.showInEditor({ before: [argo.config("a")], after }, "app/all.yaml")).toEqual([
       expect.stringMatching(/^information: .*Argo CD ignores the unknown sync option replace=True. Write Replace=true/),
     ]);
-    expect(await argo.showInEditor(commitWithOptions, "argo/app.yaml")).toContainEqual(expect.stringContaining("RetryOnError=true"));
+  });
+
+  test("gets that note in the editor, at the Application", async () => {
+    const application = printObjects(argo.createApplication({ syncPolicy: { automated: {}, syncOptions: ["Validate=false"] } }));
+    const { type, editor, uriOf } = await editRepository(commit({ "argo.yaml": application, "app/all.yaml": argo.print(argo.config("a")) }));
+    await type("argo.yaml", "Validate=false", "RetryOnError=true");
+    const listMessages = async () => (await editor.diagnostics(uriOf("argo.yaml"))).map(({ message }) => String(message));
+    const messages = await editor.until(listMessages, (found) => found.some((message) => message.includes("Argo CD ignores")));
+    expect(messages).toContainEqual(expect.stringContaining("RetryOnError=true"));
   });
 });
