@@ -17,7 +17,6 @@ import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
 import { settleUnchangedUnknowns } from "../simulation/unchangedUnknowns.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import type { Sides } from "./changedInputs.ts";
-import { listEncryptedChanges } from "./encryptedChanges.ts";
 import { listInputChanges } from "./inputChanges.ts";
 import { markUntouchedGaps } from "./untouchedGaps.ts";
 import { findUnusedValues } from "./unusedValues.ts";
@@ -25,7 +24,7 @@ import { findUnusedValues } from "./unusedValues.ts";
 export interface BaseComparison {
   /** Completes the prediction of a unit, before it is run. */
   refine(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit>;
-  /** Sets `inputChanges`, a note on removed objects, and `isPreexisting` on the findings and gaps that the base has too. */
+  /** Sets `inputChanges`, a note on removed objects, and `isPreexisting` on the findings that the base has too. */
   completePlan(plan: Plan): Promise<Plan>;
 }
 
@@ -49,7 +48,8 @@ export function createBaseComparison(
     );
   }
 
-  async function settleUnknowns(unit: ApplyUnit, plan: PredictedUnit): Promise<PredictedUnit> {
+  async function settleUnknowns(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit> {
+    const plan = prediction.gaps.length === 0 ? prediction : markUntouchedGaps(prediction, revision, findClusterView?.(unit).own);
     const hasUnknowns = plan.gaps.some(({ cause }) => cause === "encrypted") || plan.objects.some(({ action }) => action === "notChecked");
     const own = hasUnknowns ? findClusterView?.(unit).own : undefined;
     // With a note, the cluster has an earlier commit than the base.
@@ -78,12 +78,8 @@ export function createBaseComparison(
       if (plan.unit.source.kind !== "chart" || plan.objects.length === 0) return plan;
       return { ...plan, findings: [...plan.findings, ...(await getOrCompute(valueFindingsById, unit.id, () => checkValues(unit)))] };
     },
-    async completePlan(runPlan) {
-      const ownPlan = findFormerUnit(runPlan.unit) === undefined ? runPlan : markUntouchedGaps(runPlan, revision);
-      const inputChanges = [
-        ...(await listInputChanges({ head, base, revision }, ownPlan)),
-        ...(await listEncryptedChanges(revision, ownPlan)),
-      ];
+    async completePlan(ownPlan) {
+      const inputChanges = await listInputChanges({ head, base, revision }, ownPlan);
       const plan = noteRemovals(inputChanges.length === 0 ? ownPlan : { ...ownPlan, inputChanges });
       const former = findFormerUnit(plan.unit);
       if (findClusterView === undefined || former === undefined || !listFindings([plan]).some(mayBePreexisting)) return plan;

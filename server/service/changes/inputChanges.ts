@@ -1,4 +1,4 @@
-/** What a change does to the version and values of a chart that was not fetched or is not known, since no rendering can show it. */
+/** What no rendering can show of a change: the version and values of a chart that was not fetched or is not known, and encrypted keys. */
 
 import { basename } from "node:path";
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -10,6 +10,7 @@ import { toMountPath } from "../../files/mounts.ts";
 import type { InputChange, Plan } from "../../model/plan.ts";
 import { locateWholeFile, parseLocatedDocuments } from "../../render/locatedValues.ts";
 import { listUnitPaths, type Sides } from "./changedInputs.ts";
+import { listEncryptedChanges } from "./encryptedChanges.ts";
 
 const [maxFiles, maxValues] = [10, 10_000];
 /** Any value may end up in a Secret, so only booleans and the values of these keys are shown. */
@@ -18,8 +19,12 @@ const publicKeyPattern =
 /** The lists whose items have names that are no secret, and say more than an index. */
 const namedListPattern = /^(?:dependencies|helmCharts|helm\.parameters)$|(?:^|\.)env$/;
 
+export async function listInputChanges(sides: Sides, plan: Plan): Promise<readonly InputChange[]> {
+  return [...(await listChartInputChanges(sides, plan)), ...(await listEncryptedChanges(sides.revision, plan))];
+}
+
 /** Leaves out Kubernetes objects, such as a HelmRelease: the unit that applies them shows their diff. */
-export async function listInputChanges({ head, revision }: Sides, { unit, gaps }: Plan): Promise<readonly InputChange[]> {
+async function listChartInputChanges({ head, revision }: Sides, { unit, gaps }: Plan): Promise<readonly InputChange[]> {
   if (unit.source.kind !== "unavailable" && !gaps.some(({ cause }) => cause === "not-fetched")) return [];
   const generatorPaths = unit.declaration?.isManifest && unit.declaration.renderBlocker ? listUnitPaths(unit, revision.root) : [];
   const isInput = (file: string): boolean =>

@@ -171,7 +171,9 @@ describe("a sync option that Argo CD does not know", () => {
 
   test("gets that note in the editor, at the Application", async () => {
     const application = printObjects(argo.createApplication({ syncPolicy: { automated: {}, syncOptions: ["Validate=false"] } }));
-    const { type, editor, uriOf } = await editRepository(commit({ "argo.yaml": application, "app/all.yaml": argo.print(argo.config("a")) }));
+    const { type, editor, uriOf } = await editRepository(
+      commit({ "argo.yaml": application, "app/all.yaml": argo.print(argo.config("a")) }),
+    );
     await type("argo.yaml", "Validate=false", "RetryOnError=true");
     const listMessages = async () => (await editor.diagnostics(uriOf("argo.yaml"))).map(({ message }) => String(message));
     const messages = await editor.until(listMessages, (found) => found.some((message) => message.includes("Argo CD ignores")));

@@ -71,6 +71,12 @@ describe("what the base left unchecked too", () => {
     expect(stdout).not.toMatch(/--fetch|already had/);
   });
 
+  test("is listed if the edited file also loses an object", async () => {
+    const withTwo = { ...before, "a/config.yaml": printObjects(configMap("a"), configMap("gone")) };
+    const stdout = await comment(withTwo, { "a/config.yaml": printObjects(configMap("a", { level: "debug" })) });
+    expect(stdout).toContain("either: 1 (not-fetched) in ` b `");
+  });
+
   test.each([
     ["its version", kustomization("v2")],
     ["its kustomization", `${kustomization("v1")}namespace: other\n`],

@@ -276,7 +276,11 @@ describe("a generator plugin", () => {
   test.each([
     ["KSOPS", {}, "encrypted"],
     ["KSOPS with secretFrom", { "web/secrets.yaml": secretFrom, "web/a.env": "A=ENC[AES256_GCM,data:AAAA]\n" }, "encrypted"],
-    ["an unknown one", { "web/secrets.yaml": "apiVersion: example.com/v1\nkind: Vault\n" }, "objects and deletions may be missing"],
+    [
+      "an unknown one",
+      { "web/secrets.yaml": "apiVersion: example.com/v1\nkind: Vault\n" },
+      "not checked in the base either: 2 (unknown-input, unsupported)",
+    ],
   ])("leaves the rest to be built: %s", async (_, files, gap) => {
     const { edit, review } = open("ksops-blocks-whole-app", files);
     edit("web/deployment.yaml", "1.0.0", "1.1.0");
