@@ -85,14 +85,19 @@ export function planObjectRetirement(file: string, givenSnapshot: Snapshot, mana
   return { ...planned, command, undoCommand };
 }
 
-/** Naming an unknown manager says that it was a deployer. A controller or an edit by hand needs a role in `.field-ownership.yaml` first. */
+/**
+ * Naming a manager says that it deployed the object, even if its entry has little in common with the file. A controller or an edit by hand
+ * needs a role in `.field-ownership.yaml` first.
+ */
 function withDeployerRole(snapshot: Snapshot, managerName: string): Snapshot {
   const { live, names } = snapshot;
-  const entries = live.state === "live" ? live.live.managedFields : [];
-  const isUnknown = entries.some(
-    (entry) => entry.manager === managerName && getManagerRole(snapshot, entry) === "unknown" && !isAnonymous(snapshot, entry),
+  if (managerName === allManagers || live.state !== "live") return snapshot;
+  const namedEntries = live.live.managedFields.filter(
+    (entry) =>
+      isNamed(entry, managerName) && ["deployer", "unknown"].includes(getManagerRole(snapshot, entry)) && !isAnonymous(snapshot, entry),
   );
-  return isUnknown ? { ...snapshot, names: { ...names, roles: { ...names.roles, [managerName]: "deployer" } } } : snapshot;
+  const roles = Object.fromEntries(namedEntries.map(({ manager }) => [manager, "deployer" as const]));
+  return { ...snapshot, names: { ...names, roles: { ...names.roles, ...roles } } };
 }
 
 /** A tool's name, such as "flux" or "argocd", stands for all of its field managers. */

@@ -197,7 +197,7 @@ test("under a client-side deployer the values are removed, and the undo script b
   write("new.yaml", printPod(""));
   await run("kubectl apply --server-side --field-manager Terraform -f old.yaml && kubectl apply -f new.yaml");
   const template = await get("podtemplate/values", ".template");
-  await attempt("ownership migrate --retire all -f new.yaml --apply-with client-side --script retire.sh");
+  await attempt("ownership migrate --retire terraform -f new.yaml --apply-with client-side --script retire.sh");
   await run("sh retire.sh");
   expect(JSON.parse(await get("podtemplate/values", ".template.spec.containers"))).toEqual([
     expect.not.objectContaining({ env: expect.anything() }),

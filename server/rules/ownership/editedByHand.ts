@@ -1,3 +1,4 @@
+import { describeDeletedSecretKeys } from "../removals/lostSecretKeys.ts";
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
@@ -59,10 +60,10 @@ function describeRevertedManualEdit(snapshot: Snapshot, { path, owner, live, sen
 export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Leftover>[] {
   const additions = findLeftovers(snapshot).filter(({ role }) => role === "hand");
   if (additions.length === 0) return [];
-  // `excluded-field` reports a live field that excludes one of the manifest, and `removes-field` what goes with a removed ancestor.
+  // `excluded-field` reports a live field that excludes one of the manifest, and `removes-field` what goes with an ancestor or loses data.
   const reportedPaths = [
     ...findExclusiveFieldPairs(snapshot).map(({ stays }) => stays),
-    ...findDroppedFields(snapshot).removed.map(({ path }) => path),
+    ...[...findDroppedFields(snapshot).removed, ...describeDeletedSecretKeys(snapshot)].map(({ path }) => path),
   ];
   const unreported = additions.filter(({ path }) => !reportedPaths.some((reportedPath) => isAtOrBelow(path, reportedPath)));
   const isProtected = ({ path }: Leftover): number => Number(describeRemovalHarm(snapshot, path) !== undefined);

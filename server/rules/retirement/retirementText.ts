@@ -20,9 +20,14 @@ export function nameFormerDeployer({ names, policy }: Snapshot, owner: ManagedFi
 }
 
 /** Names the other deployers of a retirement. Undefined if its entries are the applier's own past, or nobody's. */
-export function nameRetiredDeployers(snapshot: Snapshot, { entries }: Retirement): string | undefined {
+export function nameRetiredDeployers(snapshot: Snapshot, retirement: Retirement): string | undefined {
+  const names = listRetiredDeployers(snapshot, retirement);
+  return names.length === 0 ? undefined : formatList(names);
+}
+
+function listRetiredDeployers(snapshot: Snapshot, { entries }: Retirement): readonly string[] {
   const names = entries.flatMap((entry) => (getManagerRole(snapshot, entry) === "deployer" ? nameFormerDeployer(snapshot, entry) : []));
-  return names.length === 0 ? undefined : formatList([...new Set(names)]);
+  return [...new Set(names)];
 }
 
 /** The cure for a finding that old entries cause. Undefined if there is no command. */
@@ -36,7 +41,9 @@ export function adviseRetirement(snapshot: Snapshot, retirement: Retirement): Ad
     step.removed.filter(({ path }) => !isTrackingField(snapshot, path)),
     "s",
   );
-  const handOver = deployerNames === undefined ? "merge the old entry into the current one" : "take over its fields";
+  const deployerCount = listRetiredDeployers(snapshot, retirement).length;
+  const handOver =
+    deployerCount === 0 ? "merge the old entry into the current one" : `take over ${pluralize(deployerCount, "its", "their")} fields`;
   const action =
     step.method === "remove"
       ? `remove ${formatFieldPaths(step.removed)} from the live object`
@@ -46,7 +53,7 @@ export function adviseRetirement(snapshot: Snapshot, retirement: Retirement): Ad
     deployerNames === undefined
       ? [capitalize(action)]
       : activeUnits.length === 0
-        ? [`If ${deployerNames} no longer deploys this, ${action}`]
+        ? [`If ${deployerNames} no longer ${pluralize(deployerCount, "deploys", "deploy")} this, ${action}`]
         : [...activeUnits.map(describeFirstStep), `Then ${action}`];
   const command = getCommandBuilder(snapshot)(retirement);
   const scriptHint = command === undefined ? ["kubectl ownership migrate --retire writes the script for that"] : [];

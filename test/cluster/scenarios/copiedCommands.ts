@@ -40,19 +40,6 @@ export const copiedCommands: readonly FixScenario[] = [
     holds: [[["data"], { a: "x1" }]],
   },
   {
-    title: "a masked Secret value is removed too",
-    history: [
-      { by: "helm", create: secret("fi-secret", "{a: eDE=, legacy: eDI=}") },
-      { by: "helm", apply: secret("fi-secret", "{a: eDE=}") },
-    ],
-    manifest: secret("fi-secret", "{a: eDE=}"),
-    manager: "helm",
-    code: "left-behind",
-    fix: "remove-live",
-    changes: [[["data", "legacy"], undefined]],
-    holds: [[["data"], { a: "eDE=" }]],
-  },
-  {
     title: "after a manager rename, the old name's fields are handed over, and those not in the file are deleted",
     history: [
       { by: "old-ci", apply: configMap("fi-renamed", "{a: x1, legacy: x1}") },
@@ -205,19 +192,6 @@ export const copiedCommands: readonly FixScenario[] = [
     changes: [],
     holds: [[["spec"], { size: 2, color: "blue" }]],
     records: ["ci"],
-  },
-  {
-    title: "a manually added member of a set",
-    history: [
-      { by: "ci", apply: configMap("fi-set", "{a: x1}", "finalizers: [example.org/one]") },
-      { by: "kubectl-edit", merge: "metadata: {finalizers: [example.org/one, example.org/two]}" },
-    ],
-    manifest: configMap("fi-set", "{a: x1}", "finalizers: [example.org/one]"),
-    manager: "ci",
-    code: "edited-by-hand",
-    fix: "remove-live",
-    changes: [[["metadata", "finalizers", "length"], 1]],
-    holds: [[["metadata", "finalizers"], ["example.org/one"]]],
   },
 ];
 

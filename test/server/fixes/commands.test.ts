@@ -97,7 +97,7 @@ spec:
   });
 
   test("the field manager that applied the whole release before is offered first", () => {
-    const before = conflict({ owner: "@helm" }).replace("tier: back   # @ops", "app: web   # @helm");
+    const before = conflict({ owner: "@helm" }).replace("tier: back   # @ops", "app: web   # @helm").replace("image: reg", "image: $0reg");
     expect(fixTitles(before)[0]).toBe("Copy --field-manager=helm, the name used before");
     expect(fixTitles(before.replace("labels: { app: web }", "labels: {}")).join()).not.toContain("--field-manager");
     expect(fixTitles(conflict({ owner: "@ops" })).join()).not.toContain("--field-manager");
@@ -110,7 +110,11 @@ spec:
   });
 });
 
-test("hand-over merges a whole managedFields entry, guarded by resourceVersion", () =>
+function toEntry(operation: string, data: object): object {
+  return { apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": data }, manager: "ci", operation };
+}
+
+test("hand-over tests both whole entries, and not the resourceVersion that a status write changes", () =>
   expect(
     commandsOf(`
 //- manifest
@@ -125,21 +129,16 @@ data:
 `)["hand-over"],
   ).toBe(
     `kubectl patch configmap/web --type=json -p '${JSON.stringify([
-      {
-        op: "replace",
-        path: "/metadata/managedFields",
-        value: [
-          { apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:a": {}, "f:b": {} } }, manager: "ci", operation: "Apply" },
-          { apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1: { "f:data": { "f:a": {} } }, manager: "ops", operation: "Apply" },
-        ],
-      },
-      { op: "replace", path: "/metadata/resourceVersion", value: "7" },
+      { op: "test", path: "/metadata/managedFields/0", value: toEntry("Update", { "f:a": {}, "f:b": {} }) },
+      { op: "test", path: "/metadata/managedFields/2", value: toEntry("Apply", { "f:b": {} }) },
+      { op: "replace", path: "/metadata/managedFields/2", value: toEntry("Apply", { "f:a": {}, "f:b": {} }) },
+      { op: "remove", path: "/metadata/managedFields/0" },
     ])}' '--context=it'"'"'s' --namespace=shop`,
   ));
 
 test.each([
-  ["  b: x     # @csa=Update\n  c: x     # @csa=Update @ops", /\bremove 1 field\b/],
-  ["  c: x     # @csa=Update @ops", / of csa$/],
+  ["  b: x     # @ci=Update\n  c: x     # @ci=Update @ops", /\bremove 1 field\b/],
+  ["  c: x     # @ci=Update @ops", / of ci$/],
 ])("the hand-over title counts the fields that will be removed: %j", (others, told) =>
   expect(
     fixTitles(`
@@ -154,9 +153,9 @@ metadata:
   namespace: shop
   resourceVersion: "7"
   annotations:
-    kubectl.kubernetes.io/last-applied-configuration: "{}"   # @csa=Update
+    kubectl.kubernetes.io/last-applied-configuration: "{}"   # @ci=Update
 data:
-  a: old   # @csa=Update
+  a: old   # @ci=Update
 ${others}
 `),
   ).toContainEqual(expect.stringMatching(told)),
@@ -175,7 +174,7 @@ test.each([
     `\n//- manifest\nkind: ConfigMap\n${data}\n//- live context=prod\nmetadata: { name: web, namespace: shop, resourceVersion: "7" }\ndata:\n  a: old   # ${owners}\n  b: x     # ${owners}\n`;
   const nobodys = `@${nobody}=Update`;
   expect(fixTitles(live(`@ci ${nobodys}`))[0]).toBe(title);
-  expect(commandsOf(live(`@ci ${nobodys}`))["hand-over"]).not.toContain(nobody);
+  expect(commandsOf(live(`@ci ${nobodys}`))["hand-over"]).toContain('{"op":"remove","path":"/metadata/managedFields/1"}]');
 });
 
 describe("removing live fields that no apply deletes", () => {
@@ -215,26 +214,19 @@ spec:
       ])}' ${at}`,
     ));
 
-  test("escapes slashes in keys, and omits Secret values", () =>
-    expect(
-      commandsOf(`
-//- manifest
-kind: Secret
-metadata: { name: web, namespace: shop }
-data:
-  a: eDE=
-//- live context=prod
-metadata: { name: web, namespace: shop, resourceVersion: "7" }
-data:
-  a: eDE=
-  a/~b: eDE=   # @kubectl-edit=Update
-`)["remove-live"],
-    ).toBe(
+  const secret = (metadata: string, data: string): string =>
+    `\n//- manifest\nkind: Secret\nmetadata: { name: web, namespace: shop }\ndata:\n  a: eDE=\n//- live context=prod\nmetadata:\n  name: web\n  namespace: shop\n  resourceVersion: "7"${metadata}\ndata:\n  a: eDE=${data}\n`;
+
+  test("escapes slashes in keys, and quotes no value of a Secret", () =>
+    expect(commandsOf(secret("\n  annotations:\n    a/~b: x   # @kubectl-edit=Update", ""))["remove-live"]).toBe(
       `kubectl patch secret/web --type=json -p '${JSON.stringify([
         { op: "test", path: "/metadata/resourceVersion", value: "7" },
-        { op: "remove", path: "/data/a~1~0b" },
+        { op: "remove", path: "/metadata/annotations/a~1~0b" },
       ])}' ${at}`,
     ));
+
+  test("not offered for a Secret's key, which may have no other copy", () =>
+    expect(commandsOf(secret("", "\n  b: eDE=   # @kubectl-edit=Update"))).toEqual({}));
 
   test("not offered if the next apply removes the field", () =>
     expect(

@@ -61,7 +61,9 @@ test("recreating is not advised where the file's replica count would delete clai
     statefulSet("data", "whenScaled", "\n  serviceName: b"),
     statefulSet("data", "whenScaled", " # @setup\n  serviceName: a\n  replicas: 3"),
   ];
-  expect(adviceFor("manager=ci", `kind: StatefulSet\n${manifest}`, live)).toMatch(/^Keep the live value, or set replicas: 3[^`]*$/);
+  const advice = adviceFor("manager=ci", `kind: StatefulSet\n${manifest}`, live);
+  expect(advice).toMatch(/^Keep the live value, or set replicas: 3/m);
+  expect(advice).not.toContain("`");
 });
 
 test.each([

@@ -90,19 +90,18 @@ data:
 `),
   );
 
-  test("sibling fields share a finding, and a list item counts as one field", () =>
+  test("the fields of one manager share a finding, and a list item counts as one field", () =>
     checkDiagnostics(`
 //- manifest
 kind: Deployment
 metadata: { name: web, namespace: shop, labels: { app: web } }
-^^^^^^^^ information edited-by-hand 💡 Apply won't delete annotations, added in the cluster with kubectl edit
+^^^^^^^^ information edited-by-hand 💡 Apply won't delete 3 fields (annotations.paused-by, env[B] and env[C]), added in the cluster with kubectl edit
 spec:
   template:
     spec:
       containers:
         - name: web
           env:
-          ^^^ information edited-by-hand 💡 Apply won't delete 2 fields (env[B] and env[C]), added in the cluster with kubectl edit
             - name: A
 //- live
 metadata:

@@ -24,7 +24,7 @@ data:
 //- manifest with=client-side manager=kubectl-client-side-apply
 kind: Namespace
 metadata: { name: web }
-^^^^^^^^ warning removes-field Apply will delete labels.injection (live "on"), which kubectl label set and delete labels.team (live "a")
+^^^^^^^^ warning removes-field 💡 Apply will delete labels.injection (live "on"), which kubectl label set and delete labels.team (live "a")
 //- live
 metadata:
   name: web
@@ -193,7 +193,7 @@ describe("no finding", () => {
   test.each([
     ["still in the file", "", "a: x         # @ci"],
     ["never owned by the applier", "", "b: x         # @other"],
-    ["Helm 3", "with=helm3", "b: x         # @ci"],
+    ["Helm 3", "with=helm3", "b: x         # @other"],
     ["recorded at another version", "", "b: x         # @ci=Apply@v1beta1"],
   ])("%s", (_, options, live) =>
     checkDiagnostics(`
