@@ -10,7 +10,15 @@ import { createDryRunSender, type DryRunSender } from "./dryRun.ts";
 import { listObjects } from "./listObjects.ts";
 import { createLiveObjectReader, type LiveObjectReader } from "./liveObjects.ts";
 import { defaultLimits, type RequestLimits, type ValueOrErrorMessage } from "./model.ts";
-import type { Cluster, ClusterKind, ClusterTarget, Log, ObjectKey, ObjectReadResult } from "./ports.ts";
+import {
+  type Cluster,
+  type ClusterKind,
+  type ClusterTarget,
+  type Log,
+  maxWatches,
+  type ObjectKey,
+  type ObjectReadResult,
+} from "./ports.ts";
 import { listHelmReleases, readStoredRelease } from "./releases/helmReleases.ts";
 import { createReleaseExistenceReader, type ReleaseExistenceReader } from "./releases/releaseExistence.ts";
 import { createReleaseObjectFinder, type ReleaseObjectFinder } from "./releases/releaseObjects.ts";
@@ -40,7 +48,6 @@ type TargetClient = ClusterClient & { readonly connectionKey: string; readonly c
 
 /** Caps cached connections, so that a kubeconfig rewritten with new tokens doesn't accumulate them. */
 const maxCachedClients = 16;
-const maxWatches = 32;
 
 export interface ClusterOptions extends KubeconfigEnvironment {
   readonly limits: RequestLimits;

@@ -109,7 +109,19 @@ export interface WatchListener {
   onFreshnessChange(isFresh: boolean): void;
   /** Called when the watch is refused or ends permanently. A later attempt may succeed. */
   onEnded(): void;
+  /** Set by a listener that needs every version of the object. A broken watch then resumes where it stopped, if the server allows. */
+  readonly history?: WatchHistoryListener;
 }
+
+export interface WatchHistoryListener {
+  /** `reason` has no text of the server, which could quote a Secret. */
+  onInterrupted(interruption: { readonly isPermanent: boolean; readonly reason: string }): void;
+  /** Called when the watch starts from the current state, so that versions before the next answer may be skipped. */
+  onRestart(): void;
+}
+
+/** How many objects one cluster client watches by name at a time. */
+export const maxWatches = 32;
 
 /** A server-side apply with `dryRun=All`. */
 export interface DryRunRequest {

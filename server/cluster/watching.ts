@@ -107,6 +107,7 @@ export function createWatcher(connection: ApiServerConnection, liveObjects: Live
     let eventCount = 0;
     let interruptionsSinceEvent = 0;
     let startVersion: string | undefined;
+    const needsEveryVersion = initialWatches.some(({ listener }) => listener.history !== undefined);
 
     /** The server first sends the object's current state, but nothing if it was deleted, so silence triggers a read. */
     async function beginObjectWatch(): Promise<string> {
@@ -130,8 +131,11 @@ export function createWatcher(connection: ApiServerConnection, liveObjects: Live
     const fieldSelector = `fieldSelector=${encodeURIComponent(`metadata.name=${firstWatch?.location.key.name}`)}&`;
     const stream: WatchStream = {
       path: `${collection}?${isCollectionWatch ? "" : fieldSelector}watch=true`,
-      restartsOnDisconnect: !isCollectionWatch,
-      getStartResourceVersion: isCollectionWatch ? beginCollectionWatch : beginObjectWatch,
+      restartsOnDisconnect: !isCollectionWatch && !needsEveryVersion,
+      getStartResourceVersion() {
+        for (const { listener } of activeWatches) listener.history?.onRestart();
+        return isCollectionWatch ? beginCollectionWatch() : beginObjectWatch();
+      },
       shouldParse: isCollectionWatch ? (line) => mayMentionWatchedObject(line, activeWatches) : () => true,
       onObject: (name, object, isDeleted) => notifyListeners(activeWatches, name, object, isDeleted),
       onAnyEvent() {
@@ -145,12 +149,14 @@ export function createWatcher(connection: ApiServerConnection, liveObjects: Live
       onInterrupted({ isPermanent, reason }) {
         // One interruption is routine. If the retry fails too, a read shows at once whether the cluster is down.
         const hasRetryFailed = ++interruptionsSinceEvent === 2 && !isPermanent;
-        if (hasRetryFailed) void rereadObjects(activeWatches);
+        // The read would overtake the events that a resumed watch still delivers.
+        if (hasRetryFailed && !needsEveryVersion) void rereadObjects(activeWatches);
         if (hasRetryFailed || isPermanent) logPolling(collection, reason);
         if (isPermanent) deniedUntilByCollection.set(collection, performance.now() + watchDeniedTtlMs);
         eventCount++;
         onResponse();
         for (const { listener } of activeWatches) {
+          listener.history?.onInterrupted({ isPermanent, reason });
           listener.onFreshnessChange(false);
           if (isPermanent) listener.onEnded();
         }

@@ -1,4 +1,4 @@
-/** `blame`: every field of a live object with its managers. */
+/** `blame`: every field of a live object with its managers, or with `--watch` each change of it. */
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
@@ -6,18 +6,38 @@ import { getManagerRole } from "../../../shared/ownership/roles.ts";
 import { listFieldOwners } from "../../features/fieldOwners.ts";
 import { type LiveObjectWithSchema, printLiveObjectWithOwners } from "../../features/liveObject.ts";
 import { createOutputFlags } from "../flagGroups.ts";
-import { type CliCommand, combineFlags } from "../flags.ts";
+import { type CliCommand, combineFlags, type FlagGroup, UsageError } from "../flags.ts";
 import { toJsonManager } from "../jsonReport.ts";
 import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../liveObjects.ts";
 import { printLine, printSafeJson, sanitizeLine } from "../printable.ts";
+import { watchObjects } from "../watch/watchObjects.ts";
 
-export const blameCommand: CliCommand<LiveObjectOptions & { readonly output: "text" | "json" }> = {
+interface BlameOptions extends LiveObjectOptions {
+  readonly output: "text" | "json";
+  readonly watches: boolean;
+}
+
+const watchFlags: FlagGroup<Pick<BlameOptions, "watches">> = {
+  flags: [{ name: "watch", short: "w", description: "print each change as it happens, and who made it, until Ctrl-C" }],
+  read(parsedFlags) {
+    const watches = parsedFlags.getBoolean("watch");
+    if (watches && parsedFlags.getString("live") !== undefined)
+      throw new UsageError("--watch needs a cluster: the saved objects of --live do not change");
+    return { watches };
+  },
+};
+
+export const blameCommand: CliCommand<BlameOptions> = {
   name: "blame",
   summary: "Show who owns each field of a live object",
-  usage: "(TYPE/NAME | -f FILE) [flags]",
-  examples: { "Show the managers of a Deployment": "deployment/web -n shop", "List them for a manifest's objects": "-f web.yaml -o json" },
+  usage: "(TYPE/NAME | -f FILE) [--watch] [flags]",
+  examples: {
+    "Show the managers of a Deployment": "deployment/web -n shop",
+    "List them for a manifest's objects": "-f web.yaml -o json",
+    "See who keeps changing it": "deployment/web -n shop --watch",
+  },
   notes: "Exit codes: 0 done, 1 an object was not found, 2 bad usage or input, 3 no answer or no permission.",
-  ...combineFlags(liveObjectFlags, createOutputFlags("text", "json")),
+  ...combineFlags(liveObjectFlags, watchFlags, createOutputFlags("text", "json")),
   async run(options, environment) {
     const { objects, exitCode } = await readLiveObjects(options, environment);
     for (const { object } of objects.filter(({ kind }) => kind.schemaSource === "deduced"))
@@ -25,6 +45,7 @@ export const blameCommand: CliCommand<LiveObjectOptions & { readonly output: "te
         environment.stderr,
         `warning: no schema for ${object.kind}, so the owners of list items are missing: give its CRD with --crds`,
       );
+    if (options.watches) return objects.length === 0 ? exitCode : watchObjects(objects, options, environment);
     environment.stdout(
       options.output === "json" ? `${printSafeJson({ objects: objects.map(toBlameJson) })}\n` : objects.map(formatBlameText).join("---\n"),
     );

@@ -109,7 +109,7 @@ export async function keepWatching(connection: ApiServerConnection, stream: Watc
     const endedNormally = response.state === "ok" && streamFailure === undefined && performance.now() - startedAt > minHealthyWatchMs;
     if (performance.now() - startedAt > resetFailuresAfterMs) failureCount = 0;
     // Only bookmarks keep the last resourceVersion recent enough to resume from.
-    if (!usesBookmarks) resourceVersion = undefined;
+    if (!usesBookmarks && endedNormally) resourceVersion = undefined;
     if (endedNormally) continue;
     stream.onInterrupted({ isPermanent: false, reason });
     if (stream.restartsOnDisconnect) resourceVersion = undefined;

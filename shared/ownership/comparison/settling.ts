@@ -13,6 +13,7 @@ import { isList, isMap, isTruthy, type Value } from "../../fieldpath/value.ts";
 import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { findScalarNotationDifference } from "../compareValues.ts";
 import { findListsWithLostEdits } from "../fields/ignoredFields.ts";
+import { listContestedChanges } from "../fields/ownershipChanges.ts";
 import { isEmptyGeneratorTemplate } from "../generatorTemplates.ts";
 import { isSetWriteBack } from "../managers.ts";
 import { getFinalApplyOutcome } from "../outcome.ts";
@@ -159,12 +160,7 @@ function classifyDifference({ path, live, expected }: FieldDifference, written: 
 
 /** The present differences in fields that the apply takes from a manager that is known, or was seen, to take them back. */
 function listRewrittenFields(snapshot: Snapshot, { wasJustCorrected }: ComparisonPolicy): readonly RemainingDifference[] {
-  const { live } = snapshot;
-  const contestedPaths = new Set(
-    (live.state === "live" ? (live.ownershipChanges ?? []) : []).flatMap(({ path, changeCount }) =>
-      changeCount < 2 ? [] : printPath(path),
-    ),
-  );
+  const contestedPaths = new Set(listContestedChanges(snapshot.live).map(({ path }) => printPath(path)));
   const writesAgain = (owner: ManagedFieldsEntry): boolean => {
     const revertsChanges = classifyManager(snapshot, owner).revertsChanges;
     return revertsChanges === "yes" || (revertsChanges === "maybe" && wasJustCorrected === true);

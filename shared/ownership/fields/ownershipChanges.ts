@@ -7,7 +7,7 @@ import { serializeManagerIdentity } from "../../apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { difference, emptySet, type FieldSet, intersection, isEmpty, iteratePaths, leaves } from "../../fieldpath/set.ts";
-import type { LiveObject, OwnershipChange } from "../snapshot.ts";
+import type { LiveLookupResult, LiveObject, OwnershipChange } from "../snapshot.ts";
 
 /** Updates the ownership history with a newer version of the object. */
 export function updateOwnershipHistory(
@@ -44,6 +44,16 @@ export function updateOwnershipHistory(
     }
   }
   return [...changesByPath.values()].slice(-maxTrackedFields);
+}
+
+/** Whether the field was taken more than once. A single change of owner is no fight. */
+export function isContested({ changeCount }: OwnershipChange): boolean {
+  return changeCount >= 2;
+}
+
+/** The fields that were seen to change their owner repeatedly. */
+export function listContestedChanges(live: LiveLookupResult): readonly OwnershipChange[] {
+  return live.state === "live" ? (live.ownershipChanges ?? []).filter(isContested) : [];
 }
 
 const maxTrackedFields = 32;

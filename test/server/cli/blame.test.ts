@@ -46,3 +46,13 @@ test.each(["blame", "blame -o json", "extract --field-manager ci"])(
     expect(stdout + stderr).not.toMatch(new RegExp(`planted|${btoa("planted")}|hidden:|\u202e`));
   },
 );
+
+test("--watch refuses saved objects", async () => {
+  const saved = "test/data/changedFiles/export/live.yaml";
+  for (const inputs of [`deploy/api --live ${saved}`, `-f ${saved}`])
+    expect(await cli(`blame ${inputs} --watch`)).toMatchObject({
+      code: 2,
+      stdout: "",
+      stderr: expect.stringContaining("--watch needs a cluster"),
+    });
+});

@@ -1,0 +1,86 @@
+/**
+ * Tells who made each change between two consecutive versions of an object, by comparing their managedFields.
+ * Invariant: a manager is named only if the entries single it out.
+ */
+import { serializeManagerIdentity } from "../../../shared/apply/managedFields.ts";
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import { type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import {
+  type FieldSet,
+  fieldSetFromPaths,
+  hasAtOrBelow,
+  iteratePaths,
+  leaves,
+  recursiveDifference,
+} from "../../../shared/fieldpath/set.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { diffOwnership, type OwnerFieldDiff } from "../../../shared/ownership/fields/ownershipChanges.ts";
+import { type DifferingField, splitDifference } from "../../../shared/ownership/fields/valueDifferences.ts";
+import type { LiveObject } from "../../../shared/ownership/snapshot.ts";
+import type { SchemaType } from "../../../shared/schema/model.ts";
+import { toStoredEntries } from "../../features/fieldOwners.ts";
+
+export type Manager = OwnerFieldDiff["who"];
+
+export interface ValueChange extends DifferingField {
+  readonly type: "change";
+  /** Undefined if the entries cannot tell. */
+  readonly by: Manager | undefined;
+  /** The managers that owned the field and no longer do. */
+  readonly takenFrom: readonly Manager[];
+}
+
+/** Fields that a manager starts or ceases to own while their values stay. */
+export interface OwnerChange {
+  readonly type: "ownership";
+  readonly manager: Manager;
+  readonly gained: readonly FieldPath[];
+  readonly lost: readonly FieldPath[];
+}
+
+/** The API server changes these with every write. */
+const bookkeepingPaths = ["managedFields", "resourceVersion", "generation"].map((name) => fieldPath("metadata", name));
+
+export function attributeChanges(before: LiveObject, after: LiveObject, type: SchemaType): readonly (ValueChange | OwnerChange)[] {
+  const kind = stringAt(after.object, "kind");
+  const [entriesBefore, entriesAfter] = [toStoredEntries(kind, before.managedFields), toStoredEntries(kind, after.managedFields)];
+  const ownerDiffs = diffOwnership(entriesBefore, entriesAfter);
+  const timesBefore = new Map(entriesBefore.map((entry) => [serializeManagerIdentity(entry), entry.time]));
+  const hasNewTime = (entry: ManagedFieldsEntry): boolean => timesBefore.get(serializeManagerIdentity(entry)) !== entry.time;
+
+  /** A write of another value makes the writer the field's only owner. Nothing records who removes a field. */
+  function findWriter({ path, after: value }: DifferingField): Manager | undefined {
+    if (value === undefined) return undefined;
+    const newOwners = ownerDiffs.filter(({ gained }) => hasAtOrBelow(gained, path)).map(({ who }) => who);
+    if (newOwners.length > 0) return findOnly(newOwners);
+    const owners = entriesAfter.filter(({ fields }) => hasAtOrBelow(fields, path));
+    return findOnly(owners) ?? findOnly(owners.filter(hasNewTime));
+  }
+
+  const changes = [...splitDifference({ path: [], before: before.object, after: after.object }, type, () => true)]
+    .filter(({ path }) => !bookkeepingPaths.some((bookkeepingPath) => isAtOrBelow(path, bookkeepingPath)))
+    .map((difference): ValueChange => {
+      const takenFrom = ownerDiffs.filter(({ lost }) => hasAtOrBelow(lost, difference.path)).map(({ who }) => who);
+      return { type: "change", ...difference, by: findWriter(difference), takenFrom };
+    });
+  return [...changes, ...listOwnerChanges(ownerDiffs, fieldSetFromPaths(changes.map(({ path }) => path)))];
+}
+
+function listOwnerChanges(ownerDiffs: readonly OwnerFieldDiff[], changedFields: FieldSet): readonly OwnerChange[] {
+  const listUnchanged = (fields: FieldSet): readonly FieldPath[] =>
+    [...iteratePaths(leaves(recursiveDifference(fields, changedFields)))].filter((path) => !hasAtOrBelow(changedFields, path));
+  return ownerDiffs
+    .map(
+      ({ who, gained, lost }): OwnerChange => ({
+        type: "ownership",
+        manager: who,
+        gained: listUnchanged(gained),
+        lost: listUnchanged(lost),
+      }),
+    )
+    .filter(({ gained, lost }) => gained.length + lost.length > 0);
+}
+
+function findOnly<T>(items: readonly T[]): T | undefined {
+  return items.length === 1 ? items[0] : undefined;
+}

@@ -1,0 +1,89 @@
+/**
+ * Recognizes fields that are overwritten again and again. Changes of owner are counted as in the editor.
+ * Invariant: it remembers a bounded number of fields, and no value.
+ */
+import { serializeManagerIdentity } from "../../../shared/apply/managedFields.ts";
+import { printJson, sortKeysRecursively } from "../../../shared/fieldpath/json.ts";
+import { type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { isContested, updateOwnershipHistory } from "../../../shared/ownership/fields/ownershipChanges.ts";
+import type { LiveObject, OwnershipChange } from "../../../shared/ownership/snapshot.ts";
+import { LRUCache } from "../../common/lruCache.ts";
+import { hashWithProcessKey } from "../../files/processDigest.ts";
+import type { Manager, ValueChange } from "./attribution.ts";
+
+export interface Fight {
+  readonly type: "fight";
+  readonly path: FieldPath;
+  readonly changeCount: number;
+  readonly between: readonly Manager[];
+  /** Why the entries do not name the opponent, if they don't. */
+  readonly unknown?: "removal" | "same-name" | "no-owner";
+}
+
+/** Takes consecutive versions with their changes, and returns the fights to announce. */
+export type FightTracker = (before: LiveObject, after: LiveObject, changes: readonly ValueChange[]) => readonly Fight[];
+
+/** A run of changes, each of which restores the value before the last one, without a change of owner. */
+interface Alternation {
+  readonly digestBefore: string;
+  readonly changeCount: number;
+  readonly writer: Manager | undefined;
+}
+
+const maxRememberedFields = 256;
+/** Setting a value and restoring it is an ordinary undo, and doing it again may be a retry. */
+const minAlternations = 4;
+/** A fight that goes on is announced again after this many changes. */
+const reminderInterval = 20;
+
+export function createFightTracker(): FightTracker {
+  let history: readonly OwnershipChange[] = [];
+  const alternationsByPath = new LRUCache<string, Alternation>({ max: maxRememberedFields });
+  const announcedCountsByPath = new LRUCache<string, number>({ max: maxRememberedFields });
+
+  function trackAlternation({ path, before, after, by, takenFrom }: ValueChange): Fight | undefined {
+    const key = printPath(path);
+    // A controller's status goes back and forth in the ordinary course of things.
+    if ((by !== undefined && takenFrom.length > 0) || isAtOrBelow(path, fieldPath("status"))) return void alternationsByPath.delete(key);
+    const last = alternationsByPath.get(key);
+    const continued = last?.digestBefore === digest(after) ? last : undefined;
+    const [changeCount, writer] = [(continued?.changeCount ?? 0) + 1, by ?? continued?.writer];
+    alternationsByPath.set(key, { digestBefore: digest(before), changeCount, writer });
+    if (changeCount < minAlternations) return undefined;
+    const unknown = before === undefined || after === undefined ? "removal" : writer === undefined ? "no-owner" : "same-name";
+    return { type: "fight", path, changeCount, between: writer === undefined ? [] : [writer], unknown };
+  }
+
+  function isDue({ path, changeCount }: Fight): boolean {
+    const announcedCount = announcedCountsByPath.get(printPath(path));
+    if (announcedCount !== undefined && changeCount > announcedCount && changeCount < announcedCount + reminderInterval) return false;
+    announcedCountsByPath.set(printPath(path), changeCount);
+    return true;
+  }
+
+  return (before, after, changes) => {
+    const earlierHistory = history;
+    history = updateOwnershipHistory(history, before, after);
+    const changedPaths = new Set(changes.map(({ path }) => printPath(path)));
+    const retakenFields = history.filter(
+      (change) => !earlierHistory.includes(change) && changedPaths.has(printPath(change.path)) && wasTakenBack(change, earlierHistory),
+    );
+    return [
+      ...retakenFields.map((change): Fight => ({ type: "fight", ...change })),
+      ...changes.flatMap((change) => trackAlternation(change) ?? []),
+    ].filter(isDue);
+  };
+}
+
+/** Whether the new owner has had the field before. A field that passes from one manager to the next is not fought over. */
+function wasTakenBack(change: OwnershipChange, earlierHistory: readonly OwnershipChange[]): boolean {
+  const owner = change.between.map(serializeManagerIdentity).at(-1);
+  const earlierOwners = earlierHistory.find(({ path }) => printPath(path) === printPath(change.path))?.between ?? [];
+  return isContested(change) && earlierOwners.some((earlierOwner) => serializeManagerIdentity(earlierOwner) === owner);
+}
+
+function digest(value: Value | undefined): string {
+  return value === undefined ? "" : hashWithProcessKey(Buffer.from(printJson(sortKeysRecursively(value))));
+}

@@ -1,0 +1,64 @@
+/**
+ * Turns the answers of one object's watch into events.
+ * Invariant: it keeps only the last version, whose Secret values are masked.
+ */
+
+import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import { getUid } from "../../../shared/ownership/text/kubectlCommands.ts";
+import type { SchemaType } from "../../../shared/schema/model.ts";
+import type { ObjectReadResult } from "../../cluster/ports.ts";
+import { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer } from "../../live/liveAnswers.ts";
+import { attributeChanges, type Manager, type OwnerChange, type ValueChange } from "./attribution.ts";
+import { createFightTracker, type Fight } from "./fights.ts";
+
+export type WatchEvent =
+  | ValueChange
+  | OwnerChange
+  | Fight
+  /** The object changed while it was not watched, so the events that follow may stand for several writes. */
+  | { readonly type: "gap" }
+  | { readonly type: "deleted" }
+  | { readonly type: "created"; readonly managers: readonly Manager[] };
+
+export interface ObjectEventReader {
+  /** The first answer is the baseline, and has no events unless the object is gone. */
+  read(answer: ObjectReadResult): readonly WatchEvent[];
+  /** Call when versions before the next answer may be skipped. */
+  markRestart(): void;
+}
+
+export function createObjectEventReader(type: SchemaType): ObjectEventReader {
+  let last: LiveLookupResult | undefined;
+  let mayHaveSkipped = false;
+  let trackFights = createFightTracker();
+
+  function compare(before: LiveLookupResult, after: LiveLookupResult): readonly WatchEvent[] {
+    if (before.state === "live" && after.state === "live" && getUid(before.live) === getUid(after.live)) {
+      const changes = attributeChanges(before.live, after.live, type);
+      const valueChanges = changes.filter((change) => change.type === "change");
+      return [...changes, ...trackFights(before.live, after.live, valueChanges)];
+    }
+    trackFights = createFightTracker();
+    return [
+      ...(before.state === "live" ? [{ type: "deleted" } as const] : []),
+      ...(after.state === "live" ? [{ type: "created", managers: after.live.managedFields } as const] : []),
+    ];
+  }
+
+  return {
+    read(answer) {
+      if (answer.state !== "live" && answer.state !== "absent") return [];
+      const [before, after] = [last, decodeClusterAnswer(answer)];
+      // A restarted watch may begin with a version from a cache that lags behind.
+      if (before !== undefined && hasOlderResourceVersion(after, before)) return [];
+      const isAfterGap = mayHaveSkipped;
+      [last, mayHaveSkipped] = [after, false];
+      if (before === undefined) return after.state === "absent" ? [{ type: "deleted" }] : [];
+      if (isSameAnswer(before, after)) return [];
+      return [...(isAfterGap ? [{ type: "gap" } as const] : []), ...compare(before, after)];
+    },
+    markRestart() {
+      mayHaveSkipped = true;
+    },
+  };
+}

@@ -1,0 +1,93 @@
+/** `blame --watch`: prints the events of live objects on stdout, and the state of the connection on stderr. */
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { type ClusterTarget, maxWatches, type ObjectKey, type WatchListener } from "../../cluster/ports.ts";
+import type { LiveObjectWithSchema } from "../../features/liveObject.ts";
+import type { ClusterOptions } from "../arguments.ts";
+import { failWith } from "../exitCode.ts";
+import { type CliEnvironment, exitCodes } from "../model.ts";
+import { printLine } from "../printable.ts";
+import { printWatchEventJson } from "./eventJson.ts";
+import { describeWatchEvent } from "./eventText.ts";
+import { createObjectEventReader, type WatchEvent } from "./objectEvents.ts";
+
+type WatchOptions = ClusterOptions & { readonly output: "text" | "json" };
+
+/** Runs until the process is interrupted. Resolves to an exit code only if an object cannot be watched. */
+export async function watchObjects(
+  objects: readonly LiveObjectWithSchema[],
+  options: WatchOptions,
+  environment: CliEnvironment,
+): Promise<number> {
+  const watchesById = new Map<
+    string,
+    { readonly target: ClusterTarget; readonly key: ObjectKey; readonly subject: LiveObjectWithSchema }
+  >();
+  for (const subject of objects) {
+    const { source, live } = subject.live;
+    if (source.from !== "cluster")
+      return failWith(environment, `--watch needs a cluster, but ${source.file} holds saved objects: name the object as TYPE/NAME`);
+    const { apiVersion, kind, name = "" } = subject.object;
+    const key = { apiVersion, kind, namespace: stringAt(live.object, "metadata", "namespace"), name };
+    const context = options.allowsProjectConfigContext ? source.context : options.context;
+    const target = { kubeconfig: source.kubeconfig ?? options.kubeconfig, context, namespace: undefined };
+    watchesById.set(JSON.stringify([target, key]), { target, key, subject });
+  }
+  if (watchesById.size > maxWatches)
+    return failWith(environment, `--watch follows at most ${maxWatches} objects, and these are ${watchesById.size}: name fewer`);
+
+  const cluster = await environment.cluster(options.requestTimeoutMs, options.impersonation);
+  const problem = await new Promise<string>((resolve) => {
+    for (const { target, key, subject } of watchesById.values()) {
+      const printEvent = (event: WatchEvent, time: string): void => {
+        if (options.output === "json") environment.stdout(`${printWatchEventJson(event, key, time)}\n`);
+        else
+          printLine(
+            environment.stdout,
+            [time, ...(watchesById.size > 1 ? [formatObjectKey(key)] : []), describeWatchEvent(event)].join("  "),
+          );
+      };
+      cluster.watch(target, key, createListener({ key, subject, printEvent, onFailure: resolve }, environment));
+    }
+  });
+  cluster.dispose();
+  return failWith(environment, problem, exitCodes.unreachable);
+}
+
+interface ObjectWatch {
+  readonly key: ObjectKey;
+  readonly subject: LiveObjectWithSchema;
+  readonly printEvent: (event: WatchEvent, time: string) => void;
+  readonly onFailure: (problem: string) => void;
+}
+
+function createListener({ key, subject, printEvent, onFailure }: ObjectWatch, { stderr, now }: CliEnvironment): WatchListener {
+  const name = formatObjectKey(key);
+  const events = createObjectEventReader(subject.kind.type);
+  let state: "starting" | "watching" | "broken" = "starting";
+
+  function markWatching(): void {
+    if (state !== "watching") printLine(stderr, state === "starting" ? `Watching ${name}. Press Ctrl-C to stop` : `Watching ${name} again`);
+    state = "watching";
+  }
+
+  return {
+    onAnswer(answer) {
+      if (answer.state === "live") markWatching();
+      const time = new Date(now()).toISOString().replace(/\.\d+Z$/, "Z");
+      for (const event of events.read(answer)) printEvent(event, time);
+    },
+    onFreshnessChange(isFresh) {
+      if (isFresh) markWatching();
+    },
+    onEnded: () => onFailure(`cannot watch ${name}: its kind could not be looked up`),
+    history: {
+      onRestart: events.markRestart,
+      onInterrupted({ isPermanent, reason }) {
+        if (isPermanent) return onFailure(`cannot watch ${name}: ${reason.replace(/\bthem$/, `objects of kind ${key.kind}`)}`);
+        if (state !== "broken") printLine(stderr, `warning: the watch of ${name} broke (${reason}); reconnecting`);
+        state = "broken";
+      },
+    },
+  };
+}
