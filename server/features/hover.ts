@@ -13,6 +13,7 @@ import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatList, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
 import { findExistingPathPrefix } from "../../shared/typed/atPath.ts";
+import { describeFlips } from "./hoverFlips.ts";
 import { describeField, describeObject, type HoverRequest } from "./hoverLines.ts";
 import { escapeMarkdown, formatCode } from "./markdown.ts";
 import {
@@ -55,6 +56,7 @@ export function buildHover(
   const lines = [
     // The editor shows a diagnostic only on the key, so repeat it when the value is hovered.
     ...(isOverDiagnostic ? [] : fieldFindings.slice(0, 1).map(({ message }) => escapeMarkdown(message))),
+    ...describeFlips(snapshot, isIdentityFieldPath(path) ? [] : ownedPath),
     ...buildHoverLines(snapshot, hoveredField, fieldFindings, request),
   ].slice(0, sharedTextPaths.length > 0 ? maxHoverLines - 1 : maxHoverLines);
   if (sharedTextPaths.length > 0) lines.push(`The same text is used for ${formatList(sharedTextPaths)}`);

@@ -1,3 +1,4 @@
+import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { isList, isMap } from "../../shared/fieldpath/value.ts";
 import { keepsLiveValueIfOmitted } from "../../shared/ownership/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../shared/ownership/fields/injectedFields.ts";
@@ -5,11 +6,14 @@ import { type ContestedField, type FieldConflict, findContestedField } from "../
 import { classifyManager } from "../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
+import { findDefaultOfLiveField } from "../../shared/ownership/writes/defaults.ts";
 import { findRemainingOwners, isRequiredField } from "../../shared/ownership/writes/withoutField.ts";
 import type { Fix, FixProposal } from "./fix.ts";
+import { findFlippingField } from "./flippingField.ts";
 import {
   findResetPrevention,
   getInitialReplicas,
+  keepsLiveValue,
   keepsWritingField,
   listSameFields,
   mayKeepWritingField,
@@ -24,10 +28,10 @@ import { fitFieldIntoTitle } from "./titles.ts";
  */
 export const dropField: Fix = {
   id: "drop-field",
-  findingCodes: ["apply-conflict", "takes-over", "replaces-list"],
+  findingCodes: ["apply-conflict", "takes-over", "replaces-list", "contested-field"],
   propose({ snapshot, code, path }) {
     const contestedField = findContestedField(snapshot, path);
-    if (contestedField === undefined) return [];
+    if (contestedField === undefined) return proposeRemovalOfFlippingField(snapshot, path);
     if (!canLeaveFieldToOtherManager(snapshot, contestedField.conflict))
       return proposeRemovalAfterCommand(snapshot, code, contestedField.conflict);
     const isSetOnEveryCluster = isFilledByClusterIfOmitted(snapshot, path, contestedField.conflict.managers);
@@ -51,6 +55,16 @@ export const dropField: Fix = {
     };
   },
 };
+
+/** The file holds the field at the moment, so the next apply may reset it until the other manager writes again. The title says so. */
+function proposeRemovalOfFlippingField(snapshot: Snapshot, path: FieldPath): FixProposal | readonly [] {
+  if (findFlippingField(snapshot, path) === undefined || isRequiredField(snapshot.object, path)) return [];
+  const defaultValue = findDefaultOfLiveField(snapshot, path);
+  const reset = typeof defaultValue === "string" ? "resets it" : `resets it to ${formatShortValue(defaultValue.value, 12)}`;
+  const remark = keepsLiveValue(withoutManifestFields(snapshot, [path]), path) ? "" : ` (${reset} at first)`;
+  const title = fitFieldIntoTitle(path, (name) => `Leave ${name} to its owner${remark}`);
+  return { title, link: title, fieldRemovals: [{ path }] };
+}
 
 /** Never preferred: "Fix all" and saving would make the edit without the command, and the next apply would reset the field. */
 function proposeRemovalAfterCommand(snapshot: Snapshot, code: string, conflict: FieldConflict): FixProposal | readonly [] {

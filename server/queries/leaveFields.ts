@@ -10,6 +10,7 @@ import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { dropField } from "../fixes/dropField.ts";
+import { findFlippingField } from "../fixes/flippingField.ts";
 import { keepsWritingField, mayKeepWritingField } from "../fixes/leaveField.ts";
 import { fitTextIntoTitle } from "../fixes/titles.ts";
 import type { PlannedFix } from "../model/plan.ts";
@@ -80,9 +81,11 @@ export function listFindingsWithSnapshots(
 }
 
 export function findLeavableField(snapshot: Snapshot, { code, path }: Pick<Finding, "code" | "path">): LeavableField | undefined {
-  const conflict = dropField.findingCodes.includes(code) ? findContestedField(snapshot, path)?.conflict : undefined;
+  if (!dropField.findingCodes.includes(code)) return undefined;
+  const flippingField = findFlippingField(snapshot, path);
+  const conflict = findContestedField(snapshot, path)?.conflict ?? flippingField;
   if (conflict === undefined) return undefined;
-  const isCertain = keepsWritingField(snapshot, conflict) || isTightenedAfterInstall(snapshot, conflict);
+  const isCertain = flippingField !== undefined || keepsWritingField(snapshot, conflict) || isTightenedAfterInstall(snapshot, conflict);
   return isCertain || mayKeepWritingField(snapshot, conflict) ? { snapshot, conflict, isCertain } : undefined;
 }
 
