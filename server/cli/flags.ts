@@ -10,6 +10,8 @@ export interface CliFlag {
   readonly value?: string;
   /** The value may be omitted, so it is only accepted as `--name=VALUE`. An omitted value reads as "". */
   readonly isValueOptional?: boolean;
+  /** An optional value may also be the next argument, unless that is a flag. */
+  readonly takesNextArgument?: boolean;
   /** Empty for a flag that the help leaves out. */
   readonly description: string;
 }

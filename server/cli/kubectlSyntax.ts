@@ -35,5 +35,12 @@ function tokenize(args: readonly string[], flags: readonly CliFlag[]): readonly 
       { type: value === undefined || isValueOptional ? "boolean" : "string", ...(short !== undefined && { short }) } as const,
     ]),
   );
-  return parseArgs({ args: [...args], options, allowPositionals: true, strict: false, tokens: true }).tokens;
+  return parseArgs({ args: attachOptionalValues(args, flags), options, allowPositionals: true, strict: false, tokens: true }).tokens;
+}
+
+/** Rewrites `--name VALUE` to `--name=VALUE` for the flags with `takesNextArgument`. */
+function attachOptionalValues(args: readonly string[], flags: readonly CliFlag[]): string[] {
+  const names = flags.filter(({ takesNextArgument }) => takesNextArgument).map(({ name }) => `--${name}`);
+  const isValueAt = (index: number): boolean => names.includes(args[index - 1] ?? "") && args[index]?.startsWith("-") === false;
+  return args.flatMap((argument, index) => (isValueAt(index) ? [] : isValueAt(index + 1) ? `${argument}=${args[index + 1]}` : argument));
 }

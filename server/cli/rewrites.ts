@@ -41,23 +41,41 @@ export function mergeRewrites(plans: readonly Pick<Plan, "rewrites">[]): MergedR
   return { rewrites: [...rewritesByFile.values()], overlappingRewrites: postponed };
 }
 
-/** Formats a rewrite as a unified diff, with the same redaction as code frames. `findings` are the findings in that file. */
+/**
+ * Formats a rewrite as a unified diff, with the same redaction as code frames. `findings` are the findings in that file. A changed line is
+ * also shown if its value is part of one of the `publicTexts`.
+ */
 export function printFileRewrite(
   { file, text, edits }: FileRewrite,
   name: string,
   findings: readonly PlannedFinding[],
   useColor: boolean,
+  publicTexts: readonly string[] = [],
 ): string {
-  const toDiffSide = (content: string, sideFindings: readonly PlannedFinding[]): DiffSide => {
+  const editedText = applyEdits(text, edits);
+  const toDiffSide = (content: string, otherContent: string, sideFindings: readonly PlannedFinding[]): DiffSide => {
     const redactedLines = redactForCodeFrames(file, content, sideFindings).split(/\r?\n/);
+    const otherLines = new Set(otherContent.split(/\r?\n/));
     return {
       name,
       text: content,
-      show: (line, originalLine) => (redactedLines[line]?.trim() ? redactedLines[line] : originalLine.replace(/\S.*/s, "•••")),
+      show(line, originalLine) {
+        if (!otherLines.has(originalLine) && holdsOnlyPublicText(originalLine, publicTexts)) return originalLine;
+        return redactedLines[line]?.trim() ? redactedLines[line] : originalLine.replace(/\S.*/s, "•••");
+      },
     };
   };
   const shiftedFindings = findings.flatMap((finding) => shiftFindingByEdits(finding, edits));
-  return printUnifiedDiff(toDiffSide(text, findings), toDiffSide(applyEdits(text, edits), shiftedFindings), useColor);
+  return printUnifiedDiff(toDiffSide(text, editedText, findings), toDiffSide(editedText, text, shiftedFindings), useColor);
+}
+
+/** Whether a line of YAML has nothing after its key but a public text, a part of one such as an image's tag, or an empty collection. */
+function holdsOnlyPublicText(line: string, publicTexts: readonly string[]): boolean {
+  const value = line
+    .trim()
+    .replace(/^(?:- )?(?:[\w./-]+:(?: |$))?/, "")
+    .replace(/^["']|["']$|^\[\]$|^\{\}$/g, "");
+  return publicTexts.some((publicText) => publicText.includes(value));
 }
 
 /** Moves a finding to its position after the edits. Returns an empty list if an edit replaces that position. */

@@ -315,7 +315,23 @@ export interface PlannedFix {
 }
 
 /** Which command rewrites the files: `preferred` is "Fix all", and `unowned` is "Remove Fields I Don't Own". */
-export type RewriteKind = "preferred" | "unowned";
+export type RewriteKind = "preferred" | "unowned" | KeepLiveRewrite;
+
+/** Writes live values back: those at the paths, or without any the edits by hand. */
+export interface KeepLiveRewrite {
+  readonly keepLivePaths: readonly string[];
+}
+
+/** What became of a live value. Only `kept` is written; a `mentioned` field is not known to be one that the user wants kept. */
+export interface KeepLiveOutcome {
+  readonly state: "kept" | "refused" | "mentioned";
+  /** The field and its object. */
+  readonly subject: string;
+  readonly detail: string;
+  readonly warnings: readonly string[];
+  /** The scalars of the old and the new value, which a diff may show. None is a Secret's. */
+  readonly publicTexts: readonly string[];
+}
 
 /** The proposed edits of one file. `text` is not redacted, since it is written back: print it only through `printFileRewrite`. */
 export interface FileRewrite {
@@ -324,6 +340,8 @@ export interface FileRewrite {
   readonly edits: readonly TextEdit[];
   readonly fields: readonly LocatedUnownedField[];
   readonly resolved: readonly Finding[];
+  /** For a `KeepLiveRewrite`. `matchedPaths` are those of its paths that name a field. */
+  readonly keptLive?: { readonly outcomes: readonly KeepLiveOutcome[]; readonly matchedPaths: readonly string[] };
 }
 
 /** Enables the optional parts of a plan, which cost time or memory and which only some callers need. */

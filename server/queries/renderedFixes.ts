@@ -1,6 +1,7 @@
 /**
- * Adds the fixes that are tried by rendering the unit to quick fixes and plans: leaving a field to its owner, and editing a deployer's own
- * object so that it settles. That happens only for the findings that fixes are asked for, and never for a hover or a diagnostic.
+ * Adds the fixes that are tried by rendering the unit to quick fixes and plans: leaving a field to its owner, editing a deployer's own
+ * object so that it settles, and finding the chart value for an edit by hand. That happens only for the findings that fixes are asked for,
+ * and never for a hover or a diagnostic.
  */
 import { getOrCompute, memoize } from "../../shared/fieldpath/collections.ts";
 import { equalPaths } from "../../shared/fieldpath/pathElement.ts";
@@ -17,6 +18,7 @@ import type { PlannedFinding, PlannedFix, PlannedObject } from "../model/plan.ts
 import type { LocatedFix } from "../model/session.ts";
 import type { Rendering } from "../render/model.ts";
 import { type ControllerFix, listControllerFixes } from "../units/fixes/settle.ts";
+import { listChartValueEntries, mayNeedChartValue } from "./keepInChart.ts";
 import {
   adviseOnChartField,
   collectUnrenderedTexts,
@@ -72,7 +74,10 @@ export async function addRenderedFixesToObjects(
 
   async function completeFinding(finding: PlannedFinding): Promise<PlannedFinding> {
     const mayBeLeft = dropField.findingCodes.includes(finding.code);
-    const isWanted = finding.fixes === undefined ? wantsAdvice && mayBeLeft : mayBeLeft || finding.severity === "warning";
+    const isWanted =
+      finding.fixes === undefined
+        ? wantsAdvice && mayBeLeft
+        : mayBeLeft || finding.severity === "warning" || mayNeedChartValue(scope, finding, finding.fixes);
     if (!isWanted) return finding;
     const object = listObjects(context.analysis, file).find(({ summary }) => getObjectId(summary.key) === getObjectId(finding.object));
     const snapshot = object && context.analysis.getSnapshot(object);
@@ -96,13 +101,15 @@ export async function addRenderedFixesToObjects(
 
 /** Returns the function that completes one finding's `fixes`, within the limits of one request. Without `fixes`, only advice is wanted. */
 function createMenuCompleter(scope: FixScope) {
-  let [leavingSearches, settlingSearches] = [0, 0];
+  let [leavingSearches, settlingSearches, keepingSearches] = [0, 0, 0];
   return async <Entry extends MenuEntry>(
     snapshot: Snapshot,
-    finding: Pick<Finding, "code" | "path">,
+    finding: Pick<Finding, "code" | "path" | "managers">,
     fixes: readonly Entry[] | undefined,
     convert: (entry: NewEntry) => Entry,
   ) => {
+    if (fixes !== undefined && mayNeedChartValue(scope, finding, fixes) && keepingSearches++ < maxFieldSearches)
+      return { entries: [...(await listChartValueEntries(scope, snapshot, finding)).map(convert), ...fixes] };
     const field = findLeavableField(snapshot, finding);
     const isSearched = field !== undefined && (fixes !== undefined || field.isCertain) && leavingSearches++ < maxFieldSearches;
     const searched = isSearched ? await searchUnlessRemovable(scope, field, fixes ?? []) : undefined;

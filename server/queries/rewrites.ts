@@ -1,4 +1,4 @@
-/** "Fix all" and "Remove Fields I Don't Own" for every file of a unit. */
+/** "Fix all", "Remove Fields I Don't Own" and `fix --keep-live` for every file of a unit. */
 
 import { applyEdits, computeSpanningEdit } from "../../shared/manifest/applyEdits.ts";
 import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
@@ -11,6 +11,7 @@ import { toRenderedObjectFix } from "../units/fixes/renderedFix.ts";
 import { buildOverlayOrValuesEdit, isClusterSpecificFix, listSafeFixesForSourceFile } from "../units/fixes/sourceFixes.ts";
 import { pairFindingsWithSources } from "../units/sourceLocations.ts";
 import type { QueryContext } from "./context.ts";
+import { planKeepLiveRewrites } from "./keepLive.ts";
 import { leavePendingFields } from "./leaveUnowned.ts";
 import { planLineRemovals } from "./unowned.ts";
 
@@ -21,6 +22,7 @@ export async function planFileRewrites(
   build: UnitBuild | undefined,
   kind: RewriteKind,
 ): Promise<readonly FileRewrite[]> {
+  if (typeof kind === "object") return planKeepLiveRewrites(context, appliedFile, build, kind.keepLivePaths);
   const { analysis, fileAt } = context;
   const isSource = (path: string): boolean => build?.rendering.objects.some((object) => hasFieldSetInFile(object, path)) === true;
   const files = build ? [...build.rendering.files].flatMap(([path, text]) => (isSource(path) ? [fileAt(path, text)] : [])) : [appliedFile];

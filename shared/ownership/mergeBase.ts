@@ -13,7 +13,7 @@ import { type CollectionChanges, compareCollections, type FieldValueChange } fro
 import { type BaseProof, mergeThreeWays, pairItems } from "./writes/threeWayMerge.ts";
 
 /** The manifest of the last apply, where the deployer records it: in Helm's release, or in the last-applied annotation. */
-function readRecordedManifest(snapshot: Snapshot): Value | undefined {
+export function readRecordedManifest(snapshot: Snapshot): Value | undefined {
   const { applier, live, released, isInLastRelease } = snapshot;
   if (isInLastRelease) return released;
   if (!applier.decided || live.state !== "live") return undefined;

@@ -1,22 +1,25 @@
 /**
- * The `fix` command: the CLI version of the editor's "Fix all" and "Remove Fields I Don't Own". It prints a diff, and edits the files with
- * `--write`.
+ * The `fix` command: the CLI version of the editor's "Fix all" and "Remove Fields I Don't Own". It also writes live values back. It prints
+ * a diff, and edits the files with `--write`.
  */
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { describeWhatNewClusterLacks } from "../../fixes/unowned/unownedFields.ts";
 import type { FileRewrite } from "../../model/plan.ts";
 import { countActions, listFindings } from "../../plan/summary.ts";
 import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
-import { chooseExitCode } from "../exitCode.ts";
+import { chooseExitCode, failWith } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, inputFlags, managerFlags } from "../flagGroups.ts";
 import { type CliCommand, combineFlags, UsageError } from "../flags.ts";
+import { describeKeepLiveOutcomes, findUnmatchedPath, listKeepLiveOutcomes } from "../keepLiveNotes.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
-import { planInputs } from "../planInputs.ts";
+import { type PlanRequest, planInputs } from "../planInputs.ts";
 import { printLine, shouldUseColor } from "../printable.ts";
 import { mergeRewrites, printFileRewrite, writeRewrite } from "../rewrites.ts";
 
 interface FixOptions extends CheckOptions {
   readonly removesUnownedFields: boolean;
+  /** The paths of `--keep-live`: empty if it has none, and undefined without the flag. */
+  readonly keepLivePaths: readonly string[] | undefined;
   readonly writesFiles: boolean;
 }
 
@@ -24,36 +27,52 @@ const sharedFlags = combineFlags(inputFlags, clusterFlags, managerFlags, applyMe
 
 export const fixCommand: CliCommand<FixOptions> = {
   name: "fix",
-  summary: "Show or write the safe fixes, or remove fields that you don't own",
-  usage: "(-f PATH | -k FOLDER | --helm CHART) [--unowned] [--write] [flags]",
+  summary: "Show or write the safe fixes, keep edits made in the cluster, or remove fields that you don't own",
+  usage: "(-f PATH | -k FOLDER | --helm CHART) [--unowned | --keep-live [PATH]] [--write] [flags]",
   examples: {
     "Show the safe fixes as a diff": "-R -f deploy/",
     "Make them in an overlay": "-k overlays/prod --write",
     "Turn a kubectl get export into a manifest": "-f web.yaml --unowned --write",
+    "Keep what was edited by hand in the cluster": "-k overlays/prod --keep-live --write",
+    "Keep one live value": "--helm charts/web --values prod.yaml --keep-live 'containers[app].image'",
   },
-  notes: "Exit codes: 0 done, 2 bad usage or input, 3 no answer or no permission (both write nothing), 74 a file could not be written.",
+  notes:
+    "Exit codes: 0 done, 1 --keep-live could not keep a value, 2 bad usage or input, 3 no answer or no permission\n(2 and 3 write nothing), 74 a file could not be written.",
   flags: [
     ...sharedFlags.flags,
     { name: "unowned", description: "remove server-set fields and fields that only other managers own" },
+    {
+      name: "keep-live",
+      value: "PATH",
+      isValueOptional: true,
+      takesNextArgument: true,
+      description: "write live values back: the edits by hand, or the fields at a field path (repeatable)",
+    },
     { name: "write", description: "change the files; without it only the diff is printed" },
   ],
   read(parsedFlags) {
     const [options, writesFiles] = [sharedFlags.read(parsedFlags), parsedFlags.getBoolean("write")];
     if (writesFiles && options.inputs.includes("-")) throw new UsageError("--write cannot change stdin: save it to a file first");
-    return { ...defaultCheckOptions, ...options, writesFiles, removesUnownedFields: parsedFlags.getBoolean("unowned") };
+    const [removesUnownedFields, keepLiveValues] = [parsedFlags.getBoolean("unowned"), parsedFlags.list("keep-live")];
+    if (removesUnownedFields && keepLiveValues.length > 0)
+      throw new UsageError("use --unowned or --keep-live: one removes what the other adds");
+    const keepLivePaths = keepLiveValues.length === 0 ? undefined : keepLiveValues.filter((text) => text !== "");
+    return { ...defaultCheckOptions, ...options, writesFiles, removesUnownedFields, keepLivePaths };
   },
   run: runFix,
 };
 
 async function runFix(options: FixOptions, environment: CliEnvironment): Promise<number> {
-  const planRun = await planInputs(
-    options,
-    environment,
-    options.removesUnownedFields ? { rewrite: "unowned", locations: true } : { rewrite: "preferred" },
-  );
+  const { keepLivePaths } = options;
+  const planRun = await planInputs(options, environment, toPlanRequest(options));
   if (planRun === undefined) return exitCodes.usage;
   const exitCode = chooseExitCode(planRun, options, false);
   const { rewrites, overlappingRewrites } = mergeRewrites(planRun.plans);
+  const unmatchedPath = exitCode === exitCodes.clean ? findUnmatchedPath(planRun, keepLivePaths ?? []) : undefined;
+  if (unmatchedPath !== undefined)
+    return failWith(environment, `no object has a field ${unmatchedPath}: give a path as check or blame -o json prints it`);
+  const outcomes = listKeepLiveOutcomes(planRun, overlappingRewrites);
+  const publicTexts = outcomes.flatMap((outcome) => outcome.publicTexts);
   const nonEmptyRewrites = rewrites.filter(({ edits }) => edits.length > 0);
 
   // Write all files before printing the diff. A closed pipe ends the process, which would leave only some of them written.
@@ -65,21 +84,32 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
   const findings = listFindings(planRun.plans).filter((finding) => finding.object !== undefined);
   for (const rewrite of nonEmptyRewrites) {
     const fileFindings = findings.filter(({ file }) => file === rewrite.file);
-    environment.stdout(printFileRewrite(rewrite, planRun.getFileName(rewrite.file), fileFindings, shouldUseColor(options, environment)));
+    environment.stdout(
+      printFileRewrite(rewrite, planRun.getFileName(rewrite.file), fileFindings, shouldUseColor(options, environment), publicTexts),
+    );
   }
   const notes = options.removesUnownedFields
     ? describeUnownedFields(planRun, rewrites)
-    : describeRemainingErrors(planRun, [...rewrites, ...overlappingRewrites]);
+    : keepLivePaths !== undefined
+      ? describeKeepLiveOutcomes(outcomes)
+      : describeRemainingErrors(planRun, [...rewrites, ...overlappingRewrites]);
   const overlapNotes = [...new Set(overlappingRewrites.map(({ file }) => planRun.getFileName(file)))].map(
     (name) => `${name}: more changes overlap these; run the command again once these are written`,
   );
+  const refusedCount = outcomes.filter(({ state }) => state === "refused").length;
   const summary =
     exitCode === exitCodes.clean
-      ? summarizeFixRun(planRun, nonEmptyRewrites.length - writeFailures.length, options.writesFiles)
+      ? summarizeFixRun(planRun, nonEmptyRewrites.length - writeFailures.length, options.writesFiles, refusedCount)
       : "No file was changed: some inputs or live objects could not be read";
   const commandNotes = exitCode === exitCodes.clean ? describeCommandsToRunFirst(rewrites) : [];
   for (const line of [...notes, ...overlapNotes, ...writeFailures, summary, ...commandNotes]) printLine(environment.stderr, line);
-  return writeFailures.length > 0 ? exitCodes.unwritten : exitCode;
+  if (writeFailures.length > 0) return exitCodes.unwritten;
+  return exitCode === exitCodes.clean && refusedCount > 0 ? exitCodes.findings : exitCode;
+}
+
+function toPlanRequest({ keepLivePaths, removesUnownedFields }: FixOptions): PlanRequest {
+  if (keepLivePaths !== undefined) return { rewrite: { keepLivePaths }, locations: true };
+  return removesUnownedFields ? { rewrite: "unowned", locations: true } : { rewrite: "preferred" };
 }
 
 function describeUnownedFields({ getFileName }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {
@@ -118,11 +148,13 @@ function describeRemainingErrors({ plans }: PlanRun, rewrites: readonly FileRewr
   return remainingErrorCount > 0 ? [`No safe fix for ${formatCount(remainingErrorCount, "error")}: see kubectl ownership check`] : [];
 }
 
-function summarizeFixRun({ plans }: PlanRun, fileCount: number, isWritten: boolean): string {
+function summarizeFixRun({ plans }: PlanRun, fileCount: number, isWritten: boolean, refusedCount: number): string {
   const { notChecked } = countActions(plans);
-  const notCheckedSuffix = notChecked > 0 ? ` (${notChecked} not checked)` : "";
-  if (isWritten) return `Changed ${formatCount(fileCount, "file")}${notCheckedSuffix}`;
-  return fileCount === 0
-    ? `No changes${notCheckedSuffix}`
-    : `Would change ${formatCount(fileCount, "file")}${notCheckedSuffix}. Add --write to do it`;
+  const remarks = [
+    ...(refusedCount > 0 ? [`${formatCount(refusedCount, "live value")} not kept`] : []),
+    ...(notChecked > 0 ? [`${notChecked} not checked`] : []),
+  ];
+  const suffix = remarks.length > 0 ? ` (${remarks.join(", ")})` : "";
+  if (isWritten) return `Changed ${formatCount(fileCount, "file")}${suffix}`;
+  return fileCount === 0 ? `No changes${suffix}` : `Would change ${formatCount(fileCount, "file")}${suffix}. Add --write to do it`;
 }

@@ -62,7 +62,7 @@ export function toRenderedObjectFix(
     : { analysis, build, object, snapshot, fixedObject: fixedValue, changes: listValueChanges(object.value, fixedValue, []) };
 }
 
-function listValueChanges(before: Value | undefined, after: Value | undefined, keys: KeyPath): readonly ValueChange[] {
+export function listValueChanges(before: Value | undefined, after: Value | undefined, keys: KeyPath): readonly ValueChange[] {
   const createChange = (isStructural: boolean): readonly ValueChange[] => [
     { keys, jsonPointer: toJsonPointer(keys), value: after, isAdditionOrCollection: isStructural },
   ];

@@ -101,7 +101,7 @@ function listCandidates(field: RenderedField, { reasonToKeep }: SearchRequest): 
   return [...removals.flatMap((removal) => addToController(field.unit, removal, "an ignore rule", withRemoval)), ...ignoreEdits];
 }
 
-function hasNewProblem({ rendering: before }: RenderedUnit, { rendering: after }: RenderedUnit): boolean {
+export function hasNewProblem({ rendering: before }: RenderedUnit, { rendering: after }: RenderedUnit): boolean {
   const countProblems = ({ errors = [], leftOut = [] }: RenderedUnit["rendering"]): number => errors.length + leftOut.length;
   return after.refusal !== undefined || countProblems(after) > countProblems(before);
 }
@@ -158,7 +158,7 @@ function indexObjects({ rendering }: RenderedUnit): ReadonlyMap<string, Rendered
 }
 
 /** Finds an object by kind, name and namespace. A deployer may have added the namespace to a manifest that has none. */
-function findSameObject({ rendering }: RenderedUnit, value: Value): RenderedObject | undefined {
+export function findSameObject({ rendering }: RenderedUnit, value: Value): RenderedObject | undefined {
   const listMatches = (withNamespace: boolean): readonly RenderedObject[] =>
     rendering.objects.filter((object) => identifyObject(object.value, withNamespace) === identifyObject(value, withNamespace));
   const exactMatches = listMatches(true);
