@@ -3,9 +3,8 @@ import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.t
 import { emptySet } from "../../shared/fieldpath/set.ts";
 import { hasChildren } from "../../shared/fieldpath/value.ts";
 import { listContestedChanges } from "../../shared/ownership/fields/ownershipChanges.ts";
-import { findKnownManager } from "../../shared/ownership/managers.ts";
-import { isEntryOfApplier } from "../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../shared/ownership/predict.ts";
+import { classifyManager } from "../../shared/ownership/roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 
@@ -13,7 +12,11 @@ import { valueAtPath } from "../../shared/typed/atPath.ts";
 export function findFlippingField(snapshot: Snapshot, path: FieldPath): FieldConflict | undefined {
   const { object, kind, live } = snapshot;
   const managers = (listContestedChanges(live).find((change) => equalPaths(change.path, path))?.between ?? [])
-    .filter((manager) => !isEntryOfApplier(snapshot, manager) && findKnownManager(manager)?.kind !== "hand")
+    .filter((manager) => {
+      // A script counts as an edit by hand, but one that was seen to write again is no person.
+      const { role, kind: managerKind } = classifyManager(snapshot, manager);
+      return role !== "own" && managerKind !== "hand";
+    })
     .map((manager) => ({ ...manager, fields: emptySet }));
   if (managers.length === 0) return undefined;
   const [liveValue, sent] = [getUpToDateLiveObject(live), object.value].map((root) => valueAtPath(root, path, kind.type));

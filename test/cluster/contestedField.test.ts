@@ -34,4 +34,7 @@ test("a field is reported as contested once its owner has changed and changed ba
   await until(/^apply-conflict Apply will fail: "scaler" sets replicas/);
   await playWrite(cluster, { by: "ci", apply: ours, force: true }, parse(ours));
   await until(/^contested-field .* replicas \(4 times/);
+  const line = `# field-manager: ci\n${ours}`.split("\n").findIndex((text) => text.includes("replicas"));
+  const character = ours.split("\n")[line - 1]?.indexOf("replicas") ?? 0;
+  expect(JSON.stringify(await editor.hover(uri, { line, character }))).toMatch(/Flipped 4 times .*Leave replicas to its owner/);
 });

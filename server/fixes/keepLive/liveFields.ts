@@ -16,12 +16,12 @@ import { type DifferingField, splitDifference } from "../../../shared/ownership/
 import { hasOwnChange, isEditedByUser, readRecordedManifest } from "../../../shared/ownership/mergeBase.ts";
 import { isEntryOfApplier } from "../../../shared/ownership/owners.ts";
 import { findContestedField } from "../../../shared/ownership/predict.ts";
+import { getManagerRole } from "../../../shared/ownership/roles.ts";
 import { describeMaskTokens, mergeStringDataIntoData } from "../../../shared/ownership/secrets.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatOwnerNames } from "../../../shared/ownership/words.ts";
 import { compareLiveValueWithDefault } from "../../../shared/ownership/writes/defaults.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
-import { areAllAutomaticWriters } from "../../rules/ownership/applyConflict.ts";
 import { findNamedPaths } from "./namedPaths.ts";
 
 /** A field whose live value the manifest lacks. */
@@ -172,7 +172,7 @@ function toLiveField(snapshot: Snapshot, live: LiveObject, { path, before: sent,
   if (after === undefined || isAtOrBelow(path, fieldPath("status"))) return [];
   if (sent !== undefined && findNotationDifferences(snapshot, path, after, sent) !== undefined) return [];
   const managers = live.managedFields.filter((entry) => hasAtOrBelow(entry.fields, path) && !isEntryOfApplier(snapshot, entry));
-  return [{ path, live: after, sent, managers, isMoving: managers.some((entry) => areAllAutomaticWriters([entry])) }];
+  return [{ path, live: after, sent, managers, isMoving: managers.some((entry) => getManagerRole(snapshot, entry) === "controller") }];
 }
 
 /** Why a value is never written, even on request. */
