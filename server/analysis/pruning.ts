@@ -30,6 +30,7 @@ import { type CascadedRemovals, findCascadedRemovals } from "./cascade.ts";
 import type { PlacementResolver } from "./placements.ts";
 import {
   createRemovalFindings,
+  findHookOfSameName,
   locateUntracedRemoval,
   type RemovalFindings,
   type RemovedObject,
@@ -139,11 +140,19 @@ export function createPruneAnalyzer(sources: SessionSources, placements: Placeme
         getOrCompute(unreadKeysByCause, getGapCauseOfRead(answer), () => []).push(key);
       if (object === undefined || summary === undefined || !("source" in answer)) return [];
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !(inventory.ignoresTracking || isTracked(object))) return [];
+      const hook = findHookOfSameName(summary, key);
+      if (hook !== undefined) {
+        const { file, range } = hook;
+        // What a running hook does to an object that the upgrade keeps is the hook's own entry in the plan.
+        return resolvePrunedObjects(config, [object], { hook })
+          .filter(({ notPrunedReason }) => notPrunedReason === undefined || hook.running === undefined)
+          .map((pruned) => ({ ...pruned, file, ...(range && { range }), successor: undefined, key, source: answer.source }));
+      }
       const cause = summary.findDisablingHelmValue?.(key);
       const location = { ...(cause ?? locateUntracedRemoval(summary, object)), successor: cause === undefined ? successor : undefined };
       const asRendered = successor && summary.objects.find(({ kind, name }) => kind === successor.kind && name === successor.name);
       const removal = { ...location, ...(isRehashed && { isRehashed }), key, source: answer.source };
-      return resolvePrunedObjects(config, [object], asRendered).map((pruned) => ({ ...pruned, ...removal }));
+      return resolvePrunedObjects(config, [object], { successor: asRendered }).map((pruned) => ({ ...pruned, ...removal }));
     });
     const isPruningEnabled = deployer.getPrunePolicy(config, null).notPrunedReason === undefined;
     // All gaps are listed, so that putting one out of scope hides no other.

@@ -1,15 +1,17 @@
 /** Chooses source locations for findings about removed objects, which no longer appear in any file. */
 
 import { memoize } from "../../shared/fieldpath/collections.ts";
+import { toJsonPointer } from "../../shared/fieldpath/jsonPointer.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
-import { readHookEvents } from "../../shared/manifest/helmMetadata.ts";
+import { hookAnnotation, readHookEvents } from "../../shared/manifest/helmMetadata.ts";
 import { containsOffset, type Range } from "../../shared/manifest/model.ts";
 import type { PrunedObject } from "../../shared/ownership/applyPolicy.ts";
 import { composeFindingHeadline } from "../../shared/ownership/finding.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
-import type { NoLongerRenderedObject, RenderedObjectKey } from "../deployers/inventory.ts";
+import { type RunningHook, readRunningHook } from "../deployers/helm/hooks.ts";
+import { indexObjectKeys, type NoLongerRenderedObject, type RenderedObjectKey } from "../deployers/inventory.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { DocumentCache } from "../documents/documentCache.ts";
 import type { OpenFile } from "../documents/openFile.ts";
@@ -20,7 +22,7 @@ import { createDisablingValueFinder, type DisablingChartValue } from "../render/
 import { plansHooks } from "../render/helm/hooks.ts";
 import { createFindingUnlessSuppressed } from "../rules/check.ts";
 import { describePrunedObjects, explainPrunedObject, removesObject } from "../rules/removals/removesObject.ts";
-import { findChartOfLiveObject, type IncludedChart, listIncludedCharts, locateChartLine } from "./chartLines.ts";
+import { findChartOfLiveObject, type IncludedChart, listIncludedCharts, locateChartLine, toSourceLocation } from "./chartLines.ts";
 
 interface RemovalLocation {
   readonly file: string;
@@ -37,8 +39,16 @@ export interface RemovedObject extends NoLongerRenderedObject, PrunedObject, Rem
   readonly owner?: ObjectKey;
 }
 
+/** A hook of a Helm release, located at its hook annotation. */
+interface ReleaseHook extends RemovalLocation {
+  readonly key: ObjectKey;
+  /** Undefined if the upgrade does not run it. */
+  readonly running: RunningHook | undefined;
+}
+
 export interface RenderedUnitSummary {
   readonly objects: readonly RenderedObjectKey[];
+  readonly hooks: readonly ReleaseHook[];
   /** The kinds that were rendered incompletely: the real apply may send more objects of them. */
   readonly partlyRenderedKinds: readonly string[];
   /** See `Rendering.hasKnownSource`. */
@@ -66,6 +76,8 @@ export interface RemovalFindings {
   describeDeletions(appliedFile: OpenFile): string | undefined;
 }
 
+const hookAnnotationPointer = toJsonPointer(["metadata", "annotations", hookAnnotation]);
+
 export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
   const { path, rendering, release, unit } = renderedUnit;
   const { files } = rendering;
@@ -79,18 +91,31 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
   const isDeclaration = file === undefined || (unit.declaration !== undefined && file === unit.declaredAt.file);
   // Create the finder lazily, so that the templates are read only if an object is missing.
   const getFinder = memoize((chart: NonNullable<typeof release>) => createDisablingValueFinder(chart, files));
+  const defaultLocation = (release && locateChartLine(release, files)) ?? (isDeclaration ? unit.declaredAt : { file });
+  const runningHooks = rendering.objects
+    .filter(({ value }) => isHelmHook(value))
+    .map(({ value, sources }): ReleaseHook => {
+      const source = sources.get(hookAnnotationPointer) ?? sources.get("");
+      return { key: readObjectKey(value), running: readRunningHook(value), ...(source?.file ? toSourceLocation(source) : defaultLocation) };
+    });
   return {
     objects,
+    hooks: [...runningHooks, ...(rendering.idleHooks ?? []).map((hook) => ({ ...hook, running: undefined }))],
     partlyRenderedKinds: rendering.leftOut?.flatMap(({ kinds = [] }) => kinds) ?? [],
     isSourceAssumed: rendering.hasKnownSource !== true,
     hasEncryptedInput:
       release === undefined &&
       renderedUnit.deployer?.tool === "flux" &&
       [...files.values()].some((text) => text.includes("ENC[AES256_GCM,")),
-    defaultLocation: (release && locateChartLine(release, files)) ?? (isDeclaration ? unit.declaredAt : { file }),
+    defaultLocation,
     includedCharts: listIncludedCharts(renderedUnit),
     findDisablingHelmValue: release && ((key) => getFinder(release)(key)),
   };
+}
+
+/** Finds the hook that the chart renders under the name of a removed object. */
+export function findHookOfSameName({ hooks }: RenderedUnitSummary, key: ObjectKey): ReleaseHook | undefined {
+  return hooks.find((hook) => hook.key.name === key.name && indexObjectKeys([hook.key]).has(key));
 }
 
 /** Returns where to report the removal of a live object that cannot be traced to a Helm value. */

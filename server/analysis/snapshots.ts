@@ -316,7 +316,7 @@ function resolveDeployerFields(
     ...(!applier.decided &&
       applier.possible && { possiblePolicies: applier.possible.map((possibleApplier) => resolveApplyPolicy(possibleApplier, request)) }),
     ...(replaces !== undefined && {
-      replaces: resolvePrunedObjects(config, replaces, { namespace: stringAt(manifest, "metadata", "namespace") }),
+      replaces: resolvePrunedObjects(config, replaces, { successor: { namespace: stringAt(manifest, "metadata", "namespace") } }),
     }),
     ...(namespaceProblem !== undefined && !createsNamespace && { namespaceProblem }),
   };

@@ -1,6 +1,6 @@
 /** The cluster module's public interface. Failures are returned as states with a message. */
 import type { Value } from "../../shared/fieldpath/value.ts";
-import type { HelmRelease } from "../../shared/manifest/helmMetadata.ts";
+import type { HelmRelease, ReleaseRevision } from "../../shared/manifest/helmMetadata.ts";
 import type { ObjectKey } from "../../shared/manifest/model.ts";
 import type { DryRunOutcome, LiveLookupResult, LiveSource } from "../../shared/ownership/snapshot.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
@@ -160,11 +160,7 @@ export interface DiscoveredRelease extends HelmRelease {
 }
 
 /** One revision of a release, from the labels of its Secret. */
-export interface ReleaseRevision {
-  readonly number: number;
-  /** Helm's status, such as "deployed" or "pending-upgrade". */
-  readonly status: string;
-}
+export type { ReleaseRevision };
 
 /** The last deployed release, including Secret values, or an error with advice. */
 export type StoredReleaseResult = StoredRelease | { readonly problem: string };

@@ -1,12 +1,14 @@
 /** Resolves who applies an object and by which policy. Precedence: the user's configuration, the unit's deployer, then managedFields. */
 
 import type { Value } from "../../shared/fieldpath/value.ts";
+import { withValueAtKeyPath } from "../../shared/manifest/setValue.ts";
 import type { MajorityApplier } from "../../shared/ownership/appliers/folderVotes.ts";
-import type { ApplyPolicy, PrunedObject } from "../../shared/ownership/applyPolicy.ts";
+import type { ApplyPolicy, PrunedObject, PrunePolicy } from "../../shared/ownership/applyPolicy.ts";
 import { forcesConflicts } from "../../shared/ownership/managers.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, isSameTrackingOwner } from "./deployer.ts";
 import { helmCliDeployer } from "./helm/command.ts";
+import { predictRemovalOfHook, type RunningHook } from "./helm/hooks.ts";
 import { predictMoveOfRelease } from "./helm/uninstall.ts";
 import { findDeployer, findDeployerOfApplier, hasCascadingDeletion } from "./registry.ts";
 
@@ -60,20 +62,36 @@ export function resolveApplyPolicy(applier: Applier, request: ApplyRequest): App
   return deployer.policy(restrictRequestToDeployer(deployer, request), applier.with);
 }
 
-/** Determines whether the deployer prunes or keeps each live object that was removed from its unit. `successor` takes their place. */
+/** What the unit renders in place of a removed object: another object, or a Helm hook of the same name, which `running` describes if it runs. */
+interface Replacement {
+  readonly successor?: { readonly namespace: string | undefined } | undefined;
+  readonly hook?: { readonly running: RunningHook | undefined } | undefined;
+}
+
+/** Determines whether the deployer prunes or keeps each live object that was removed from its unit. */
 export function resolvePrunedObjects(
   config: DeployerConfig,
   objects: readonly Value[],
-  successor?: { readonly namespace: string | undefined },
+  { successor, hook }: Replacement = {},
 ): readonly PrunedObject[] {
   const [deployer, uninstall] = [findDeployer(config), config.decision?.uninstall];
   if (deployer === undefined) return [];
-  return objects.map((liveObject) => ({
-    ...deployer.getPrunePolicy(config, liveObject),
-    ...(uninstall && predictMoveOfRelease(uninstall, liveObject, successor)),
-    live: liveObject,
-    cascades: hasCascadingDeletion(liveObject),
-  }));
+  const predictPruning = (liveObject: Value): PrunePolicy => {
+    const policy = deployer.getPrunePolicy(config, liveObject);
+    if (uninstall !== undefined) return { ...policy, ...predictMoveOfRelease(uninstall, liveObject, successor) };
+    return { ...policy, ...(hook && predictRemovalOfHook(policy, liveObject, hook.running)) };
+  };
+  return objects.map((liveObject) => {
+    const policy = predictPruning(liveObject);
+    const [key = "", value = ""] = policy.keepAnnotation.split(": ");
+    const annotatedObject = policy.keepsManualAnnotation && withValueAtKeyPath(liveObject, ["metadata", "annotations", key], value);
+    return {
+      ...policy,
+      ...(annotatedObject && { isKeptIfAnnotated: predictPruning(annotatedObject).notPrunedReason !== undefined }),
+      live: liveObject,
+      cascades: hasCascadingDeletion(liveObject),
+    };
+  });
 }
 
 /** Removes the unit's deployer configuration from the request if the user named a different tool as the applier. */

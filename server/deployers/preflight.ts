@@ -23,6 +23,16 @@ export interface PreflightRequest {
   readonly unservedObjects: readonly ObjectKey[];
   /** The CRDs of the chart's `crds/` folders that this upgrade does not apply. */
   readonly skippedCrds: readonly SkippedCrd[];
+  /** Lists the live objects that the chart renders or has dropped. Lazy, because only a blocked release needs them. */
+  listLiveObjects(): readonly LiveReleaseObject[];
+}
+
+export interface LiveReleaseObject {
+  readonly live: Value;
+  /** Undefined if the chart no longer renders the object. */
+  readonly rendered: Value | undefined;
+  /** The object in the last deployed revision. */
+  readonly released: Value | "absent" | "unread";
 }
 
 export interface SkippedCrd {
@@ -45,6 +55,7 @@ export interface HookRequest {
   /** Undefined if no object of the hook's name is known to exist. */
   readonly liveObject: Value | undefined;
   readonly method: ApplyMethod;
+  readonly release: Pick<Release, "name" | "namespace"> | undefined;
 }
 
 export interface HookRun {

@@ -47,6 +47,8 @@ export interface Rendering {
   readonly chart?: { readonly name: string; readonly version: string };
   /** The contents of the files in a chart's `crds/` folders, which Helm installs once and never upgrades. */
   readonly crds?: readonly string[];
+  /** A chart's hooks that this operation does not run. They are not in `objects`. */
+  readonly idleHooks?: readonly IdleHook[];
   /**
    * Set if `helm upgrade` would reuse the values of the last release. `unread`: the chart's defaults were rendered instead. `discarded`: they
    * were not read either, and flags such as `--set` are all that replaces them.
@@ -62,6 +64,11 @@ export interface Rendering {
   readonly oversizedRelease?: OversizedRelease;
   /** The major version of the Helm that rendered the chart. */
   readonly helmMajor?: number;
+}
+
+/** `file` and `range` locate the hook annotation. */
+export interface IdleHook extends FileRange {
+  readonly key: ObjectKey;
 }
 
 export interface OversizedRelease {

@@ -10,6 +10,7 @@ import { shortenDifferingValues } from "../../shared/ownership/text/differingTex
 import { findUnknownInputAffecting } from "../../shared/ownership/unknownInputs.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import type { FieldSource, RenderedObject } from "../render/model.ts";
+import { adviseApplyingChartCrds } from "../rules/advice/charts.ts";
 import { adviseForce } from "../rules/advice/force.ts";
 import { adviseOnIgnoreRule } from "../rules/advice/ignoreRule.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
@@ -20,6 +21,7 @@ import { editedByHand } from "../rules/ownership/editedByHand.ts";
 import { takesOver } from "../rules/ownership/takesOver.ts";
 import { removesField } from "../rules/removals/removesField.ts";
 import { nullValue } from "../rules/validity/nullValue.ts";
+import { unknownField } from "../rules/validity/unknownField.ts";
 import type { UnitBuild } from "./builds.ts";
 
 type ChartFinding = Pick<Finding, "code" | "path" | "removalResult" | "severity" | "managers" | "command" | "advice" | "verdict">;
@@ -139,8 +141,9 @@ function adviseOnHardCodedField({ build, object, snapshot, finding }: TracedFind
   const method = patchMethod ?? "in a local copy of the chart";
   const ignoreFieldAdvice = patchMethod === undefined ? adviseOnIgnoreRule(snapshot, path) : undefined;
   if (removalResult !== undefined) return conflict && ignoreFieldAdvice ? { advice: ignoreFieldAdvice } : {};
-  // A field that the cluster's CRD lacks is cured by the chart's own `crds/`, with a command.
-  if (correctionRuleCodes.has(code) && advice !== undefined && command === undefined)
+  // A field that the cluster's CRD lacks is cured by the chart's own `crds/`.
+  const isCuredByCrds = code === unknownField.code && adviseApplyingChartCrds(snapshot) !== undefined;
+  if (correctionRuleCodes.has(code) && advice !== undefined && command === undefined && !isCuredByCrds)
     return { advice: `The chart sets this: try another version of it, or correct it ${method}` };
   if (conflict === undefined || !advisesWritingLiveValue(snapshot, code, conflict)) return {};
   const keepAdvice = ignoreFieldAdvice ?? `To keep the live value, set it ${method}`;

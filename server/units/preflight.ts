@@ -1,11 +1,13 @@
 /** Runs `Deployer.preflight` for a rendered release, on what has been read of its cluster. */
 
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import { readDeployerConfig } from "../deployers/deployedBy.ts";
 import { type DeployerConfig, startsNothing } from "../deployers/deployer.ts";
 import { findLastHelmApplyMethod, helmCliDeployer } from "../deployers/helm/command.ts";
+import type { LiveReleaseObject } from "../deployers/preflight.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import type { Gap, UnitFindingDraft } from "../model/plan.ts";
@@ -37,8 +39,24 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
     source,
     revisions: sources.releases.getRevisions(file.target, release),
     unservedObjects: listFormerKinds(build, sources).filter(isUnserved),
+    listLiveObjects: () => listLiveReleaseObjects(build, sources),
     skippedCrds: listSkippedChartCrds(sources, build).map((crd) => ({ ...crd, live: sources.live.answer(file.target, crd.key) })),
   }).map((finding) => ({ ...unit.declaredAt, unitName: build.name, ...finding }));
+}
+
+function listLiveReleaseObjects({ file, release }: UnitBuild, sources: SnapshotDependencies): readonly LiveReleaseObject[] {
+  const lastRelease = sources.releases.findLast(file.target, release);
+  // Without a revision, `helm get manifest` prints the latest one, so a supplied manifest need not be that of the deployed one.
+  const findReleased = (key: ObjectKey): LiveReleaseObject["released"] =>
+    lastRelease?.method === undefined ? "unread" : (lastRelease.findManifest(key) ?? "absent");
+  const renderedObjects = sources.documentCache
+    .findManifests(file, () => true)
+    .flatMap(({ key, value }) => {
+      const live = getUpToDateLiveObject(sources.live.answer(file.target, key));
+      return live === undefined ? [] : { live, rendered: value, released: findReleased(key) };
+    });
+  const removedObjects = sources.pruning.getRemovals(file)?.objects ?? [];
+  return [...renderedObjects, ...removedObjects.map(({ key, live }) => ({ live, rendered: undefined, released: findReleased(key) }))];
 }
 
 /** A pending release fails every upgrade, and only its Secrets show that. Saved objects are not expected to include them. */

@@ -40,7 +40,7 @@ export function predictReleaseHooks(build: UnitBuild, sources: SessionSources): 
     const { method } = deployer.chooseApply({ ...config, manifest, live: undefined }, releaseMethod);
     const isNameKnown = summary.namelessReason === undefined && !unknownInputs.some(({ fields }) => fields.includes(""));
     const liveObject = isNameKnown ? getUpToDateLiveObject(live.answer(file.target, key)) : undefined;
-    const { action, finding } = predictHook({ key, manifest, liveObject, method });
+    const { action, finding } = predictHook({ key, manifest, liveObject, method, release: build.release });
     return { key, index, action, ...(finding && !startsNothing(unitConfig.decision) && { finding }) };
   });
 }

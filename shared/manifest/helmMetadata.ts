@@ -3,6 +3,7 @@ import { listAt, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 
 export const managedByLabel = "app.kubernetes.io/managed-by";
 export const hookAnnotation = "helm.sh/hook";
+export const resourcePolicyAnnotation = "helm.sh/resource-policy";
 export const releaseNameAnnotation = "meta.helm.sh/release-name";
 export const releaseNamespaceAnnotation = "meta.helm.sh/release-namespace";
 
@@ -16,6 +17,11 @@ export function readReleaseAnnotations(object: Value | undefined): HelmRelease |
 /** The events on which Helm runs an object, such as "pre-install,pre-upgrade"; undefined if it is no hook. */
 export function readHookEvents(object: Value | undefined): string | undefined {
   return stringAt(object, "metadata", "annotations", hookAnnotation);
+}
+
+/** Whether an upgrade or rollback leaves this live object in the cluster when it drops out of the release. */
+export function isKeptByResourcePolicy(object: Value): boolean {
+  return stringAt(object, "metadata", "annotations", resourcePolicyAnnotation) === "keep";
 }
 
 /**
@@ -38,11 +44,23 @@ export function isHelmManager(manager: string): boolean {
   return /helm/i.test(manager);
 }
 
+export interface ReleaseRevision {
+  readonly number: number;
+  /** Helm's status, such as "deployed" or "pending-upgrade". */
+  readonly status: string;
+  /** An RFC 3339 timestamp. Helm stores a revision before it writes any object. */
+  readonly startedAt?: string | undefined;
+}
+
 /** Reads the revisions, oldest first, from the labels of a release's Secrets. */
-export function toReleaseRevisions(secrets: readonly Value[]): readonly { readonly number: number; readonly status: string }[] {
+export function toReleaseRevisions(secrets: readonly Value[]): readonly ReleaseRevision[] {
   const getLabel = (secret: Value, name: string): string => stringAt(secret, "metadata", "labels", name) ?? "";
   return secrets
-    .map((secret) => ({ number: Number.parseInt(getLabel(secret, "version"), 10) || 0, status: getLabel(secret, "status") }))
+    .map((secret) => ({
+      number: Number.parseInt(getLabel(secret, "version"), 10) || 0,
+      status: getLabel(secret, "status"),
+      startedAt: stringAt(secret, "metadata", "creationTimestamp"),
+    }))
     .sort((a, b) => a.number - b.number);
 }
 

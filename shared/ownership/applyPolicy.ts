@@ -162,7 +162,7 @@ export interface PrunePolicy {
   /** The annotation that protects an object from pruning, as `key: value`. */
   readonly keepAnnotation: string;
   /** Set if `keepAnnotation` can be added to the live object by hand, because the deployer does not remove it. */
-  readonly keepsManualAnnotation?: true;
+  readonly keepsManualAnnotation?: true | undefined;
   /** Why the object is deleted, if the reason is not its absence from the apply unit's files. */
   readonly cause?: string;
   /** Set if the deletion depends on a race: a sentence that says which. */
@@ -179,6 +179,8 @@ export interface PrunePolicy {
 
 export interface PrunedObject extends PrunePolicy {
   readonly live: Value;
+  /** Whether the deployer's next run keeps the object once it has `keepAnnotation`. Evaluated only with `keepsManualAnnotation`. */
+  readonly isKeptIfAnnotated?: boolean;
   /** Whether deleting the object also deletes the objects that it deployed. */
   readonly cascades?: boolean;
 }

@@ -14,8 +14,24 @@ export type LiveObjectEffect =
 export type UnitEffect =
   /** Deletes an object that the files no longer have. */
   | { readonly kind: "deleteRemovedObject"; readonly live: Value }
-  | { readonly kind: "keepRemovedObject" }
-  | { readonly kind: "applyCrds" }
-  | { readonly kind: "rollBackRelease" }
+  /** Annotates an object that the files no longer have. The deployer's pruning has been evaluated again with the annotated object. */
+  | { readonly kind: "keepRemovedObject"; readonly isKeptByNextRun: boolean }
+  /** A forced server-side apply of these CRDs. */
+  | { readonly kind: "applyCrds"; readonly crds: readonly AppliedCrd[] }
+  | { readonly kind: "rollBackRelease"; readonly objects: readonly RolledBackObject[] }
   /** Renames API versions in Helm's stored release, and writes no object. */
   | { readonly kind: "rewriteStoredRelease" };
+
+export interface AppliedCrd {
+  readonly manifest: Value;
+  readonly live: Value | "absent" | "unread";
+}
+
+/** A live object of a Helm release that is rolled back. */
+export interface RolledBackObject {
+  readonly live: Value;
+  /** The object in the revision that the rollback restores. */
+  readonly target: Value | "absent" | "unread";
+  /** The object in the upgrade that follows; undefined if the chart no longer renders it. */
+  readonly next: Value | undefined;
+}

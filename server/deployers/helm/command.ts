@@ -1,7 +1,7 @@
 /** Models how `helm upgrade --install`, and programs that embed Helm, apply a release. */
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { isHelmManager, readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
+import { isHelmManager, isKeptByResourcePolicy, readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import type { ApplyPolicy, ManagerAdoptionPolicy, PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { ApplyMethod, LiveObject } from "../../../shared/ownership/snapshot.ts";
 import type { ApplyRequest, Deployer } from "../deployer.ts";
@@ -73,6 +73,6 @@ export function findLastHelmApplyMethod(live: LiveObject | undefined): ApplyMeth
 
 export function readHelmResourcePolicy(liveObject: Value): Omit<PrunePolicy, "tool" | "unit"> {
   const keepAnnotation = "helm.sh/resource-policy: keep";
-  const isKept = stringAt(liveObject, "metadata", "annotations", "helm.sh/resource-policy") === "keep";
+  const isKept = isKeptByResourcePolicy(liveObject);
   return { notPrunedReason: isKept ? `it has ${keepAnnotation}` : undefined, keepAnnotation, keepsManualAnnotation: true };
 }

@@ -7,6 +7,7 @@ import { formatList, pluralize } from "../../../shared/ownership/words.ts";
 import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../rules/deployment/helmRelease.ts";
 import type { PreflightFinding, PreflightRequest } from "../preflight.ts";
 import { findRefusedFlags } from "./refusedFlags.ts";
+import { describeUnknownRollbackEffects, listRolledBackObjects } from "./rollback.ts";
 import { findSkippedCrds } from "./skippedCrds.ts";
 
 export function runHelmPreflight(request: PreflightRequest): readonly PreflightFinding[] {
@@ -22,8 +23,11 @@ function findBlockedRelease(request: PreflightRequest): readonly PreflightFindin
   const { number, status } = lastRevision;
   const deployedRevision = revisions.findLast((revision) => revision.status === "deployed");
   const block = (detail: string, advice: string, purpose: string, rollbackNumber: number): readonly PreflightFinding[] => {
-    const command = buildHelmCommand(request, purpose, { kind: "rollBackRelease" }, ["rollback", release.name, String(rollbackNumber)]);
-    return [{ rule: releaseBlocked, verdict: "fails", operation: "Upgrade", detail, advice, command }];
+    const objects = listRolledBackObjects(request, lastRevision, rollbackNumber);
+    const effect = { kind: "rollBackRelease", objects } as const;
+    const command = buildHelmCommand(request, purpose, effect, ["rollback", release.name, String(rollbackNumber)]);
+    const fullAdvice = `${advice}${describeUnknownRollbackEffects(objects, number, rollbackNumber)}`;
+    return [{ rule: releaseBlocked, verdict: "fails", operation: "Upgrade", detail, advice: fullAdvice, command }];
   };
   if (["pending-install", "pending-upgrade", "pending-rollback"].includes(status)) {
     // A rollback to the pending revision itself also ends that state. An uninstall would delete the release's claims.

@@ -5,9 +5,10 @@ import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { isSatisfiedByLive } from "../../../shared/fieldpath/compare.ts";
 import { isMap, listAt, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
+import type { AppliedCrd } from "../../../shared/ownership/commandEffect.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
 import { findKnownManager } from "../../../shared/ownership/managers.ts";
-import type { LiveObject } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject, type LiveObject } from "../../../shared/ownership/snapshot.ts";
 import { composeCommandLine, composeKubectlCommand, toAdvisedCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../shared/ownership/words.ts";
 import type { Release } from "../../render/helm/release.ts";
@@ -64,7 +65,7 @@ const isChangedByChart = memoize((crd: ValueMap) =>
 
 /** `files` are undefined for CRDs that are not on disk. */
 function buildApplyCommand(
-  { source, release, rendering }: PreflightRequest,
+  { source, release, rendering, skippedCrds }: PreflightRequest,
   files: readonly (string | undefined)[],
 ): AdvisedCommand | undefined {
   if (source === undefined) return undefined;
@@ -77,11 +78,18 @@ function buildApplyCommand(
   const chartArguments = listChartArguments(release);
   // Helm 3 prints the files without separators, so that those without their own would run together.
   const isShowable = rendering.helmMajor === 4 || (rendering.crds ?? []).slice(1).every((text) => /^(?:#.*\n|\n){0,40}---/.test(text));
-  const parts =
-    localFiles.length === files.length
-      ? [composeApply([...new Set(localFiles)])]
-      : [isShowable && chartArguments ? composeCommandLine(["helm", "show", "crds", ...chartArguments]) : undefined, composeApply(["-"])];
-  return toAdvisedCommand(source, "apply the CRDs", parts.includes(undefined) ? undefined : parts.join(" | "), { kind: "applyCrds" });
+  const appliesFiles = localFiles.length === files.length;
+  const parts = appliesFiles
+    ? [composeApply([...new Set(localFiles)])]
+    : [isShowable && chartArguments ? composeCommandLine(["helm", "show", "crds", ...chartArguments]) : undefined, composeApply(["-"])];
+  // A file may hold further CRDs, and `helm show crds` prints all of them.
+  const appliedTexts = new Set(localFiles.map((file) => rendering.files.get(file)));
+  const crds = skippedCrds.filter(({ text }) => !appliesFiles || appliedTexts.has(text)).map(toAppliedCrd);
+  return toAdvisedCommand(source, "apply the CRDs", parts.includes(undefined) ? undefined : parts.join(" | "), { kind: "applyCrds", crds });
+}
+
+function toAppliedCrd({ value, live }: SkippedCrd): AppliedCrd {
+  return { manifest: value, live: getUpToDateLiveObject(live) ?? (live.state === "absent" ? "absent" : "unread") };
 }
 
 /** How the helm command names a release's chart; undefined if it cannot, or if the address holds a login. */

@@ -1,12 +1,7 @@
-import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { has } from "../../../shared/fieldpath/set.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { isHelmManager } from "../../../shared/manifest/helmMetadata.ts";
+import { isKeptByResourcePolicy } from "../../../shared/manifest/helmMetadata.ts";
 import type { PrunePolicy, ReleaseUninstall } from "../../../shared/ownership/applyPolicy.ts";
-import { decodeLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { readHelmResourcePolicy } from "./command.ts";
-
-const resourcePolicyPath = fieldPath("metadata", "annotations", "helm.sh/resource-policy");
+import { isKeepPolicyFromChart } from "./resourcePolicy.ts";
 
 /**
  * Whether uninstalling its release deletes the object. Unlike an upgrade, an uninstall reads `resource-policy` from the stored manifest, so
@@ -14,10 +9,9 @@ const resourcePolicyPath = fieldPath("metadata", "annotations", "helm.sh/resourc
  * Counterpart in Go: `filterManifestsToKeep`.
  */
 export function isDeletedByUninstall(liveObject: Value): boolean | undefined {
-  if (readHelmResourcePolicy(liveObject).notPrunedReason === undefined) return true;
-  const { managedFields } = decodeLiveObject(liveObject);
-  if (managedFields.length === 0) return undefined;
-  return !managedFields.some(({ manager, fields }) => isHelmManager(manager) && has(fields, resourcePolicyPath));
+  if (!isKeptByResourcePolicy(liveObject)) return true;
+  const isFromChart = isKeepPolicyFromChart(liveObject);
+  return isFromChart === undefined ? undefined : !isFromChart;
 }
 
 /**

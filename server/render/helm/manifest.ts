@@ -1,8 +1,10 @@
 /** Renders the objects of a release and determines what is unknown about them offline. An ordinary chart needs only one run of Helm. */
 
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import { evaluateYaml } from "../../../shared/yaml/evaluate.ts";
-import { type FileRange, RenderError, type Rendering, type RenderProblem } from "../model.ts";
+import { type FileRange, type IdleHook, RenderError, type Rendering, type RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
 import { type Chart, type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplate, listChartFilesInFolder } from "./chart.ts";
@@ -29,6 +31,7 @@ import { type HelmObject, parseHelmOutput } from "./yaml.ts";
 
 export interface ReleaseManifest extends RenderedOutput {
   readonly objects: readonly ObjectWithUnknownInputs[];
+  readonly idleHooks: readonly IdleHook[];
 }
 
 interface RenderedOutput extends Required<Pick<Rendering, "errors" | "leftOut" | "notes">> {
@@ -42,8 +45,9 @@ interface RenderedOutput extends Required<Pick<Rendering, "errors" | "leftOut" |
 export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): Promise<ReleaseManifest> {
   const candidateInputs = findUnknownInputs(inputs);
   const rendering = renderOutput(inputs, candidateInputs, runHelm).then((result) => {
-    const { output, notes } = selectHooks(result.output, inputs.release);
-    return { ...result, output, notes: [...result.notes, ...notes], ...parseHelmOutput(output) };
+    const { output, notes, idleHooks } = selectHooks(result.output, inputs.release);
+    const locatedHooks = idleHooks.map((hook) => toIdleHook(inputs.chart, hook));
+    return { ...result, output, notes: [...result.notes, ...notes], idleHooks: locatedHooks, ...parseHelmOutput(output) };
   });
   const objectsPromise = rendering.then(({ objects }) => objects);
   const [{ objects, unparsableTemplates, ...renderedOutput }, probe] = await Promise.all([
@@ -66,6 +70,17 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
       ...reportUnservedLookup(inputs),
     ],
   };
+}
+
+/** These hooks are not traced, so the annotation is searched for in the template's text. */
+function toIdleHook(chart: Chart, { locatedValue: { value }, template }: HelmObject): IdleHook {
+  const [apiVersion = "", kind = ""] = ["apiVersion", "kind"].map((key) => stringAt(value, key));
+  const [namespace, name = ""] = ["namespace", "name"].map((key) => stringAt(value, "metadata", key));
+  const source = findTemplate(chart, template);
+  const start = source === undefined ? -1 : getChartFileText(source.file).search(/helm\.sh\/hook(?!-)/);
+  const annotationRange = start < 0 ? { start: 0, end: 0 } : { start, end: start + hookAnnotation.length };
+  const { file, range } = locateInTemplate(chart, source?.name ?? "", annotationRange);
+  return { key: { apiVersion, kind, namespace, name }, file, range };
 }
 
 function createLookupGuardGap({ chart }: HelmInputs, { template, action }: LookupGuard): RenderProblem {

@@ -1,7 +1,6 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Advice } from "../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { composeKubectlCommand, toAdvisedCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { isSecretData, separateSecretInstruction } from "./secrets.ts";
 
 /** Whether the object is the rendering of a Helm release's chart, so that there is no file to speak of. */
@@ -15,25 +14,14 @@ export function adviseAddingField(snapshot: Snapshot, pronoun: string, path: Fie
   return isFromChart(snapshot) ? `set ${pronoun} in your values if the chart allows` : `add ${pronoun} to the file`;
 }
 
-/** Advice for a custom resource that the cluster rejects because its CRD is older than the chart's. */
+/**
+ * Advice for a custom resource that the cluster rejects because its CRD is older than the chart's. The command belongs to `skipped-crds`,
+ * which has both versions of each CRD to judge it by.
+ */
 export function adviseApplyingChartCrds({ renderFacts, kind, live, keepsLiveCrd }: Snapshot): Advice | undefined {
   const crdUpgradePolicy = renderFacts?.crdOnUpgrade;
   if (crdUpgradePolicy === undefined || crdUpgradePolicy === "replace" || (kind.schemaSource !== "server" && live.state !== "noSuchKind"))
     return undefined;
   if (crdUpgradePolicy === "create" && !keepsLiveCrd) return undefined;
-  const advice = "Helm does not upgrade the chart's crds/, so apply them first";
-  if (!("source" in live)) return { advice };
-  const apply = composeKubectlCommand({ source: live.source, namespace: undefined }, [
-    "apply",
-    "--server-side",
-    "--force-conflicts",
-    "-f",
-    "-",
-  ]);
-  return {
-    advice,
-    command: toAdvisedCommand(live.source, "apply the CRDs (fill in CHART)", apply && `helm show crds CHART | ${apply}`, {
-      kind: "applyCrds",
-    }),
-  };
+  return { advice: "Helm does not upgrade the chart's crds/, so apply them first" };
 }

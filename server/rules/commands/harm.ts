@@ -17,6 +17,8 @@ import { getDecisiveSnapshot } from "../../../shared/ownership/writes/decisiveWr
 import { describeDataLostByDeletion, readReplicas } from "../advice/dataLoss.ts";
 import type { RuleFinding } from "../rule.ts";
 import { rules } from "../rules.ts";
+import { findCrdApplyHarm } from "./crdApplyHarm.ts";
+import { findRollbackHarm } from "./rollbackHarm.ts";
 import { isLiveObjectEffect, simulateCommand } from "./simulateCommand.ts";
 
 /** Describes the harm of a command, to follow "it would"; undefined if there is none. `snapshot` is absent for a finding about a unit. */
@@ -29,8 +31,11 @@ export function findCommandHarm(effect: CommandEffect, snapshot: Snapshot | unde
     case "deleteRemovedObject":
       return describeDeletionHarm(effect.live);
     case "keepRemovedObject":
+      return effect.isKeptByNextRun ? undefined : "not keep the object";
     case "applyCrds":
+      return findCrdApplyHarm(effect.crds);
     case "rollBackRelease":
+      return findRollbackHarm(effect.objects);
     case "rewriteStoredRelease":
       return undefined;
   }

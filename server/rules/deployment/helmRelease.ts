@@ -8,7 +8,8 @@ import type { UnitRule } from "../rule.ts";
  * A chart can block an upgrade too, by calling `fail` on what it finds with `lookup`. The finding then has the chart's message.
  * Helm also fails on a `lookup` in an API version that the cluster does not serve.
  *
- * What to do: wait if the operation is still running. Otherwise roll back, which ends the pending state and keeps the release's objects.
+ * What to do: wait if the operation is still running. Otherwise roll back, which ends the pending state. A rollback deletes the objects that
+ * the pending revision added and restores the old replica counts, so its command is withheld if that is known to lose data or cut replicas.
  */
 export const releaseBlocked: UnitRule = { code: "release-blocked", severity: "error" };
 
@@ -38,7 +39,8 @@ export const dropsValues: UnitRule = { code: "drops-values", severity: "warning"
  * A file in the chart's `crds/` folder is new or differs from the cluster. Helm applies that folder only on the first install, so after the
  * upgrade the new version runs against old or missing CRDs. A CRD that another release, Flux or Argo CD applies is not reported.
  *
- * What to do: apply the CRDs before the upgrade, with the command of the finding.
+ * What to do: apply the CRDs before the upgrade, with the command of the finding. It is withheld if the chart's CRDs lack a version or a
+ * field that the cluster's have, since existing objects would lose it.
  */
 export const skippedCrds: UnitRule = { code: "skipped-crds", severity: "warning" };
 

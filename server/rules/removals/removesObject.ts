@@ -19,6 +19,9 @@ import type { Rule } from "../rule.ts";
  * The finding appears at the changed line that causes the deletion, or for a deleted file at what listed or applies it. If no single change
  * explains it, it appears at the chart's version, the kustomization's `resources` or the folder's first object.
  *
+ * An object of a chart that gets the annotation `helm.sh/hook` leaves its release too, and the finding appears at that annotation. A
+ * pre-upgrade hook replaces the live object first, so `helm.sh/resource-policy: keep` must then be in the template.
+ *
  * If one commit changes both the files and the spec of a `Kustomization`, `HelmRelease` or `Application`, its controller can deploy the new
  * files with the old spec. What that would delete with its data is reported as "may", at that object.
  *
@@ -109,11 +112,12 @@ function adviseOnKeepingObject({ tool, keepAnnotation, keepsManualAnnotation, pr
     : `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it. ${tool} then no longer updates it`;
 }
 
-function buildKeepCommand({ live, keepAnnotation, keepsManualAnnotation }: PrunedObject, source: LiveSource): AdvisedCommand | undefined {
+function buildKeepCommand(object: PrunedObject, source: LiveSource): AdvisedCommand | undefined {
+  const { live, keepAnnotation, keepsManualAnnotation, isKeptIfAnnotated = false } = object;
   if (!keepsManualAnnotation) return undefined;
   const args = ["annotate", "--overwrite", formatResourceArgument({ live: decodeLiveObject(live) }), keepAnnotation.replace(": ", "=")];
   const line = composeKubectlCommand({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
-  return toAdvisedCommand(source, "annotate the live object", line, { kind: "keepRemovedObject" });
+  return toAdvisedCommand(source, "annotate the live object", line, { kind: "keepRemovedObject", isKeptByNextRun: isKeptIfAnnotated });
 }
 
 function formatObjectName({ live }: PrunedObject): string {
