@@ -135,14 +135,18 @@ export const password = "planted-password";
 
 /** HelmReleases whose `color` is only known in the cluster. */
 export function unknownValueForms(inputs: FormInputs): readonly Readonly<Record<string, string>>[] {
-  const secret = `apiVersion: v1\nkind: Secret\nmetadata: {name: keys}\nstringData: {values.yaml: "color: ${password}", COLOR: ${password}}\n`;
+  // Each form has only its own key, since Flux fails a Kustomization whose variables include a name such as `values.yaml`.
+  const secret = (entry: string): string => `apiVersion: v1\nkind: Secret\nmetadata: {name: keys}\nstringData: {${entry}}\n`;
   return [
-    { "release.yaml": fromRepository(inputs, "valuesFrom: [{kind: Secret, name: keys}]"), "secret.yaml": secret },
+    {
+      "release.yaml": fromRepository(inputs, "valuesFrom: [{kind: Secret, name: keys}]"),
+      "secret.yaml": secret(`values.yaml: "color: ${password}"`),
+    },
     { "release.yaml": fromRepository(inputs, "values: {color: 'ENC[AES256_GCM,data:abc,type:str]'}") },
     {
       "app/release.yaml": fromRepository(inputs, `values: {color: 'dark-\${COLOR}'}`),
       "ks.yaml": deployerObject("Kustomization", "apps", "path: app", "postBuild: {substituteFrom: [{kind: Secret, name: keys}]}"),
-      "secret.yaml": secret,
+      "secret.yaml": secret(`COLOR: ${password}`),
     },
   ];
 }
