@@ -79,12 +79,14 @@ const toolFailures: readonly KnownApplyError[] = [
   {
     pattern: /has no deployed releases/g,
     reason: "The Helm release has no deployed revision to upgrade",
-    advice: "Check its name and namespace with helm history. If it was never installed, use helm upgrade --install",
+    advice: ({ upgradeOrInstall }) =>
+      `Check its name and namespace with helm history${upgradeOrInstall ? `. If it was never installed, use ${upgradeOrInstall}` : ""}`,
   },
   {
     pattern: /cannot re-?use a name that is still in use/g,
     reason: "A Helm release of this name already exists",
-    advice: "Use helm upgrade --install",
+    advice: ({ upgradeOrInstall }) =>
+      upgradeOrInstall ? `Use ${upgradeOrInstall}` : "Give this release another name, or import the existing one",
   },
   {
     pattern: /values don't meet the specifications of the schema/g,
@@ -188,7 +190,8 @@ export const deploymentFailures: readonly KnownApplyError[] = [
   {
     pattern: /exists and cannot be imported into the current release/g,
     reason: "already exists and is not part of this Helm release",
-    advice: "Rename it in the chart, or adopt it with --take-ownership once no other release deploys it",
+    advice: ({ takeOwnership = "Helm's label and annotations" }) =>
+      `Rename it in the chart, or adopt it with ${takeOwnership} once no other release deploys it`,
     ruleCodes: ["release-ownership"],
   },
   {

@@ -2,11 +2,13 @@
  * Explains the apply errors in a tool's output: the conflicting field manager, what to do, and the source lines that each error refers to.
  */
 import type { ManagerIdentity } from "../../shared/apply/model.ts";
-import { findKnownManager, getManagerDisplayName, type ManagerKind } from "../../shared/ownership/managers.ts";
+import { getManagerDisplayName } from "../../shared/ownership/managers.ts";
 import { toSanitizedLine } from "../../shared/ownership/words.ts";
 import type { ExplainedError } from "../../shared/protocol/explain.ts";
 import type { Plan, PlanOptions } from "../model/plan.ts";
-import { isPlatformManager } from "../rules/advice/platforms.ts";
+import { existingHook } from "../rules/deployment/helmRelease.ts";
+import { adviseOnConflict, adviseOnExistingHook } from "./conflictAdvice.ts";
+import { acceptsOptionsIn } from "./failedCommand.ts";
 import { chooseSources, type ErrorSourceMatch, findSuspects, matchesPartialIdentity, type Suspect } from "./matchSources.ts";
 import { type ApplyError, parseApplyFailures } from "./parseErrors.ts";
 
@@ -26,7 +28,6 @@ const maxSourcesPerError = 10;
 export function createErrorExplainer(text: string): ErrorExplainer | undefined {
   const failures = parseApplyFailures(text).map((failure) => ({ ...failure, suspects: [] as Suspect[] }));
   if (failures.length === 0) return undefined;
-  const forceOption = forceOptionsByPattern.find(([pattern]) => pattern.test(text))?.[1] ?? "--force-conflicts";
   return {
     planOptions: {
       states: true,
@@ -40,58 +41,37 @@ export function createErrorExplainer(text: string): ErrorExplainer | undefined {
     explain() {
       const explanations = failures.flatMap((failure) => {
         const matchesByError = chooseSources(failure, failure.suspects);
-        return failure.errors.map((error, index) => explainError(error, matchesByError[index] ?? [], forceOption));
+        return failure.errors.map((error, index) => explainError(error, matchesByError[index] ?? []));
       });
       return [...new Map(explanations.map((explanation) => [JSON.stringify(explanation), explanation])).values()];
     },
   };
 }
 
-const forceOptionsByPattern: readonly (readonly [RegExp, string])[] = [
-  [/conflict occurred while applying object/, "--server-side=true --force-conflicts (affects the whole release)"],
-  [/pulumi\.com/, 'the annotation pulumi.com/patchForce: "true"'],
-  [/field Terraform tried to update/, "force = true"],
-  [/kubernetes_manifest/, "force_conflicts = true in the field_manager block"],
-  [/failed to run apply/, "force_conflicts = true"],
-];
-
-function explainError({ object, path, cause }: ApplyError, matches: readonly ErrorSourceMatch[], forceOption: string): ExplainedError {
+function explainError(error: ApplyError, matches: readonly ErrorSourceMatch[]): ExplainedError {
+  const { object, path, cause, command } = error;
   const objectName = [object.kind ?? [], [object.namespace ?? [], object.name ?? []].flat().join("/")].flat().join(" ");
-  const { reason, advice } = "manager" in cause ? explainConflict(cause, forceOption, object.kind === "Secret") : cause;
   const subject = "isSentence" in cause ? "" : [objectName, path ?? ""].filter((part) => part !== "").join(": ") || "An object";
+  // The advice of a single matching finding was checked against the live object. It is meant for the file's deployer, which may be another.
+  const findingAdvice = matches.length === 1 ? matches[0]?.advice : undefined;
+  const isFindingUsable = findingAdvice !== undefined && acceptsOptionsIn(findingAdvice, command);
   return {
-    summary: toSanitizedLine(`${subject} ${reason}`.trim()),
-    // Prefer the advice of a single matching finding, because that advice was checked against the live object.
-    advice: toSanitizedLine((matches.length === 1 ? matches[0]?.advice : undefined) ?? advice),
+    summary: toSanitizedLine(`${subject} ${"manager" in cause ? describeOwner(cause) : cause.reason}`.trim()),
+    advice: toSanitizedLine(isFindingUsable ? findingAdvice : adviseFromText(error)),
     ...(path !== undefined && { path: toSanitizedLine(path) }),
     ...("manager" in cause && { manager: toSanitizedLine(getManagerDisplayName(cause, { aliases: {} })) }),
     sources: matches.slice(0, maxSourcesPerError).map(({ source }) => source),
   };
 }
 
-function explainConflict(
-  owner: ManagerIdentity,
-  forceOption: string,
-  isSecret: boolean,
-): { readonly reason: string; readonly advice: string } {
+function describeOwner(owner: ManagerIdentity): string {
   const name = getManagerDisplayName(owner, { aliases: {} });
-  const reason = `is owned by ${name}${name.includes(`"${owner.manager}"`) ? "" : ` (field manager "${owner.manager}")`}`;
-  const controllerAdvice = `Leave the field out of the manifest${isSecret ? "" : ", or use the live value"}. After a forced apply it would be written again`;
-  if (isPlatformManager(owner.manager)) return { reason, advice: controllerAdvice };
-  const migrationAdvice = `An earlier client-side apply left this entry. Preview the takeover with kubectl ownership migrate, or use ${forceOption}`;
-  const deployerAdvice = `Deploy this field from one place only. If that deployment is retired, take the field over with ${forceOption}`;
-  const adviceByManagerKind: Partial<Record<ManagerKind, string>> = {
-    autoscaler: "Remove the field from the manifest and let the autoscaler set it",
-    controller: controllerAdvice,
-    injector: controllerAdvice,
-    clientSide: migrationAdvice,
-    deployer: deployerAdvice,
-    release: deployerAdvice,
-  };
-  return {
-    reason,
-    advice:
-      adviceByManagerKind[findKnownManager(owner)?.kind ?? "program"] ??
-      `${isSecret ? "Leave the field out" : "Use the live value"}, or overwrite it with ${forceOption}`,
-  };
+  return `is owned by ${name}${name.includes(`"${owner.manager}"`) ? "" : ` (field manager "${owner.manager}")`}`;
+}
+
+function adviseFromText({ object, cause, command }: ApplyError): string {
+  const isAboutExistingObject = "manager" in cause || cause.ruleCodes?.includes(existingHook.code) === true;
+  if (command.hookEvent !== undefined && isAboutExistingObject) return adviseOnExistingHook(command, object.kind);
+  if ("manager" in cause) return adviseOnConflict(cause, command, object.kind === "Secret");
+  return typeof cause.advice === "string" ? cause.advice : cause.advice(command.options);
 }

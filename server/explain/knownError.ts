@@ -1,3 +1,5 @@
+import type { CommandOptions } from "./failedCommand.ts";
+
 /** An error text, other than a field conflict, that the Explain Apply Error command recognizes. */
 export interface KnownApplyError {
   /** Its groups `kind`, `namespace`, `name` and `path` say what the error is about. No group may capture a value, which could be secret. */
@@ -8,7 +10,8 @@ export interface KnownApplyError {
   readonly isSentence?: true;
   /** Follows the object's name and the field path. `{group}` stands for a group of the pattern. */
   readonly reason: string;
-  readonly advice: string;
+  /** Advice that names an option of the failed command takes it from that command. */
+  readonly advice: string | ((options: CommandOptions) => string);
   /** The rules that predict this error. Their findings supply the source line, and advice that fits the live object. */
   readonly ruleCodes?: readonly string[];
 }

@@ -11,6 +11,7 @@ import type { SchemaType } from "../../shared/schema/model.ts";
 import { listValueChildren } from "../../shared/typed/atPath.ts";
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { Plan, PlannedObject } from "../model/plan.ts";
+import { unreadableOwners } from "../rules/ownership/unreadableOwners.ts";
 import { toFileLocation } from "../views/identity.ts";
 import type { ApplyError, ApplyFailure, PartialObjectIdentity } from "./parseErrors.ts";
 
@@ -80,7 +81,10 @@ function findErrorSourceInObject(error: ApplyError, plan: Plan, plannedObject: P
   );
   // The server may name a neighbour or the parent of the field that a rule reports: `rollingUpdate` for `type: Recreate`.
   const enclosingPath = manager === undefined && text !== undefined ? findEnclosingPath(text, parsePath) : undefined;
-  const finding = exactFinding ?? (enclosingPath && findingsOfCause.find((candidate) => isAtOrBelow(candidate.path, enclosingPath)));
+  const finding =
+    exactFinding ??
+    (enclosingPath && findingsOfCause.find((candidate) => isAtOrBelow(candidate.path, enclosingPath))) ??
+    findingsOfCause.find(({ code }) => manager === undefined && code === unreadableOwners.code);
   const isOwnedByManager = path && states?.before?.managedFields.some((entry) => entry.manager === manager && has(entry.fields, path));
   const isCertain = exactFinding !== undefined || object.name !== undefined;
   // With no object name or matching finding, skip an object that lacks the field, or in which the error's field manager does not own it.

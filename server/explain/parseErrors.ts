@@ -5,6 +5,7 @@
 import { stripVTControlCharacters } from "node:util";
 import type { ManagerIdentity } from "../../shared/apply/model.ts";
 import { deploymentFailures } from "./deploymentFailures.ts";
+import { createCommandIdentifier, type FailedCommand } from "./failedCommand.ts";
 import type { KnownApplyError } from "./knownError.ts";
 import { objectRefusals } from "./refusals.ts";
 import { relatedObjectErrors } from "./relatedObjects.ts";
@@ -14,6 +15,7 @@ export interface ApplyError {
   /** The field path as kubectl prints it: `.spec.containers[name="web"].image`. */
   readonly path: string | undefined;
   readonly cause: ManagerIdentity | KnownApplyError;
+  readonly command: FailedCommand;
 }
 
 /** The errors of one response, which are all about the same object: its field conflicts, or one other error. */
@@ -38,7 +40,9 @@ export function parseApplyFailures(output: string): readonly ApplyFailure[] {
   const text = stripPatchInputs(stripLogFormatting(output.slice(-maxOutputLength)));
   const failuresByText = new Map<string, ApplyFailure>();
   let remainingErrorCount = maxErrors;
-  for (const allErrors of [...parseConflictErrors(text), ...parseNonConflictErrors(text).map((error) => [error])]) {
+  const identifyCommand = createCommandIdentifier(text);
+  const otherErrors = parseNonConflictErrors(text, identifyCommand);
+  for (const allErrors of [...parseConflictErrors(text, identifyCommand), ...otherErrors.map((error) => [error])]) {
     const key = JSON.stringify(allErrors.slice(0, maxErrors));
     const { errors, count } = failuresByText.get(key) ?? { errors: allErrors.slice(0, remainingErrorCount), count: 0 };
     if (count === 0) remainingErrorCount -= errors.length;
@@ -65,21 +69,28 @@ function stripPatchInputs(text: string): string {
 
 const pathPattern = String.raw`(?:[^\s"\[\]]|\[[^\[\]]{0,300}\]){1,400}`;
 
+type CommandIdentifier = (offset: number) => FailedCommand;
+
+const conflictPrefix = "Apply failed with ";
+
 /** Returns the conflicts of each response. */
-function parseConflictErrors(text: string): readonly (readonly ApplyError[])[] {
-  const blocks = text.split("Apply failed with ", 10 * maxErrors);
+function parseConflictErrors(text: string, identifyCommand: CommandIdentifier): readonly (readonly ApplyError[])[] {
+  const blocks = text.split(conflictPrefix, 10 * maxErrors);
+  let nextOffset = 0;
   const headingPattern =
     /conflicts? with "([^"]{0,128})"(?: with subresource "([^"]{1,64})")?(?: using ([\w./-]{1,300}))?(?: at [\dTZ:-]{20})?:/g;
   const fieldPattern = new RegExp(String.raw` (?:- )?(\.${pathPattern})`, "y");
   return blocks.map((block, index) => {
     const object = findLastNamedObject(blocks[index - 1]?.slice(-objectNameLookbehindLength) ?? "");
+    const command = identifyCommand(Math.max(0, nextOffset - conflictPrefix.length));
+    nextOffset += block.length + conflictPrefix.length;
     const conflicts = [...block.matchAll(headingPattern)].flatMap(
       ({ 0: headingText, 1: manager = "", 2: subresource = "", 3: apiVersion = "", index: start }) => {
         const cause: ManagerIdentity = { manager, subresource, apiVersion, operation: apiVersion === "" ? "Apply" : "Update" };
         const errors: ApplyError[] = [];
         fieldPattern.lastIndex = start + headingText.length;
         for (let match = fieldPattern.exec(block); match !== null; match = fieldPattern.exec(block))
-          errors.push({ object, path: match[1]?.replace(/[:,.;']$/, ""), cause });
+          errors.push({ object, path: match[1]?.replace(/[:,.;']$/, ""), cause, command });
         return errors;
       },
     );
@@ -87,7 +98,7 @@ function parseConflictErrors(text: string): readonly (readonly ApplyError[])[] {
   });
 }
 
-function parseNonConflictErrors(text: string): readonly ApplyError[] {
+function parseNonConflictErrors(text: string, identifyCommand: CommandIdentifier): readonly ApplyError[] {
   const refusalMatches = knownApplyErrors.flatMap((cause) =>
     [...text.matchAll(cause.pattern)].slice(0, maxErrors).map((match) => ({ cause, match })),
   );
@@ -104,6 +115,7 @@ function parseNonConflictErrors(text: string): readonly ApplyError[] {
       object: cause.isSentence || groups.name !== undefined ? toPartialIdentity(groups) : findLastNamedObject(precedingText),
       path: path?.replace(/^\.?/, "."),
       cause: { ...cause, reason: cause.reason.replace(/\{(\w+)\}/g, (_, group: string) => groups[group] ?? "") },
+      command: identifyCommand(end),
     };
   });
   // Keep only the first error for each field. Generic refusals are listed last, so a specific one wins.

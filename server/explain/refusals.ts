@@ -17,7 +17,24 @@ const missingMergeKey = {
   ruleCodes: ["missing-merge-key"],
 };
 
+const blockingEntry = {
+  fieldPathFormat: "schema",
+  advice: "The manifest is right. Run kubectl ownership check on it for the manager's name and a patch that updates that entry's version",
+  ruleCodes: ["unreadable-owners"],
+} as const;
+
 const decodingErrors: readonly KnownApplyError[] = [
+  {
+    pattern: /: field not declared in schema(?<=failed to convert \w{1,10} object at version (?<version>[\w./-]{1,300}): .{1,500})/g,
+    reason: "does not exist in {version}, at which a managedFields entry of the live object is recorded",
+    ...blockingEntry,
+  },
+  {
+    pattern:
+      /: field not declared in schema(?<=failed to convert (?:new|old|merged|pruned) object(?: to last applied version)?: .{1,500})/g,
+    reason: "does not exist in an older version, at which a managedFields entry of the live object is recorded",
+    ...blockingEntry,
+  },
   { pattern: /: field not declared in schema/g, fieldPathFormat: "schema", ...unknownField },
   { pattern: /unknown field "(?<path>[^"\s]{1,400})"/g, ...unknownField },
   { pattern: /: expected (?:string|numeric|boolean|list|map)/g, fieldPathFormat: "schema", ...wrongType },
@@ -91,7 +108,8 @@ const metadataErrors: readonly KnownApplyError[] = [
   {
     pattern: /request to convert CR to an invalid group\/version: (?<version>[\w./-]{0,300}\w)/g,
     reason: "has managedFields at {version}, which its CRD no longer has",
-    advice: "Keep that version in the CRD with served: false",
+    advice:
+      "Run kubectl ownership check for a patch that updates that entry's version, or put the version back into the CRD with served: false",
     ruleCodes: ["unreadable-owners"],
   },
   {
@@ -101,7 +119,7 @@ const metadataErrors: readonly KnownApplyError[] = [
     ruleCodes: ["unreadable-last-applied"],
   },
   {
-    pattern: /: (?<kind>[a-z0-9]{1,63})(?:\.[\w.-]{1,253})? "(?<name>[\w.:-]{1,253})" already exists/g,
+    pattern: /[:*] (?<kind>[a-z0-9]{1,63})(?:\.[\w.-]{1,253})? "(?<name>[\w.:-]{1,253})" already exists/g,
     reason: "already exists",
     advice: "If the same object is declared twice, merge the two. Otherwise apply it instead of creating it",
     ruleCodes: ["same-object-twice", "existing-hook"],
@@ -126,7 +144,7 @@ const validationErrors: readonly KnownApplyError[] = [
     pattern: /updates to statefulset spec for fields other than/g,
     reason: "changes an immutable field, such as volumeClaimTemplates, serviceName or selector",
     advice:
-      "Restore the live value, or delete the StatefulSet with --cascade=orphan and apply again. Do not do that after renaming a volumeClaimTemplate: the pods would start on empty claims",
+      "Restore the live value, or run kubectl delete --cascade=orphan on the StatefulSet and apply again. Do not do that after renaming a volumeClaimTemplate: the pods would start on empty claims",
     ruleCodes: ["immutable-field"],
   },
   {
@@ -152,7 +170,8 @@ const validationErrors: readonly KnownApplyError[] = [
   {
     pattern: /annotations: Too long/g,
     reason: "is too large, usually because of kubectl's last-applied annotation",
-    advice: "Apply with --server-side",
+    advice: ({ serverSide }) =>
+      serverSide === undefined ? "Shorten its annotations, or apply it server-side" : `Apply with ${serverSide}`,
     ruleCodes: ["annotation-too-large"],
   },
   {

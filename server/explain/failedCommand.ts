@@ -1,0 +1,107 @@
+/** Tells from an error's text which command failed, so that the advice names only options that this command has. */
+
+export interface FailedCommand {
+  readonly options: CommandOptions;
+  /** Whether the error comes from Helm, also if another tool ran it. */
+  readonly isHelm: boolean;
+  /** Set if the error is about a Helm hook: its event, such as "pre-delete". */
+  readonly hookEvent: string | undefined;
+}
+
+/** Each option as it follows "use" or "with". An option that the command lacks, or that is not known, is absent. */
+export interface CommandOptions {
+  readonly forceConflicts?: string;
+  readonly takeOwnership?: string;
+  readonly skipHooks?: string;
+  readonly upgradeOrInstall?: string;
+  readonly serverSide?: string;
+}
+
+const helmOptions: CommandOptions = {
+  // `helm install`, `upgrade` and `rollback` accept both flags. Other commands write only hooks.
+  forceConflicts: "--server-side=true --force-conflicts (affects the whole release)",
+  takeOwnership: "--take-ownership",
+  skipHooks: "--no-hooks",
+  upgradeOrInstall: "helm upgrade --install",
+};
+const kubectlOptions: CommandOptions = { forceConflicts: "--force-conflicts", serverSide: "--server-side" };
+const unknownToolOptions: CommandOptions = { forceConflicts: "your tool's force option (in kubectl, --force-conflicts)" };
+
+type OptionsByPattern = readonly (readonly [RegExp, CommandOptions])[];
+
+const helmPattern =
+  /conflict occurred while applying object|(?:UPGRADE|INSTALLATION) FAILED|Hook [a-z-]{1,20} \S{1,400} failed|cannot be imported into the current release|name that is still in use|has no deployed releases/;
+
+/** The tools that embed or run Helm, and quote its errors. */
+const helmWrappers: OptionsByPattern = [
+  [
+    /Helm (?:install|upgrade|rollback|uninstall|test) (?:failed )?for release|"controller": ?"helmrelease"/,
+    { takeOwnership: "disableTakeOwnership: false in the HelmRelease", skipHooks: "disableHooks: true in the HelmRelease" },
+  ],
+  [
+    /\bhelm_release\b/,
+    { takeOwnership: "take_ownership = true", skipHooks: "disable_webhooks = true", upgradeOrInstall: "upgrade_install = true" },
+  ],
+  [/kubernetes:helm\.sh\/v\d:Release/, { skipHooks: "disableWebhooks: true" }],
+  [
+    /failed processing release|COMBINED OUTPUT:/,
+    {
+      forceConflicts: "forceConflicts: true in the helmfile (affects the whole release)",
+      takeOwnership: "takeOwnership: true in the helmfile",
+    },
+  ],
+];
+
+/** Flux and Argo CD always force conflicts. Both quote kubectl's wording, so kubectl comes last. */
+const otherTools: OptionsByPattern = [
+  [
+    /pulumi\.com\/(?:patchForce`|registry)|Server-Side Apply field conflict/,
+    { forceConflicts: 'the annotation pulumi.com/patchForce: "true"' },
+  ],
+  [/field Terraform tried to update/, { forceConflicts: "force = true" }],
+  [/kubernetes_manifest/, { forceConflicts: "force_conflicts = true in the field_manager block" }],
+  [/failed to run apply/, { forceConflicts: "force_conflicts = true", serverSide: "server_side_apply = true" }],
+  [
+    /objects failed to apply|Failed sync attempt|Sync operation to|serverSideDiff|"\/dev\/shm\//,
+    { serverSide: "the sync option ServerSideApply=true" },
+  ],
+  [/dry-run failed|"controller": ?"kustomization"/, {}],
+  [
+    /Error from server|Please review the fields above|(?:^| )error: Apply failed|(?:^| )The \w{1,63} "[^"]{1,253}" is invalid/,
+    kubectlOptions,
+  ],
+];
+
+/** How much text around an error may name its tool. A log can hold the output of several. */
+const [lookbehindLength, lookaheadLength] = [800, 400];
+
+/** Returns a function that identifies the command behind the error at an offset of the text. */
+export function createCommandIdentifier(text: string): (offset: number) => FailedCommand {
+  const findOptions = (tools: OptionsByPattern, part: string): CommandOptions | undefined =>
+    tools.find(([pattern]) => pattern.test(part))?.[1];
+  const optionsOfHelm = findOptions(helmWrappers, text) ?? helmOptions;
+  const defaultOptions = (helmPattern.test(text) ? optionsOfHelm : findOptions(otherTools, text)) ?? unknownToolOptions;
+  return (offset) => {
+    const before = text.slice(Math.max(0, offset - lookbehindLength), offset);
+    // What precedes an earlier conflict belongs to that one.
+    const ownPrefix = before.slice(Math.max(0, before.lastIndexOf("Apply failed with ")));
+    const hookEvent = [...ownPrefix.matchAll(/Hook ([a-z-]{1,20}) \S{1,400} failed/g)].at(-1)?.[1];
+    const isHelm = helmPattern.test(ownPrefix);
+    const options = isHelm
+      ? optionsOfHelm
+      : (findOptions(otherTools, ownPrefix + text.slice(offset, offset + lookaheadLength)) ?? defaultOptions);
+    return { options: hookEvent === undefined ? options : selectHookOptions(options, hookEvent), isHelm, hookEvent };
+  };
+}
+
+/** Helm never forces a hook, and `helm test` cannot skip its own. */
+function selectHookOptions({ skipHooks }: CommandOptions, event: string): CommandOptions {
+  return skipHooks === undefined || event.startsWith("test") ? {} : { skipHooks };
+}
+
+/** Whether the command may have every option that this advice names. */
+export function acceptsOptionsIn(advice: string, { options }: FailedCommand): boolean {
+  const acceptedText = Object.values(options).join(" ");
+  const namedOptions = advice.match(/--(?:force-conflicts|take-ownership)|force_conflicts|patchForce/g) ?? [];
+  return options === unknownToolOptions || namedOptions.every((option) => acceptedText.includes(option));
+}
