@@ -9,7 +9,7 @@ const [pageSize, maxPages] = [100, 50];
 /** Lists a resource's objects in `namespace`, or else in all namespaces. A partial list is a failure. */
 export async function listObjects(
   connection: Pick<ApiServerConnection, "get">,
-  { apiVersion, kind, plural, isWhole }: ListableCustomResource,
+  { apiVersion, kind, plural, isWhole, keepsManagedFields }: ListableCustomResource,
   namespace: string | undefined,
   signal: AbortSignal,
 ): Promise<ObjectList> {
@@ -27,8 +27,15 @@ export async function listObjects(
     if (response.state !== "ok") return { problem: signal.aborted ? "it took too long" : response.message };
     for (const item of listAt(response.body, "items").filter(isMap)) {
       const fields = isWhole ? item : new Map([["spec", item.get("spec") ?? null], ...listEnforcedBounds(kind, item)]);
-      const metadata = withEntry(asMap(item.get("metadata")), "managedFields", undefined);
-      objects.push(new Map([...fields, ["apiVersion", apiVersion], ["kind", kind], ["metadata", metadata]]));
+      const metadata = asMap(item.get("metadata"));
+      objects.push(
+        new Map([
+          ...fields,
+          ["apiVersion", apiVersion],
+          ["kind", kind],
+          ["metadata", keepsManagedFields ? metadata : withEntry(metadata, "managedFields", undefined)],
+        ]),
+      );
     }
     continueToken = stringAt(response.body, "metadata", "continue") ?? "";
     if (continueToken === "") return { objects };

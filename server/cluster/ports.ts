@@ -203,6 +203,7 @@ export interface ListableCustomResource {
   readonly usualNamespace: string;
   /** Asks for whole objects, apart from managedFields, instead of their metadata and spec. */
   readonly isWhole?: true;
+  readonly keepsManagedFields?: true;
 }
 
 /** The complete list of a resource's objects, or why it could not be read. */

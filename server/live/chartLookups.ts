@@ -3,7 +3,6 @@
  * what a report would show unmasked.
  */
 
-import { withoutManagedFields } from "../../shared/apply/liveObject.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { maskSecret } from "../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
@@ -48,11 +47,10 @@ async function readObject(request: LookupRequest, sources: LookupSources): Promi
   // A request without a namespace finds no namespaced object, while `Cluster.get` would use the context's namespace.
   if (key.namespace === undefined && (await findResource(request, sources))?.namespaced) return undefined;
   const savedObject = findSaved(key)?.value();
-  if (savedObject !== undefined)
-    return stringAt(savedObject, "apiVersion") === key.apiVersion ? withoutManagedFields(savedObject) : undefined;
+  if (savedObject !== undefined) return stringAt(savedObject, "apiVersion") === key.apiVersion ? savedObject : undefined;
   const answer = await cluster?.get(target, key, signal);
   if (answer?.state === "absent") return new Map();
-  return answer?.state === "live" ? withoutManagedFields(answer.object) : undefined;
+  return answer?.state === "live" ? answer.object : undefined;
 }
 
 /** Lists a cluster-scoped kind, or a kind in the release's namespace. A chart may not search other namespaces. */
@@ -61,7 +59,14 @@ async function readList(request: LookupRequest, sources: LookupSources): Promise
   const { cluster, target, releaseNamespace, signal } = sources;
   const resource = await findResource(request, sources);
   if (resource === undefined || (resource.namespaced && namespace !== releaseNamespace)) return undefined;
-  const query = { apiVersion, kind, plural: resource.resource, usualNamespace: namespace, isWhole: true } as const;
+  const query = {
+    apiVersion,
+    kind,
+    plural: resource.resource,
+    usualNamespace: namespace,
+    isWhole: true,
+    keepsManagedFields: true,
+  } as const;
   const list = await cluster?.listObjects(target, query, resource.namespaced ? namespace : undefined, signal);
   if (list === undefined || "problem" in list) return undefined;
   return new Map<string, Value>([
