@@ -19,8 +19,11 @@ import {
 } from "../../shared/ownership/outcome.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../shared/ownership/owners.ts";
 import { predict } from "../../shared/ownership/predict.ts";
+import { unknownMembershipCaveat } from "../../shared/ownership/releaseOwnership.ts";
 import type { LiveLookupResult, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
 import { findMissingRequiredSecretKey } from "../../shared/ownership/unknownInputs.ts";
+import { findUnservedVersionOfRelease, listFieldsHelm3MayRemove } from "../../shared/ownership/unreadRelease.ts";
+import { formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../shared/ownership/writes/driftCorrection.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
@@ -118,6 +121,14 @@ function listCaveats(snapshot: Snapshot, action: PlanAction, possibleReset: stri
       reason: `Helm 3 may also ${possibleReset}, if its last release set them`,
       nextStep: readReleaseAdvice,
     });
+  const [removablePath] = listFieldsHelm3MayRemove(snapshot, action === "update");
+  const unservedVersion = findUnservedVersionOfRelease(snapshot);
+  const releaseQuestions = [
+    removablePath === undefined ? [] : `Helm 3 deletes ${formatShortFieldPath(removablePath)} if its last release had it`,
+    unservedVersion === undefined ? [] : `the upgrade fails if Helm's last release still has ${unservedVersion}`,
+  ];
+  for (const question of releaseQuestions.flat())
+    caveats.push({ cause: "unknown-input", reason: `${question}, and that release was not read`, nextStep: readReleaseAdvice });
   // Without a schema, a conflict inside a list goes unnoticed. That takes a change, and a list in which another manager owns items.
   if (action === "update" && kind.schemaSource === "deduced" && live.state === "live" && hasForeignListItems(snapshot, live.live))
     caveats.push({
@@ -182,7 +193,7 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
       reason,
       nextStep: `Check again once "kubectl explain ${object.kind} --api-version ${object.apiVersion}" works`,
     };
-  if (reason === unknownLastReleaseCaveat || reason === unknownRemovalCaveat)
+  if ([unknownLastReleaseCaveat, unknownRemovalCaveat, unknownMembershipCaveat].includes(reason))
     return { cause: "unknown-input", reason, nextStep: readReleaseAdvice };
   if (!applier.decided) return { cause: "unknown-applier", reason, nextStep: "Name the field manager that applies it" };
   if (policy?.unmodelled?.[0] !== undefined)

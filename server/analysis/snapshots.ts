@@ -28,6 +28,7 @@ import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } fro
 import { createDryRunFactStore, type DryRunFactStore } from "./dryRunFacts.ts";
 import { explainUncompared, getHookAnswer, isCreatedHook, withHookName } from "./hooks.ts";
 import { withLiteralTexts } from "./literalTexts.ts";
+import { findLiveCrd } from "./liveCrds.ts";
 import { findOtherUnits } from "./otherUnits.ts";
 import { createPlacementResolver } from "./placements.ts";
 import { collectPodPolicies, isSamePodPolicies, type PodPolicySources } from "./podPolicies.ts";
@@ -62,7 +63,10 @@ export interface ResolvedApplier {
 
 export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProblem" | "podPolicies"> {
   /** What the snapshot takes over as it is. Each is compared by identity. */
-  readonly plainInputs?: Pick<Snapshot, "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "dryRun" | "otherUnits"> &
+  readonly plainInputs?: Pick<
+    Snapshot,
+    "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "dryRun" | "otherUnits" | "liveCrd"
+  > &
     ReleaseHistory;
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
@@ -161,6 +165,7 @@ export function collectSnapshotFacts(
     podPolicies,
     plainInputs: {
       dryRun: sources.dryRunFacts.get(object, storedAnswer),
+      liveCrd: findLiveCrd(sources, file, key),
       storageClass: judgeStorageClass(sources, object),
       ...(otherUnits && { otherUnits }),
       ...findReleaseHistory(sources, file, config),
@@ -271,7 +276,7 @@ export function buildSnapshot(
     ...(renderFacts !== undefined && { renderFacts }),
     ...(duplicate !== undefined && { duplicates: findDuplicates(documentCache, file, duplicate) }),
     ...(namespaceFlag !== "" && { namespaceFlag }),
-    ...findInLastRelease(facts.config, summary.key, manifestObject.value),
+    ...findInLastRelease(sources, file, facts.config, summary.key, manifestObject.value),
     ...(file.role.kind === "manifest" && file.role.undeployed && { undeployed: file.role.undeployed }),
     reinstall: findReinstall(live, target, summary.key, manifestObject.value),
     sharedWith:
@@ -282,15 +287,16 @@ export function buildSnapshot(
 }
 
 function findInLastRelease(
-  { lastRelease }: DeployerConfig,
+  { releases }: SessionSources,
+  { target }: OpenFile,
+  { lastRelease, release }: DeployerConfig,
   key: ObjectKey,
   manifest: Value,
 ): Pick<Snapshot, "released" | "isInLastRelease"> {
   const releasedManifest = lastRelease?.findManifest(key);
   if (releasedManifest !== undefined) return { released: releasedManifest, isInLastRelease: true };
-  // For an object that is not in the last release, Helm adopts it and uses the new manifest as the old one. Do not assume this if the user
-  // supplied the release manifest, which may be from another release.
-  return lastRelease?.method === undefined ? {} : { released: manifest, isInLastRelease: false };
+  // For an object that is not in the last release, Helm adopts it and uses the new manifest as the old one.
+  return lastRelease && releases.isManifestOf(target, release, lastRelease) ? { released: manifest, isInLastRelease: false } : {};
 }
 
 /**

@@ -101,7 +101,7 @@ export function createInventoryLookup(environment: SessionEnvironment, live: Liv
     getForRelease(target, release, renderedKeys) {
       const lastRelease = findLastRelease(target, release, renderedKeys);
       if (lastRelease !== undefined)
-        return { appliedObjectKeys: lastRelease.objectKeys, ignoresTracking: lastRelease.method !== undefined };
+        return { appliedObjectKeys: lastRelease.objectKeys, ignoresTracking: releases.isManifestOf(target, release, lastRelease) };
       const savedKeys = live.findSavedObjectKeys(target, release.name, (object) => belongsToRelease(release, object));
       const searchResult = objectsByRelease.get(getReleaseId(target, release)) ?? {
         problem: `neither release ${release.name} nor its live objects were read`,

@@ -37,6 +37,8 @@ export interface HelmReleaseStore {
    * the release since.
    */
   findLast(target: ClusterTarget, release: TrackingOwner | undefined): LastHelmRelease | undefined;
+  /** Whether a manifest is known to be this release's. One that the user supplied may be another's, which its live objects then show. */
+  isManifestOf(target: ClusterTarget, release: TrackingOwner | undefined, manifest: LastHelmRelease): boolean;
   /** Returns the deployer configuration with the upgrade flags and the last release of the object added. */
   complete(config: DeployerConfig, object: ClusterObjectKey): DeployerConfig;
   /** Reads a release's Secret, unless the caller passes `knownAnswer`. Returns an error message if it cannot be read. */
@@ -91,6 +93,11 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
 
   return {
     findLast,
+    isManifestOf(target, release, { method, objectKeys }) {
+      if (method !== undefined || release === undefined) return method !== undefined;
+      const owners = objectKeys.flatMap((key) => readReleaseAnnotations(findLiveObject({ target, key })?.object) ?? []);
+      return owners.length > 0 && 2 * owners.filter((owner) => isSameTrackingOwner(owner, release)).length >= owners.length;
+    },
     complete(baseConfig, object) {
       const config =
         upgradeFlags === undefined ? baseConfig : { ...baseConfig, upgradeFlags: { ...baseConfig.upgradeFlags, ...upgradeFlags } };
@@ -106,9 +113,13 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       if ("problem" in answer) return answer.problem;
       const releaseIdentity = { name, namespace, target };
       const parsedRelease = parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3");
+      // An object of the manifest may have lost the release's annotations.
+      const findOwner = (object: ClusterObjectKey): TrackingOwner | undefined =>
+        readReleaseAnnotations(findLiveObject(object)?.object) ??
+        (parsedRelease.findManifest(object.key) === undefined ? undefined : releaseIdentity);
       const members = openFiles
         .listObjectKeys()
-        .filter((object) => isSameReleaseInCluster(releaseIdentity, object.target, readReleaseAnnotations(findLiveObject(object)?.object)));
+        .filter((object) => isSameReleaseInCluster(releaseIdentity, object.target, findOwner(object)));
       const lastWriteTimes = members.map((member) => findLastWriteTime(findLiveObject(member)));
       const isUpgraded = (): boolean =>
         members.some((member, index) => findLastWriteTime(findLiveObject(member)) > (lastWriteTimes[index] ?? ""));
@@ -122,7 +133,7 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
     getRevisions,
     getHistory: (target, release) =>
       getOrCompute(historiesByRelease, getReleaseId(target, release), () =>
-        graph.derived(() => summarizeRevisions(getRevisions(target, release) ?? []), isSameJson),
+        graph.derived(() => summarizeRevisions(getRevisions(target, release)), isSameJson),
       ).get(),
     isListingUnavailable: (target, release) => revisionsByRelease.get(getReleaseId(target, release)) === "unavailable",
     async fetchRevisions(target, { name, namespace }) {
@@ -163,16 +174,24 @@ export function findHelm3ReleaseOfObject({ applier, live, released }: Snapshot):
 }
 
 /** Finds the Helm release that applies the object, client-side or server-side, and the namespace of its release Secret. */
-export function findHelmReleaseOfObject({ applier, live, policy, released }: Snapshot): ReadableHelmRelease | undefined {
+export function findHelmReleaseOfObject(snapshot: Snapshot): ReadableHelmRelease | undefined {
+  const { applier, live, policy, released } = snapshot;
   if (!applier.decided || !helmCliDeployer.matchesApplier(applier) || live.state !== "live") return undefined;
   const { object } = live.live;
-  const release = readReleaseAnnotations(object);
-  if (release === undefined || !isSameTrackingOwner(release, policy?.release ?? release)) return undefined;
+  const owner = readReleaseAnnotations(object);
+  const release = owner && isSameTrackingOwner(owner, policy?.release ?? owner) ? owner : findExistingReleaseOfUnit(snapshot);
+  if (release === undefined) return undefined;
   return {
     ...release,
     storageNamespace: policy?.release?.storageNamespace ?? findHelmStorageNamespace(object) ?? release.namespace,
     isKnown: released !== undefined,
   };
+}
+
+/** Only the last manifest shows whether an object without the release's annotations belongs to it. */
+function findExistingReleaseOfUnit({ policy, releaseHistory = "none" }: Snapshot): HelmRelease | undefined {
+  const { name, namespace } = policy?.release ?? {};
+  return releaseHistory === "none" || name === undefined || namespace === undefined ? undefined : { name, namespace };
 }
 
 function isSameReleaseInCluster(loadedRelease: ReleaseInCluster, target: ClusterTarget, release: TrackingOwner | undefined): boolean {

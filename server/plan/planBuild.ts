@@ -8,7 +8,8 @@ import type { UnitDecision } from "../deployers/deployer.ts";
 import { getObjectId } from "../deployers/objectId.ts";
 import { toolPathEnvVariables } from "../files/programs/findTool.ts";
 import type { Gap, Plan, PlannedObject, PlanOptions, RuleSettings, UnitFinding } from "../model/plan.ts";
-import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../render/model.ts";
+import type { Release } from "../render/helm/release.ts";
+import { findFieldSource, gapCauseByRefusalCode, type Rendering, type RenderProblem } from "../render/model.ts";
 import { buildFails } from "../rules/deployment/buildFails.ts";
 import { releaseBlocked } from "../rules/deployment/helmRelease.ts";
 import { removesField } from "../rules/removals/removesField.ts";
@@ -133,7 +134,17 @@ function reportStoredHelmValues(
   const isUnaffected = ({ action, otherWrites }: PlannedObject): boolean =>
     (action === "unchanged" || action === "notChecked") && otherWrites === undefined;
   if (!hasDeletions && objects.every(isUnaffected)) return emptyReport;
-  return { notes: [`checked with the chart's defaults, but an upgrade without values reuses the stored ones. ${nextStep}`], gaps: [] };
+  const reason = "checked with the chart's defaults, but an upgrade without values reuses the stored ones";
+  // A difference from the cluster may come from a stored value, and the upgrade would then not make that change. A deletion has a warning.
+  const isDifferent = objects.some(({ action }) => action === "create" || action === "update");
+  if (!isDifferent || !mayReadValues(release, rendering)) return { notes: [`${reason}. ${nextStep}`], gaps: [] };
+  const shortReason = "Helm's last release and its values were not read";
+  return { notes: [], gaps: [{ cause: "unknown-input", reason, shortReason, nextStep, ...unit.declaredAt }] };
+}
+
+/** The templates of a fetched or packed chart, and those of dependencies, are not among the rendering's files. */
+function mayReadValues({ remote, chart }: Release, { files }: Rendering): boolean {
+  return remote !== undefined || chart.endsWith(".tgz") || [...files.values()].some((text) => /\bValues\b|^dependencies:/m.test(text));
 }
 
 /**

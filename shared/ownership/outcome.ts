@@ -14,12 +14,13 @@ import { findExclusiveFieldPairs, unknownRemovalCaveat } from "./fields/excluded
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "./fields/missingIgnoredFields.ts";
 import { findFieldsHelm3LeavesDrifted, unknownLastReleaseCaveat } from "./fields/unpatchedFields.ts";
 import { listRefusedPaths, type Prediction, predict } from "./predict.ts";
-import { findHelmOwnershipMismatches } from "./releaseOwnership.ts";
+import { findHelmOwnershipMismatches, isReleaseMembershipInDoubt, unknownMembershipCaveat } from "./releaseOwnership.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { softenOutcomeForUnknownInputs } from "./unknownInputs.ts";
 import { claimSizePath, findDoubtfulClaimGrowth, isGrowthRefused } from "./validation/claimExpansion.ts";
 import { findImmutableFieldChanges } from "./validation/immutable.ts";
 import { findInvalidFields, formatValidationError } from "./validation/invalidFields.ts";
+import { findEntriesBlockingApply } from "./validation/oldVersionEntries.ts";
 import { findFatalValidationErrors, getSchemaErrorCertainty, isServerSideOrUnknownApplier } from "./validation/schemaProblems.ts";
 import { findFinalizersAddedWhileDeleting, findRemovedStoredVersions, patchClearsResourceVersion } from "./validation/stateRefusals.ts";
 import { getDecisiveSnapshot, listInvalidPaths } from "./writes/decisiveWrite.ts";
@@ -91,7 +92,8 @@ export const findDeployerVersionCaveat: (snapshot: Snapshot) => string | undefin
 });
 
 const computeOutcome: (snapshot: Snapshot) => FinalApplyOutcome = memoize((snapshot) => {
-  if (findHelmOwnershipMismatches(snapshot).length > 0) return { verdict: "refused", serverMessage: undefined, uncertain: [] };
+  if (findHelmOwnershipMismatches(snapshot).length > 0 || findEntriesBlockingApply(snapshot).length > 0)
+    return { verdict: "refused", serverMessage: undefined, uncertain: [] };
   const prediction = predict(snapshot);
   if (prediction.verdict === "conflict" || prediction.verdict === "refused") return prediction;
   const outcomesPerApplier = listSnapshotsPerApplier(snapshot).map(getFinalApplyOutcome);
@@ -126,6 +128,7 @@ function markUndecidedIfDeployerMayDiffer(snapshot: Snapshot, prediction: Predic
     if (prediction.verdict === "unchanged" || computeOutcome({ ...snapshot, released: identityOnlyObject }).verdict === "refused")
       reasons.push(unknownLastReleaseCaveat);
   }
+  if (isReleaseMembershipInDoubt(snapshot)) reasons.push(unknownMembershipCaveat);
   if (findExclusiveFieldPairs(snapshot).some(({ mayBeRemoved }) => mayBeRemoved)) reasons.push(unknownRemovalCaveat);
   return reasons.length === 0
     ? prediction

@@ -46,6 +46,13 @@ export interface Snapshot {
   readonly isInLastRelease?: boolean | undefined;
   /** Set if the release's latest revision failed after a deployed one. Helm compares the next upgrade with the deployed one. */
   readonly failedRevision?: FailedRevision | undefined;
+  /**
+   * What the release's revisions show, if they were listed. `none`: there is nothing to upgrade. `flawless`: all are listed, and none has
+   * failed.
+   */
+  readonly releaseHistory?: "none" | "flawless" | "other" | undefined;
+  /** For a custom resource with managedFields entries at other versions: its CRD in the cluster, if that was read. */
+  readonly liveCrd?: Value | undefined;
   /** Another unit that applies the same object: "Application shop", with the annotation that stops it from deleting the object. */
   readonly sharedWith?: { readonly name: string; readonly keepAnnotation: string } | undefined;
   /** The units of other tools that have deployed the object. */

@@ -1,35 +1,18 @@
 /** What Helm decides about a release before it applies any object, compared with the real Helm. */
-import path from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { describe, expect, inject, test } from "vitest";
-import type { JsonReport } from "../../server/cli/jsonReport.ts";
-import { type CheckResult, createHelmProject, type HelmProject } from "./helmProject.ts";
-import { runProgram } from "./runProgram.ts";
+import { describe, expect, test } from "vitest";
+import { type CheckResult, createHelmProject, findFinding, type HelmProject } from "./helmProject.ts";
 import { sharedServer } from "./sharedServer.ts";
 
 const ledger = "--helm chart --release ledger --values prod.yaml";
 const checkSaved = (fixture: string, line: string, helm: "helm3" | "helm4" = "helm4"): Promise<CheckResult> =>
   createHelmProject(sharedServer(), helm, fixture).check(`${line} --live live.yaml`);
 
-function findFinding({ stdout }: CheckResult, code: string): JsonReport["findings"][number] | undefined {
-  const { findings }: JsonReport = JSON.parse(stdout);
-  return findings.find((finding) => finding.code === code);
-}
-
 async function editStoredRelease(project: HelmProject, revision: number, edit: (json: string) => string, status: string): Promise<void> {
   const secret = `secret/sh.helm.release.v1.ledger.v${revision}`;
   const json = gunzipSync(Buffer.from(atob(await project.kubectl(`get ${secret} -o jsonpath={.data.release}`)), "base64")).toString();
   const patch = { metadata: { labels: { status } }, data: { release: btoa(gzipSync(edit(json)).toString("base64")) } };
   await project.kubectl(`patch ${secret} -p ${JSON.stringify(patch)}`);
-}
-
-/** Runs a finding's command with the real programs. */
-async function runAdvisedCommand(project: HelmProject, helm: string, result: CheckResult, code: string): Promise<void> {
-  const { kubectlPath, kubeconfig, folder } = sharedServer();
-  const functions = `helm() { "${path.join(inject("deployers"), helm)}" "$@"; }; kubectl() { "${kubectlPath}" "$@"; }`;
-  const line = findFinding(result, code)?.command ?? "false";
-  const options = { folder: project.root, environment: { HOME: folder, KUBECONFIG: kubeconfig } };
-  expect(await runProgram("/bin/sh", ["-c", `${functions}; ${line}`], options)).toMatchObject({ code: 0 });
 }
 
 const hook = (kind: string, name: string, annotations: string, body = ""): string =>
@@ -51,7 +34,7 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     const result = await project.check(ledger);
     expect(result).toMatchObject({ code: 1, findings: ["chart/Chart.yaml:1 error release-blocked"] });
     expect((await project.tryHelm("upgrade --install ledger chart --values prod.yaml")).stderr).toContain(error);
-    await runAdvisedCommand(project, helm, result, "release-blocked");
+    await project.runCommand(findFinding(result, "release-blocked")?.command);
     await project.helm("upgrade ledger chart --values prod.yaml");
   });
 
@@ -120,7 +103,7 @@ spec:
     const chart = helm === "helm3" ? "ledger-1.0.0.tgz" : "chart";
     const result = await project.check(ledger.replace("chart", chart));
     expect(findFinding(result, "skipped-crds")?.message).toMatch(/plans\S+ differs from the cluster, and quotas\S+ is missing/);
-    await runAdvisedCommand(project, helm, result, "skipped-crds");
+    await project.runCommand(findFinding(result, "skipped-crds")?.command);
     expect((await project.check(ledger)).findings).toEqual([]);
     await project.kubectl("delete -f chart/crds --wait=false");
   });

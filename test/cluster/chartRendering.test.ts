@@ -66,6 +66,9 @@ test("a generated value does not make the removal of a field uncertain", { timeo
 });
 
 describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) => {
+  /** Helm 3 resets scaled replicas, unless a stored value happens to have that count. */
+  const scaleGaps = helm === "helm3" ? [expect.stringContaining("reuses the stored ones")] : [];
+
   /** Helm 4 fails on the conflict, and Helm 3 overwrites the field. */
   async function expectScaleFinding(project: HelmProject, location: string, chart = "chart"): Promise<CheckResult> {
     await project.kubectl("scale deployment/web --replicas=4");
@@ -91,7 +94,7 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
       "ConfigMap version": "unchanged",
       "Deployment web": helm === "helm4" ? "fail" : "update",
     });
-    expect(gaps).toEqual([]);
+    expect(gaps).toEqual(scaleGaps);
   });
 
   test("a packed chart with a packed subchart", async () => {
@@ -119,7 +122,7 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     await project.helm(install);
     const { actions, gaps } = await expectScaleFinding(project, "chart/values.yaml:1");
     expect(actions["Secret login"]).toBe("notChecked");
-    expect(gaps).toEqual([]);
+    expect(gaps).toEqual(scaleGaps);
   });
 
   test("an upgrade without values reuses the stored ones", async () => {

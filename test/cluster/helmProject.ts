@@ -8,7 +8,7 @@ import { folderWith } from "../support/folder.ts";
 import { createSourceEnvironment } from "../support/remoteSources.ts";
 import type { ClusterAddress } from "./connect.ts";
 import { programsIn } from "./repositories/programs.ts";
-import type { ProgramResult } from "./runProgram.ts";
+import { type ProgramResult, runProgram } from "./runProgram.ts";
 
 export interface CheckResult extends ProgramResult {
   /** "values.yaml:1 error apply-conflict" */
@@ -16,6 +16,11 @@ export interface CheckResult extends ProgramResult {
   /** By "Kind name". */
   readonly actions: Readonly<Record<string, string>>;
   readonly gaps: readonly string[];
+}
+
+export function findFinding({ stdout }: CheckResult, code: string): JsonReport["findings"][number] | undefined {
+  const { findings }: JsonReport = JSON.parse(stdout);
+  return findings.find((finding) => finding.code === code);
 }
 
 export interface HelmProject {
@@ -27,6 +32,8 @@ export interface HelmProject {
   tryHelm(line: string): Promise<ProgramResult>;
   kubectl(line: string): Promise<string>;
   check(line: string, input?: string): Promise<CheckResult>;
+  /** Runs a finding's command with the real programs. Throws unless it succeeds. */
+  runCommand(line: string | undefined): Promise<void>;
 }
 
 /** `fixture` names a folder in test/data/chartFaults. */
@@ -44,6 +51,12 @@ export function createHelmProject(cluster: ClusterAddress, helm: "helm3" | "helm
     helm: (line) => programs.must(helm, split(line), { environment }),
     tryHelm: (line) => programs.run(helm, split(line), { environment }),
     kubectl: (line) => programs.must("kubectl", split(line)),
+    async runCommand(line = "false") {
+      const functions = `helm() { "${path.join(inject("deployers"), helm)}" "$@"; }; kubectl() { "${cluster.kubectlPath}" "$@"; }`;
+      const options = { folder: root, environment: { HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig } };
+      const { code, stderr } = await runProgram("/bin/sh", ["-c", `${functions}; ${line}`], options);
+      if (code !== 0) throw new Error(`${line}: ${stderr}`);
+    },
     async check(line, input = "") {
       const result = await programs.run("check", [...split(line), "-o", "json"], { environment, input });
       const { findings = [], units = [] }: Partial<JsonReport> = JSON.parse(result.stdout || "{}");

@@ -5,6 +5,7 @@ import { describeRemovals, findDroppedExceptRekeyed, type RemovedField } from ".
 import type { Advice } from "../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../../shared/ownership/text/groupByAncestor.ts";
+import { mayKeepEstimatedRemovals } from "../../../shared/ownership/unreadRelease.ts";
 import { formatList, formatShortValue, pluralize } from "../../../shared/ownership/words.ts";
 import { adviseAddingField, isFromChart } from "../advice/charts.ts";
 import { buildLastAppliedRemoval, buildOverdueRemoval, isLeftToOwner, lastAppliedRemovalInstruction } from "../advice/lastApplied.ts";
@@ -24,6 +25,10 @@ import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
  * Plain `kubectl apply`, Argo CD and Helm 3 remove what they sent before, even if another tool sets it now: leave `replicas` out of the file
  * for an autoscaler, and the next apply scales to 1. kubectl and Argo CD read what they sent in an annotation. Take the field out of it with
  * `kubectl apply edit-last-applied` first, and the live value stays. With Helm 3 the reset happens once and can't be avoided.
+ *
+ * Helm 3 compares an upgrade with the last deployed revision, so a field that only a failed upgrade set stays. Until the last release is
+ * read, the message therefore says "may", unless the release's history has no failure. It is a warning if the latest revision failed,
+ * because `helm rollback` removes such a field only before the next upgrade.
  *
  * With the sync option `Replace=true` Argo CD writes the file over the whole object, which removes everything that other managers added.
  *
@@ -64,7 +69,7 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
     : isFromChart(snapshot)
       ? `the chart no longer renders ${pluralize(group.length, "it", "them")}`
       : `${pluralize(group.length, "it is", "they are")} no longer in the file`;
-  return {
+  const finding: RuleFinding = {
     path: group[0].path,
     verdict: "changes",
     detail: `${formatList(describeRemovals(snapshot, group))}: ${reason}${removesFinalizer ? ". The object disappears with its last finalizer" : ""}`,
@@ -74,6 +79,21 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
       certainty: { kind: "serverDecides", reason: `the default of ${formatFieldPaths(fieldsWithUnknownDefault)} is not known` },
     }),
     severity: group.some(isRiskyFieldRemoval) ? "warning" : "information",
+  };
+  return mayKeepEstimatedRemovals(snapshot) ? qualifyEstimatedRemoval(snapshot, finding, group.length) : finding;
+}
+
+function qualifyEstimatedRemoval({ failedRevision }: Snapshot, finding: RuleFinding, fieldCount: number): RuleFinding {
+  const [subject, pronoun] = fieldCount === 1 ? ["It stays", "it"] : ["They stay", "them"];
+  const revision = failedRevision === undefined ? "a failed upgrade" : `the failed revision ${failedRevision.number}`;
+  return {
+    ...finding,
+    verdict: "possiblyChanges",
+    detail: `${finding.detail}. ${subject} if only ${revision} set ${pronoun}`,
+    ...(failedRevision && {
+      severity: "warning",
+      advice: `Pass --read-release to find out. To undo revision ${failedRevision.number}, run helm rollback before this upgrade: that also deletes the objects that it added`,
+    }),
   };
 }
 

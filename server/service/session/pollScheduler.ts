@@ -6,6 +6,7 @@
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { readUntilNoNewObjects } from "../../analysis/cascade.ts";
 import { listObjects } from "../../analysis/fileObjects.ts";
+import { listCrdsOfVersionedObjects } from "../../analysis/liveCrds.ts";
 import { listOtherUnitReads } from "../../analysis/otherUnits.ts";
 import { listObjectsAtRisk } from "../../analysis/reinstalls.ts";
 import { listClassesOfGrowingClaims } from "../../analysis/storageClasses.ts";
@@ -94,11 +95,13 @@ export function createPollScheduler(
       await readUntilNoNewObjects(() => pruning.listPruneCandidates(file).map(({ key }) => key), fetchDueObjects);
       // Which further objects the plan depends on is known only now.
       const otherUnits = listOtherUnitReads(sources, file, listObjects(analysis, file));
+      const readKeys = listEagerlyReadObjects(file).map(({ key }) => key);
       await Promise.all([
         fetchDueObjects([
           ...listReleaseReads(sources, builds, file),
           ...listObjectsAtRisk(sources, file),
           ...listClassesOfGrowingClaims(sources, file),
+          ...listCrdsOfVersionedObjects(sources, file, readKeys),
           ...otherUnits.keys,
         ]),
         ...otherUnits.releases.map((release) => sources.releases.fetchRevisions(file.target, release)),

@@ -79,3 +79,25 @@ test("a values file says why its chart is not checked", async () => {
   });
   expect(await session.getStatus("cache-values.yaml")).toMatchObject({ text: "not checked", tooltip: expect.stringContaining("none") });
 });
+
+const template = "shop/templates/web.yaml";
+const onlyDev = { ".field-ownership.yaml": `paths:\n${entry("dev")}` };
+
+test("an object that becomes a hook is reported at its hook annotation", async () => {
+  const text = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n  annotations:\n    helm.sh/hook: pre-upgrade\n";
+  const fixture = await start([], { ...onlyDev, [template]: text });
+  fixture.open(template, text);
+  await fixture.session.waitForLiveReads(template);
+  const findings = await fixture.session.getDiagnostics(template);
+  expect(findings.map(({ code, range, command }) => [code, text.slice(range.start, range.end), command])).toEqual([
+    ["removes-object", "helm.sh/hook", undefined],
+  ]);
+});
+
+test("a field that only Helm 3's unread release can decide keeps the lens from saying that nothing changes", async () => {
+  const helmEntry =
+    '    - {manager: helm, operation: Update, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:color": {}}}}\n';
+  const edited = live("dev", "green, level: debug").replace('"f:color"', '"f:level"').replace("data: {color", `${helmEntry}data: {color`);
+  const fixture = await start([dev], { ...onlyDev, "live/shop.yaml": edited });
+  expect((await fixture.session.getLenses(dev)).map(({ title }) => title)).toEqual(["Upgrade of shop: 1 unchanged, 1 not checked"]);
+});
