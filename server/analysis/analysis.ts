@@ -297,7 +297,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, isPartial: (fi
 }
 
 /** The findings whose words or fixes depend on what the user changed. Only they are worth running git for. */
-const codesNeedingMergeBase = new Set(["apply-conflict", "replaces-list", "takes-over", "image-rollback", "ignored-field"]);
+const codesNeedingMergeBase = new Set(["apply-conflict", "replaces-list", "takes-over", "image-rollback", "ignored-field", "ignored-edit"]);
 
 /** Memoized, because every query of a file asks. */
 const needsMergeBase = memoize((analyses: readonly DocumentAnalysis[]): boolean =>

@@ -3,6 +3,8 @@
 import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { difference, intersection, isEmpty, iteratePaths } from "../../shared/fieldpath/set.ts";
 import { isHelmManager } from "../../shared/manifest/helmMetadata.ts";
+import { areControllers } from "../../shared/ownership/controllers.ts";
+import { findReplacedSecretName } from "../../shared/ownership/externalSecrets.ts";
 import { measureChangeExtent } from "../../shared/ownership/fields/changedFields.ts";
 import { describeRemovals, findPossibleHelm3ReplicaResets, isPartialManifest } from "../../shared/ownership/fields/droppedFields.ts";
 import { unknownRemovalCaveat } from "../../shared/ownership/fields/excludedFields.ts";
@@ -18,12 +20,13 @@ import {
   pendingCrdAdvice,
 } from "../../shared/ownership/outcome.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../shared/ownership/owners.ts";
-import { predict } from "../../shared/ownership/predict.ts";
+import { listOverwrittenFields, predict } from "../../shared/ownership/predict.ts";
 import { unknownMembershipCaveat } from "../../shared/ownership/releaseOwnership.ts";
 import type { LiveLookupResult, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../shared/ownership/snapshot.ts";
 import { findMissingRequiredSecretKey } from "../../shared/ownership/unknownInputs.ts";
 import { findUnservedVersionOfRelease, listFieldsHelm3MayRemove } from "../../shared/ownership/unreadRelease.ts";
-import { formatShortFieldPath } from "../../shared/ownership/words.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../shared/ownership/writes/driftCorrection.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
 import type { NotCheckedReason } from "../deployers/applyUnit.ts";
@@ -66,6 +69,7 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     ...((action === "update" ? hasCorrectedDrift(snapshot) : action === "fail" && failsDriftCheck(snapshot)) && {
       hasCorrectedDrift: true,
     }),
+    ...(action === "update" && snapshot.policy?.pauseReason === "no upgrade" && nameOverwrittenControllers(snapshot)),
     ...(action === "fail" && !isRedefinitionRefused && canBeCreatedAnew(snapshot) && { failsOnlyWhileLive: true }),
     ...measureExtent(snapshot, action),
     comparison: collectComparisonFacts(snapshot, action),
@@ -136,7 +140,25 @@ function listCaveats(snapshot: Snapshot, action: PlanAction, possibleReset: stri
       reason: `its lists may conflict: no schema found for ${object.kind}`,
       nextStep: "Provide its CustomResourceDefinition",
     });
-  return caveats;
+  return [...caveats, ...describeUnreadSecret(snapshot)];
+}
+
+function describeUnreadSecret({ replacedSecret, object }: Snapshot): readonly NotCheckedReason[] {
+  if (replacedSecret === undefined || replacedSecret.state === "absent" || getUpToDateLiveObject(replacedSecret) !== undefined) return [];
+  return [
+    {
+      cause: getGapCauseOfRead(replacedSecret),
+      kinds: ["Secret"],
+      reason: `it deletes any other keys of Secret ${findReplacedSecretName(object.value)}, which could not be read`,
+      nextStep: "Check that this Secret is new, or accept this with --out-of-scope Secret",
+    },
+  ];
+}
+
+/** Names the controllers whose values the apply overwrites. */
+function nameOverwrittenControllers(snapshot: Snapshot): Pick<ObjectOutcome, "overwrittenControllers"> {
+  const managers = listOverwrittenFields(snapshot).flatMap((field) => (areControllers(snapshot, field.managers) ? field.managers : []));
+  return managers.length === 0 ? {} : { overwrittenControllers: formatOwnerNames(snapshot, managers) };
 }
 
 function hasForeignListItems(snapshot: Snapshot, { managedFields }: LiveObject): boolean {

@@ -34,6 +34,7 @@ import { createPlacementResolver } from "./placements.ts";
 import { collectPodPolicies, isSamePodPolicies, type PodPolicySources } from "./podPolicies.ts";
 import { createPruneAnalyzer, type RenderWholeUnit } from "./pruning.ts";
 import { findReinstall } from "./reinstalls.ts";
+import { collectSecondOwners, type SecondOwnerFacts } from "./secondOwners.ts";
 import { judgeStorageClass } from "./storageClasses.ts";
 
 export interface SnapshotDependencies extends PodPolicySources {
@@ -67,7 +68,8 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
     Snapshot,
     "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "dryRun" | "otherUnits" | "liveCrd"
   > &
-    ReleaseHistory;
+    ReleaseHistory &
+    SecondOwnerFacts;
   readonly config: DeployerConfig;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly Value[];
@@ -169,6 +171,7 @@ export function collectSnapshotFacts(
       storageClass: judgeStorageClass(sources, object),
       ...(otherUnits && { otherUnits }),
       ...findReleaseHistory(sources, file, config),
+      ...collectSecondOwners(sources, object, config),
       ...(precedesNamespace && { precedesNamespace }),
       ...(liveState === "noSuchKind" && isKindDefined() && !isCrdSkippedOnUpgrade(sources, object) && { definesKind: true }),
       ...((liveState === "live" || liveState === "absent") && keepsLiveCrd(sources, object, applier, config) && { keepsLiveCrd: true }),

@@ -44,6 +44,7 @@ export interface ApplyStep {
   readonly mayHaveDrifted: boolean;
   /** See `ObjectOutcome`. */
   readonly hasCorrectedDrift: boolean;
+  readonly overwrittenControllers?: string | undefined;
   /** Whether the cluster lacks the object's kind. */
   readonly isKindMissing: boolean;
   /** The other unit that tracks the live object, such as "Application shop". */

@@ -4,16 +4,18 @@ import { equalValues } from "../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { hasChildren } from "../../shared/fieldpath/value.ts";
+import { areControllers, hasItemsToKeep } from "../../shared/ownership/controllers.ts";
 import { predictObjectAfterApply } from "../../shared/ownership/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../shared/ownership/fields/injectedFields.ts";
 import type { AdvisedCommand } from "../../shared/ownership/finding.ts";
 import { readLastAppliedObject } from "../../shared/ownership/owners.ts";
 import { type FieldConflict, listOverwrittenFields, predict, withoutFields } from "../../shared/ownership/predict.ts";
-import { areAllAutomaticWriters, classifyManager } from "../../shared/ownership/roles.ts";
+import { classifyManager } from "../../shared/ownership/roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatShortValue } from "../../shared/ownership/words.ts";
 import { findDefaultOfLiveField } from "../../shared/ownership/writes/defaults.ts";
 import { valueAtPath } from "../../shared/typed/atPath.ts";
+import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
 import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
 import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
 
@@ -21,21 +23,25 @@ import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateC
 export type OwnedField = Pick<FieldConflict, "path" | "managers">;
 
 /**
- * Whether the managers will write the field again, so that the manifest should not have it. A list or map with content counts only if
- * every cluster fills it in, since a new cluster would lack its items otherwise.
+ * Whether the managers will write the field again, so that the manifest should not have it. A list or map counts only if a new cluster gets
+ * its content without the file.
  */
 export function keepsWritingField(snapshot: Snapshot, { path, managers }: OwnedField): boolean {
   if (isFilledByClusterIfOmitted(snapshot, path, managers)) return true;
-  return managers.length > 0 && areAllAutomaticWriters(snapshot, managers) && !hasContent(snapshot, path);
+  return areControllers(snapshot, managers) && !hasItemsToKeep(snapshot, path);
 }
 
-/** Like `keepsWritingField`, but also true for an operator or a program that is not known. */
+/** Like `keepsWritingField`, but also true for a program that is not known. */
 export function mayKeepWritingField(snapshot: Snapshot, field: OwnedField): boolean {
   const { path, managers } = field;
-  const arePrograms = managers.every(
-    (owner) => areAllAutomaticWriters(snapshot, [owner]) || classifyManager(snapshot, owner).kind === "program",
-  );
+  const arePrograms = managers.every((owner) => areControllers(snapshot, [owner]) || classifyManager(snapshot, owner).kind === "program");
   return keepsWritingField(snapshot, field) || (managers.length > 0 && arePrograms && !hasContent(snapshot, path));
+}
+
+/** Whether a controller's list or map must stay in the file, so that only the deployer's ignore rule leaves it to that controller. */
+export function needsIgnoreRule(snapshot: Snapshot, field: OwnedField): boolean {
+  if (snapshot.policy?.advice?.ignoreField === undefined || !areControllers(snapshot, field.managers)) return false;
+  return !keepsWritingField(snapshot, field) && !hasPendingEdit(snapshot, field.path);
 }
 
 /** The field, and its namesakes that the same managers set in other items: the `caBundle` of each webhook. */

@@ -1,4 +1,5 @@
 /** Simulates a fix without applying it: builds the snapshot that would result, and runs the rules on that snapshot. */
+
 import { memoize } from "../../shared/fieldpath/collections.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
@@ -7,8 +8,8 @@ import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";
 import { assumeNoManagedFields } from "../../shared/ownership/predict.ts";
 import { maskSecret, mentionsSecretKind } from "../../shared/ownership/secrets.ts";
-import type { Applier, LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
-import { findInvalidFields } from "../../shared/ownership/validation/invalidFields.ts";
+import type { LiveObject, Snapshot } from "../../shared/ownership/snapshot.ts";
+import { listCreationProblems } from "../../shared/ownership/validation/creation.ts";
 import { hashWithProcessKey } from "../files/processDigest.ts";
 import { checkSnapshot } from "../rules/check.ts";
 
@@ -65,14 +66,8 @@ export function causesNewError(before: Snapshot, after: Snapshot): boolean {
  * this, since the live object keeps the field.
  */
 export function breaksObjectCreation(before: Snapshot, after: Snapshot): boolean {
-  return hasNewProblem(validateAsNewObject, before, after);
+  return hasNewProblem(listCreationProblems, before, after);
 }
-
-/** Validates the manifest as a new object, by simulating a replace, which takes nothing from the live object. */
-const validateAsNewObject = memoize((snapshot: Snapshot): readonly string[] => {
-  const applier: Applier = { decided: true, manager: "", with: "replace", force: null, inferred: false, partial: false, evidence: "" };
-  return findInvalidFields({ ...snapshot, applier }).map(({ path, problem }) => getFindingKey({ code: problem.kind, path }));
-});
 
 /**
  * Whether `after` has a problem that `before` lacks. `after` is checked first, because most fixes leave no problem and `before` can then be

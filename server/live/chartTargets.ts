@@ -3,7 +3,7 @@
  * from flags, saved files or the unit's cluster.
  */
 
-import { isList, stringAt, stringsAt, valueAt } from "../../shared/fieldpath/value.ts";
+import { isList, stringAt, stringsAt, type Value, valueAt } from "../../shared/fieldpath/value.ts";
 import {
   type HelmRelease,
   isSecretOfRelease,
@@ -25,6 +25,8 @@ import { belongsToRelease } from "./inventories.ts";
 import { describeRelease } from "./releases.ts";
 
 export interface ReleaseReadResult {
+  /** The other deployed releases of the namespace whose Secrets are saved too. Those in the cluster are never read. */
+  readonly neighbours?: readonly { readonly release: HelmRelease; readonly answer: StoredRelease }[];
   /** The release's display name, as formatted by `describeRelease`; undefined if its Secret is among the saved objects. */
   readonly name: string | undefined;
   readonly answer: StoredReleaseResult;
@@ -125,7 +127,8 @@ export function createChartTargets(environment: SessionEnvironment): ChartCluste
     async readLastRelease(unit, { name, namespace }, announce) {
       const { target, saved, access } = resolveTarget(unit);
       const savedRelease = saved && (await readSavedRelease(saved, { name, namespace }));
-      if (savedRelease !== undefined) return { name: undefined, answer: savedRelease };
+      if (saved && savedRelease !== undefined)
+        return { name: undefined, answer: savedRelease, neighbours: await readSavedNeighbours(saved, { name, namespace }) };
       if (announce === undefined) return undefined;
       const connection = await access?.openTarget(target);
       if (connection === undefined) return undefined;
@@ -145,6 +148,25 @@ async function readSavedRelease(files: WorkspaceFiles, release: HelmRelease): Pr
     (status) => findNewestRevision(secrets.filter((candidate) => stringAt(candidate, "metadata", "labels", "status") === status)) ?? [],
   );
   return secret === undefined ? undefined : decodeReleaseSecret(secret, savedReleaseLimit, true);
+}
+
+const maxNeighbours = 20;
+
+async function readSavedNeighbours(
+  files: WorkspaceFiles,
+  { name: ownName, namespace }: HelmRelease,
+): Promise<NonNullable<ReleaseReadResult["neighbours"]>> {
+  const secretsByName = new Map<string, Value>();
+  for (const secret of files.findSavedMentioning(releaseSecretPrefix)) {
+    const [name = ownName, status] = ["name", "status"].map((label) => stringAt(secret, "metadata", "labels", label));
+    if (name !== ownName && status === "deployed" && isSecretOfRelease(secret, { name, namespace })) secretsByName.set(name, secret);
+  }
+  const neighbours = [];
+  for (const [name, secret] of [...secretsByName].slice(0, maxNeighbours)) {
+    const answer = await decodeReleaseSecret(secret, savedReleaseLimit, false);
+    if (answer !== undefined) neighbours.push({ release: { name, namespace }, answer });
+  }
+  return neighbours;
 }
 
 /**

@@ -51,6 +51,8 @@ export interface HelmReleaseStore {
   isListingUnavailable(target: ClusterTarget, release: HelmRelease): boolean;
   /** Lists the revisions again, from the metadata of the release's Secrets. */
   fetchRevisions(target: ClusterTarget, release: HelmRelease): Promise<void>;
+  /** Finds another release whose manifest has been read, and lists the object. */
+  findOtherListingRelease(release: TrackingOwner, object: ClusterObjectKey): HelmRelease | undefined;
   /** Lists the Helm releases in the target's cluster; empty unless the user has connected to it. */
   listClusterReleases(target: ClusterTarget): Promise<readonly DiscoveredRelease[]>;
   /** Evicts the releases that contain none of the objects in `ids` (see `getClusterObjectId`). */
@@ -145,6 +147,13 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       // An earlier answer is not kept after a failure, since a pending state may be over within seconds.
       revisionsByRelease.set(getReleaseId(target, { name, namespace }), revisions ?? "unavailable");
     },
+    findOtherListingRelease: (release, { target, key }) =>
+      loadedReleases.get().find((other) => {
+        if (!isSameReleaseInCluster(other, target, other) || isSameTrackingOwner(other, release)) return false;
+        const manifest = other.lastRelease.get()?.findManifest(key);
+        const namespace = manifest && (readObjectKey(manifest).namespace ?? other.namespace);
+        return namespace !== undefined && namespace === (key.namespace ?? release.namespace ?? namespace);
+      }),
     // The timeout is short because a menu is waiting for the list.
     listClusterReleases: async (target) =>
       (await (await clusters.loadAllowed())?.listHelmReleases(target, AbortSignal.timeout(3_000))) ?? [],

@@ -133,6 +133,8 @@ export interface ObjectOutcome {
   readonly failsOnlyWhileLive?: true;
   /** Set if the deployer undoes a change made in the cluster, or fails to, even without an upgrade. */
   readonly hasCorrectedDrift?: true;
+  /** While no upgrade starts: the names of the controllers whose values one would overwrite. */
+  readonly overwrittenControllers?: string;
   /** Why the object was not checked. Present if and only if `action` is `notChecked` or `outOfScope`. */
   readonly notChecked?: NotCheckedReason;
   readonly extent: ApplyExtent;

@@ -123,7 +123,7 @@ function listCaveatGaps({ caveats = [], object, file, range }: PlannedObject): r
   return caveats.map((caveat) => ({
     ...caveat,
     reason: `${formatObjectKey(object)}: ${caveat.reason}`,
-    kinds: [object.kind],
+    kinds: caveat.kinds ?? [object.kind],
     file,
     range,
   }));

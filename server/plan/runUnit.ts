@@ -105,6 +105,7 @@ function toStep(planned: PlannedObject, getLiveObject?: ComparisonInputs["getLiv
     exists: live?.state === "live" || removal !== undefined,
     mayHaveDrifted: otherWrites !== undefined,
     hasCorrectedDrift: planned.hasCorrectedDrift === true,
+    overwrittenControllers: planned.overwrittenControllers,
     isKindMissing: live?.state === "noSuchKind",
     sharedWith: planned.sharedWith,
     facts: comparison,

@@ -53,7 +53,7 @@ const verdictsOfChanges: readonly FindingVerdict[] = [
 ];
 
 function wordByFate<F extends Finding>(
-  { fate, hook, action, comparison }: PlannedObject,
+  { fate, hook, action, comparison, findings }: PlannedObject,
   finding: F,
   levels: RuleSettings["levels"],
 ): F | undefined {
@@ -66,6 +66,8 @@ function wordByFate<F extends Finding>(
       return finding.code === ignoredEdit.code ? undefined : finding;
     case "in-sync":
       if (!verdictsOfChanges.includes(finding.verdict)) return finding.severity === "error" ? deferAsWarning(finding) : finding;
+      // The finding about a hidden edit of a list says what its sync overwrites.
+      if (findings.some(({ code, advice }) => code === ignoredEdit.code && advice === finding.advice)) return undefined;
       return comparison?.hasIgnoredEdit ? defer(finding) : undefined;
     case "sync-stopped":
       return fate.when === "later" ? deferAsWarning(finding) : finding;

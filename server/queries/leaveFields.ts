@@ -1,4 +1,5 @@
 /** "Leave it to its owner": the findings that it is offered for, its place in their menu, and the advice that follows from its search. */
+
 import { computeSpanningEdit } from "../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch } from "../../shared/manifest/model.ts";
 import type { Finding, FindingStatement } from "../../shared/ownership/finding.ts";
@@ -11,11 +12,12 @@ import type { RenderedUnit } from "../catalog/renderings.ts";
 import type { OpenFile } from "../documents/openFile.ts";
 import { dropField } from "../fixes/dropField.ts";
 import { findFlippingField } from "../fixes/flippingField.ts";
-import { keepsWritingField, mayKeepWritingField } from "../fixes/leaveField.ts";
+import { keepsWritingField, mayKeepWritingField, needsIgnoreRule } from "../fixes/leaveField.ts";
 import { fitTextIntoTitle } from "../fixes/titles.ts";
 import type { PlannedFix } from "../model/plan.ts";
 import type { LocatedFinding, LocatedFix, LocatedHover } from "../model/session.ts";
 import type { FileEdits } from "../model/unowned.ts";
+import { adviseIgnoringDrift } from "../rules/advice/controllers.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
 import type { UnitBuild } from "../units/builds.ts";
@@ -85,7 +87,11 @@ export function findLeavableField(snapshot: Snapshot, { code, path }: Pick<Findi
   const flippingField = findFlippingField(snapshot, path);
   const conflict = findContestedField(snapshot, path)?.conflict ?? flippingField;
   if (conflict === undefined) return undefined;
-  const isCertain = flippingField !== undefined || keepsWritingField(snapshot, conflict) || isTightenedAfterInstall(snapshot, conflict);
+  const isCertain =
+    flippingField !== undefined ||
+    keepsWritingField(snapshot, conflict) ||
+    needsIgnoreRule(snapshot, conflict) ||
+    isTightenedAfterInstall(snapshot, conflict);
   return isCertain || mayKeepWritingField(snapshot, conflict) ? { snapshot, conflict, isCertain } : undefined;
 }
 
@@ -100,7 +106,8 @@ export async function searchUnlessRemovable(
   fixes: readonly MenuEntry[],
 ): Promise<SearchedField | undefined> {
   const { context, file, build } = scope;
-  if (hasSufficientRemoval(build, fixes) || build?.rendering.hasPendingEdits) return undefined;
+  const isRemovable = hasSufficientRemoval(build, fixes) && !needsIgnoreRule(field.snapshot, field.conflict);
+  if (isRemovable || build?.rendering.hasPendingEdits) return undefined;
   const { version } = file;
   const unit = await findUnitToEdit(scope, field.snapshot);
   if (unit === undefined) return undefined;
@@ -189,6 +196,8 @@ export function adviseOnChartField({ snapshot, conflict, result, forceFlags }: S
   if (!("reason" in result))
     return { advice: `To leave it to ${ownerNames}, ${result.instruction}${result.drawback === undefined ? "" : ` (${result.drawback})`}` };
   if (result.instruction !== undefined) return { advice: `To leave it to ${ownerNames}, ${result.instruction}` };
+  const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
+  if (ignoreDrift !== undefined) return { advice: adviseIgnoringDrift(ownerNames, ignoreDrift) };
   const refusal = `No edit leaves it to ${ownerNames}: ${result.reason}`;
   if (forceFlags === undefined) return { advice: refusal };
   const reset = `resets it to ${formatShortValue(conflict.sent ?? null, 40)} until ${ownerNames} writes it again`;

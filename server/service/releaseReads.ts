@@ -48,6 +48,8 @@ export function createHelmReleaseReader(
           if (release === undefined || release.isKnown || live.state !== "live") continue;
           if (valuesReadResult !== undefined && valuesReadResult.name === undefined) {
             await session.readRelease(uri, release, valuesReadResult.answer);
+            for (const { release: neighbour, answer } of valuesReadResult.neighbours ?? [])
+              await session.readRelease(uri, { ...release, ...neighbour }, answer);
             break;
           }
           if (readCallbacks === undefined || live.source.from !== "cluster") continue;

@@ -11,6 +11,7 @@ import { findUnknownInputAffecting } from "../../shared/ownership/unknownInputs.
 import { formatOwnerNames, formatShortFieldPath } from "../../shared/ownership/words.ts";
 import type { FieldSource, RenderedObject } from "../render/model.ts";
 import { adviseApplyingChartCrds } from "../rules/advice/charts.ts";
+import { adviseLeavingToController } from "../rules/advice/controllers.ts";
 import { adviseForce } from "../rules/advice/force.ts";
 import { adviseOnIgnoreRule } from "../rules/advice/ignoreRule.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
@@ -165,6 +166,7 @@ function advisesWritingLiveValue(snapshot: Snapshot, code: string, conflict: Fie
   if (code !== takesOver.code && code !== replacesList.code) return false;
   return (
     advisePlatformOptOut(snapshot, managers) === undefined &&
+    adviseLeavingToController(snapshot, conflict) === undefined &&
     !managers.every((owner) => classifyManager(snapshot, owner).kind === "deployer")
   );
 }

@@ -231,6 +231,14 @@ const knownManagerProfiles: readonly ManagerProfile[] = [
   { name: "capi-*", kind: "controller", displayName: "Cluster API" },
   { name: "cert-manager-cainjector", kind: "injector", displayName: "cert-manager" },
   { name: "pilot-discovery", kind: "injector", displayName: "Istio" },
+  { name: "flagger", kind: "controller", displayName: "Flagger" },
+  { name: "external-secrets", kind: "controller", displayName: "External Secrets" },
+  { name: "externalsecrets.external-secrets.io/*", kind: "controller", displayName: "External Secrets" },
+  { name: "Reloader", kind: "controller", displayName: "Reloader" },
+  { name: "kyverno", kind: "controller", displayName: "Kyverno" },
+  ...["crossplane", "apiextensions.crossplane.io/*", "managed.crossplane.io/*"].map(
+    (name): ManagerProfile => ({ name, kind: "controller", displayName: "Crossplane" }),
+  ),
   { name: "*injector*", kind: "injector", displayName: quotedManagerNameTemplate },
 
   { name: "node-fetch", kind: "library", displayName: scriptDisplayName },

@@ -53,10 +53,15 @@ export interface Snapshot {
   readonly releaseHistory?: "none" | "flawless" | "other" | undefined;
   /** For a custom resource with managedFields entries at other versions: its CRD in the cluster, if that was read. */
   readonly liveCrd?: Value | undefined;
-  /** Another unit that applies the same object: "Application shop", with the annotation that stops it from deleting the object. */
-  readonly sharedWith?: { readonly name: string; readonly keepAnnotation: string } | undefined;
   /** The units of other tools that have deployed the object. */
   readonly otherUnits?: readonly OtherDeployerUnit[] | undefined;
+  readonly sharedWith?: OtherUnit | undefined;
+  /** On one object of a release of the helm command: the Flux object that also upgrades that release, as in "HelmRelease shop/web". */
+  readonly upgradingHelmRelease?: string | undefined;
+  /** The name of another Helm release whose last manifest has the object, although the object's annotations may not show that. */
+  readonly otherListingRelease?: string | undefined;
+  /** For an ExternalSecret: the Secret whose data it is about to replace. */
+  readonly replacedSecret?: LiveLookupResult | undefined;
   readonly undeployed?: UndeployedFile | undefined;
   /** Why the namespace rejects new objects. Set only without a live object, which would prove that the namespace exists. */
   readonly namespaceProblem?: "missing" | "terminating";
@@ -108,6 +113,16 @@ export interface OtherDeployerUnit {
 export interface FailedRevision {
   readonly number: number;
   readonly deployedNumber: number;
+}
+
+/** Another unit that applies the same object. */
+export interface OtherUnit {
+  /** Such as "Application shop". */
+  readonly name: string;
+  /** The annotation that stops it from deleting the object. */
+  readonly keepAnnotation: string;
+  /** Set if both units are Helm releases. `same`: the helm command has upgraded the release of this HelmRelease. */
+  readonly release?: "other" | "same";
 }
 
 interface UninstalledObject {

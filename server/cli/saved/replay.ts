@@ -4,6 +4,7 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Cluster, ListableCustomResource, ObjectList } from "../../cluster/ports.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
+import { controlledObject } from "../../rules/ownership/controlledObject.ts";
 import { createUnknownCluster } from "../../service/simulation/unknownCluster.ts";
 import { type SavedCluster, toListId, toRequestId } from "./format.ts";
 
@@ -77,7 +78,8 @@ export function createMaskedSecretFilter({ objects }: SavedCluster): (plan: Plan
       serverMessage: undefined,
       notChecked,
       notJudged: [notChecked.reason],
-      findings: [],
+      // That finding rests on the names of the keys alone.
+      findings: plannedObject.findings.filter(({ code, verdict }) => code === controlledObject.code && verdict === "reverted"),
     };
   }
   return (plan) => ({ ...plan, objects: plan.objects.map(filterObject) });

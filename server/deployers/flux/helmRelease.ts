@@ -141,7 +141,9 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
   const controllerLabel = describeController(controller);
   const { selectors, ignoresWholeObject, areAllRulesEvaluated } = selectIgnoredFields(request, "spec", "driftDetection", "ignore");
   const correctsDrift =
-    isDriftDetectionEnabled(request) && !ignoresWholeObject && !hasLabelOrAnnotation(`${apiGroup}/driftDetection`, "disabled", manifest);
+    isDriftDetectionEnabled(request) &&
+    !ignoresWholeObject &&
+    !hasLabelOrAnnotation(`${apiGroup}/driftDetection`, "disabled", manifest, request.live?.object);
   const ownerLabels = createOwnerLabels(apiGroup, fieldManager, request);
   const ignoreRuleReason = `driftDetection.ignore of ${controllerLabel} does not keep it during an upgrade`;
   return {
@@ -163,6 +165,7 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
       takeOwnership: "Remove disableTakeOwnership from the HelmRelease",
       createNamespace: "Set install.createNamespace: true in the HelmRelease",
       serverSideOption: "upgrade.serverSideApply: enabled",
+      ignoreDrift: correctsDrift ? "add it to driftDetection.ignore of the HelmRelease" : undefined,
     },
     unmodelled: [
       ...(correctsDrift && !areAllRulesEvaluated && method === "helm3"

@@ -32,21 +32,30 @@ function correctDrift(decision: UnitDecision, { name, steps }: UnitSteps): UnitR
   const edits = new Set(isChartEditable ? waiting.filter((step) => !step.mayHaveDrifted && !isMissing(step)) : []);
   const note = { rule: deferredApply, verdict: "note" } as const;
   const findings: StepFinding[] = [];
+  const leavingAdvice = adviseLeavingToControllers(waiting);
   if (waiting.length > missing.length) {
     // What only other managers have changed needs no new chart version.
-    const advice = edits.size > 0 || drift === undefined || drift.isCorrected ? nextStep : drift.advice;
+    const advice = edits.size > 0 ? nextStep : (leavingAdvice ?? (drift === undefined || drift.isCorrected ? nextStep : drift.advice));
     findings.push({ ...note, detail: `No upgrade of ${name} starts: ${reason}`, advice, ...(edits.size > 0 && { severity: "warning" }) });
   }
   if (missing.length > 0) {
     const names = formatList(missing.map(({ object }) => formatObjectKey(object)));
     const detail = `${names} ${missing.length === 1 ? "is" : "are"} missing in the cluster, and no upgrade of ${name} starts to restore that`;
-    findings.push({ ...note, detail, advice: drift?.advice, severity: "warning" });
+    findings.push({ ...note, detail, advice: [leavingAdvice, drift?.advice].filter(Boolean).join(". "), severity: "warning" });
   }
   return {
     decision,
     findings,
     getFate: (step) => (isCorrected(step) ? undefined : { when: "later", cause: edits.has(step) ? "unreleased" : "not-started" }),
   };
+}
+
+/** Drift correction would fight a controller for its fields, and a forced upgrade would overwrite them. */
+function adviseLeavingToControllers(steps: readonly ApplyStep[]): string | undefined {
+  const names = [...new Set(steps.flatMap(({ overwrittenControllers }) => overwrittenControllers ?? []))];
+  return names.length === 0
+    ? undefined
+    : `Leave the changed fields to ${formatList(names)}: take them out of the release before an upgrade or drift correction overwrites them`;
 }
 
 function uninstallsOnFailure(release: Value | undefined): boolean {

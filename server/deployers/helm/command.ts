@@ -4,7 +4,7 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { isHelmManager, isKeptByResourcePolicy, readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import type { ApplyPolicy, ManagerAdoptionPolicy, PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
 import type { ApplyMethod, LiveObject } from "../../../shared/ownership/snapshot.ts";
-import type { ApplyRequest, Deployer } from "../deployer.ts";
+import { type ApplyRequest, type Deployer, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
 import { helmHooks } from "./hooks.ts";
 import { runHelmPreflight } from "./preflight.ts";
 
@@ -19,7 +19,12 @@ export const helmCliDeployer: Deployer = {
     isForced: request.upgradeFlags?.forceConflicts === true,
   }),
   policy: createApplyPolicy,
-  getPrunePolicy: ({ release }, live) => ({ tool: "Helm", unit: `release ${release?.name ?? ""}`, ...readHelmResourcePolicy(live) }),
+  getPrunePolicy: ({ release }, live) => ({
+    tool: "Helm",
+    unit: `release ${release?.name ?? ""}`,
+    ...readHelmResourcePolicy(live),
+    ...describeLossForAdopter(release, live),
+  }),
   migrationAdvice: {
     retirementStep:
       'annotate it with "helm.sh/resource-policy: keep" and upgrade without it, or delete only the Secrets of the whole release. helm uninstall would delete it',
@@ -32,6 +37,13 @@ export const helmCliDeployer: Deployer = {
     return name === undefined ? undefined : { name, namespace };
   },
 };
+
+/** An upgrade deletes what its last release lists, whichever release the object's annotations name. */
+function describeLossForAdopter(release: TrackingOwner | undefined, liveObject: Value): Pick<PrunePolicy, "cause"> {
+  const adopter = readReleaseAnnotations(liveObject);
+  if (release === undefined || adopter === undefined || isSameTrackingOwner(adopter, release)) return {};
+  return { cause: `release ${adopter.name} has adopted it, but release ${release.name} still lists it and deletes it for both` };
+}
 
 function chooseApplyMethod({ live, lastRelease, upgradeFlags }: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
   if (upgradeFlags?.serverSide !== undefined) return upgradeFlags.serverSide ? "server-side" : "helm3";

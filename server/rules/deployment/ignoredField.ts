@@ -1,10 +1,12 @@
 import { isList } from "../../../shared/fieldpath/value.ts";
 import { type DiscardedEdit, listDiscardedEdits } from "../../../shared/ownership/fields/discardedEdits.ts";
+import { findListIgnoredForManager } from "../../../shared/ownership/fields/hiddenListEdits.ts";
 import { findIgnoredField, findListsWithLostEdits } from "../../../shared/ownership/fields/ignoredFields.ts";
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../../../shared/ownership/fields/missingIgnoredFields.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { describeValueChange } from "../../../shared/ownership/text/changeText.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
+import { describeNarrowerRule } from "../advice/ignoreRule.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
@@ -18,8 +20,8 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * Flux fails if the file lacks an ignored field: `replicas` before the autoscaler has written it, or a part of an atomic map, such as one
  * key of a Service's `selector`. As long as nothing else of the object changes, Flux applies nothing: then this is a warning.
  *
- * What to do: make your edit in the cluster too, or remove the rule. Write a missing field into the file, or have Flux ignore the map as a
- * whole.
+ * What to do: make your edit in the cluster too, or remove the rule. Replace a rule for a manager with one for the fields that it sets.
+ * Write a missing field into the file, or have Flux ignore the map as a whole.
  */
 export const ignoredField: Rule = {
   code: "ignored-field",
@@ -61,12 +63,14 @@ function describeDiscardedEdit(snapshot: Snapshot, edit: DiscardedEdit): RuleFin
   const values = snapshot.object.hasMaskedValues ? "" : ` (${describeValueChange(snapshot, edit)})`;
   const ownerNames = managers.length === 0 ? undefined : formatOwnerNames(snapshot, managers);
   const scope = ownerNames !== undefined && isList(live) ? `. That rule covers the whole list, which ${ownerNames} changed` : "";
+  const list = findListIgnoredForManager(snapshot, path);
+  const removalAdvice = `Make your edit in the cluster too, or remove the rule${ownerNames === undefined ? "" : `, which resets what ${ownerNames} set`}`;
   return {
     path,
     severity: isProven ? "warning" : "information",
     verdict: "keeps",
     detail: `change ${formatShortFieldPath(path)}${values}: ${findIgnoredField(snapshot, path)?.because}${scope}`,
-    advice: `Make your edit in the cluster too, or remove the rule${ownerNames === undefined ? "" : `, which resets what ${ownerNames} set`}`,
+    advice: list === undefined ? removalAdvice : describeNarrowerRule(snapshot, list),
     managers,
   };
 }

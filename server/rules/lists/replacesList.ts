@@ -15,7 +15,8 @@ import type { Rule } from "../rule.ts";
  * Items that differ only by server defaults do not count as lost, nor do items that you removed from the file. Flux's `kustomize.toolkit.fluxcd.io/ssa: Merge` does not help: it keeps
  * fields, not parts of one.
  *
- * What to do: write the lost items into the file, or remove the list from the file and leave it to the manager that fills it.
+ * What to do: leave the list to a controller that fills it, with the deployer's ignore rule or by removing it from the file. Otherwise write
+ * the lost items into the file.
  */
 export const replacesList: Rule = {
   code: "replaces-list",

@@ -3,7 +3,6 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { field, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow, iteratePaths } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap } from "../../../shared/fieldpath/value.ts";
-import { keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
 import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
 import { type Advice, adviseFieldRemoval } from "../../../shared/ownership/finding.ts";
@@ -11,7 +10,7 @@ import { getTypicalKind } from "../../../shared/ownership/managers.ts";
 import { attributeCollectionChanges, isEditedByUser } from "../../../shared/ownership/mergeBase.ts";
 import { computeAppliedLeafFields, isAppliersSecondaryEntry, isApplyEntryOf, isSelfConflict } from "../../../shared/ownership/owners.ts";
 import type { FieldConflict } from "../../../shared/ownership/predict.ts";
-import { areAllAutomaticWriters, classifyManager, isManualEdit } from "../../../shared/ownership/roles.ts";
+import { classifyManager, isManualEdit } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { describeItemsOrKeys, explainEquivalentValues, formatLiveAndFileValues } from "../../../shared/ownership/text/changeText.ts";
 import { findInvalidFields } from "../../../shared/ownership/validation/invalidFields.ts";
@@ -23,6 +22,7 @@ import {
   getServerSideFailureVerdict,
   pluralize,
 } from "../../../shared/ownership/words.ts";
+import { adviseLeavingToController } from "../advice/controllers.ts";
 import { adviseForce, describeForceDamage, isInjectedValue } from "../advice/force.ts";
 import { adviseInstallOnly } from "../advice/installOnly.ts";
 import { advisePlatformOptOut } from "../advice/platforms.ts";
@@ -132,7 +132,7 @@ function locateChangedItems({ path, live, sent }: FieldConflict): NonNullable<Ru
 
 /** The advice for a conflict, if there is a single safe resolution. */
 export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
-  const { path, managers, live } = conflict;
+  const { path, managers } = conflict;
   const { applier } = snapshot;
   if (!applier.decided) return undefined;
   if (findInvalidFields(snapshot).some((invalidField) => isAtOrBelow(invalidField.path, path)))
@@ -158,13 +158,7 @@ export function adviseSafeResolution(snapshot: Snapshot, conflict: FieldConflict
   if (retirementAdvice !== undefined) return retirementAdvice;
   const areOwnersAnonymous = managers.every((owner) => isAnonymous(snapshot, owner));
   if (areOwnersAnonymous && forceOption !== undefined) return adviseForce(`Force this apply once (${forceOption})`);
-  if (!areAllAutomaticWriters(snapshot, managers) || !keepsLiveValueIfOmitted(snapshot, conflict)) return undefined;
-  if (!isList(live) && !isMap(live)) return adviseFieldRemoval(` to keep ${formatShortValue(live ?? null, 40)}`);
-  const noun = isList(live) ? "list" : "map";
-  return adviseFieldRemoval(
-    `: the cluster keeps it. Forcing drops that until ${formatOwnerNames(snapshot, managers)} adds it back`,
-    `the ${noun} from the file`,
-  );
+  return adviseLeavingToController(snapshot, conflict);
 }
 
 /** Force takes only the fields that change now, so against a former deployer it leaves the next conflict and all leftovers. */

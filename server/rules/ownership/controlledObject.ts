@@ -1,19 +1,23 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { leaves, size } from "../../../shared/fieldpath/set.ts";
-import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { findControllerReference } from "../../../shared/ownership/controllers.ts";
 import { isPlatformManager, isUsersOwnManager } from "../../../shared/ownership/managers.ts";
 import { findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners.ts";
 import { type FieldConflict, listOverwrittenFields, predict } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatFieldPaths } from "../../../shared/ownership/text/groupByAncestor.ts";
 import { formatOwnerNames } from "../../../shared/ownership/words.ts";
+import { describeDiscardedSecretKeys } from "../removals/replacedSecret.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
  * The live object has a controller `ownerReference`, so a controller generates it from another object and may revert what you apply.
  *
  * The same holds where you change a field of an object that a cloud's add-on manager or an operator mostly wrote, such as CoreDNS on EKS.
+ *
+ * An ExternalSecret that owns a Secret deletes every key that it does not write itself, so the message names those of your file.
  *
  * Not reported where the apply changes nothing, or where your manifest sets the reference itself.
  *
@@ -24,13 +28,15 @@ export const controlledObject: Rule = {
   severity: "warning",
   check(snapshot, { verdict }, report) {
     const { live, object } = snapshot;
+    const discardedKeys = describeDiscardedSecretKeys(snapshot);
+    if (discardedKeys !== undefined) return report(discardedKeys);
     const liveObject = getUpToDateLiveObject(live);
-    const controllerRef = findControllerRef(liveObject);
+    const controllerRef = findControllerReference(liveObject);
     const isClusterExport = ["uid", "resourceVersion", "creationTimestamp"].some(
       (name) => stringAt(object.value, "metadata", name) !== undefined,
     );
     if (controllerRef === undefined) return reportPlatformFields(snapshot, report);
-    if (!isClusterExport && (verdict === "unchanged" || findControllerRef(object.value) !== undefined)) return;
+    if (!isClusterExport && (verdict === "unchanged" || findControllerReference(object.value) !== undefined)) return;
     const [kind = "", name = ""] = [stringAt(controllerRef, "kind"), stringAt(controllerRef, "name")];
     // A ReplicaSet is named `<Deployment name>-<pod-template-hash>`, so removing the hash gives the Deployment's name.
     const hashSuffix = `-${stringAt(liveObject, "metadata", "labels", "pod-template-hash") ?? ""}`;
@@ -79,8 +85,4 @@ function listEditedPlatformFields(snapshot: Snapshot): readonly FieldConflict[] 
   return contestedFields.flatMap((field) =>
     field.managers.some(isPlatform) ? { ...field, managers: field.managers.filter(isPlatform) } : [],
   );
-}
-
-function findControllerRef(object: Value | undefined): Value | undefined {
-  return listAt(object, "metadata", "ownerReferences").find((reference) => valueAt(reference, "controller") === true);
 }

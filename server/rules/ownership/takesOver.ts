@@ -8,6 +8,7 @@ import { compareCollections, describeValueChange, explainEquivalentValues } from
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import { adviseOnOverwrite } from "../advice/overwrite.ts";
 import { describeOverwrittenSecretKeys } from "../removals/lostSecretKeys.ts";
+import { describeReplacedSecret } from "../removals/replacedSecret.ts";
 import type { Rule } from "../rule.ts";
 import { locateConflict } from "./applyConflict.ts";
 
@@ -22,13 +23,17 @@ import { locateConflict } from "./applyConflict.ts";
  *
  * The message starts with "Data loss" if the file empties or overwrites a key that a program wrote into a Secret.
  *
- * What to do: remove the field and leave it to the other manager, or write the live value, unless that is a secret.
+ * So it does if a new ExternalSecret targets a Secret that has such keys. With `creationPolicy: Owner`, the default, or `Orphan`, External
+ * Secrets deletes every key but its own; the template's `mergePolicy` does not change that. `creationPolicy: Merge` keeps them.
+ *
+ * What to do: leave a controller's field to it, by removing the field or with the deployer's ignore rule. Otherwise write the live value,
+ * unless that is a secret.
  */
 export const takesOver: Rule = {
   code: "takes-over",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    for (const finding of describeOverwrittenSecretKeys(snapshot)) report(finding);
+    for (const finding of [...describeOverwrittenSecretKeys(snapshot), ...describeReplacedSecret(snapshot)]) report(finding);
     const { applier } = snapshot;
     const isClientSideApply = applier.decided && applier.with !== "server-side";
     for (const conflict of listOverwrittenFields(snapshot)) {

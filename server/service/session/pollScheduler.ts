@@ -9,6 +9,7 @@ import { listObjects } from "../../analysis/fileObjects.ts";
 import { listCrdsOfVersionedObjects } from "../../analysis/liveCrds.ts";
 import { listOtherUnitReads } from "../../analysis/otherUnits.ts";
 import { listObjectsAtRisk } from "../../analysis/reinstalls.ts";
+import { listSecondOwnerReads } from "../../analysis/secondOwners.ts";
 import { listClassesOfGrowingClaims } from "../../analysis/storageClasses.ts";
 import type { ObjectKey } from "../../cluster/ports.ts";
 import { isComparedWithLive } from "../../documents/documentCache.ts";
@@ -102,6 +103,7 @@ export function createPollScheduler(
           ...listObjectsAtRisk(sources, file),
           ...listClassesOfGrowingClaims(sources, file),
           ...listCrdsOfVersionedObjects(sources, file, readKeys),
+          ...listSecondOwnerReads(sources, file),
           ...otherUnits.keys,
         ]),
         ...otherUnits.releases.map((release) => sources.releases.fetchRevisions(file.target, release)),

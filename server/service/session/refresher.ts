@@ -1,7 +1,9 @@
 /** Keeps what a session knows of the disk and the cluster current, and limited to what its open files need. */
+import { listSecondOwnerReads } from "../../analysis/secondOwners.ts";
 import type { SnapshotDependencies } from "../../analysis/snapshots.ts";
 import { createDiskScanner, type DiskScanner } from "../../documents/diskScanner.ts";
-import { getClusterObjectId } from "../../documents/targets.ts";
+import type { OpenFile } from "../../documents/openFile.ts";
+import { type ClusterObjectKey, getClusterObjectId } from "../../documents/targets.ts";
 import type { AnalyzedFiles } from "../../units/buildAnalysis.ts";
 import { maxLiveAgeMs } from "./pollScheduler.ts";
 
@@ -103,10 +105,15 @@ export function createRefresher({ sources, builds }: AnalyzedFiles, scheduleAllL
 }
 
 /** Evicts cached objects that no open file refers to. */
-export function evictUnusedObjects({ openFiles, live, namespaces, releases, pruning }: SnapshotDependencies): void {
+export function evictUnusedObjects(sources: SnapshotDependencies): void {
+  const { openFiles, live, namespaces, releases, pruning } = sources;
+  const listRelatedObjects = (file: OpenFile): readonly ClusterObjectKey[] => [
+    ...pruning.listPruneCandidates(file),
+    ...listSecondOwnerReads(sources, file).map((key) => ({ target: file.target, key })),
+  ];
   const objects = openFiles.listObjectKeys();
   const usedObjectIds = new Set(
-    [...objects, ...openFiles.listAll().flatMap(pruning.listPruneCandidates)].map(({ target, key }) => getClusterObjectId(target, key)),
+    [...objects, ...openFiles.listAll().flatMap(listRelatedObjects)].map(({ target, key }) => getClusterObjectId(target, key)),
   );
   namespaces.evictAllExcept(objects);
   releases.evictAllExcept(usedObjectIds);

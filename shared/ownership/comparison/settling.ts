@@ -12,7 +12,7 @@ import { has } from "../../fieldpath/set.ts";
 import { isList, isMap, isTruthy, type Value } from "../../fieldpath/value.ts";
 import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { findScalarNotationDifference } from "../compareValues.ts";
-import { findListsWithLostEdits } from "../fields/ignoredFields.ts";
+import { findListsWithLostEdits, listIgnoredPaths } from "../fields/ignoredFields.ts";
 import { listContestedChanges } from "../fields/ownershipChanges.ts";
 import { isEmptyGeneratorTemplate } from "../generatorTemplates.ts";
 import { isSetWriteBack } from "../managers.ts";
@@ -158,6 +158,14 @@ function classifyDifference({ path, live, expected }: FieldDifference, written: 
   return isTruthy(written) ? "converted" : "filled";
 }
 
+/** Whether an atomic list or map differs outside the parts that are ignored for its other manager's sake, which is taken for an edit. */
+export function hasEditBesideIgnoredFields(snapshot: Snapshot, path: FieldPath): boolean {
+  return (
+    listIgnoredPaths(snapshot).some((ignoredPath) => ignoredPath.length > path.length && isAtOrBelow(ignoredPath, path)) &&
+    getDifferences(compareAsDeployer(snapshot)).some((difference) => isAtOrBelow(difference.path, path))
+  );
+}
+
 /** The present differences in fields that the apply takes from a manager that is known, or was seen, to take them back. */
 function listRewrittenFields(snapshot: Snapshot, { wasJustCorrected }: ComparisonPolicy): readonly RemainingDifference[] {
   const contestedPaths = new Set(listContestedChanges(snapshot.live).map(({ path }) => printPath(path)));
@@ -166,7 +174,8 @@ function listRewrittenFields(snapshot: Snapshot, { wasJustCorrected }: Compariso
     return revertsChanges === "yes" || (revertsChanges === "maybe" && wasJustCorrected === true);
   };
   const rewrittenFields = listOverwrittenFields(snapshot).filter(
-    ({ path, managers }) => contestedPaths.has(printPath(path)) || managers.every(writesAgain),
+    ({ path, managers }) =>
+      (contestedPaths.has(printPath(path)) || managers.every(writesAgain)) && !hasEditBesideIgnoredFields(snapshot, path),
   );
   if (rewrittenFields.length === 0) return [];
   return getDifferences(compareAsDeployer(snapshot)).flatMap((difference) => {

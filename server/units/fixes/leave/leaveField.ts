@@ -14,6 +14,7 @@ import {
   getInitialReplicas,
   keepsLiveValue,
   listSameFields,
+  needsIgnoreRule,
   type OwnedField,
   withoutManifestFields,
 } from "../../../fixes/leaveField.ts";
@@ -105,6 +106,7 @@ function predictRemoval(snapshot: Snapshot, field: OwnedField): RemovalPredictio
   const withoutField = withoutManifestFields(snapshot, [field.path]);
   if (isRequiredField(object, field.path) || breaksObjectCreation(snapshot, withoutField))
     return { reasonToKeep: "the object cannot be created without it" };
+  if (needsIgnoreRule(snapshot, field)) return { reasonToKeep: "a new cluster would lack its items" };
   if (applier.decided && applier.with === "helm3") {
     // Helm 3 deletes the policy, and the API server's default puts the same value back.
     if (compareLiveValueWithDefault(snapshot, field.path) === "default" && isWebhookFailurePolicy(snapshot, field.path)) return {};

@@ -98,7 +98,10 @@ function listCandidates(field: RenderedField, { reasonToKeep }: SearchRequest): 
     release === undefined
       ? [...listOverlayEdits(field), ...patchEdits]
       : [...installOnlyEdits, ...listValueEdits(field, release), ...patchEdits, ...listTemplateEdits(field, release)];
-  return [...removals.flatMap((removal) => addToController(field.unit, removal, "an ignore rule", withRemoval)), ...ignoreEdits];
+  return [
+    ...removals.flatMap((removal) => addToController(field.unit, removal, "a driftDetection.ignore rule", withRemoval)),
+    ...ignoreEdits,
+  ];
 }
 
 export function hasNewProblem({ rendering: before }: RenderedUnit, { rendering: after }: RenderedUnit): boolean {
