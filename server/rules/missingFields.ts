@@ -1,8 +1,10 @@
-/** Turns live fields that the manifest lacks, anywhere in the object, into the place of one finding. */
-import type { FieldPath } from "../../shared/fieldpath/pathElement.ts";
+/** Turns live fields that the manifest lacks, anywhere in the object, into one finding. */
+
+import { type FieldPath, pathsOverlap } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../shared/ownership/text/groupByAncestor.ts";
+import { listFieldsHelm3MayRemove } from "../../shared/ownership/unreadRelease.ts";
 import { findExistingPathPrefix } from "../../shared/typed/atPath.ts";
 import { findDiagnosticRange } from "./locateFinding.ts";
 import type { RuleFinding } from "./rule.ts";
@@ -28,6 +30,19 @@ export function locateMissingFields(
       message: `the file lacks ${formatFieldPaths(group)}`,
     })),
   };
+}
+
+/** Says that the fields stay, unless that depends on a Helm release that was not read. `subject` names them and their origin. */
+export function describeStaying(
+  snapshot: Snapshot,
+  fields: readonly MissingField[],
+  subject: string,
+  reason = "",
+): Pick<RuleFinding, "verdict" | "detail"> {
+  const mayBeRemoved = listFieldsHelm3MayRemove(snapshot, true).some((path) => fields.some((field) => pathsOverlap(field.path, path)));
+  return mayBeRemoved
+    ? { verdict: "possiblyChanges", detail: `keep ${subject}: Helm deletes only what its last release had, which was not read` }
+    : { verdict: "keeps", detail: `delete ${subject}${reason}` };
 }
 
 /** Leaves out the fields of each place at which the user ignores the rule, so that one ignore does not hide the other places. */

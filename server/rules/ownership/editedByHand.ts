@@ -1,4 +1,3 @@
-import { describeDeletedSecretKeys } from "../removals/lostSecretKeys.ts";
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
@@ -16,7 +15,8 @@ import { formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } f
 import { findDefaultOfLiveField } from "../../../shared/ownership/writes/defaults.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { adviseAddingField, isFromChart } from "../advice/charts.ts";
-import { locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
+import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
+import { describeDeletedSecretKeys } from "../removals/lostSecretKeys.ts";
 import { planLiveRemoval } from "../retirement/liveRemoval.ts";
 import { describeRemovalHarm } from "../retirement/protectedFields.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
@@ -75,17 +75,17 @@ function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>)
   const [{ path, live, fate }] = group;
   const managers = [...new Set(group.map(({ owner }) => owner))];
   const pronoun = pluralize(group.length, "it", "them");
-  const deletion = `delete ${describeFieldGroup(group, live)}, added in the cluster with ${formatOwnerNames(snapshot, managers)}`;
+  const subject = `${describeFieldGroup(group, live)}, added in the cluster with ${formatOwnerNames(snapshot, managers)}`;
   const keepAdvice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun, path)}`;
   const place = { ...locateMissingFields(snapshot, group), managers };
   if (fate === "migrated")
-    return { ...place, verdict: "possiblyChanges", detail: `${deletion}: the tool takes over that entry`, advice: keepAdvice };
+    return { ...place, verdict: "possiblyChanges", detail: `delete ${subject}: the tool takes over that entry`, advice: keepAdvice };
   if (fate === "adopted")
-    return { ...place, verdict: "changes", detail: `${deletion}: ${snapshot.policy?.managerAdoption?.because}`, advice: keepAdvice };
-  const detail = `${deletion}: ${pluralize(group.length, "it is", "they are")} not in the file`;
+    return { ...place, verdict: "changes", detail: `delete ${subject}: ${snapshot.policy?.managerAdoption?.because}`, advice: keepAdvice };
+  const statement = describeStaying(snapshot, group, subject, `: ${pluralize(group.length, "it is", "they are")} not in the file`);
   const undoAdvice = adviseWritingDefault(snapshot, group);
   const command = undoAdvice === undefined ? planLiveRemoval(snapshot, group)?.command : undefined;
-  return { ...place, verdict: "keeps", detail, advice: [undoAdvice ?? [], keepAdvice].flat().join(". "), command };
+  return { ...place, ...statement, advice: [undoAdvice ?? [], keepAdvice].flat().join(". "), command };
 }
 
 /** A written default undoes the edit now and after each repetition. An apply without force would conflict on it instead. */

@@ -1,16 +1,16 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
-import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import { findDroppedFields } from "../../../shared/ownership/fields/droppedFields.ts";
 import { findDeployerLeftovers, isCurrentEntry, type Leftover } from "../../../shared/ownership/fields/leftovers.ts";
 import type { Advice } from "../../../shared/ownership/finding.ts";
 import { getForceConflictsOption, getManagerDisplayName } from "../../../shared/ownership/managers.ts";
 import { ownsLastAppliedAnnotation } from "../../../shared/ownership/owners.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { describeFieldGroup, formatFieldPaths, type NonEmptyArray } from "../../../shared/ownership/text/groupByAncestor.ts";
 import { capitalize, pluralize } from "../../../shared/ownership/words.ts";
 import { adviseAddingField } from "../advice/charts.ts";
-import { locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
+import { isSecretData } from "../advice/secrets.ts";
+import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
 import { planRetirement, type Retirement } from "../retirement/planRetirement.ts";
 import { adviseRetirement, nameFormerDeployer } from "../retirement/retirementText.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
@@ -76,7 +76,8 @@ function describeStayingFields(snapshot: Snapshot, group: NonEmptyArray<Leftover
   const withheld = retirement.withheld.filter(({ path }) => group.some((leftover) => pathsOverlap(leftover.path, path)));
   const harmSentences = [...groupBy(withheld, ({ harm }) => harm)].map(([harm, fields]) => {
     const instruction = adviseAddingField(snapshot, pluralize(fields.length, "it", "them"), fields[0].path);
-    return `Removing ${formatFieldPaths(fields)} would ${harm}, so no command does: ${instruction}`;
+    const remedy = isSecretData(snapshot, fields[0].path) ? `${instruction}, or remove it with kubectl edit` : instruction;
+    return `Removing ${formatFieldPaths(fields)} would ${harm}, so no command does: ${remedy}`;
   });
   const [{ path, live }] = group;
   const pronoun = pluralize(group.length, "it", "them");
@@ -87,21 +88,11 @@ function describeStayingFields(snapshot: Snapshot, group: NonEmptyArray<Leftover
       : harmSentences.length > 0
         ? harmSentences
         : [`${capitalize(keepInstruction)}, or remove ${pronoun} with kubectl edit`];
-  const leftoverText = `${describeFieldGroup(group, live)}, left over from ${nameOrigin(snapshot, group[0])}`;
-  const statement: Statement = mayBeInUnreadRelease(snapshot)
-    ? { verdict: "possiblyChanges", detail: `keep ${leftoverText}: Helm deletes only what its last release had, which was not read` }
-    : { verdict: "keeps", detail: `delete ${leftoverText}` };
   return {
-    ...statement,
+    ...describeStaying(snapshot, group, `${describeFieldGroup(group, live)}, left over from ${nameOrigin(snapshot, group[0])}`),
     advice: sentences.join(". "),
     command: cure?.command,
   };
-}
-
-/** Helm 3 records no ownership of the fields that it adopts unchanged, so managedFields do not show whether its release has them. */
-function mayBeInUnreadRelease({ applier, live, released }: Snapshot): boolean {
-  if (!applier.decided || applier.with !== "helm3" || released !== undefined) return false;
-  return readReleaseAnnotations(getUpToDateLiveObject(live)) !== undefined;
 }
 
 /** Helm compares a rollback with the failed revision, but only until the next upgrade. */
