@@ -1,7 +1,7 @@
 /** Opens the revision of `--base` or `--changed-since`, and reads there what the command line names. */
 
 import path from "node:path";
-import { findRepositoryRoot } from "../files/findFiles.ts";
+import { findRepositoryRoot, isWithin } from "../files/findFiles.ts";
 import { createIgnoreLookup } from "../files/git/ignoredFiles.ts";
 import { listSubmodules } from "../files/git/partialCheckout.ts";
 import { openRevision } from "../files/git/revision.ts";
@@ -20,6 +20,8 @@ interface OpenBase extends BaseOfChange {
   readonly name: string;
   /** Whether a file that was found in a folder was unreadable for the same reason in the base. */
   hadProblem(problem: string): boolean;
+  /** Whether `-f` names the file, or a folder in which it is or was found. */
+  isInScope(file: string): boolean;
   close(): void;
 }
 
@@ -80,11 +82,14 @@ export async function openBase(
       return [headFile, path.relative(cwd, headFile)].map((name) => problem.replace(file, () => name));
     }),
   );
+  const namedPaths = baseOptions.inputs.flatMap((name) => (name === "-" ? [] : toWorkingTreePath(revision, name)));
   const endConfinement = confineReads(revision.root, createIgnoreLookup({ roots: [revision.root], env }, revision));
   return {
     revision,
     name: mergeTarget === undefined ? ref : `${mergeTarget.slice(0, 12)} (the target of this merge)`,
     hadProblem: (problem) => formerProblems.has(problem),
+    isInScope: (file) =>
+      namedPaths.some((named) => (options.recursive ? isWithin(file, named) : [file, path.dirname(file)].includes(named))),
     inputs: isNewChart ? [] : subject.inputs,
     only: isNewChart ? undefined : subject.unit,
     isSimulated: options.base !== undefined,

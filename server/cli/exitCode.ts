@@ -1,5 +1,6 @@
 /** The exit code of a command that planned its inputs. */
 import type { LiveStatus, Plan, PlanFinding } from "../model/plan.ts";
+import { selectUncountedFiles } from "../plan/openChanges.ts";
 import { countActions, listFindings, listSentObjects } from "../plan/summary.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "./model.ts";
@@ -16,12 +17,13 @@ export function failWith({ stderr }: Pick<CliEnvironment, "stderr">, problem: st
  * reaches `--fail-on`.
  */
 export function chooseExitCode(
-  { plans, isComplete }: PlanRun,
+  { plans, isComplete, changedFiles }: PlanRun,
   options: Pick<CheckOptions, "strict" | "live" | "base" | "failOn">,
   willFail: boolean = reachesFailOnSeverity(plans, options.failOn ?? "error"),
 ): number {
   if (!isComplete || plans.some(({ leftOut }) => leftOut.some(({ broken }) => broken))) return exitCodes.usage;
-  if (willFail || (options.strict && countActions(plans).notChecked > 0)) return exitCodes.findings;
+  const notCheckedCount = countActions(plans).notChecked + selectUncountedFiles(changedFiles).length;
+  if (willFail || (options.strict && notCheckedCount > 0)) return exitCodes.findings;
   const objects = listSentObjects(plans).filter(
     ({ action, notChecked }) => action !== "outOfScope" && notChecked?.cause !== "other-target",
   );

@@ -11,7 +11,8 @@ import type { Applier, ApplyMethod, LiveLookupResult } from "../../shared/owners
 import type { ObjectKey } from "../cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../deployers/applyUnit.ts";
 import type { UnitDecision } from "../deployers/deployer.ts";
-import type { DryRunReport, Gap, HelmReleaseStatus, Plan, PlanAction, PlanFinding } from "../model/plan.ts";
+import type { ChangedFile } from "../model/changedFiles.ts";
+import type { DryRunReport, Gap, HelmReleaseStatus, Plan, PlanAction, PlanFinding, UnappliedChange } from "../model/plan.ts";
 import { isDeferred, isUncertain } from "../plan/fate.ts";
 import { type ActionCounts, countActions, listFindings, listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "./model.ts";
@@ -25,6 +26,8 @@ export interface JsonReport {
   readonly leftOut: readonly JsonLeftOut[];
   readonly units: readonly JsonUnit[];
   readonly summary: RunCounts;
+  /** With `--base` or `--changed-since`: each changed file that is or could be deployment input. */
+  readonly changedFiles?: readonly Omit<ChangedFile, "isCountedInPlan">[];
   /** What limits the whole report; present with `--base`. */
   readonly caveat?: string;
   /** The problems of units that the change does not affect; absent if none was found. They count nowhere else. */
@@ -47,6 +50,8 @@ export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonL
     Partial<NotCheckedReason> & { readonly object: ObjectKey; readonly action: PlanAction } & JsonStepMarks)[];
   /** Effects of the apply beyond `objects` that were not checked. */
   readonly notChecked: readonly (JsonLocation & NotCheckedReason)[];
+  /** The objects that the change edits or removes, and that the apply leaves alone. Absent if there are none. */
+  readonly unapplied?: readonly Omit<UnappliedChange, "note">[];
   /** Assumptions that the result rests on. Absent if there are none. */
   readonly notes?: readonly string[];
   /** Those that the user has accepted; absent if there are none. */
@@ -55,7 +60,7 @@ export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonL
 }
 
 interface JsonStepMarks {
-  /** The object is a hook of a Helm release. `summary` counts it only if it loses data or is invalid. */
+  /** The object is a hook of a Helm release. `summary` counts it only if it loses data, is invalid or differs from the base. */
   readonly hook?: true;
   /** Only a later apply takes the action. */
   readonly deferred?: true;
@@ -130,13 +135,18 @@ export function buildJsonReport(run: PlanRun): JsonReport {
     ),
     units: plans.map((plan) => toJsonUnit(run, plan)),
     summary: countRunTotals(run),
+    ...(run.changedFiles && { changedFiles: run.changedFiles.map((entry) => toJsonChangedFile(run, entry)) }),
     ...(run.caveat !== undefined && { caveat: run.caveat }),
     ...(run.preexisting?.length ? { preexisting: run.preexisting.map((plan) => toJsonProblems(run, plan)) } : {}),
   };
 }
 
+function toJsonChangedFile({ getFileName }: PlanRun, { isCountedInPlan: _, renamedTo, ...entry }: ChangedFile): ChangedFile {
+  return { ...entry, file: getFileName(entry.file), ...(renamedTo !== undefined && { renamedTo: getFileName(renamedTo) }) };
+}
+
 function toJsonProblems(run: PlanRun, plan: Plan): JsonPreexistingProblems {
-  const { findings, leftOut } = buildJsonReport({ ...run, plans: [plan], preexisting: [] });
+  const { findings, leftOut } = buildJsonReport({ ...run, plans: [plan], preexisting: [], changedFiles: [] });
   const { id, name, notChecked } = toJsonUnit(run, plan);
   const objectGaps = plan.objects.flatMap((object) =>
     object.action === "notChecked" && object.notChecked ? { ...toJsonLocation(run, plan, object), ...object.notChecked } : [],
@@ -168,6 +178,9 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
       ...toJsonLocation(run, plan, plannedObject),
       ...plannedObject.notChecked,
     })),
+    ...(plan.unapplied && {
+      unapplied: plan.unapplied.map(({ object, file, change }) => ({ object: toJsonKey(object), file: run.getFileName(file), change })),
+    }),
     ...(plan.notes?.length ? { notes: plan.notes } : {}),
     notChecked: plan.gaps.map(toJsonGap),
     ...(plan.outOfScope.length > 0 && { outOfScope: plan.outOfScope.map(toJsonGap) }),

@@ -4,6 +4,7 @@ import type { Severity } from "../../shared/ownership/finding.ts";
 import type { Impersonation } from "../cluster/config/impersonation.ts";
 import type { Cluster } from "../cluster/ports.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { ChangedFile } from "../model/changedFiles.ts";
 import type { Plan } from "../model/plan.ts";
 import { listFindings, listReasonsNotChecked, listSentObjects } from "../plan/summary.ts";
 import type { InputReadResult } from "./inputs.ts";
@@ -62,6 +63,8 @@ export interface PlanRun {
   readonly plans: readonly Plan[];
   /** The units that the change does not touch, but whose problems the base already had. They affect neither verdict nor exit code. */
   readonly preexisting?: readonly Plan[];
+  /** What became of each changed file, if there is a base. */
+  readonly changedFiles?: readonly ChangedFile[];
   /** A sentence that limits the whole report, such as that no cluster was asked. */
   readonly caveat?: string;
   /** A file's name in messages: as it was given, or relative to the current folder. */

@@ -4,8 +4,10 @@ import path from "node:path";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import { formatCount } from "../../shared/ownership/words.ts";
+import { getRepositoryRelativeName } from "../deployers/applyUnit.ts";
 import { getDisplayName } from "../files/findFiles.ts";
 import { listCrdsLazily } from "../files/index/customKinds.ts";
+import type { ChangedFile } from "../model/changedFiles.ts";
 import type { InputFileText, Plan, PlanFinding, PlanOptions } from "../model/plan.ts";
 import { splitPreexisting } from "../plan/preexisting.ts";
 import { countActions, listFindings, listSentObjects } from "../plan/summary.ts";
@@ -146,6 +148,7 @@ async function planWithSavedLiveFiles(
   const applyScope = (plan: Plan): Plan => (request.isForReport ? service.applyScope(plan, options.outOfScope) : plan);
   const plans: Plan[] = [];
   const [unaffectedPlans, plansOfOldFindings]: [Plan[], Plan[]] = [[], []];
+  let changedFiles: readonly ChangedFile[] = [];
   const caveat = base?.isSimulated ? { caveat: describeSimulation(base.name) } : {};
   try {
     progress.start(inputs.length);
@@ -184,14 +187,21 @@ async function planWithSavedLiveFiles(
       plans.push(changePlan);
       if (oldFindings !== undefined) plansOfOldFindings.push(oldFindings);
     }
+    for (const plan of planRefusedInputs(refused, plans, repositoryRoots, base?.revision))
+      if (isInShard(plan.unit, options.shard) && (!plan.isUnaffected || base?.keepsUnaffected))
+        (plan.isUnaffected ? unaffectedPlans : plans).push(applyScope(plan));
+    if (base !== undefined && request.isForReport) {
+      const { outOfScope: accepted, shard } = options;
+      const allFiles = await service.accountForFiles({ plans, isInScope: base.isInScope, accepted, isShard: shard !== undefined });
+      const isOwn = ({ file, isCountedInPlan }: ChangedFile): boolean =>
+        isCountedInPlan === true || isInShard({ id: getRepositoryRelativeName(file, repositoryRoots) }, shard);
+      changedFiles = allFiles.filter(isOwn);
+    }
   } finally {
     progress.clear();
     service.dispose();
     base?.close();
   }
-  for (const plan of planRefusedInputs(refused, plans, repositoryRoots, base?.revision))
-    if (isInShard(plan.unit, options.shard) && (!plan.isUnaffected || base?.keepsUnaffected))
-      (plan.isUnaffected ? unaffectedPlans : plans).push(applyScope(plan));
   const savedFileErrors = listSavedLiveParseErrors(plans, savedLiveFiles.inputs);
   const fileCount = new Set([...displayNamesByPath.keys(), ...plans.flatMap(({ objects }) => objects.map(({ file }) => file))]).size;
   const planRun = {
@@ -200,7 +210,7 @@ async function planWithSavedLiveFiles(
     repositoryRoots,
     fileCount,
     isComplete: inputProblems.length + savedFileErrors.length === 0,
-    ...(base && { preexisting: [...plansOfOldFindings, ...unaffectedPlans.filter(hasProblems)] }),
+    ...(base && { preexisting: [...plansOfOldFindings, ...unaffectedPlans.filter(hasProblems)], changedFiles }),
     ...caveat,
   };
   for (const line of [...savedFileErrors, ...listStderrNotes(planRun, options.live)]) (request.onNote ?? printNote)(line);

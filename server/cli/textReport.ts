@@ -8,6 +8,7 @@ import type { SourceLocation } from "../deployers/applyUnit.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../model/plan.ts";
 import { isDeferred } from "../plan/fate.ts";
 import { foldProblems } from "../plan/foldProblems.ts";
+import { describeOpenChanges, selectUncountedFiles } from "../plan/openChanges.ts";
 import { describeOutOfScope } from "../plan/scope.ts";
 import {
   describeDeferredChanges,
@@ -24,6 +25,7 @@ import type { FindingOccurrence } from "../views/findings.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";
+import { printChangedFiles } from "./reports/changedFiles.ts";
 import { type FindingGroup, groupFindingsByCause } from "./reports/findingGroups.ts";
 import { listShortFindings, needsShortReport } from "./wrongCluster.ts";
 
@@ -74,7 +76,7 @@ export function printTextReport(run: PlanRun, useColor: boolean): string {
     const lines = listShortFindings(run.plans, groups, ({ plan, finding }) => formatLocation(run, plan, finding));
     blocks.splice(0, blocks.length, lines.map(sanitizeLine).join("\n"));
   }
-  return `${[...blocks, summary].join("\n\n")}\n`;
+  return `${[...blocks, ...printChangedFiles(run), summary].join("\n\n")}\n`;
 }
 
 /** Sorts failures first, then data loss, then other warnings. */
@@ -139,10 +141,13 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
   const { counts, isConclusive } = summarize(run.plans);
   const objectCount = run.plans.reduce((sum, { objects }) => sum + objects.length, 0);
   const hookCount = run.plans.flatMap(({ objects }) =>
-    objects.filter((object) => object.hook?.isCounted === false && !isDeferred(object) && object.action !== "unchanged"),
+    objects.filter(
+      (object) => object.hook?.isCounted === false && !isDeferred(object) && (object.action !== "unchanged" || object.hook.runsAgain),
+    ),
   ).length;
   const outcome = [
     formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }) + formatNotCheckedReasons(run.plans),
+    describeOpenChanges(run.plans, run.changedFiles),
     describeDeferredChanges(run.plans),
     hookCount > 0 ? `${formatCount(hookCount, "hook")} to run` : "",
     describeOutOfScope(run.plans) ?? "",
@@ -164,7 +169,7 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
       describeFailures(run.plans, (count) => (objectCount === 1 ? "" : `${count} of ${objectCount} objects`)),
       joinNonEmpty("; ", findingsText, outcome),
     );
-  const noFindingsText = isConclusive && run.isComplete ? "no findings" : "";
+  const noFindingsText = isConclusive && run.isComplete && selectUncountedFiles(run.changedFiles).length === 0 ? "no findings" : "";
   return `${formatCount(objectCount, "object")} in ${formatCount(files, "file")}: ${joinNonEmpty("; ", outcome, findingsText || noFindingsText) || "nothing was checked"}`;
 }
 

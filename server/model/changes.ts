@@ -1,4 +1,5 @@
 /** The plan of the user's changes, which the editor keeps current in the background. */
+import type { ChangedFile } from "./changedFiles.ts";
 import type { Plan, PlanOptions } from "./plan.ts";
 
 /** What the changes in one Git repository do. */
@@ -12,6 +13,8 @@ export interface Comparison {
   readonly plans: readonly Plan[];
   /** The changed files that may hold manifests, and that no plan has read. */
   readonly skippedFiles?: readonly { readonly file: string; readonly reason: string }[];
+  /** The other changed files that could be deployment input, and whose effect no plan shows. */
+  readonly uncheckedFiles?: readonly ChangedFile[];
   /** Why there are no plans although files may have changed. */
   readonly problem?: string;
 }

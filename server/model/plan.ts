@@ -35,6 +35,7 @@ import type { Revision } from "../files/git/revision.ts";
 import type { CommitView } from "../files/index/gitOps.ts";
 import type { FixDrawback } from "../fixes/fix.ts";
 import type { DisablingChartValue } from "../render/helm/disablingValue.ts";
+import type { ChangedFile } from "./changedFiles.ts";
 import type { UnitLinks } from "./links.ts";
 import type { FileEdits, LocatedUnownedField } from "./unowned.ts";
 
@@ -63,6 +64,8 @@ export interface Plan {
   readonly texts: SourceTexts;
   /** For a chart that was not fetched or is not known: the changed files that hold its version or values. Also the changed SOPS files. */
   readonly inputChanges?: readonly InputChange[];
+  /** What differs from the base in the unit's objects, and stays as it is in the cluster. */
+  readonly unapplied?: readonly UnappliedChange[];
   /** Proposed edits to the source files. Empty unless `PlanOptions.rewrite` is set. */
   readonly rewrites?: readonly FileRewrite[];
   /** True if the plan covers only those objects of the unit that one open file contributes to. */
@@ -86,6 +89,16 @@ export interface PredictedUnit extends Plan {
   readonly links?: UnitLinks;
   /** Set if the objects were predicted for one deployer. `liveSpec` is the spec that its object has in the cluster. */
   readonly deployment?: { readonly settings: RuleSettings; readonly liveSpec: Value | undefined };
+}
+
+/** An object that a change edits or removes, while the apply leaves the live one alone. */
+export interface UnappliedChange {
+  readonly object: ObjectKey;
+  /** The file that has or had the object. */
+  readonly file: string;
+  readonly change: "edited" | "removed";
+  /** The note of the plan that says so. Absent if a finding or the object's applier does. */
+  readonly note?: string;
 }
 
 /** A file in base and head, as lines of "key: value" in which whatever may be secret is hidden. */
@@ -244,8 +257,11 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
     /** For a CRD, as in "example.com/Widget". */
     readonly definedKind?: string;
   };
-  /** Set for a hook. Every upgrade or sync runs it, so its action counts as a change only if it fails or loses data. */
-  readonly hook?: { readonly isCounted: boolean };
+  /**
+   * Set for a hook. Every upgrade or sync runs it, so its action counts as a change only if it fails, loses data or differs from the base.
+   * `runsAgain`: it runs, although it is unchanged.
+   */
+  readonly hook?: { readonly isCounted: boolean; readonly runsAgain?: true };
   readonly verified?: DryRunReport;
   /** The input for further predictions, such as a migration. Must never be printed. Present only if `PlanOptions.snapshots` is set. */
   readonly snapshot?: Snapshot;
@@ -405,6 +421,17 @@ export interface UnitFilter {
   readonly shard?: { readonly index: number; readonly count: number } | undefined;
 }
 
+export interface FileAccountRequest {
+  /** The plans of the change, with their scope applied. */
+  readonly plans: readonly Plan[];
+  /** Whether the run answers for a file even if none of its units reads it. */
+  isInScope(file: string): boolean;
+  /** The causes that are out of scope, besides those of `.field-ownership.yaml`. */
+  readonly accepted?: readonly string[] | undefined;
+  /** Set if other shards have some of the plans. */
+  readonly isShard?: boolean;
+}
+
 export interface PredictionCache {
   /** `view` is the data that the prediction takes from the rest of the commit. */
   getOrPredict<Result extends { readonly plan: PredictedUnit }>(
@@ -435,6 +462,8 @@ export interface OwnershipService {
     options?: PlanOptions,
     reuse?: { readonly cache?: PredictionCache; readonly onlyUnitId?: string },
   ): AsyncIterable<Plan>;
+  /** Says what became of each changed file that is or could be deployment input. Empty without a base. */
+  accountForFiles(request: FileAccountRequest): Promise<readonly ChangedFile[]>;
   /** Puts out of scope what `.field-ownership.yaml` accepts, and these further causes and kinds. */
   applyScope(plan: Plan, accepted?: readonly string[]): Plan;
   dispose(): void;

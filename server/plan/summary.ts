@@ -1,6 +1,7 @@
 /** Summaries, counts and lists over plans. Every report and view uses these functions, so that they all give the same answer. */
 
 import type { ObjectKey } from "../cluster/ports.ts";
+import { getObjectId } from "../deployers/objectId.ts";
 import type { ApplyExtent, Gap, ObjectOutcome, Plan, PlanAction, PlanFinding, PlannedObject, UnitFinding } from "../model/plan.ts";
 import { isDeferred } from "./fate.ts";
 
@@ -60,7 +61,18 @@ export function countActions(plans: readonly Plan[]): ActionCounts {
     for (const { action, hook } of objects) if (hook?.isCounted !== false) counts[action]++;
     counts.notChecked += gaps.length + leftOut.filter(({ broken }) => broken).length;
   }
-  return counts;
+  return { ...counts, delete: counts.delete - countRecreatedMoves(plans) };
+}
+
+/** An object that one unit deletes and another creates again is counted once, as replaced. */
+function countRecreatedMoves(plans: readonly Plan[]): number {
+  if (plans.length < 2) return 0;
+  const listMoved = (role: string, wantedAction: PlanAction): readonly string[] =>
+    plans.flatMap(({ objects }) =>
+      objects.flatMap(({ object, action, handover }) => (handover?.role === role && action === wantedAction ? getObjectId(object) : [])),
+    );
+  const replacedIds = new Set(listMoved("arrives", "replace"));
+  return listMoved("leaves", "delete").filter((id) => replacedIds.has(id)).length;
 }
 
 /** Formats the counts, such as "2 to update, 1 to delete, 14 unchanged, 1 not checked". Empty if all counts are zero. */

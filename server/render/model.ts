@@ -31,6 +31,8 @@ export interface Rendering {
   readonly assumesHelmEnabled?: true;
   /** The kinds and names of the sync hooks that are new or edited. Known only against a simulated base, since no hook is compared. */
   readonly editedHooks?: readonly string[];
+  /** Outlines of the hooks that only another operation runs, such as an uninstall. They serve only to compare two renderings. */
+  readonly hookOutlines?: readonly Value[];
   /** Why rendering failed and `objects` is empty. */
   readonly refusal?: RenderProblem;
   /** Reasons and locations for omitted objects. The omissions don't affect the other objects. */

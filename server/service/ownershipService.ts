@@ -97,16 +97,16 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
     return { ...plannedSelection, selection, generated: generatorPlans };
   }
 
-  async function openBaseTree({ revision, inputs: baseInputs, only }: BaseOfChange, whole: boolean): Promise<UnitTree> {
+  async function openBaseTree({ revision, inputs: baseInputs, only, isSimulated }: BaseOfChange, whole: boolean): Promise<UnitTree> {
     const tree = planner.openRevision(revision);
-    await addSelections(tree, await tree.selectUnits(baseInputs, only), whole);
+    await addSelections(tree, await tree.selectUnits(baseInputs, only, isSimulated), whole);
     return tree;
   }
 
   return {
     async findUnits(namedInputs, { only, whole = false, base, shard } = {}) {
       if (base !== undefined) formerTexts = readFormerTexts(base.revision);
-      const inputSelections = await planner.selectUnits(namedInputs, only);
+      const inputSelections = await planner.selectUnits(namedInputs, only, base?.isSimulated);
       if (base !== undefined) prefetchChangedUnit(planner, inputSelections, new Set(base.revision.changedFiles));
       const baseTree = base && (await openBaseTree(base, whole));
       const narrowedSelections = base?.isSimulated
@@ -144,7 +144,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         const environment = nameEnvironment(run.unit);
         const plan = checkSharedCreations({ ...toPlan(await locateCauses(run)), ...(environment && { environment }) });
         if (!isReported(plan.unit.id) || (onlyUnitId ?? plan.unit.id) !== plan.unit.id) return;
-        const finished = (await baseComparison?.completePlan(plan)) ?? plan;
+        const finished = (await baseComparison?.completePlan(plan, planOptions.states === true)) ?? plan;
         yield hasOnlyEmptyInputs ? withEmptyInputGap(finished) : finished;
       }
       /** A unit that only gives context needs no details. The details that one unit is asked for are not worth keeping. */
@@ -208,6 +208,7 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       );
       for (const run of await commit.finish(commitContext, referenceContext)) if (!signal?.aborted) yield* finish(run);
     },
+    accountForFiles: async (request) => (await baseComparison?.accountForFiles(request)) ?? [],
     applyScope(plan, accepted = []) {
       const { source } = plan.unit;
       const listAccepted = (file: string): readonly string[] => (path.isAbsolute(file) && files.getRules(file)?.outOfScope) || [];

@@ -53,6 +53,8 @@ export interface PathRule {
   readonly roles?: Readonly<Record<string, ConfigurableRole>>;
   /** The causes and kinds that need not be checked. */
   readonly outOfScope?: readonly string[];
+  /** False keeps the files out of the list of changed files that were not checked. */
+  readonly deploymentInput?: boolean;
 }
 
 /** A suppression of findings. */
@@ -182,6 +184,7 @@ const knownRuleKeys = [
   "us",
   "roles",
   "outOfScope",
+  "deploymentInput",
 ];
 const knownIgnoreKeys = ["code", "reason", "field", "until"];
 
@@ -229,6 +232,7 @@ class PathRulesReader {
       ...Object.fromEntries(plainStringKeys.map((key) => [key, this.readString(rulePath, item, key)])),
       values: readIfSet("values", this.readValuesFiles),
       outOfScope: readIfSet("outOfScope", this.readScopeNames),
+      deploymentInput: this.readBoolean(rulePath, item, "deploymentInput"),
       chart: this.readChart(rulePath, item),
     };
     return { path, ...Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)) };

@@ -8,6 +8,7 @@ import { composeAdviceWithCommand, composeFindingHeadline } from "../../../share
 import { formatCount, formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { Plan, PlannedObject } from "../../model/plan.ts";
 import { losesData } from "../../plan/dataLoss.ts";
+import { describeOpenChanges } from "../../plan/openChanges.ts";
 import { describeOtherClusters } from "../../plan/otherCluster.ts";
 import { describeOutOfScope } from "../../plan/scope.ts";
 import { countActions, describeDeferredChanges, formatActionCounts, listFindings, summarize } from "../../plan/summary.ts";
@@ -22,6 +23,7 @@ import type { PlanRun } from "../model.ts";
 import { describeFailures } from "../textReport.ts";
 import { describeWrongCluster } from "../wrongCluster.ts";
 import { type CiAnnotation, listAnnotations, notCheckedCode, toRepositoryPath } from "./annotations.ts";
+import { listChangedFileSections, withoutUnappliedNotes } from "./changedFiles.ts";
 import { type FindingGroup, groupFindingsByCause } from "./findingGroups.ts";
 import { listChangeItems, listImageItems } from "./markdownChanges.ts";
 import { listFirst, printSections, toCodeSpan } from "./markdownText.ts";
@@ -48,7 +50,7 @@ interface CommentItem {
 }
 
 export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], options: Pick<CheckOptions, "changedSince">): string {
-  const items = listItems({ ...run, plans: withoutOldGaps(run.plans) });
+  const items = listItems(withoutUnappliedNotes({ ...run, plans: withoutOldGaps(run.plans) }));
   const preexistingItems = listItems({ ...run, plans: run.preexisting ?? [] }).filter(
     ({ topic }) => topic !== "notes" && topic !== "notChecked",
   );
@@ -59,6 +61,7 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], option
     { title: "Data loss", items: listTexts("dataLoss") },
     { title: "Likely to break", items: listTexts("broken") },
     { title: "Deletions", items: listTexts("deletions") },
+    ...listChangedFileSections(run),
     { title: "Images", items: listImageItems(diffs) },
     { title: "Changes", items: [...describeRestarts(run.plans), ...listChangeItems(diffs)] },
     { title: "Warnings", items: listTexts("warnings") },
@@ -70,7 +73,9 @@ export function printMarkdown(run: PlanRun, diffs: readonly ObjectDiff[], option
       isFolded: true,
     },
   ]);
-  const hasActions = formatActionCounts({ ...countActions(run.plans), unchanged: 0, outOfScope: 0 }) !== "";
+  const hasActions =
+    formatActionCounts({ ...countActions(run.plans), unchanged: 0, outOfScope: 0 }) + describeOpenChanges(run.plans, run.changedFiles) !==
+    "";
   const isAtRest = run.plans.every(({ decision }) => (decision?.verdict ?? "no-sync") === "no-sync");
   const isEmpty = run.isComplete && !hasActions && isAtRest && items.every(({ topic }) => topic === "notes");
   const headline = printHeadline(run, countOf, options.changedSince !== undefined || run.preexisting !== undefined);
@@ -106,12 +111,18 @@ function sumCounts(items: readonly CommentItem[]): number {
   return items.reduce((sum, { count }) => sum + count, 0);
 }
 
-function printHeadline({ plans, isComplete }: PlanRun, countOf: (topic: Topic) => number, hasOnlyAffectedUnits: boolean): string {
+function printHeadline(
+  { plans, isComplete, changedFiles }: PlanRun,
+  countOf: (topic: Topic) => number,
+  hasOnlyAffectedUnits: boolean,
+): string {
   const [errorCount, warningCount] = [countOf("errors"), countOf("broken") + countOf("warnings")];
   const { counts, outcome } = summarize(plans);
+  const openChanges = describeOpenChanges(plans, changedFiles);
   const details = [
     counts.fail === 0 && errorCount > 0 && formatCount(errorCount, "error"),
     [formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }), describeOutOfScope(plans)].filter(Boolean).join(", "),
+    openChanges,
     describeDeferredChanges(plans),
     warningCount > 0 && formatCount(warningCount, "warning"),
     !isComplete && "some inputs could not be read",
@@ -125,7 +136,7 @@ function printHeadline({ plans, isComplete }: PlanRun, countOf: (topic: Topic) =
     return `### ${failures}${losses.length > 0 ? ` and ${lossVerb} lose data` : ""}${details && `; ${details}`}`;
   }
   if (losses.length > 0) return `### Apply ${lossVerb} lose data${details && `: ${details}`}`;
-  if (outcome === "unchanged" && isComplete && errorCount === 0) return `### No changes: ${details}`;
+  if (outcome === "unchanged" && isComplete && errorCount === 0 && openChanges === "") return `### No changes: ${details}`;
   return `### Apply plan: ${details || (hasOnlyAffectedUnits && plans.length === 0 ? "no apply unit is affected" : "nothing was checked")}`;
 }
 

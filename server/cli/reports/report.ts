@@ -6,6 +6,7 @@ import { printSafeJson, shouldUseColor } from "../printable.ts";
 import { printTextReport, summarizeRun } from "../textReport.ts";
 import { listAnnotations } from "./annotations.ts";
 import { listCaveatAnnotations, printBaseNotes } from "./baseNotes.ts";
+import { listChangedFileAnnotations } from "./changedFiles.ts";
 import { printGithubAnnotations, printGitlabCodeQuality, printSarif } from "./ciFormats.ts";
 import { printMarkdown } from "./markdown.ts";
 import type { ObjectDiff } from "./objectDiffs.ts";
@@ -19,11 +20,11 @@ export function printReport(run: PlanRun, diffs: readonly ObjectDiff[], options:
     case "markdown":
       return printMarkdown(run, diffs, options);
     case "github":
-      return printGithubAnnotations(listAnnotations(run), summarizeRun(run)) + printBaseNotes(run);
+      return printGithubAnnotations([...listAnnotations(run), ...listChangedFileAnnotations(run)], summarizeRun(run)) + printBaseNotes(run);
     case "gitlab":
-      return printGitlabCodeQuality([...listAnnotations(run, true), ...listCaveatAnnotations(run)]);
+      return printGitlabCodeQuality([...listAnnotations(run, true), ...listChangedFileAnnotations(run), ...listCaveatAnnotations(run)]);
     case "sarif":
-      return printSarif(listAnnotations(run, true), environment.version(), run.caveat);
+      return printSarif([...listAnnotations(run, true), ...listChangedFileAnnotations(run)], environment.version(), run.caveat);
   }
 }
 

@@ -10,6 +10,7 @@ import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
 import { type Chart, type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplate, listChartFilesInFolder } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import { explainHelmFailure, toHelmRenderError } from "./failures.ts";
+import { outlineIdleHooks } from "./hookOutlines.ts";
 import { selectHooks } from "./hooks.ts";
 import { createTemplateSourceLocator } from "./locator.ts";
 import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
@@ -32,6 +33,7 @@ import { type HelmObject, parseHelmOutput } from "./yaml.ts";
 export interface ReleaseManifest extends RenderedOutput {
   readonly objects: readonly ObjectWithUnknownInputs[];
   readonly idleHooks: readonly IdleHook[];
+  readonly hookOutlines: NonNullable<Rendering["hookOutlines"]>;
 }
 
 interface RenderedOutput extends Required<Pick<Rendering, "errors" | "leftOut" | "notes">> {
@@ -47,10 +49,17 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
   const rendering = renderOutput(inputs, candidateInputs, runHelm).then((result) => {
     const { output, notes, idleHooks } = selectHooks(result.output, inputs.release);
     const locatedHooks = idleHooks.map((hook) => toIdleHook(inputs.chart, hook));
-    return { ...result, output, notes: [...result.notes, ...notes], idleHooks: locatedHooks, ...parseHelmOutput(output) };
+    return {
+      ...result,
+      output,
+      notes: [...result.notes, ...notes],
+      idleHooks: locatedHooks,
+      printedHooks: idleHooks,
+      ...parseHelmOutput(output),
+    };
   });
   const objectsPromise = rendering.then(({ objects }) => objects);
-  const [{ objects, unparsableTemplates, ...renderedOutput }, probe] = await Promise.all([
+  const [{ objects, unparsableTemplates, printedHooks, ...renderedOutput }, probe] = await Promise.all([
     rendering,
     runAlongsideFirstHelmRun(inputs, rendering, runHelm, (run) => runHelmWithMarkers(inputs, candidateInputs, run, objectsPromise)),
     objectsPromise,
@@ -62,6 +71,7 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
   return {
     ...renderedOutput,
     objects: probedObjects,
+    hookOutlines: outlineIdleHooks(printedHooks, inputs.chart, probe),
     leftOut: [
       ...renderedOutput.leftOut,
       ...unparsableTemplates.map((template) => createRenderGap(declaredAt, `the output of ${template} cannot be parsed`)),

@@ -81,7 +81,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         ? manifestPromise.then((manifest) => locateObjects(manifest, inputs, []))
         : getTracedObjects(key, digest, traceObjects);
     const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
-    const { errors, idleHooks, crds = [] } = manifest;
+    const { errors, idleHooks, hookOutlines, crds = [] } = manifest;
     const isInSecret = release.deployer !== undefined || (options.env ?? process.env).HELM_DRIVER !== "sql";
     const oversizedRelease = isInSecret && (await getOversizedRelease(key, digest, () => findOversizedRelease(inputs, manifest.output)));
     const leftOut = [...chart.leftOut, ...manifest.leftOut];
@@ -94,6 +94,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
       ...(errors.length > 0 && { errors }),
       ...(notes.length > 0 && { notes }),
       ...(crds.length > 0 && { crds }),
+      ...(hookOutlines.length > 0 && { hookOutlines }),
       ...(idleHooks.length > 0 && { idleHooks }),
       ...(oversizedRelease && { oversizedRelease }),
     };

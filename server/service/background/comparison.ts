@@ -11,6 +11,7 @@ import { toMountPath } from "../../files/mounts.ts";
 import type { ResolvedProjectConfig } from "../../files/projectConfig.ts";
 import type { ChangesQueries, Comparison } from "../../model/changes.ts";
 import type { Plan, PlanOptions, PredictionCache } from "../../model/plan.ts";
+import { selectListedFiles } from "../../plan/openChanges.ts";
 import { createOwnershipService } from "../ownershipService.ts";
 import { createPredictionCache } from "../predictionCache.ts";
 import { createUnknownCluster } from "../simulation/unknownCluster.ts";
@@ -181,7 +182,9 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
           head.files.getRole(file).kind === "savedLive" || plans.some((one) => one.texts.files.includes(file));
         return reason === undefined || isCovered() ? [] : { file, reason };
       });
-      const comparison = { ref, isSimulated, changedFiles, plans, skippedFiles };
+      const skipped = new Set(skippedFiles.map(({ file }) => file));
+      const accounts = await service.accountForFiles({ plans, isInScope: (file) => changed.has(file) && !skipped.has(file) });
+      const comparison = { ref, isSimulated, changedFiles, plans, skippedFiles, uncheckedFiles: selectListedFiles(accounts) };
       last = { comparison, planUnit: async (id, planOptions) => (await analyze(planOptions, id))[0], dispose: service.dispose };
       return comparison;
     } catch (error) {

@@ -14,7 +14,8 @@ import { formatKindNamespaceName } from "../../files/index/indexedFile.ts";
 import { toMountPath, toWorkingTreePath } from "../../files/mounts.ts";
 import { projectConfigName } from "../../files/projectConfig.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
-import { createFileClosure, createTextLoader, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";
+import { type BuildRecords, createBuildRecords } from "./buildRecords.ts";
+import { createFileClosure, createTextLoader, type FileClosure, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";
 import {
   haveOtherComments,
   haveOtherOutput,
@@ -23,6 +24,7 @@ import {
   listChangedVariables,
   usesVariable,
 } from "./compareBuilds.ts";
+import { findFormerRelease, matchMovedUnits } from "./movedUnits.ts";
 import { findReach, isReferenceable, listDifferingObjects, printDeclaration } from "./reach.ts";
 import { type BaseGap, createUnreadableInputFinder } from "./unreadableInputs.ts";
 import { findUnusedValues } from "./unusedValues.ts";
@@ -37,6 +39,11 @@ export interface UnitChanges {
   findSuccessor(former: ApplyUnit): ApplyUnit | undefined;
   /** Returns the unit of the head that applies this one's deployer object, if the change reaches that. */
   findParent(unit: ApplyUnit): ApplyUnit | undefined;
+  /** Whether a unit of the head continues one of kubectl whose files were at another path. */
+  isMoved(unit: ApplyUnit): boolean;
+  /** Whether the unit's deployer object or its `.field-ownership.yaml` differs from the base. */
+  findChangedSetting(unit: ApplyUnit): "declaration" | "configuration" | undefined;
+  readonly records: BuildRecords;
   /** Finds an input of a unit, of the base or the head, that cannot be read in the base. */
   findUnreadableInput(unit: ApplyUnit): Promise<BaseGap | undefined>;
 }
@@ -79,8 +86,15 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   const findUnreadableInput = createUnreadableInputFinder(sides, loadTexts);
   const unreadableInputsById = new Map<string, BaseGap>();
   const findFormerKubectlUnit = createKubectlUnitMatcher(sides);
+  const movedUnitsById = matchMovedUnits(sides, findFormerKubectlUnit);
   const findFormerUnit = (unit: ApplyUnit): ApplyUnit | undefined =>
-    pairsById.get(unit.id)?.former ?? base.selections.get(unit.id)?.unit ?? findFormerKubectlUnit(unit) ?? findFormerOfLiveUnit(base, unit);
+    pairsById.get(unit.id)?.former ??
+    base.selections.get(unit.id)?.unit ??
+    findFormerKubectlUnit(unit) ??
+    movedUnitsById.get(unit.id) ??
+    findFormerRelease(sides, unit) ??
+    findFormerOfLiveUnit(base, unit);
+  const records = await createBuildRecords(sides);
 
   /** A parent outside the run is not visited, although its patches change the unit. */
   const hasReachedOuterParent = ({ parent }: ApplyUnit): boolean =>
@@ -155,6 +169,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     const unreadableInput = await findUnreadableInput(unit, former ?? unit, is?.rendering.files);
     if (unreadableInput !== undefined) unreadableInputsById.set(unit.id, unreadableInput);
     const isAffected = isKnownToDiffer || unreadableInput !== undefined || (await differs(former ?? unit));
+    records.add({ after, before, former, isAffected });
     return { isAffected, failsToBuild: is?.rendering.refusal?.failure !== undefined, children, changedObjects, changedVariables };
   }
 
@@ -182,7 +197,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   // A build can change an object that no changed file holds. The units that refer to it are then visited in another round.
   do {
     // Parents go first, so that their children are compared as built.
-    const reachedRoots = roots.filter((root) => needsComparison(root) && !isAbandoned(sides, root));
+    const reachedRoots = roots.filter((root) => needsComparison(root) && !isAbandoned(sides, changed, root));
     await traverseUnits(
       reachedRoots.filter(({ isAsBuilt }) => isAsBuilt),
       indexLevel,
@@ -197,6 +212,13 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     findFormerUnit,
     findSuccessor: ({ id }) => successorsById.get(id),
     findParent: ({ id }) => head.selections.get(parentIdsById.get(id) ?? "")?.unit,
+    isMoved: ({ id }) => movedUnitsById.has(id),
+    findChangedSetting(unit) {
+      const { unit: built = unit, former = findFormerUnit(unit) } = pairsById.get(unit.id) ?? {};
+      if (former !== undefined && isRedeclared(former, built)) return "declaration";
+      return isReconfigured(unit) ? "configuration" : undefined;
+    },
+    records,
     findUnreadableInput: async (unit) => unreadableInputsById.get(unit.id) ?? findUnreadableInput(unit, unit),
   };
 }
@@ -235,10 +257,12 @@ function findFormerOfLiveUnit({ selections }: UnitTree, { declaration, tool, nam
   return [...selections.values()].find(({ unit }) => unit.tool === tool && unit.name === name)?.unit;
 }
 
-/** A kustomization that has lost its deployer looks like a new one for kubectl, but nothing applies it. */
-function isAbandoned({ base, revision }: Sides, { unit, former }: UnitPair): boolean {
+/** A kustomization that has lost its deployer, or its last overlay, looks like a new one for kubectl, but nothing applies it. */
+function isAbandoned({ base, revision }: Sides, changed: FileClosure, { unit, former }: UnitPair): boolean {
   if (former !== undefined || unit.tool !== "kubectl" || unit.source.kind !== "kustomization" || unit.deployer !== undefined) return false;
-  return base.catalog.findUnitsUsing(toMountPath(revision, getUnitEntryFile(unit))).some(({ deployer }) => deployer !== undefined);
+  const entryFile = getUnitEntryFile(unit);
+  const formerUsers = base.catalog.findUnitsUsing(toMountPath(revision, entryFile));
+  return formerUsers.some(({ id, deployer }) => deployer !== undefined || (id !== unit.id && !changed.files.has(entryFile)));
 }
 
 /** Such a unit need not be new if the base lacks it: the change may only have removed what used its files. */

@@ -100,7 +100,7 @@ export function createFileClosure(
 }
 
 /** Git reports a change only under the file's real path, so the links to it are needed. A link that is new is itself a change. */
-async function indexLinks(revision: Revision): Promise<ReadonlyMap<string, readonly string[]>> {
+export async function indexLinks(revision: Revision): Promise<ReadonlyMap<string, readonly string[]>> {
   const linksByTarget = new Map<string, string[]>();
   for (const link of revision.links)
     for (const file of [link, toMountPath(revision, link)]) {

@@ -25,11 +25,11 @@ function getStableValue({ value, unknownInputs = [] }: RenderedObject): Value {
 
 /** Describes all of a rendering but its objects, without anything that depends on where the revision is. */
 function describeOutcome({ release, rendering, referencedObjects }: RenderedUnit, root: string): string {
-  const { refusal, leftOut = [], errors = [], crds, chart, hasKnownSource, oversizedRelease } = rendering;
+  const { refusal, leftOut = [], errors = [], crds, chart, hasKnownSource, oversizedRelease, hookOutlines = [] } = rendering;
   const messages = [refusal ?? [], leftOut, errors].flat().map(({ message }) => message.replaceAll(root, ""));
   const missingObjects = [...(referencedObjects ?? [])].flatMap(([key, object]) => (object === undefined ? key : [])).sort();
   const releaseFacts = [release?.name, release?.namespace, release?.upgradeFlags, oversizedRelease?.isCertain];
-  return JSON.stringify([messages, missingObjects, crds, chart, hasKnownSource, releaseFacts]);
+  return JSON.stringify([messages, missingObjects, crds, chart, hasKnownSource, releaseFacts, printJson(hookOutlines)]);
 }
 
 /** Whether the real tool may render something that this rendering does not show. */

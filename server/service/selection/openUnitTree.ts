@@ -94,7 +94,7 @@ export function openUnitTree(
         objectsPerFile: Number.POSITIVE_INFINITY,
       });
     },
-    async selectUnits(namedInputs, only) {
+    async selectUnits(namedInputs, only, isSimulated = false) {
       for (const input of namedInputs) {
         inputs.push(input);
         inputTexts.set(input.path ?? input.name, input.text);
@@ -103,7 +103,7 @@ export function openUnitTree(
       if (only !== undefined) return [{ unit: only, inputs: namedInputs, isWhole: true, isRequested: true }];
       const session = tree.openSession(undefined);
       await catalog.discover({ open: inputTexts, listLiveObjects: session.listLiveObjects }).finally(() => session.dispose());
-      const selections = await selectUnits(workspace, namedInputs, options.applySetMode === "applied");
+      const selections = await selectUnits(workspace, namedInputs, { isSingleApply: options.applySetMode === "applied", isSimulated });
       await tree.index(selections.map(({ unit }) => unit));
       return selections;
     },

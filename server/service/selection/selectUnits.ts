@@ -6,7 +6,7 @@ import type { Workspace } from "../../catalog/model.ts";
 import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName } from "../../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../../files/files.ts";
 import type { InputFileText } from "../../model/plan.ts";
-import { findUnrenderedSource, isJsonnetOfOtherUnit, isUnusedInput } from "./unappliedInputs.ts";
+import { findUnrenderedSource, isJsonnetOfOtherUnit, isUnlistedBelowKustomization, isUnusedInput } from "./unappliedInputs.ts";
 
 export interface UnitSelection {
   readonly unit: ApplyUnit;
@@ -29,11 +29,18 @@ export interface UnitSelection {
   readonly note?: string;
 }
 
-/** Selects the units for the input files. With `isSingleApply`, all plain manifests form one unit; otherwise those of each folder do. */
+interface SelectionOptions {
+  /** All plain manifests form one unit. Otherwise those of each folder do. */
+  readonly isSingleApply: boolean;
+  /** The base stands in for the cluster, so no live object can show that a manifest is applied. */
+  readonly isSimulated: boolean;
+}
+
+/** Selects the units for the input files. */
 export async function selectUnits(
   workspace: Workspace,
   inputs: readonly InputFileText[],
-  isSingleApply: boolean,
+  { isSingleApply, isSimulated }: SelectionOptions,
 ): Promise<readonly UnitSelection[]> {
   // A helmfile is not applied itself: it stands for its releases.
   const listedUnitsPerInput = await Promise.all(
@@ -45,7 +52,9 @@ export async function selectUnits(
     if (listedUnitsPerInput[index]?.length !== 0 || isJsonnetOfOtherUnit(workspace, input, inputPaths)) continue;
     const unrenderedUnit = findUnrenderedSource(workspace, input, inputPaths);
     if (unrenderedUnit !== undefined) unrenderedUnits.push(unrenderedUnit);
-    else (isUnusedInput(workspace, input, inputPaths) ? unusedInputs : appliedInputs).push(input);
+    else if (isUnusedInput(workspace, input, inputPaths) || (isSimulated && isUnlistedBelowKustomization(workspace, input, inputPaths)))
+      unusedInputs.push(input);
+    else appliedInputs.push(input);
   }
   const selections = [
     ...selectUnitsForInputFiles(workspace, appliedInputs, isSingleApply),

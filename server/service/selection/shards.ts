@@ -31,6 +31,6 @@ function mentionsDeployer({ inputs }: UnitSelection): boolean {
   return inputs.some(({ name, text }) => unitDiscoveries.some((discovery) => discovery.mayDeclareApplies(text, name)));
 }
 
-export function isInShard({ id }: ApplyUnit, shard: UnitFilter["shard"]): boolean {
+export function isInShard({ id }: Pick<ApplyUnit, "id">, shard: UnitFilter["shard"]): boolean {
   return shard === undefined || createHash("sha256").update(id).digest().readUInt32BE() % shard.count === shard.index - 1;
 }

@@ -6,6 +6,7 @@ import { listUnitAndAncestors } from "../../catalog/unitFinder.ts";
 import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName, type NotCheckedReason } from "../../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../../files/files.ts";
 import { listFolderAndAncestors } from "../../files/findFiles.ts";
+import { kustomizationNames } from "../../files/index/kustomization.ts";
 import type { InputFileText } from "../../model/plan.ts";
 
 /** Whether a file that the user did not name is left out by the kustomizations around it. */
@@ -23,6 +24,27 @@ export function isUnusedInput(
   return (
     files.index.isUnlistedBesideKustomization(file) &&
     files.getRole(file).kind === "manifest" &&
+    files.index.findDeclaredIn(file).length === 0 &&
+    couldBeManifest(text)
+  );
+}
+
+/** Whether a manifest lies in a subfolder that the kustomization above it leaves out, as a test's input or a rendered copy does. */
+export function isUnlistedBelowKustomization(
+  { files, catalog }: Workspace,
+  { path: file, text, isNamed, isInNamedFolder }: InputFileText,
+  inputPaths: ReadonlySet<string | undefined>,
+): boolean {
+  if (file === undefined || isNamed || isInNamedFolder || catalog.findUnitsUsing(file).length > 0) return false;
+  const folder = listFolderAndAncestors(path.dirname(file)).find(files.index.existsIn);
+  // A kustomization at the top of a repository says nothing about its other folders.
+  if (folder === undefined || files.getWorkspaceScope().repositoryRoots.includes(folder)) return false;
+  const role = files.getRole(file);
+  return (
+    kustomizationNames.some((name) => inputPaths.has(path.join(folder, name))) &&
+    role.kind === "manifest" &&
+    role.undeployed?.isInSource !== true &&
+    files.getRules(file)?.manager === undefined &&
     files.index.findDeclaredIn(file).length === 0 &&
     couldBeManifest(text)
   );

@@ -18,8 +18,11 @@ export interface UnitTree extends Planner {
   index(units: readonly ApplyUnit[]): Promise<void>;
   /** Loads the context of these files. */
   indexFiles(files: readonly string[]): Promise<void>;
-  /** Reads the inputs' context and returns their units, without adding those to the tree. `only` assigns all inputs to that unit. */
-  selectUnits(inputs: readonly InputFileText[], only: ApplyUnit | undefined): Promise<readonly UnitSelection[]>;
+  /**
+   * Reads the inputs' context and returns their units, without adding those to the tree. `only` assigns all inputs to that unit.
+   * `isSimulated`: the base stands in for the cluster.
+   */
+  selectUnits(inputs: readonly InputFileText[], only: ApplyUnit | undefined, isSimulated?: boolean): Promise<readonly UnitSelection[]>;
   /** Opens the same workspace as another revision has it, without any unit. */
   openRevision(revision: Revision): UnitTree;
 }

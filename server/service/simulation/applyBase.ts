@@ -6,7 +6,7 @@
 import { encodeManagedFields } from "../../../shared/apply/managedFields.ts";
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { fromPlainJson, isMap, mergeValues, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { asMap, fromPlainJson, isMap, mergeValues, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
@@ -52,7 +52,8 @@ export async function applyUnit(
     // An object whose name is not known yet is never looked up.
     if (snapshot?.live.state !== "absent" || hook !== undefined || isSyncHook(unit, snapshot.object.value)) return [];
     const { source } = snapshot.live;
-    const storedKey = { ...key, namespace: snapshot.kind.namespaced && source.from === "cluster" ? source.namespace : undefined };
+    const isNamespaced = snapshot.kind.namespaced && !isTakenForClusterScoped(unit, key, snapshot);
+    const storedKey = { ...key, namespace: isNamespaced && source.from === "cluster" ? source.namespace : undefined };
     return [{ key: storedKey, value: storeObject(snapshot, storedKey, listTrackingMetadata(unit, release, storedKey)) }];
   });
   const encryptedObjects = (rendering?.objects ?? []).flatMap(({ value }) =>
@@ -87,6 +88,11 @@ export async function applyUnit(
   return { applied, children: childUnits };
 }
 
+/** A Flux Kustomization has no default namespace, so an unknown kind that it applies without one is cluster-scoped. */
+function isTakenForClusterScoped({ tool, source }: ApplyUnit, key: ObjectKey, { kind }: Snapshot): boolean {
+  return tool === "flux" && source.kind === "kustomization" && key.namespace === undefined && kind.schemaSource === "deduced";
+}
+
 /** Predicts the object that the API server stores; undefined if it would refuse the object, or if that cannot be known. */
 function storeObject(snapshot: Snapshot, key: ObjectKey, tracking: TrackingMetadata): Value | undefined {
   // An object that the deployer is told to ignore has no applier, but may exist all the same.
@@ -103,8 +109,8 @@ function storeObject(snapshot: Snapshot, key: ObjectKey, tracking: TrackingMetad
     applier.with === "server-side"
       ? stored.managedFields
       : predictUpdate({ live: undefined, object: stored.object, type, manager: applier.manager, subresource: "", resetFields });
-  const object = withMetadata(stored.object, {
-    namespace: key.namespace,
+  const metadata = withEntry(asMap(valueAt(stored.object, "metadata")), "namespace", key.namespace);
+  const object = withMetadata(withEntry(asMap(stored.object), "metadata", metadata), {
     managedFields: encodeManagedFields(entries),
     resourceVersion: "1",
   });

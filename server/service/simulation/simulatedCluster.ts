@@ -134,15 +134,15 @@ function simulate(cluster: Cluster, view: ClusterView, sentNames: ReadonlySet<st
       const isClusterScoped = findBundledKind(key.apiVersion, key.kind)?.namespaced === false;
       const namespace = isClusterScoped ? undefined : (key.namespace ?? description.namespace);
       const { context, namespaceFrom } = description;
+      const object = view.findObject({ ...key, namespace }) ?? view.findObject({ ...key, namespace: undefined });
       const source = {
         from: "cluster",
         isSimulated: true,
         context,
-        namespace,
+        namespace: object !== undefined && (object.key.namespace ?? key.namespace) === undefined ? undefined : namespace,
         namespaceAssumed: key.namespace === undefined,
         namespaceFrom,
       } as const;
-      const object = view.findObject({ ...key, namespace }) ?? view.findObject({ ...key, namespace: undefined });
       if (object?.value !== undefined)
         return { state: "live", object: atVersion(object.value, key.apiVersion), source, readAt: Date.now(), isMasked: true };
       if (object !== undefined) return { state: "off", message: "its version in the base is invalid", nextStep };

@@ -5,11 +5,13 @@ import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeShortHeadline } from "../../../shared/ownership/finding.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { ChangesTree, OwnershipTreeNode } from "../../../shared/protocol/units.ts";
+import type { ChangedFile } from "../../model/changedFiles.ts";
 import type { Changes } from "../../model/changes.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../../model/plan.ts";
+import type { Plan, PlanFinding, PlannedObject, UnappliedChange } from "../../model/plan.ts";
 import { describeDataLoss, findDataLoss, losesData } from "../../plan/dataLoss.ts";
 import { isDeferred } from "../../plan/fate.ts";
 import { foldProblems } from "../../plan/foldProblems.ts";
+import { describeFileChange, describeOpenChanges, describeUnappliedChange, selectUncountedFiles } from "../../plan/openChanges.ts";
 import { isForOtherCluster } from "../../plan/otherCluster.ts";
 import { actionLabels, formatActionCounts, getStoredKey, rankByUrgency, summarize } from "../../plan/summary.ts";
 import { appendVerdict, getPlaceName } from "../../plan/verdicts.ts";
@@ -41,6 +43,7 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     ...comparisons
       .flatMap(({ skippedFiles = [] }) => skippedFiles)
       .map(({ file, reason }) => createNote(file, path.basename(file), { description: reason, outcome: "notChecked" })),
+    ...comparisons.flatMap(({ uncheckedFiles }) => selectUncountedFiles(uncheckedFiles)).map(buildFileNode),
     ...allPlans.flatMap(buildUncheckedNodes),
   ];
   const verdict = describeVerdict(changes, plans, notChecked.length);
@@ -48,6 +51,7 @@ export function buildChangesTree(changes: Changes): ChangesTree | undefined {
     isOutdated ? createNote("verdict", "Checking…", { icon: "checking" }) : verdict,
     ...harms,
     ...plans.flatMap(buildUnitNode).sort((a, b) => rankByUrgency(a.outcome ?? "update") - rankByUrgency(b.outcome ?? "update")),
+    ...plans.flatMap(({ unapplied = [] }) => unapplied.map(buildUnappliedNode)),
     ...createGroup("warnings", formatCount(warnings.length, "warning"), { icon: "warning" }, warnings),
     ...createGroup(
       "notChecked",
@@ -88,6 +92,10 @@ function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCh
   }
   const { outcome, counts } = summarize(plans);
   const shownCounts = { ...counts, unchanged: 0, notChecked: Math.max(counts.notChecked, notCheckedCount) };
+  const uncheckedFiles = comparisons.flatMap((comparison) => comparison.uncheckedFiles ?? []);
+  const openChanges = describeOpenChanges(plans, uncheckedFiles);
+  if (openChanges !== "" && (shownCounts[outcome] === 0 || outcome === "outOfScope"))
+    return createNote("verdict", appendVerdict(openChanges, plans), { outcome: "notChecked" });
   // The most urgent count is the label, which a narrow view cuts off last.
   const label =
     shownCounts[outcome] === 0 || outcome === "outOfScope" ? "No object changes" : `${shownCounts[outcome]} ${actionLabels[outcome]}`;
@@ -160,6 +168,26 @@ function buildObjectNode(plan: Plan, planned: PlannedObject): OwnershipTreeNode 
     target: { uri: toUri(plan.unit.declaredAt.file), unit: plan.unit.id, object: id },
     ...(notChecked === undefined && { runs: "preview" }),
   };
+}
+
+function buildFileNode(changedFile: ChangedFile): OwnershipTreeNode {
+  const { file, change, renamedTo, reason } = changedFile;
+  const description = `${describeFileChange(changedFile, path.basename)} · ${reason}`;
+  const start = { line: 0, character: 0 };
+  return createNote(file, path.basename(file), {
+    description,
+    tooltip: [file, description].map(toSanitizedLine).join("\n"),
+    outcome: "notChecked",
+    ...(change !== "deleted" && { source: { uri: toUri(renamedTo ?? file), range: { start, end: start } } }),
+  });
+}
+
+function buildUnappliedNode(unapplied: UnappliedChange): OwnershipTreeNode {
+  const { object, change } = unapplied;
+  return createNote(`unapplied ${getViewObjectId(object)}`, [object.namespace, object.name].filter(Boolean).join("/"), {
+    description: `${object.kind} · ${change} in the files only`,
+    tooltip: toSanitizedLine(describeUnappliedChange(unapplied)),
+  });
 }
 
 function buildUncheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {

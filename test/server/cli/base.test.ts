@@ -81,7 +81,7 @@ describe("kubectl", () => {
 
   test("a removed object is named, although it stays", async () => {
     const { stdout } = await runAfter(tree, { "app/claim.yaml": "# Retired\n" }, "check -f app -o markdown");
-    expect(stdout).toContain("no longer has PersistentVolumeClaim data, which kubectl apply does not delete");
+    expect(stdout).toContain("app/claim.yaml no longer has PersistentVolumeClaim shop/data, which kubectl apply does not delete");
   });
 
   test("a file that was already unreadable does not fail the run, unless it is named", async () => {

@@ -197,7 +197,7 @@ describe("the verdict", () => {
       for (const flags of ["-R -f . --base main", local]) {
         const { errors, stdout } = await check(repository, flags);
         expect(errors).toEqual([expect.stringContaining("extra.yaml lies outside of the repository")]);
-        expect(stdout).not.toContain('"file": "plain/extra.yaml"');
+        expect(JSON.stringify({ ...JSON.parse(stdout), changedFiles: [] })).not.toContain('"file":"plain/extra.yaml"');
       }
     },
   );

@@ -210,7 +210,7 @@ spec:
       const source = `path: charts/web, helm: {valueFiles: ["${valuesFile}"]}`;
       const sets = createSet("first", source) + createSet("second", source) + createSet("other", "path: charts/web");
       const stdout = await reviewEdit("roles/edge/web.yaml", { "sets/sets.yaml": sets });
-      expect(stdout.match(/(?<=ApplicationSet )\w+/g)).toEqual(["first", "second"]);
+      expect([...new Set(stdout.match(/(?<=ApplicationSet )\w+/g))]).toEqual(["first", "second"]);
     },
   );
 });

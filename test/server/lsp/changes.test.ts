@@ -104,7 +104,7 @@ test("an edit of only a hook is told that it waits for a sync", async () => {
   await viewWith("1 warning");
   expect(await getSquiggles("wiki/hook.yaml")).toEqual([expect.stringContaining("This edit waits for the next sync")]);
   await type("wiki/claim.yaml", "  name:", "  labels: {team: docs}\n  name:");
-  expect(await viewWith("1 to update")).not.toContain("warning");
+  expect(await viewWith("2 to update")).not.toContain("warning");
 });
 
 describe("in a Flux repository", () => {
@@ -149,8 +149,23 @@ describe("in a Flux repository", () => {
 test("an edited file that is not listed says so once", async () => {
   const { type, viewWith, getSquiggles } = await start({}, { ...applications, "wiki/extra.yaml": printObjects(configMap("extra")) });
   await type("wiki/extra.yaml", "info", "debug");
-  await viewWith("No object changes");
+  expect(await viewWith("1 not checked")).toContain("extra.yaml (changed; edits ConfigMap shop/extra · no known unit reads it)");
   expect(await getSquiggles("wiki/extra.yaml")).toEqual([expect.stringContaining("Nothing deploys this file")]);
+});
+
+test("a deleted folder that no deployer of the repository applies is listed with its objects", async () => {
+  const files = { "db/kustomization.yaml": "resources: [settings.yaml]\n", "db/settings.yaml": printObjects(configMap("db")) };
+  const { remove, viewWith } = await start({}, { ...applications, ...files });
+  await remove("db");
+  expect(await viewWith("Not checked")).toContain(
+    "settings.yaml (deleted; loses ConfigMap shop/db · whether the objects of db are deleted",
+  );
+});
+
+test("an object that kubectl leaves behind is a change", async () => {
+  const { type, viewWith } = await start({}, { "plain/all.yaml": printObjects(configMap("a"), configMap("b")) });
+  await type("plain/all.yaml", printObjects(configMap("a"), configMap("b")), printObjects(configMap("a")));
+  expect(await viewWith("1 removed from the files")).toContain("shop/b (ConfigMap · removed in the files only)");
 });
 
 test("a folder that loses its Application is not taken for a new one", async () => {
