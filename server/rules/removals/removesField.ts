@@ -1,12 +1,16 @@
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { isEntryAdoptedByApplier } from "../../../shared/ownership/deployers.ts";
 import { findRemovalsIfManifestComplete } from "../../../shared/ownership/fields/conditionalRemovals.ts";
 import { describeRemovals, findDroppedExceptRekeyed, type RemovedField } from "../../../shared/ownership/fields/droppedFields.ts";
 import type { Advice } from "../../../shared/ownership/finding.ts";
+import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../shared/ownership/owners.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../../shared/ownership/text/groupByAncestor.ts";
 import { mayKeepEstimatedRemovals } from "../../../shared/ownership/unreadRelease.ts";
-import { formatList, formatShortValue, pluralize } from "../../../shared/ownership/words.ts";
+import { formatList, formatOwnerNames, formatShortValue, pluralize } from "../../../shared/ownership/words.ts";
 import { adviseAddingField, isFromChart } from "../advice/charts.ts";
 import { buildLastAppliedRemoval, buildOverdueRemoval, isLeftToOwner, lastAppliedRemovalInstruction } from "../advice/lastApplied.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
@@ -43,8 +47,9 @@ export const removesField: Rule = {
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
     for (const finding of describeDeletedSecretKeys(snapshot)) report(finding);
-    for (const group of groupByExistingAncestor(snapshot, findDroppedExceptRekeyed(snapshot).removed))
-      report(describeRemovedFields(snapshot, group));
+    const removalsByCause = groupBy(findDroppedExceptRekeyed(snapshot).removed, (field) => listAdoptedOwners(snapshot, field).length > 0);
+    for (const removals of removalsByCause.values())
+      for (const group of groupByExistingAncestor(snapshot, removals)) report(describeRemovedFields(snapshot, group));
     const conditionalRemovals = findRemovalsIfManifestComplete(snapshot);
     const [firstRemoval] = conditionalRemovals;
     if (firstRemoval === undefined) return;
@@ -63,24 +68,38 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
   const fieldsWithUnknownDefault = group.filter(({ becomes }) => becomes === "unknown");
   const isBeingDeleted = live.state === "live" && stringAt(live.live.object, "metadata", "deletionTimestamp") !== undefined;
   const removesFinalizer = isBeingDeleted && group.some(({ path }) => isAtOrBelow(path, finalizersPath));
-  const isReplaced = snapshot.applier.decided && snapshot.applier.with === "replace";
-  const reason = isReplaced
-    ? `${snapshot.policy?.replaceOption ?? "a replace"} leaves only what the file has`
-    : isFromChart(snapshot)
-      ? `the chart no longer renders ${pluralize(group.length, "it", "them")}`
-      : `${pluralize(group.length, "it is", "they are")} no longer in the file`;
+  const adoptedOwners = [...new Set(group.flatMap((field) => listAdoptedOwners(snapshot, field)))];
+  const reason = explainRemoval(snapshot, group, adoptedOwners);
   const finding: RuleFinding = {
     path: group[0].path,
     verdict: "changes",
     detail: `${formatList(describeRemovals(snapshot, group))}: ${reason}${removesFinalizer ? ". The object disappears with its last finalizer" : ""}`,
     ...adviseOnFieldRemoval(snapshot, group),
-    managers: group.flatMap(({ others }) => others),
+    managers: [...adoptedOwners, ...group.flatMap(({ others }) => others)],
     ...(fieldsWithUnknownDefault.length > 0 && {
       certainty: { kind: "serverDecides", reason: `the default of ${formatFieldPaths(fieldsWithUnknownDefault)} is not known` },
     }),
     severity: group.some(isRiskyFieldRemoval) ? "warning" : "information",
   };
   return mayKeepEstimatedRemovals(snapshot) ? qualifyEstimatedRemoval(snapshot, finding, group.length) : finding;
+}
+
+/** The field's managers, if it is deleted only because the deployer takes their entries over. The file need never have had it. */
+function listAdoptedOwners(snapshot: Snapshot, { path }: RemovedField): readonly ManagedFieldsEntry[] {
+  const { live, kind, policy } = snapshot;
+  if (policy?.managerAdoption === undefined || live.state !== "live") return [];
+  const owners = listOwnersAtOrBelow(live.live, path, kind.type);
+  return owners.every((owner) => isEntryAdoptedByApplier(snapshot, owner) && !isEntryOfApplier(snapshot, owner)) ? owners : [];
+}
+
+function explainRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedField>, adoptedOwners: readonly ManagedFieldsEntry[]): string {
+  const { applier, policy } = snapshot;
+  const pronoun = pluralize(group.length, "it", "them");
+  if (applier.decided && applier.with === "replace") return `${policy?.replaceOption ?? "a replace"} leaves only what the file has`;
+  if (adoptedOwners.length > 0)
+    return `${formatOwnerNames(snapshot, adoptedOwners)} set ${pronoun}, and ${policy?.managerAdoption?.because}`;
+  if (isFromChart(snapshot)) return `the chart no longer renders ${pronoun}`;
+  return `${pluralize(group.length, "it is", "they are")} no longer in the file`;
 }
 
 function qualifyEstimatedRemoval({ failedRevision }: Snapshot, finding: RuleFinding, fieldCount: number): RuleFinding {
@@ -104,7 +123,7 @@ function qualifyEstimatedRemoval({ failedRevision }: Snapshot, finding: RuleFind
 function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): Advice {
   const { applier } = snapshot;
   const [{ path, live, becomes, others }] = group;
-  if (!group.some(isRiskyFieldRemoval)) return {};
+  if (!group.some(isRiskyFieldRemoval) && listAdoptedOwners(snapshot, group[0]).length === 0) return {};
   const pronoun = pluralize(group.length, "it", "them");
   const leftFields = group.filter((removedField) => isLeftToOwner(snapshot, removedField));
   if (leftFields.length > 0) {

@@ -59,6 +59,19 @@ ${applied('{"a":"x","legacy":"on"}')}data:
   filled: in       # @kubectl-client-side-apply=Update
 `));
 
+  test("a field that kubectl applied beside Flux was never in the file", () =>
+    checkDiagnostics(`
+//- manifest manager=kustomize-controller force=on
+kind: ConfigMap
+data:
+^^^^ information removes-field 💡 Apply will delete data.extra (live "manual"): kubectl apply set it, and Flux removes what kubectl set. To keep it, add it to the file
+  a: x
+//- live
+data:
+  a: x            # @kustomize-controller
+  extra: manual   # @kubectl
+`));
+
   test.each([
     ["kustomize-controller", "Flux removes what kubectl set"],
     ["argocd-controller", "Argo CD takes over the fields of that apply"],
