@@ -199,7 +199,7 @@ export function adviseOnChartField({ snapshot, conflict, result, forceFlags }: S
   const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
   if (ignoreDrift !== undefined) return { advice: adviseIgnoringDrift(ownerNames, ignoreDrift) };
   const refusal = `No edit leaves it to ${ownerNames}: ${result.reason}`;
-  if (forceFlags === undefined) return { advice: refusal };
+  if (forceFlags === undefined) return { advice: `${refusal}. Have the chart and ${ownerNames} write the same value` };
   const reset = `resets it to ${formatShortValue(conflict.sent ?? null, 40)} until ${ownerNames} writes it again`;
   // `findForceFlags` has ruled out any damage but this one, so the advice always stands.
   return { advice: `${refusal}. An upgrade with ${forceFlags} succeeds, but ${reset}` };

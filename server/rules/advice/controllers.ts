@@ -2,6 +2,7 @@
  * How to leave a field to the controller that keeps writing it, for conflicts and overwrites alike.
  * Invariant: the advice does not begin with copying the controller's value, and the file still creates the object on an empty cluster.
  */
+
 import { hasChildren, isList } from "../../../shared/fieldpath/value.ts";
 import { areControllers, hasItemsToKeep, isNeededForCreation } from "../../../shared/ownership/controllers.ts";
 import { keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
@@ -12,6 +13,7 @@ import { formatOwnerNames, formatShortValue } from "../../../shared/ownership/wo
 import { adviseForce } from "./force.ts";
 import { adviseOnIgnoreRule, hasPendingEdit } from "./ignoreRule.ts";
 import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./lastApplied.ts";
+import { isSecretData } from "./secrets.ts";
 import { getForceOption } from "./tool.ts";
 
 /** Undefined unless controllers own the field, or if the user's own edit of a list or map must be merged with theirs first. */
@@ -27,10 +29,11 @@ export function adviseLeavingToController(snapshot: Snapshot, conflict: FieldCon
       ` to leave it to ${ownerNames}, unless a new cluster needs your ${isList(live) ? "items" : "keys"}`,
       `the ${isList(live) ? "list" : "map"} from the file`,
     );
-  const reconfiguration = `The file can't leave it to ${ownerNames}: have ${ownerNames} write your value, or stop writing this field`;
+  const reconfiguration = `The file can't leave it to ${ownerNames}: configure ${ownerNames} to write your value, or to leave this field alone`;
+  const lastResort = isSecretData(snapshot, path) ? "" : ". If writing it is its job, use the live value";
   const forceOption = findContestedField(snapshot, path)?.taken === false ? getForceOption(snapshot) : undefined;
-  if (forceOption === undefined) return { advice: reconfiguration };
-  return adviseForce(`${reconfiguration} and then apply once with ${forceOption}`, reconfiguration);
+  if (forceOption === undefined) return { advice: reconfiguration + lastResort };
+  return adviseForce(`${reconfiguration} and then apply once with ${forceOption}${lastResort}`, reconfiguration + lastResort);
 }
 
 /** A client-side apply deletes what it sent before, even if another manager owns it now. */

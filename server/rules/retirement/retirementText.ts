@@ -130,5 +130,5 @@ function describeFirstStep({ name, presence, retirementStep }: OtherDeployerUnit
     exists: `${capitalize(name)} is still installed. If it lists this object, first`,
     unknown: `If ${name} still lists this object, first`,
   }[presence];
-  return `${condition} end that without deleting it: ${retirementStep}`;
+  return `${condition} make it let go without deleting the object: ${retirementStep}`;
 }

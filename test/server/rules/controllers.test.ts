@@ -101,7 +101,7 @@ spec:
     - name: web # @ci
       image: web:2 # @image-controller=Update
 `);
-  expect(findFirstAdviceAndFix(snapshot)[0]).toMatch(/^The file can't leave it to "image-controller": have/);
+  expect(findFirstAdviceAndFix(snapshot)[0]).toMatch(/^The file can't leave it to "image-controller": configure .*, use the live value$/);
 });
 
 const createRoutes = (weight: number, timeout: string, ...others: readonly object[]): object => ({
