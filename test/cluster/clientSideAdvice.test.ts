@@ -61,7 +61,7 @@ test("a field set by kubectl create is never removed, and is reported before the
   const [made, left] = [deployment("made", { spec: "minReadySeconds: 5" }), deployment("made", { image: "example.org/app:2" })];
   await must("kubectl", ["create", "-f", "-"], { input: made });
   expect(await adviceFor(made)).toBe("");
-  expect(await adviceFor(left)).toBe("Apply won't delete minReadySeconds (live 5), left over from kubectl create");
+  expect(await adviceFor(left)).toMatch(/^Apply won't delete minReadySeconds \(live 5\), left over from kubectl create\. /);
   await apply(left);
   expect(at(parse((await readLive(cluster, left)) ?? ""), ["spec", "minReadySeconds"])).toBe(5);
 });

@@ -38,6 +38,12 @@ test.each(migrations)("$title", async (scenario) => {
   expect(move.removedFields.map(({ path }) => printPath(path)).sort()).toEqual(removed);
 
   const { migrate, inShell, undo } = userOf(manifest, manager);
+  if (scenario.isHarmful) {
+    expect(await migrate()).toEqual([]);
+    expect(await inShell(`kubectl --kubeconfig ${cluster.kubeconfig} apply --server-side -f object.yaml`)).toMatchObject({ code: 0 });
+    await expectAsPredicted(manifest, move);
+    return;
+  }
   const isContested = conflicts.length > 0 && !conflictsOnlyWithMigratedEntries(move);
   if (isContested) expect((await inShell((await migrate()).join("\n"))).stderr).toContain(`${conflicts.length} conflict`);
   const { code, stderr } = await inShell((await migrate(...(isContested ? ["--force-conflicts"] : []))).join("\n"));

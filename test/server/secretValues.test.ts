@@ -55,10 +55,11 @@ function liveSecret(name: string): object {
         "kapp.k14s.io/original": JSON.stringify(applied),
         "objectset.rio.cattle.io/applied": `H4sIAAAAAAAA${base64(word)}`,
       },
+      labels: { byHand: "yes" },
       managedFields: [
         record("other", "Apply", fields),
         record("ci", "Update", { "f:data": { "f:password": {} } }),
-        record("kubectl-edit", "Update", { "f:data": { "f:extra": {} } }),
+        record("kubectl-edit", "Update", { "f:data": { "f:extra": {} }, "f:metadata": { "f:labels": { "f:byHand": {} } } }),
       ],
     },
     type: "Opaque",
@@ -302,11 +303,14 @@ test("no value in a Secret's migration, undo file or preview", async () => {
   const live = { ...secret, data: { gone: hidden("gone"), password: hidden("live"), token: hidden("t"), block: hidden("b") } };
   const server = await startServer();
   server.answer("/api/v1/namespaces/shop/secrets/s", { body: live });
+  const withEveryKey = JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name: "s", namespace: "shop" }, data: live.data });
   for (const more of ["", "--field-manager ci", "-o json"]) {
     const { root } = folderWith({});
     const printed = await printedBy(`migrate -f - --kubeconfig ${server.kubeconfig()} ${more}`, root, manifests.plain ?? "");
     expect(printed).toContain("data.gone");
     expectNoValue(printed);
+    // A migration that deletes a key gets no command, and so no undo file.
+    expectNoValue(await printedBy(`migrate -f - --kubeconfig ${server.kubeconfig()} ${more}`, root, withEveryKey));
     expectNoValue(readFileSync(`${root}/undo-migration.sh`, "utf8"));
   }
   const session = createSession({

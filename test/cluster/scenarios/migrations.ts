@@ -14,6 +14,8 @@ export interface MigrationScenario {
   readonly conflicts?: readonly string[];
   /** The fields that are removed or reset. */
   readonly removed: readonly string[];
+  /** The removal cuts replicas or loses data, so `migrate` prints no command. */
+  readonly isHarmful?: true;
 }
 
 /** `kubectl apply`, under its default field manager. */
@@ -53,6 +55,7 @@ export const migrations: readonly MigrationScenario[] = [
       '.spec.template.spec.containers[name="app"].env[name="A"]',
       ".spec.template.spec.tolerations",
     ],
+    isHarmful: true,
   },
   {
     title: "the autoscaler's value stays",
@@ -106,6 +109,15 @@ export const migrations: readonly MigrationScenario[] = [
     history: [applied(secret("mv-secret", "data: {a: YQ==, gone: eA==}"))],
     manifest: secret("mv-secret", "data: {a: YQ==}"),
     removed: [".data.gone"],
+    isHarmful: true,
+  },
+  {
+    title: "a Secret that keeps its keys",
+    history: [
+      applied(secret("mv-secret-kept", "data: {a: YQ==}").replace("name: mv-secret-kept", "name: mv-secret-kept, labels: {gone: x}")),
+    ],
+    manifest: secret("mv-secret-kept", "data: {a: YQ==}"),
+    removed: [".metadata.labels"],
   },
   {
     title: "a removed port: the others keep their server-assigned values",

@@ -61,7 +61,10 @@ describe("migrate --retire", () => {
   });
 
   test("another name has nothing to retire", async () =>
-    expect(await open(entries).run("migrate --retire helm")).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Nothing to retire/) }));
+    expect(await open(entries).run("migrate --retire helm")).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^Nothing to retire/),
+    }));
 
   test("malformed managedFields get a message and no command", async () => {
     const { code, stdout } = await open([...entries, { manager: "broken", operation: "Apply" }]).run("migrate --retire jenkins");
