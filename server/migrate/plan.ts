@@ -20,6 +20,7 @@ import type { ObjectKey } from "../cluster/ports.ts";
 import { describeMigrationEffects } from "../features/migration.ts";
 import type { Plan } from "../model/plan.ts";
 import { listSentObjects, type SentObject } from "../plan/summary.ts";
+import { isSecretData, separateSecretInstruction } from "../rules/advice/secrets.ts";
 import { findMigrationHarm } from "../rules/commands/harm.ts";
 import { buildFails } from "../rules/deployment/buildFails.ts";
 import { composeMigrationCommands, composeUndoCommand, describeRollbackSteps, type MigrationSource, toChartSource } from "./commands.ts";
@@ -184,13 +185,15 @@ function toMigratedObject(file: string, snapshot: Snapshot, migration: ServerSid
   }
   const { applier, conflicts, migratedEntries, removedFields, changedPaths } = migration;
   const harm = findMigrationHarm(snapshot, applier, migration.after.object);
+  const removesSecretData = removedFields.some(({ path }) => isSecretData(snapshot, path));
+  const harmCure = removesSecretData ? `${separateSecretInstruction}, or delete the key yourself` : "write the live value into the file";
   return {
     file,
     object,
     as: applier.manager,
     summary: [
       ...describeMigrationEffects(snapshot, migration),
-      ...(harm === undefined ? [] : [`no command is given, because it would ${harm}: first write the live value into the file`]),
+      ...(harm === undefined ? [] : [`no command is given, because it would ${harm}: first ${harmCure}`]),
     ],
     ...(harm !== undefined && { harm }),
     conflicts: applier.force === true || conflictsOnlyWithMigratedEntries(migration) ? [] : conflicts.map(({ path }) => printPath(path)),

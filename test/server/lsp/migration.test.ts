@@ -74,16 +74,16 @@ test("migration reads nothing before consent, then gives diffs, and on request t
   const script = "script" in answer ? (answer.script ?? "") : "";
   // Running the whole script migrates the objects and undoes nothing.
   expect(script.split("\n").filter((line) => line !== "" && !line.startsWith("#"))).toEqual(
-    ["api", "token", "web"].map(
+    ["api", "web"].map(
       (name) =>
         `kubectl apply --server-side -f ${path.join("deploy", `${name}.yaml`)} --kubeconfig=${settings.cluster.kubeconfig} --context=test --namespace=shop`,
     ),
   );
+  // The Secret would lose a key, so its file gets no command.
+  expect(script).toMatch(/^# deploy.token.yaml.*\n.*\n# +no command is given, .*: first move the value to a Secret/m);
   expect(script).toContain("# To undo it afterwards, run: sh undo-migration.sh\n");
   const undo = readFileSync(path.join(root, "undo-migration.sh"), "utf8");
-  expect(undo.match(/^kubectl patch \S+/gm)).toEqual(
-    ["configmap/api", "secret/token", "configmap/web"].map((name) => `kubectl patch ${name}`),
-  );
+  expect(undo.match(/^kubectl patch \S+/gm)).toEqual(["configmap/api", "configmap/web"].map((name) => `kubectl patch ${name}`));
   expect(JSON.stringify([found, answer, undo])).not.toMatch(/hunter2|aHVudGVyMg/);
 });
 
