@@ -2,7 +2,7 @@
 
 import { lastAppliedPath } from "../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../apply/model.ts";
-import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
+import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import { valueAt } from "../fieldpath/value.ts";
 import { isHelmManager, readReleaseAnnotations } from "../manifest/helmMetadata.ts";
 import { findBundledKind, isBuiltInKind } from "../schema/bundled.ts";
@@ -44,7 +44,8 @@ export function listFieldsHelm3MayRemove(snapshot: Snapshot, isChanged: boolean)
     .filter(mayHaveTakenFields)
     .flatMap((entry) => listOwnedPathsNotInManifest(snapshot, entry))
     .filter((path) => ![...neverRenderedPaths, ...knownRemovals].some((other) => isAtOrBelow(path, other)))
-    .filter((path) => compareLiveValueWithDefault(snapshot, path) === "other");
+    .filter((path) => compareLiveValueWithDefault(snapshot, path) === "other")
+    .map((path) => (endsInMergeKey(path) ? path.slice(0, -1) : path));
 }
 
 function isKubernetesComponent({ manager }: ManagedFieldsEntry): boolean {
