@@ -16,7 +16,15 @@ import { platformReleaseSteps } from "../platform/releaseCommits.ts";
 import { buildProgram, type Controller, mapConcurrently, pollWhilePending, startController } from "../processes.ts";
 import { bootstrapFile, printFluxRepository, secondSource } from "./fluxRepository.ts";
 import { type Sources, sourceDefinitions, startSources } from "./fluxSources.ts";
-import { findCondition, isDue, type Progress, readKustomizationProgress, readReleaseProgress, requestAnnotation } from "./fluxStatus.ts";
+import {
+  findCondition,
+  hasYetToSeeArtifact,
+  isDue,
+  type Progress,
+  readKustomizationProgress,
+  readReleaseProgress,
+  requestAnnotation,
+} from "./fluxStatus.ts";
 import { findHelmPrograms } from "./helm.ts";
 
 function findKustomizeController(): Programs {
@@ -198,20 +206,17 @@ async function requestReconciliation({ cluster }: Flux, object: Manifest, reques
 
 /** `laggingHeads` are the commits at which second sources stay. */
 async function reconcileKustomizations(flux: Flux, heads: Heads, laggingHeads?: Heads): Promise<Observation[]> {
-  for (const { object, revision, files } of await listWithHeads(
-    flux,
-    heads,
-    "/apis/source.toolkit.fluxcd.io/v1/gitrepositories",
-    laggingHeads,
-  ))
-    await flux.sources.publishCommit(object, revision, files);
+  const repositories = await listWithHeads(flux, heads, "/apis/source.toolkit.fluxcd.io/v1/gitrepositories", laggingHeads);
+  for (const { object, revision, files } of repositories) await flux.sources.publishCommit(object, revision, files);
+  const publishedSources = repositories.map(({ object }) => object);
   return waitForProgress(flux.kustomize, async () => {
     const units = await listWithHeads(flux, heads, "/apis/kustomize.toolkit.fluxcd.io/v1/kustomizations", laggingHeads);
     return mapConcurrently(units, async ({ object, revision }) => {
       const siblings = units.filter((unit) => unit.revision === revision).map((unit) => unit.object);
       // A short interval for retries would keep the server busy with units that are still waiting, so each is woken when it is its turn.
       if (isDue(object, siblings, revision)) await requestReconciliation(flux, object, String(object.metadata.resourceVersion));
-      return [object, readKustomizationProgress(object, siblings, revision)] as const;
+      const progress = hasYetToSeeArtifact(object, publishedSources) ? "pending" : readKustomizationProgress(object, siblings, revision);
+      return [object, progress] as const;
     });
   });
 }

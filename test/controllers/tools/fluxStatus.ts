@@ -34,6 +34,14 @@ export function readKustomizationProgress(object: Manifest, siblings: readonly M
   return readProgress(object, getAt(object, "status.lastAttemptedRevision") === revision || reason === "ArtifactFailed");
 }
 
+/** Whether a Kustomization's status is from before its source had an artifact, which it has by now. */
+export function hasYetToSeeArtifact(object: Manifest, publishedSources: readonly Manifest[]): boolean {
+  if (!String(findCondition(object, "Ready")?.message).startsWith("Source artifact not found") || getAt(object, "spec.suspend") === true)
+    return false;
+  const [name, namespace = object.metadata.namespace] = ["name", "namespace"].map((key) => getAt(object, `spec.sourceRef.${key}`));
+  return publishedSources.some(({ metadata }) => metadata.name === name && metadata.namespace === namespace);
+}
+
 /** Whether a Kustomization still waits for dependencies that are ready by now, and has no request that it has yet to handle. */
 export function isDue(object: Manifest, siblings: readonly Manifest[], revision: string): boolean {
   const request = (object.metadata.annotations as Json | undefined)?.[requestAnnotation];
