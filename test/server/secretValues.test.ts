@@ -55,10 +55,10 @@ function liveSecret(name: string): object {
         "kapp.k14s.io/original": JSON.stringify(applied),
         "objectset.rio.cattle.io/applied": `H4sIAAAAAAAA${base64(word)}`,
       },
-      labels: { byHand: "yes" },
+      labels: { byHand: "yes", leftOver: "yes" },
       managedFields: [
         record("other", "Apply", fields),
-        record("ci", "Update", { "f:data": { "f:password": {} } }),
+        record("ci", "Update", { "f:data": { "f:password": {} }, "f:metadata": { "f:labels": { "f:leftOver": {} } } }),
         record("kubectl-edit", "Update", { "f:data": { "f:extra": {} }, "f:metadata": { "f:labels": { "f:byHand": {} } } }),
       ],
     },

@@ -137,9 +137,9 @@ data:
   ));
 
 test.each([
-  ["  b: x     # @ci=Update\n  c: x     # @ci=Update @ops", /\bremove 1 field\b/],
-  ["  c: x     # @ci=Update @ops", / of ci$/],
-])("the hand-over title counts the fields that will be removed: %j", (others, told) =>
+  ["  b: x     # @ci=Update\n  c: x     # @ci=Update @ops", /\bremove 2 fields\b/],
+  ["  c: x     # @ci=Update @ops", /\bremove 1 field\b/],
+])("the hand-over title counts the fields that will be removed, with the last-applied annotation: %j", (others, told) =>
   expect(
     fixTitles(`
 //- manifest

@@ -131,9 +131,12 @@ test("the editor migrates a chart as the command line does", async () => {
   };
   const { editor, uriOf } = await startWorkspace(files);
   const answer = await editor.connection.sendRequest(migrateFilesRequest, { uris: [uriOf("chart/Chart.yaml")], folder: uriOf("") });
-  const [summary] = (await cli("migrate -f chart -R --live live", { cwd: folderWith(files).root })).stdout.split("\n");
+  const { stdout, stderr } = await cli("migrate -f chart -R --live live", { cwd: folderWith(files).root });
+  const [summary] = stdout.split("\n");
+  const gap = "checked with the chart's defaults, but an upgrade without values reuses the stored ones";
+  expect(stdout + stderr).toContain(gap);
   expect(summary).toContain("4 objects");
-  expect(answer).toMatchObject({ summary });
+  expect(answer).toMatchObject({ summary: `${summary}; ${path.join("chart", "Chart.yaml")} was not fully checked: ${gap}` });
 });
 
 test.each([

@@ -116,10 +116,10 @@ test("findings, hovers and fixes are located at the value or the template line",
   expect(await told(it, "shop/values.yaml", values)).toEqual([]);
 
   const hover = async (name: string, text: string, word: string) => (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
-  expect(await hover(environment, prod, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (by scaling)");
-  expect(await hover(web, template, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (by scaling)");
+  expect(await hover(environment, prod, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (by scaling) · a controller");
+  expect(await hover(web, template, "replicas")).toBe("Set by the autoscaler · `kube-controller-manager` (by scaling) · a controller");
   expect(await hover(web, template, "minReady")).toBe(
-    "Set by kubectl edit · `kubectl-edit` (Update)  \nRemove it from the file and it stays 9",
+    "Set by kubectl edit · `kubectl-edit` (Update) · an edit by hand  \nRemove it from the file and it stays 9",
   );
   expect(await hover(web, template, "Deployment")).toMatch(/^Apply will fail/);
   // It is overridden elsewhere, so it affects no object.
@@ -332,7 +332,9 @@ test("the hover of a HelmRelease's value does not advise removing its line", asy
   const { session, open } = startSession(files, { settings });
   open("apps/store.yaml", text);
   await session.waitForLiveReads("apps/store.yaml");
-  expect((await session.hoverAt("apps/store.yaml", text.indexOf("ready")))?.markdown).toBe("Set by kubectl edit · `kubectl-edit` (Update)");
+  expect((await session.hoverAt("apps/store.yaml", text.indexOf("ready")))?.markdown).toBe(
+    "Set by kubectl edit · `kubectl-edit` (Update) · an edit by hand",
+  );
 });
 
 test("a pending release fails the upgrade in the editor too", async () => {

@@ -48,7 +48,9 @@ test("reading a release makes removals certain for all its open objects, until H
   };
   for (const name of ["one", "two"]) open(`${name}.yaml`, configMap(name, '{a: "1"}'));
   const isKnown = async (file: string) => (await listObjectReports(session, file))[0]?.release?.isKnown;
-  const guess = [`Apply won't delete data.gone (live "2"), added in the cluster with kubectl edit: it is not in the file`];
+  const guess = [
+    `Apply may keep data.gone (live "2"), added in the cluster with kubectl edit: Helm deletes only what its last release had, which was not read. To keep it, add it to the file`,
+  ];
   // Only its live object tells which release an object belongs to, so both must have been read.
   for (const file of ["one.yaml", "two.yaml"]) expect([await said(file), await isKnown(file)]).toEqual([guess, false]);
 
