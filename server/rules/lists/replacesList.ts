@@ -1,3 +1,4 @@
+import { isCollection, isList } from "../../../shared/fieldpath/value.ts";
 import type { Advice } from "../../../shared/ownership/finding.ts";
 import { type AttributedChanges, attributeCollectionChanges } from "../../../shared/ownership/mergeBase.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../../shared/ownership/predict.ts";
@@ -25,11 +26,17 @@ export const replacesList: Rule = {
     for (const conflict of listOverwrittenFields(snapshot)) {
       const itemDiff = attributeCollectionChanges(snapshot, conflict);
       if (itemDiff === undefined || itemDiff.lacks.length === 0) continue;
+      if (!itemDiff.isProven && isManualEdit(snapshot, conflict.managers) && isChangedInPlace(conflict)) continue;
       const detail = describeReplacement(snapshot, conflict, itemDiff);
       report({ ...locateConflict(conflict), verdict: "changes", detail, ...adviseOnReplacement(snapshot, conflict) });
     }
   },
 };
+
+/** Whether only words differ, as in a command. No item is lost then, and `edited-by-hand` reports that the edit is undone. */
+function isChangedInPlace({ live, sent }: FieldConflict): boolean {
+  return isList(live) && isList(sent) && live.length === sent.length && !live.some(isCollection);
+}
 
 function adviseOnReplacement(snapshot: Snapshot, conflict: FieldConflict): Advice {
   const createOnlyOption = snapshot.policy?.advice?.createOnlyAnnotation;

@@ -60,7 +60,12 @@ test("reading a release makes removals certain for all its open objects, until H
   ];
   expect([await said("one.yaml"), await isKnown("one.yaml")]).toEqual([removal, true]);
   // The release lacks it, so Helm has nothing to remove.
-  expect([await said("two.yaml"), await isKnown("two.yaml")]).toEqual([guess, true]);
+  expect([await said("two.yaml"), await isKnown("two.yaml")]).toEqual([
+    [
+      `Apply won't delete data.gone (live "2"), added in the cluster with kubectl edit: it is not in the file. To keep it, add it to the file`,
+    ],
+    true,
+  ]);
   expect(asked).toEqual(["shop/web"]);
 
   editedAt = "2026-01-01T02:00:00Z";
