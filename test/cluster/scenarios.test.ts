@@ -127,7 +127,8 @@ describe.each(scenarios)("$title", (scenario) => {
       const [, stays] = /Remove the line to keep (.+)$/.exec(String(diagnostic.message)) ?? [];
       if (stays === undefined) continue;
       promisesTried++;
-      expect(JSON.stringify(at(JSON.parse(applied), path.slice(1).split(".")))).toBe(stays);
+      const steps = path.replaceAll('"', "").match(/[^.[\]]+/g) ?? [];
+      expect(JSON.stringify(at(JSON.parse(applied), steps))).toBe(stays);
     }
     const after = othersFields(applied, manager);
     // kubectl converts the client-side apply's entry into one of the new applier.
