@@ -1,10 +1,22 @@
-/** Objects applied by kubectl and Helm 3 on a real cluster: reading Helm's last release, and migrating many files to server-side apply. */
+/** Moves between deployers on a real cluster: reading Helm's last release, migrating to server-side apply, and retiring a deployer. */
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
-import { agreeToConnect, open, pictures, row, showTooltip, squiggles, statusItem, workspaceFile } from "./editor.ts";
-import { click, shows, statusBar } from "./page.ts";
+import {
+  agreeToConnect,
+  hover,
+  open,
+  openQuickFixes,
+  pictures,
+  row,
+  showTooltip,
+  squiggles,
+  statusItem,
+  workspaceFile,
+  writeFile,
+} from "./editor.ts";
+import { click, shows, statusBar, textOf } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -54,5 +66,27 @@ export const run: () => Promise<void> = suite({
     await eventually("the answer", async () => assert.match(await statusBar(), /admin$/));
     await vscode.commands.executeCommand("fieldOwnership.previewMove", workspaceFile("deploy"));
     await shows(".notification-toast", "from 1 of 3 objects");
+  },
+
+  "a former deployer is retired with a quick fix, after a preview of what the next apply deletes": async () => {
+    const kubectl = async (args: readonly string[], input?: string): Promise<void> => {
+      const { code, stderr } = await cluster.kubectl(args, input);
+      assert.equal(code, 0, stderr);
+    };
+    const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: flags\ndata:\n  mode: fast\n  region: north\n";
+    await kubectl(["apply", "--server-side", "--field-manager=Terraform", "-f", "-"], `${manifest}  skipLogin: "yes"\n`);
+    await kubectl(["apply", "--server-side", "-f", "-"], manifest);
+    await writeFile(".field-ownership.yaml", "paths:\n- path: flags.yaml\n  manager: kubectl\n");
+    await writeFile("flags.yaml", manifest);
+    const document = await open("flags.yaml");
+    await hover(document, "data", "won't delete data.skipLogin");
+    await openQuickFixes(document, "data", "");
+    await pictures("retire-fixes");
+    await click(".action-widget .monaco-list-row", "Copy command to take over from Terraform");
+    const dialog = ".monaco-dialog-box";
+    assert.match(await textOf(dialog, "The next apply then deletes data.skipLogin"), /terraform state rm/);
+    await pictures("retire-preview");
+    await click(`${dialog} .monaco-button`, "Copy Command");
+    await eventually("the command", async () => assert.match(await vscode.env.clipboard.readText(), /^kubectl patch configmap\/flags /));
   },
 });
