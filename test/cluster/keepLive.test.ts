@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, onTestFinished, test } from "vitest";
-import { parse, stringify } from "yaml";
+import { parse } from "yaml";
 import { createCluster } from "../../server/cluster/cluster.ts";
 import { readSettings } from "../../server/lsp/editorSettings.ts";
 import { openSession } from "../../server/service/factory.ts";
@@ -104,7 +104,8 @@ const byArgo: Deploy = async (tools, namespace) =>
   applyAsArgo(tools, await tools.must("kubectl", ["kustomize", "prod"]), { name: "web", namespace, serverSide: true });
 /** Helm stands in for helm-controller, which links it. */
 const byHelmRelease: Deploy = ({ must }, namespace, root) => {
-  const input = stringify(parse(readFileSync(`${root}/app.yaml`, "utf8")).spec.values);
+  // Kubernetes reads YAML 1.1, in which a plain `on` is a boolean.
+  const input = JSON.stringify(parse(readFileSync(`${root}/app.yaml`, "utf8"), { version: "1.1" }).spec.values);
   return must("helm4", ["upgrade", "-i", "web", "web", "-n", namespace, "-f", "-"], { input });
 };
 
