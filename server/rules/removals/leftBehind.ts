@@ -1,6 +1,7 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import { isAtOrBelow, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { findDroppedFields } from "../../../shared/ownership/fields/droppedFields.ts";
+import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
 import { findDeployerLeftovers, isCurrentEntry, type Leftover } from "../../../shared/ownership/fields/leftovers.ts";
 import type { Advice } from "../../../shared/ownership/finding.ts";
 import { getForceConflictsOption, getManagerDisplayName } from "../../../shared/ownership/managers.ts";
@@ -46,7 +47,11 @@ export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArra
   const leftovers = findDeployerLeftovers(snapshot);
   if (leftovers.length === 0) return [];
   const { removed } = findDroppedFields(snapshot);
-  const unreported = leftovers.filter(({ path, fate }) => fate !== "adopted" || !removed.some((field) => pathsOverlap(field.path, path)));
+  // `excluded-field` reports a live field that excludes one of the manifest.
+  const exclusions = findExclusiveFieldPairs(snapshot);
+  const unreported = leftovers
+    .filter(({ path, fate }) => fate !== "adopted" || !removed.some((field) => pathsOverlap(field.path, path)))
+    .filter(({ path }) => !exclusions.some(({ stays }) => isAtOrBelow(path, stays)));
   const groups = groupBy(selectUnsuppressed(snapshot, leftBehind.code, unreported), ({ owner, fate }) => `${fate} ${owner.manager}`);
   return [...groups.values()].map((group) => {
     if (group[0].fate !== "stays") return group;

@@ -99,14 +99,14 @@ export const effects: readonly EffectScenario[] = [
     becomes: undefined,
   },
   {
-    title: "a co-owned item stays",
+    title: "an item that another deployer applied too stays",
     history: [
       { by: "ci", apply: deployment("fx-kept-item", { container: "env: [{name: A, value: a}, {name: B, value: b}]" }) },
       { by: "ops", apply: deployment("fx-kept-item", { container: "env: [{name: B, value: b}]" }) },
     ],
     manifest: deployment("fx-kept-item", { container: "env: [{name: A, value: a}]" }),
     manager: "ci",
-    code: "keeps-field",
+    code: "left-behind",
     words: "Apply won't delete env[B]",
     path: [...container, "env", "name=B", "value"],
     becomes: "b",
