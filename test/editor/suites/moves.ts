@@ -5,7 +5,7 @@ import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
 import {
   agreeToConnect,
-  hover,
+  findings,
   open,
   openQuickFixes,
   pictures,
@@ -79,8 +79,8 @@ export const run: () => Promise<void> = suite({
     await writeFile(".field-ownership.yaml", "paths:\n- path: flags.yaml\n  manager: kubectl\n");
     await writeFile("flags.yaml", manifest);
     const document = await open("flags.yaml");
-    await hover(document, "data", "won't delete data.skipLogin");
-    await openQuickFixes(document, "data", "");
+    await eventually("the finding", async () => assert.match(findings(document)[0]?.message ?? "", /won't delete data\.skipLogin/));
+    await openQuickFixes(document, "data:\n  mode", "");
     await pictures("retire-fixes");
     await click(".action-widget .monaco-list-row", "Copy command to take over from Terraform");
     const dialog = ".monaco-dialog-box";
