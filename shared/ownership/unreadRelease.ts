@@ -6,8 +6,10 @@ import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../field
 import { valueAt } from "../fieldpath/value.ts";
 import { isHelmManager, readReleaseAnnotations } from "../manifest/helmMetadata.ts";
 import { findBundledKind, isBuiltInKind } from "../schema/bundled.ts";
+import { valueAtPath } from "../typed/atPath.ts";
 import { listOwnedPathsNotInManifest } from "./completeness.ts";
-import { findDroppedFields } from "./fields/droppedFields.ts";
+import { getTrackingLabelManager, isMetadataAddedByManager } from "./deployers.ts";
+import { findDroppedFields, predictObjectAfterApply } from "./fields/droppedFields.ts";
 import { getManagerRole } from "./roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
 import { compareLiveValueWithDefault } from "./writes/defaults.ts";
@@ -40,10 +42,14 @@ export function listFieldsHelm3MayRemove(snapshot: Snapshot, isChanged: boolean)
     return entry.subresource === "" && role !== "own" && (role !== "controller" || (isChanged && !isKubernetesComponent(entry)));
   };
   const knownRemovals = findDroppedFields(snapshot).removed.map(({ path }) => path);
+  // What goes anyway, such as the keys below a null, does not depend on the release.
+  const objectAfter = predictObjectAfterApply(snapshot);
   return live.live.managedFields
     .filter(mayHaveTakenFields)
     .flatMap((entry) => listOwnedPathsNotInManifest(snapshot, entry))
     .filter((path) => ![...neverRenderedPaths, ...knownRemovals].some((other) => isAtOrBelow(path, other)))
+    .filter((path) => !isMetadataAddedByManager(getTrackingLabelManager(applier), path))
+    .filter((path) => objectAfter === undefined || valueAtPath(objectAfter, path, kind.type) !== undefined)
     .filter((path) => compareLiveValueWithDefault(snapshot, path) === "other")
     .map((path) => (endsInMergeKey(path) ? path.slice(0, -1) : path));
 }
