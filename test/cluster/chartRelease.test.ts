@@ -121,7 +121,10 @@ describe.concurrent("with saved live objects", () => {
   test("changed and new files in crds/ are named", async () => {
     const result = await checkSaved("crds-folder-silent", `${ledger} -n books`);
     expect(result.findings).toEqual(["chart/crds/p.yaml:3 warning skipped-crds"]);
-    expect(findFinding(result, "skipped-crds")?.command).toMatch(/^kubectl apply --server-side .*p\.yaml .*q\.yaml$/);
+    const { message, command } = findFinding(result, "skipped-crds") ?? {};
+    expect(message).toMatch(/plans\.books.* differs from the cluster, and quotas\.books.* is not among the saved objects/);
+    // What an apply would do to a CRD that was not saved is not known.
+    expect([message, command]).toEqual([expect.stringContaining("No command is offered"), undefined]);
   });
 
   test("--set drops the stored values, unless they are reused", async () => {

@@ -96,6 +96,8 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
   test("Helm 4 keeps the release's apply method, so only a server-side release conflicts with kubectl scale", async () => {
     const release = await installRelease(helm, "method", scalable, "replicas: 2\n");
     await release.kubectl("scale", "deployment/web", "--replicas=4");
+    // Without values, the verdict would depend on the stored ones.
+    release.writeValues("replicas: 2\n");
     const reports = await release.upgrade({ helm: "helm4", ...(helm === "helm4" && { fails: true }) });
     for (const { objects } of reports) expect(objects[0]?.as.with).toBe(helm === "helm4" ? "server-side" : "helm3");
   });
