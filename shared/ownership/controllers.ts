@@ -9,6 +9,8 @@ import { withoutFields } from "./predict.ts";
 import { getManagerRole, type ManagerEntry, type RoleContext } from "./roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
 import { listCreationProblems } from "./validation/creation.ts";
+import { isValidEdit } from "./validation/invalidFields.ts";
+import { findDefaultOfLiveField } from "./writes/defaults.ts";
 import { isRequiredField } from "./writes/withoutField.ts";
 
 /** Whether there are managers, and each has the role of a controller. */
@@ -33,7 +35,10 @@ function isReplacedMap(sent: Value | undefined, live: Value | undefined): boolea
 export function isNeededForCreation(snapshot: Snapshot, path: FieldPath): boolean {
   const { object, kind } = snapshot;
   if (isRequiredField(object, path)) return true;
+  if (typeof findDefaultOfLiveField(snapshot, path) === "object") return false;
   const withoutField = { ...snapshot, object: { ...object, value: withoutFields(object.value, [path], kind.type) } };
+  // Simulating the creation costs as much as the rest of a keystroke's check, so it is left to an edit that is invalid as written.
+  if (isValidEdit(snapshot, withoutField.object.value)) return false;
   const problems = listCreationProblems(withoutField);
   return problems.length > 0 && problems.some((problem) => !listCreationProblems(snapshot).includes(problem));
 }

@@ -61,6 +61,13 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
     .map((invalidField) => moveErrorToItemInManifest(snapshot, invalidField));
 });
 
+/** Whether the parts in which an edited manifest differs from the snapshot's pass validation as written, without the server's defaults. */
+export function isValidEdit(snapshot: Snapshot, editedManifest: Value): boolean {
+  const { value, type } = selectTypedPart(snapshot, editedManifest);
+  const root = { path: [], name: "", type, value, live: selectTypedPart(snapshot, snapshot.object.value).value };
+  return [...walkInvalidFields(root, !isBuiltInKind(snapshot.object))].length === 0;
+}
+
 /**
  * The object that a client-side apply would create; undefined if it creates none. It is derived from the manifest, because such a
  * prediction has no merge result.
