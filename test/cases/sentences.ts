@@ -74,10 +74,10 @@ export const sentences: readonly Sentence[] = [
   ["C11c", "both the duplicate item and the image's conflict are reported", "error duplicate-item", "error apply-conflict"],
   [
     "C13a",
-    "a hint that the key stays, naming its owner",
-    "hint keeps-field",
+    "a warning that the key stays, naming its former deployer",
+    "warning left-behind",
     "won't delete data.legacy",
-    "kubectl apply sets it too",
+    "left over from kubectl apply",
     '"unused", owned by kubectl-client-side-apply (Update)',
   ],
   ["C13a", "the hover names two owners", "Also set by kubectl apply", "`kubectl-client-side-apply` (Update)"],
