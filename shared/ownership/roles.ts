@@ -175,11 +175,17 @@ function measureOverlap({ object, kind }: RoleContext, fields: FieldSet): Manife
       computeAppliedLeafFields([object.value, mergeStringDataIntoData(object.value)], { type: kind.type, resetFields: emptySet }),
     ),
   );
-  const entryFields = toBodyFields(fields);
-  const sharedCount = size(intersection(manifestFields, entryFields));
-  const isLikeManifest = sharedCount >= 3 || (sharedCount > 0 && sharedCount * 3 >= size(entryFields));
-  return { sharedCount, manifestCount: size(manifestFields), isLikeManifest };
+  return compareBodyFields(manifestFields)(toBodyFields(fields));
 }
+
+/** Memoized, because each of an entry's conflicts asks for its role. */
+const compareBodyFields = memoize((manifestFields: FieldSet) =>
+  memoize((entryFields: FieldSet): ManifestOverlap => {
+    const sharedCount = size(intersection(manifestFields, entryFields));
+    const isLikeManifest = sharedCount >= 3 || (sharedCount > 0 && sharedCount * 3 >= size(entryFields));
+    return { sharedCount, manifestCount: size(manifestFields), isLikeManifest };
+  }),
+);
 
 const getBodyFieldsByKind = memoize((_: Snapshot["object"]) => new Map<ManifestKind, FieldSet>());
 

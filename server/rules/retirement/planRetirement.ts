@@ -116,10 +116,11 @@ function computeRetirement(snapshot: Snapshot, entries: readonly ManagedFieldsEn
 function findWithheldFields(snapshot: Snapshot, live: LiveObject, entry: ManagedFieldsEntry): readonly WithheldField[] {
   const { object, kind } = snapshot;
   const manifest = mergeStringDataIntoData(object.value);
+  const conflictsByPath = new Map(predict(snapshot).conflicts.map((conflict) => [printPath(conflict.path), conflict]));
   const isAtOtherVersion = entry.apiVersion !== object.apiVersion;
   return [...iteratePaths(leaves(entry.fields))].flatMap((path) => {
     const [isLive, isSent] = [live.object, manifest].map((value) => valueAtPath(value, path, kind.type) !== undefined);
-    const conflict = isSent ? predict(snapshot).conflicts.find((candidate) => equalPaths(candidate.path, path)) : undefined;
+    const conflict = isSent ? conflictsByPath.get(printPath(path)) : undefined;
     const harm = isSent
       ? conflict && describeForceDamage(snapshot, conflict)
       : isAtOtherVersion && !isLive
