@@ -52,7 +52,7 @@ function findManualUpgrade(live: LiveObject): OtherUnit | undefined {
 /** The HelmRelease that a live object's labels name. */
 export function findLabelledHelmRelease(liveObject: Value): ObjectKey | undefined {
   const { name, namespace } = fluxHelmRelease.findTrackingOwner(liveObject, {}) ?? {};
-  return name && namespace ? { apiVersion: "helm.toolkit.fluxcd.io/v2", kind: "HelmRelease", namespace, name } : undefined;
+  return name && namespace ? fluxHelmRelease.getControllerKey?.({ name, namespace }) : undefined;
 }
 
 /**

@@ -2,6 +2,7 @@ import { lastAppliedAnnotation, lastAppliedPath } from "../../shared/apply/lastA
 import { has } from "../../shared/fieldpath/set.ts";
 import { isList, isMap, stringAt } from "../../shared/fieldpath/value.ts";
 import { containsPlaceholder } from "../../shared/manifest/placeholders.ts";
+import { includesAutoscaler } from "../../shared/ownership/controllers.ts";
 import { findDroppedFields, isPartialManifest } from "../../shared/ownership/fields/droppedFields.ts";
 import { getForceConflictsOption } from "../../shared/ownership/managers.ts";
 import { attributeCollectionChanges, hasOwnChange } from "../../shared/ownership/mergeBase.ts";
@@ -35,7 +36,7 @@ export const forceConflicts: Fix = {
     const conflict =
       code === "first-apply" ? predict(assumeNoManagedFields(snapshot)).conflicts[0] : findContestedField(snapshot, path)?.conflict;
     const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
-    if (conflict === undefined || forceMethod === undefined || isAutoscaled(snapshot, conflict)) return [];
+    if (conflict === undefined || forceMethod === undefined || includesAutoscaler(snapshot, conflict.managers)) return [];
     const affectedSnapshots = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.tool) && listConflictingSnapshots?.()) || [])];
     const isForceSafe = affectedSnapshots.every(canBeForcedSafely);
     const afterCommand = (): Snapshot => toForcedSnapshot(snapshot);
@@ -134,11 +135,7 @@ function sendsCompleteObject(snapshot: Snapshot): boolean {
 }
 
 function hasAutoscaledConflict(snapshot: Snapshot): boolean {
-  return predict(snapshot).conflicts.some((conflict) => isAutoscaled(snapshot, conflict));
-}
-
-function isAutoscaled(snapshot: Snapshot, { managers }: FieldConflict): boolean {
-  return managers.some((owner) => classifyManager(snapshot, owner).kind === "autoscaler");
+  return predict(snapshot).conflicts.some((conflict) => includesAutoscaler(snapshot, conflict.managers));
 }
 
 /** Whether forcing would drop list items or map keys that other managers added and will not restore. */

@@ -6,7 +6,7 @@ import { hasChildren, isMap, listAt, type Value, valueAt } from "../fieldpath/va
 import { valueAtPath } from "../typed/atPath.ts";
 import { isEditedByUser } from "./mergeBase.ts";
 import { withoutFields } from "./predict.ts";
-import { getManagerRole, type ManagerEntry, type RoleContext } from "./roles.ts";
+import { classifyManager, getManagerRole, type ManagerEntry, type RoleContext } from "./roles.ts";
 import { getUpToDateLiveObject, type Snapshot } from "./snapshot.ts";
 import { listCreationProblems } from "./validation/creation.ts";
 import { isValidEdit } from "./validation/invalidFields.ts";
@@ -16,6 +16,10 @@ import { isRequiredField } from "./writes/withoutField.ts";
 /** Whether there are managers, and each has the role of a controller. */
 export function areControllers(context: RoleContext, managers: readonly ManagerEntry[]): boolean {
   return managers.length > 0 && managers.every((owner) => getManagerRole(context, owner) === "controller");
+}
+
+export function includesAutoscaler(context: RoleContext, managers: readonly ManagerEntry[]): boolean {
+  return managers.some((owner) => classifyManager(context, owner).kind === "autoscaler");
 }
 
 /** Whether a new cluster would lack items of the file's list or map if the file left it to its controller. */

@@ -396,6 +396,12 @@ export function findContestedField(snapshot: Snapshot, path: FieldPath): Contest
   return indexContestedFields(snapshot).get(printPath(path));
 }
 
+/** The conflict that fails the apply at a path, if any. */
+export function findConflict(snapshot: Snapshot, path: FieldPath): FieldConflict | undefined {
+  const contestedField = findContestedField(snapshot, path);
+  return contestedField?.taken === false ? contestedField.conflict : undefined;
+}
+
 const indexContestedFields = memoize((snapshot: Snapshot): ReadonlyMap<string, ContestedField> => {
   const overwrittenFields = listOverwrittenFields(snapshot).map((conflict) => ({ conflict, taken: true }));
   const conflictingFields = predict(snapshot).conflicts.map((conflict) => ({ conflict, taken: false }));

@@ -7,7 +7,7 @@ import { hasChildren, isList } from "../../../shared/fieldpath/value.ts";
 import { areControllers, hasItemsToKeep, isNeededForCreation } from "../../../shared/ownership/controllers.ts";
 import { keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
 import { type Advice, adviseFieldRemoval } from "../../../shared/ownership/finding.ts";
-import { type FieldConflict, findContestedField } from "../../../shared/ownership/predict.ts";
+import { type FieldConflict, findConflict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatOwnerNames, formatShortValue } from "../../../shared/ownership/words.ts";
 import { adviseForce } from "./force.ts";
@@ -31,7 +31,7 @@ export function adviseLeavingToController(snapshot: Snapshot, conflict: FieldCon
     );
   const reconfiguration = `The file can't leave it to ${ownerNames}: configure ${ownerNames} to write your value, or to leave this field alone`;
   const lastResort = isSecretData(snapshot, path) ? "" : ". If writing it is its job, use the live value";
-  const forceOption = findContestedField(snapshot, path)?.taken === false ? getForceOption(snapshot) : undefined;
+  const forceOption = findConflict(snapshot, path) !== undefined ? getForceOption(snapshot) : undefined;
   if (forceOption === undefined) return { advice: reconfiguration + lastResort };
   return adviseForce(`${reconfiguration} and then apply once with ${forceOption}${lastResort}`, reconfiguration + lastResort);
 }
@@ -47,7 +47,7 @@ export function adviseRemovalOrIgnoreRule(snapshot: Snapshot, conflict: FieldCon
   const ignoreDrift = policy?.advice?.ignoreDrift;
   const driftClause = ignoreDrift === undefined ? "" : `, and ${ignoreDrift}`;
   if (isRemovable && keepsLiveValueIfOmitted(snapshot, conflict)) {
-    const showsValue = findContestedField(snapshot, path)?.taken === false && typeof live !== "object" && live !== undefined;
+    const showsValue = findConflict(snapshot, path) !== undefined && typeof live !== "object" && live !== undefined;
     const result = showsValue ? ` to keep ${formatShortValue(live, 40)}` : ` to leave it to ${ownerNames}`;
     return adviseFieldRemoval(result + driftClause, target);
   }

@@ -3,6 +3,7 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { field, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow, iteratePaths } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap } from "../../../shared/fieldpath/value.ts";
+import { includesAutoscaler } from "../../../shared/ownership/controllers.ts";
 import { findExclusiveFieldPairs } from "../../../shared/ownership/fields/excludedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
 import { type Advice, adviseFieldRemoval } from "../../../shared/ownership/finding.ts";
@@ -176,7 +177,7 @@ function adviseRetiringOwners(snapshot: Snapshot, conflict: FieldConflict): Advi
 
 /** The option that forces the apply; undefined against an autoscaler, which would write the field again. */
 export function getForceOptionUnlessAutoscaled(snapshot: Snapshot, { managers }: FieldConflict): string | undefined {
-  return managers.some((owner) => classifyManager(snapshot, owner).kind === "autoscaler") ? undefined : getForceOption(snapshot);
+  return includesAutoscaler(snapshot, managers) ? undefined : getForceOption(snapshot);
 }
 
 /** Advises using the live value or forcing, since only the user knows which value is right. */

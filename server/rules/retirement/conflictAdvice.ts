@@ -1,7 +1,7 @@
 /** Finds the retirement that ends a failure: a conflict with a former deployer, or a list item of which it keeps a half. */
-import { equalPaths, type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { findLeftovers, type Leftover } from "../../../shared/ownership/fields/leftovers.ts";
-import { type FieldConflict, predict } from "../../../shared/ownership/predict.ts";
+import { type FieldConflict, findConflict } from "../../../shared/ownership/predict.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { isRetirable, planRetirement, type Retirement } from "./planRetirement.ts";
 
@@ -11,7 +11,7 @@ export function planConflictRetirement(snapshot: Snapshot, { path, managers }: F
   if (formerEntries.length === 0) return undefined;
   const retirement = planRetirement(snapshot, formerEntries);
   if (retirement.step === undefined) return undefined;
-  const remaining = predict(retirement.step.after).conflicts.find((conflict) => equalPaths(conflict.path, path))?.managers ?? [];
+  const remaining = findConflict(retirement.step.after, path)?.managers ?? [];
   return remaining.length + formerEntries.length <= managers.length ? retirement : undefined;
 }
 

@@ -25,7 +25,7 @@ import { isMetadataAddedByManager } from "../../../shared/ownership/deployers.ts
 import { findDroppedFields, predictObjectAfterApply, type RemovedField } from "../../../shared/ownership/fields/droppedFields.ts";
 import { findDeployerLeftovers, getEntryFate, isCurrentEntry, isWholeObjectKnown } from "../../../shared/ownership/fields/leftovers.ts";
 import { listRefusedFields } from "../../../shared/ownership/outcome.ts";
-import { predict } from "../../../shared/ownership/predict.ts";
+import { findConflict } from "../../../shared/ownership/predict.ts";
 import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../shared/ownership/roles.ts";
 import { mergeStringDataIntoData } from "../../../shared/ownership/secrets.ts";
 import { type DecidedApplier, isSimulated, type LiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
@@ -116,11 +116,10 @@ function computeRetirement(snapshot: Snapshot, entries: readonly ManagedFieldsEn
 function findWithheldFields(snapshot: Snapshot, live: LiveObject, entry: ManagedFieldsEntry): readonly WithheldField[] {
   const { object, kind } = snapshot;
   const manifest = mergeStringDataIntoData(object.value);
-  const conflictsByPath = new Map(predict(snapshot).conflicts.map((conflict) => [printPath(conflict.path), conflict]));
   const isAtOtherVersion = entry.apiVersion !== object.apiVersion;
   return [...iteratePaths(leaves(entry.fields))].flatMap((path) => {
     const [isLive, isSent] = [live.object, manifest].map((value) => valueAtPath(value, path, kind.type) !== undefined);
-    const conflict = isSent ? conflictsByPath.get(printPath(path)) : undefined;
+    const conflict = isSent ? findConflict(snapshot, path) : undefined;
     const harm = isSent
       ? conflict && describeForceDamage(snapshot, conflict)
       : isAtOtherVersion && !isLive
