@@ -14,7 +14,7 @@ const dev = watch || process.argv.includes("--dev");
 
 const entries = {
   client: "client/extension.ts",
-  server: "server/lsp/main.ts",
+  server: "server/editor/lsp/main.ts",
   commands: "server/cli/main.ts",
   cli: "server/cli/launcher.ts",
   githubComment: "scripts/githubComment.ts",

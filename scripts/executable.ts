@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
-import { withTemporaryFolder } from "../server/files/temporaryFolder.ts";
+import { withTemporaryFolder } from "../server/io/files/temporaryFolder.ts";
 import { getArchiveName, getExecutableName, type Platform, packageInfo } from "./releaseFiles.ts";
 
 const root = path.resolve(import.meta.dirname, "..");

@@ -5,14 +5,14 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import type { UnitRule } from "../server/rules/rule.ts";
-import { rules as objectRules } from "../server/rules/rules.ts";
-import { unitRules } from "../server/rules/unitRules.ts";
+import type { UnitRule } from "../server/checks/rules/rule.ts";
+import { rules as objectRules } from "../server/checks/rules/rules.ts";
+import { unitRules } from "../server/checks/rules/unitRules.ts";
 import { ruleCodesByTopic } from "./ruleTopics.ts";
 
 const rules = [...objectRules, ...unitRules];
 const root = path.resolve(import.meta.dirname, "..");
-const rulesFolder = path.join(root, "server/rules");
+const rulesFolder = path.join(root, "server/checks/rules");
 const folder = path.join(root, "docs/rules");
 
 /** The pages, and the help texts of the SARIF report. */
@@ -83,7 +83,7 @@ function firstSentence(code: string): string {
 /** The paragraphs of the comment above the rule. */
 function paragraphs(code: string): readonly string[] {
   const comment = comments().get(code);
-  if (comment === undefined) throw new Error(`no doc comment right above the rule with code "${code}" in server/rules`);
+  if (comment === undefined) throw new Error(`no doc comment right above the rule with code "${code}" in server/checks/rules`);
   const text = comment.replace(/^\s*\* ?/gm, "").trim();
   return text.split(/\n\s*\n/).map((paragraph) => paragraph.replace(/\s*\n\s*/g, " "));
 }

@@ -2,7 +2,7 @@
 
 /**
  * Node flags for the server. V8's initial 1 MB young generation is collected several times per keystroke, costing a third of the server's
- * time; unconstrained it would grow to 130 MB (see `server/lsp/main.ts`). Functions are compiled eagerly because the compile cache stores
+ * time; unconstrained it would grow to 130 MB (see `server/editor/lsp/main.ts`). Functions are compiled eagerly because the compile cache stores
  * only those compiled at startup.
  */
 export const serverNodeFlags: readonly string[] = ["--min-semi-space-size=8", "--no-lazy"];

@@ -4,8 +4,8 @@ import { expect, test } from "vitest";
 
 /** What every layer of the server may import. Only the front ends see more of the cluster module than its ports. */
 const foundation = [
-  ...["shared/", "server/common/", "server/files/", "server/rules/", "server/fixes/", "server/features/"],
-  ...["server/cluster/ports.ts", "node:"],
+  ...["shared/", "server/common/", "server/io/files/", "server/checks/rules/", "server/checks/fixes/", "server/checks/printers/"],
+  ...["server/io/cluster/ports.ts", "node:"],
 ];
 
 /** The server's layers, lowest first: each may import those before it. */
@@ -30,32 +30,32 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/messages.ts": [],
   "shared/protocol/": ["shared/messages.ts"],
   "shared/settings.ts": [],
-  "server/rules/": ["shared/", "server/cluster/ports.ts"],
-  "server/fixes/": ["shared/", "server/rules/", "server/files/processDigest.ts", "server/cluster/ports.ts"],
-  "server/features/": ["shared/", "server/cluster/ports.ts"],
+  "server/checks/rules/": ["shared/", "server/io/cluster/ports.ts"],
+  "server/checks/fixes/": ["shared/", "server/checks/rules/", "server/io/files/processDigest.ts", "server/io/cluster/ports.ts"],
+  "server/checks/printers/": ["shared/", "server/io/cluster/ports.ts"],
   "server/common/": ["lru-cache"],
-  "server/files/": ["shared/manifest/", "shared/fieldpath/", "shared/schema/", "server/common/", "node:"],
-  "server/cluster/": [
+  "server/io/files/": ["shared/manifest/", "shared/fieldpath/", "shared/schema/", "server/common/", "node:"],
+  "server/io/cluster/": [
     "shared/fieldpath/",
     "shared/schema/",
     "shared/typed/",
     "shared/manifest/",
     "shared/ownership/snapshot.ts",
     "server/common/",
-    "server/files/programs/findProgram.ts",
-    "server/files/regularFile.ts",
-    "server/files/cacheFolder.ts",
-    "server/files/releaseSecret.ts",
-    "server/files/programs/runProgram.ts",
-    "server/files/textEncoding.ts",
+    "server/io/files/programs/findProgram.ts",
+    "server/io/files/regularFile.ts",
+    "server/io/files/cacheFolder.ts",
+    "server/io/files/releaseSecret.ts",
+    "server/io/files/programs/runProgram.ts",
+    "server/io/files/textEncoding.ts",
     "node:",
     "socks",
   ],
   ...Object.fromEntries(layers.map((layer, index) => [layer, [...foundation, ...layers.slice(0, index)]])),
-  "server/sources/": [...foundation, "server/cluster/transport/anonymousGet.ts", "semver/functions/"],
-  "server/deployers/": [...foundation, "server/sources/", "server/render/"],
-  "server/lsp/": [...foundation, ...layers, "server/cluster/", "vscode-languageserver", "vscode-languageserver-textdocument"],
-  "server/cli/": [...foundation, ...layers, "server/cluster/", "commander", "diff"],
+  "server/io/remoteSources/": [...foundation, "server/io/cluster/transport/anonymousGet.ts", "semver/functions/"],
+  "server/repository/deployers/": [...foundation, "server/io/remoteSources/", "server/repository/render/"],
+  "server/editor/lsp/": [...foundation, ...layers, "server/io/cluster/", "vscode-languageserver", "vscode-languageserver-textdocument"],
+  "server/cli/": [...foundation, ...layers, "server/io/cluster/", "commander", "diff"],
   "client/": [
     "shared/messages.ts",
     "shared/protocol/",
@@ -110,22 +110,22 @@ test.each(Object.keys(mayImport))("%s imports only allowed modules", (module) =>
   expect(wrong).toEqual([]);
 });
 
-test("only server/deployers imports from the folders of Flux, Argo CD and helmfile", () => {
+test("only server/repository/deployers imports from the folders of Flux, Argo CD and helmfile", () => {
   const outsideImports = sources
-    .filter((file) => !file.startsWith("server/deployers/"))
+    .filter((file) => !file.startsWith("server/repository/deployers/"))
     .flatMap((file) =>
       importsOf(file)
         .filter((imported) => /^server\/deployers\/(?:flux|argo|helmfile)\//.test(imported))
         .map((imported) => `${file} imports ${imported}`),
     );
   // The flag --helmfile names its tool, so the command line asks that tool's discovery directly.
-  expect(outsideImports.filter((entry) => entry !== "server/cli/subject.ts imports server/deployers/helmfile/discovery.ts")).toEqual([]);
+  expect(outsideImports.filter((entry) => entry !== "server/cli/subject.ts imports server/repository/deployers/helmfile/discovery.ts")).toEqual([]);
 });
 
 test("rules reach source text only through writtenText.ts, which withholds Secret values", () => {
   // The runner reads the text for positions and ignore comments, and quotes none of it.
-  const runner = ["check", "locateFinding", "missingFields"].map((name) => `server/rules/${name}.ts`);
-  const rules = sources.filter((file) => file.startsWith("server/rules/") && !runner.includes(file));
+  const runner = ["check", "locateFinding", "missingFields"].map((name) => `server/checks/rules/${name}.ts`);
+  const rules = sources.filter((file) => file.startsWith("server/checks/rules/") && !runner.includes(file));
   const sourceAccess =
     /\b(?:object|document)\??\.(?:source|text)\b|\b(?:object|document): \{[^}]*\b(?:source|text)\b|\bsource\.(?:text|root)\b|\b(?:scalarAt|nodeAt)\b|shared\/yaml\//;
   expect(rules.filter((file) => sourceAccess.test(readFileSync(path.join(root, file), "utf8")))).toEqual([]);

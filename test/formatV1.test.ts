@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { readKubeconfig } from "../server/cluster/config/kubeconfig.ts";
-import { collectConsentTerms } from "../server/cluster/transport/reach.ts";
-import { createConsent } from "../server/live/consent.ts";
+import { readKubeconfig } from "../server/io/cluster/config/kubeconfig.ts";
+import { collectConsentTerms } from "../server/io/cluster/transport/reach.ts";
+import { createConsent } from "../server/unit/liveState/consent.ts";
 import { cli } from "./support/cli.ts";
 
 const folder = path.join(import.meta.dirname, "data/formatV1");

@@ -71,13 +71,13 @@ test.each([
   },
   {
     bundle: "server",
-    holds: "server/lsp/",
+    holds: "server/editor/lsp/",
     not: ["client/", "server/cli/", "node_modules/vscode-languageclient/"],
   },
   {
     bundle: "commands",
     holds: "server/cli/",
-    not: ["client/", "server/lsp/", "node_modules/vscode-"],
+    not: ["client/", "server/editor/lsp/", "node_modules/vscode-"],
   },
 ])("the $bundle bundle contains $holds and no code of other bundles", ({ bundle, holds, not }) => {
   const inputs = bundles[bundle] ?? [];

@@ -2,11 +2,11 @@
 
 import type { applyMethods } from "../../shared/manifest/pathRules.ts";
 import type { Severity } from "../../shared/ownership/finding.ts";
-import type { Impersonation } from "../cluster/config/impersonation.ts";
-import type { HelmCapabilities } from "../cluster/ports.ts";
-import type { UnitFilter } from "../model/plan.ts";
-import type { Release, UpgradeFlags } from "../render/helm/release.ts";
-import type { FetchPolicy } from "../sources/policy.ts";
+import type { Impersonation } from "../io/cluster/config/impersonation.ts";
+import type { HelmCapabilities } from "../io/cluster/ports.ts";
+import type { UnitFilter } from "../unit/types/plan.ts";
+import type { Release, UpgradeFlags } from "../repository/render/helm/release.ts";
+import type { FetchPolicy } from "../io/remoteSources/policy.ts";
 import type { ReleaseOptions } from "./helmFlags.ts";
 
 /** Where live objects and schemas come from. */

@@ -8,7 +8,7 @@ import path from "node:path";
 import { cachedDataVersionTag } from "node:v8";
 import { Script } from "node:vm";
 import zlib from "node:zlib";
-import { writeAtomically } from "../files/writeAtomically.ts";
+import { writeAtomically } from "../io/files/writeAtomically.ts";
 
 interface CodeCache {
   readonly cachedData: Buffer;

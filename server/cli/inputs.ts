@@ -7,13 +7,13 @@ import { constants, openSync, readSync } from "node:fs";
 import { Socket } from "node:net";
 import path from "node:path";
 import { isLockedByGitCrypt } from "../../shared/manifest/gitCrypt.ts";
-import { mapConcurrently } from "../common/mapConcurrently.ts";
-import { type CrdWithFile, parseCrds } from "../files/index/customKinds.ts";
-import { isInputName, manifestExtensions } from "../files/inputNames.ts";
-import { readStream } from "../files/readStream.ts";
-import { getErrorCode, listFolder, pathExistsSync, readRegularFile, statPath } from "../files/regularFile.ts";
-import { decodeText } from "../files/textEncoding.ts";
-import type { InputFileText } from "../model/plan.ts";
+import { mapConcurrently } from "../io/async/mapConcurrently.ts";
+import { type CrdWithFile, parseCrds } from "../io/files/index/customKinds.ts";
+import { isInputName, manifestExtensions } from "../io/files/inputNames.ts";
+import { readStream } from "../io/files/readStream.ts";
+import { getErrorCode, listFolder, pathExistsSync, readRegularFile, statPath } from "../io/files/regularFile.ts";
+import { decodeText } from "../io/files/textEncoding.ts";
+import type { InputFileText } from "../unit/types/plan.ts";
 
 export interface InputReadResult {
   readonly inputs: readonly InputFileText[];

@@ -3,11 +3,11 @@
  * ownership`.
  */
 
-import type { Impersonation } from "../cluster/config/impersonation.ts";
-import type { Cluster } from "../cluster/ports.ts";
-import { cleanUpOnSignals } from "../common/exitHandlers.ts";
-import { readStream } from "../files/readStream.ts";
-import { allowBlockingReads } from "../files/regularFile.ts";
+import type { Impersonation } from "../io/cluster/config/impersonation.ts";
+import type { Cluster } from "../io/cluster/ports.ts";
+import { cleanUpOnSignals } from "../io/process/exitHandlers.ts";
+import { readStream } from "../io/files/readStream.ts";
+import { allowBlockingReads } from "../io/files/regularFile.ts";
 import { failWith } from "./exitCode.ts";
 import { limitHeapGrowth, limitHeapOfLongRun } from "./heapLimits.ts";
 import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs.ts";
@@ -63,7 +63,7 @@ async function runCli(): Promise<number> {
 
 async function loadCluster(requestTimeoutMs?: number, impersonation?: Impersonation): Promise<Cluster> {
   try {
-    return (await import("../cluster/main.ts")).createCliCluster(requestTimeoutMs, impersonation);
+    return (await import("../io/cluster/main.ts")).createCliCluster(requestTimeoutMs, impersonation);
   } catch (error) {
     // This is an installation problem, not a cluster error, so the session would not report it.
     printLine(environment.stderr, `error: cannot load the cluster client on Node ${process.versions.node}: ${String(error)}`);

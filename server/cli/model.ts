@@ -1,12 +1,12 @@
 /** Types shared by the CLI: its environment, exit codes and check results. */
 
 import type { Severity } from "../../shared/ownership/finding.ts";
-import type { Impersonation } from "../cluster/config/impersonation.ts";
-import type { Cluster } from "../cluster/ports.ts";
-import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import type { ChangedFile } from "../model/changedFiles.ts";
-import type { Plan } from "../model/plan.ts";
-import { listFindings, listReasonsNotChecked, listSentObjects } from "../plan/summary.ts";
+import type { Impersonation } from "../io/cluster/config/impersonation.ts";
+import type { Cluster } from "../io/cluster/ports.ts";
+import type { ApplyUnit } from "../repository/deployers/applyUnit.ts";
+import type { ChangedFile } from "../unit/types/changedFiles.ts";
+import type { Plan } from "../unit/types/plan.ts";
+import { listFindings, listReasonsNotChecked, listSentObjects } from "../unit/plan/summary.ts";
 import type { InputReadResult } from "./inputs.ts";
 
 /** A command's access to the outside world. Tests substitute their own. */

@@ -3,11 +3,11 @@
 import { groupBy } from "../../shared/fieldpath/collections.ts";
 import type { Applier } from "../../shared/ownership/snapshot.ts";
 import { describeLikelyApplier, formatObjectKey } from "../../shared/ownership/words.ts";
-import { describeApplier } from "../features/applierText.ts";
-import type { LiveStatus, Plan } from "../model/plan.ts";
-import { describeOtherClusters, isForOtherCluster } from "../plan/otherCluster.ts";
-import { listReasonsNotChecked, listSentObjects, listSkippedInputs, type SentObject } from "../plan/summary.ts";
-import { unknownKind } from "../rules/validity/unknownKind.ts";
+import { describeApplier } from "../checks/printers/applierText.ts";
+import type { LiveStatus, Plan } from "../unit/types/plan.ts";
+import { describeOtherClusters, isForOtherCluster } from "../unit/plan/otherCluster.ts";
+import { listReasonsNotChecked, listSentObjects, listSkippedInputs, type SentObject } from "../unit/plan/summary.ts";
+import { unknownKind } from "../checks/rules/validity/unknownKind.ts";
 import type { PlanRun } from "./model.ts";
 import { describeWrongCluster, needsShortReport, shortenNotes } from "./wrongCluster.ts";
 

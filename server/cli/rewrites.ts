@@ -2,11 +2,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { rangesTouch, type TextEdit } from "../../shared/manifest/model.ts";
-import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
-import { encodeLikeOriginal } from "../files/textEncoding.ts";
-import { writeAtomically } from "../files/writeAtomically.ts";
-import type { FileRewrite, Plan, PlannedFinding } from "../model/plan.ts";
-import { redactForCodeFrames } from "../plan/redactValues.ts";
+import { getErrorCode, readRegularFile } from "../io/files/regularFile.ts";
+import { encodeLikeOriginal } from "../io/files/textEncoding.ts";
+import { writeAtomically } from "../io/files/writeAtomically.ts";
+import type { FileRewrite, Plan, PlannedFinding } from "../unit/types/plan.ts";
+import { redactForCodeFrames } from "../unit/plan/redactValues.ts";
 import { type DiffSide, printUnifiedDiff } from "./unifiedDiff.ts";
 
 interface MergedRewrites {

@@ -2,10 +2,10 @@
 
 import path from "node:path";
 import { formatList } from "../../shared/ownership/words.ts";
-import { listKustomizationFiles } from "../catalog/renderings.ts";
-import { createKustomizationUnit } from "../catalog/units.ts";
-import { helmfileDiscovery } from "../deployers/helmfile/discovery.ts";
-import { hasKustomization } from "../deployers/sourceFolders.ts";
+import { listKustomizationFiles } from "../repository/catalog/renderings.ts";
+import { createKustomizationUnit } from "../repository/catalog/units.ts";
+import { helmfileDiscovery } from "../repository/deployers/helmfile/discovery.ts";
+import { hasKustomization } from "../repository/deployers/sourceFolders.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { resolveReleaseFromFlags } from "./chart.ts";
 import { describeUnreadable, type InputReadOptions, readInputs } from "./inputs.ts";

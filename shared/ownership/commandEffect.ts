@@ -1,4 +1,4 @@
-/** What a printed or copied command does to the cluster, as plain data. `server/rules/commands` simulates it before it is offered. */
+/** What a printed or copied command does to the cluster, as plain data. `server/checks/rules/commands` simulates it before it is offered. */
 import type { Value } from "../fieldpath/value.ts";
 
 export type CommandEffect = LiveObjectEffect | UnitEffect;

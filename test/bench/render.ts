@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createKustomizeRenderer } from "../../server/render/kustomize/renderer.ts";
+import { createKustomizeRenderer } from "../../server/repository/render/kustomize/renderer.ts";
 import { type Row, sampled } from "./figures.ts";
 import { deployment } from "./inputs.ts";
 

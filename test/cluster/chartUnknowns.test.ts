@@ -1,9 +1,9 @@
 /** Which fields the renderer marks as unknown, with the real Helm. */
 import path from "node:path";
 import { expect, inject, test } from "vitest";
-import type { Release } from "../../server/render/helm/release.ts";
-import { createChartRenderer } from "../../server/render/helm/renderer.ts";
-import type { Rendering } from "../../server/render/model.ts";
+import type { Release } from "../../server/repository/render/helm/release.ts";
+import { createChartRenderer } from "../../server/repository/render/helm/renderer.ts";
+import type { Rendering } from "../../server/repository/render/model.ts";
 import { folderWith } from "../support/folder.ts";
 import { createSourceEnvironment, startHttpServer } from "../support/remoteSources.ts";
 

@@ -1,6 +1,6 @@
 /** Runs command lines in this process on one connection to the test server, which saves reading its schemas for each. */
 import { runCommandLine } from "../../server/cli/run.ts";
-import type { Cluster } from "../../server/cluster/ports.ts";
+import type { Cluster } from "../../server/io/cluster/ports.ts";
 import type { ProgramResult } from "./runProgram.ts";
 
 export async function runInProcess(connection: Cluster, args: readonly string[], stdin: string): Promise<ProgramResult> {

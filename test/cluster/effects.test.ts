@@ -1,7 +1,7 @@
 /** What an apply does besides setting fields (removals, resets, take-overs): our prediction, and what the real server then does. */
 import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import type { ShownFinding } from "../../server/model/session.ts";
+import type { ShownFinding } from "../../server/unit/types/session.ts";
 import { findingsFor, fixedText } from "./ask.ts";
 import { applyNow, kubectlApply, playHistory, readLive } from "./play.ts";
 import { type EffectScenario, effects } from "./scenarios/effects.ts";

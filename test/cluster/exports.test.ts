@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
-import { createCluster } from "../../server/cluster/cluster.ts";
+import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { startSession } from "../support/session.ts";
 import type { ClusterObject, ClusterReply } from "./connect.ts";

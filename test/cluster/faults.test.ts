@@ -1,7 +1,7 @@
 /** What the editor shows while the network, a gateway or the API server fails, and that it recovers by itself. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { beforeAll, describe, expect, test } from "vitest";
-import type { RequestLimits } from "../../server/cluster/model.ts";
+import type { RequestLimits } from "../../server/io/cluster/model.ts";
 import type { Fault } from "./faultProxy.ts";
 import { sharedServer } from "./sharedServer.ts";
 import { createTroubledEditor, prepare, type TroubledEditor } from "./troubledEditor.ts";

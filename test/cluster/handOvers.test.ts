@@ -1,7 +1,7 @@
 /** Moves between deploy tools, with the real kubectl, Helm and Flux's library. `TEST_ALL_HAND_OVERS=1` adds every other pair of tools. */
 import { randomUUID } from "node:crypto";
 import { afterAll, expect, inject, test } from "vitest";
-import { createCluster } from "../../server/cluster/cluster.ts";
+import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
 import { playHandOver } from "./handOvers/play.ts";
 import { deployTools, handOverMatrix, type ToolId } from "./handOvers/tools.ts";

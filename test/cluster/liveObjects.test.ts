@@ -2,11 +2,11 @@
 
 import { dirname } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { createCluster } from "../../server/cluster/cluster.ts";
-import { createWorkspaceFiles } from "../../server/files/files.ts";
-import { readSettings } from "../../server/lsp/editorSettings.ts";
-import type { Session } from "../../server/model/session.ts";
-import { createSession } from "../../server/service/session/session.ts";
+import { createCluster } from "../../server/io/cluster/cluster.ts";
+import { createWorkspaceFiles } from "../../server/io/files/files.ts";
+import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
+import type { Session } from "../../server/unit/types/session.ts";
+import { createSession } from "../../server/unit/session/session.ts";
 import { listObjectReports } from "../support/objectReports.ts";
 import type { ClusterClient } from "./connect.ts";
 import { startServer } from "./server.ts";

@@ -6,7 +6,7 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
-import { hashWithProcessKey } from "../../server/files/processDigest.ts";
+import { hashWithProcessKey } from "../../server/io/files/processDigest.ts";
 import { encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";

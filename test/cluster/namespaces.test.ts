@@ -1,7 +1,7 @@
 /** Namespaces that are missing, being deleted, or not that of `-n`: refused with the same message as by the server or kubectl. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runCommandLine } from "../../server/cli/run.ts";
-import { createCluster } from "../../server/cluster/cluster.ts";
+import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { findingsFor, predictionOf } from "./ask.ts";
 import { applyNow, kubectlApply, verdictOf } from "./play.ts";
 import { deployment } from "./scenarios/deployments.ts";

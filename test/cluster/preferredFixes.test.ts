@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { findKindInCrds, parseCrds } from "../../server/files/index/customKinds.ts";
+import { findKindInCrds, parseCrds } from "../../server/io/files/index/customKinds.ts";
 import { isSameQuantity } from "../../shared/apply/quantity.ts";
 import { parseJson, printJson } from "../../shared/fieldpath/json.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";

@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { sha256 } from "../../server/sources/fetcher.ts";
+import { sha256 } from "../../server/io/remoteSources/fetcher.ts";
 import { startChartRepository, startOciRegistry } from "../support/remoteSources.ts";
 import { type CheckResult, createHelmProject } from "./helmProject.ts";
 import { sharedServer } from "./sharedServer.ts";

@@ -3,7 +3,7 @@
  * Where the server says "Required value" we must report an error, and where it accepts the manifest we must report none.
  */
 import { beforeAll, expect, test } from "vitest";
-import { checkSnapshot } from "../../server/rules/check.ts";
+import { checkSnapshot } from "../../server/checks/rules/check.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { LiveLookupResult } from "../../shared/ownership/snapshot.ts";

@@ -9,7 +9,7 @@ import fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
-import type { ObjectKey } from "../../server/cluster/ports.ts";
+import type { ObjectKey } from "../../server/io/cluster/ports.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
 import { createSourceEnvironment } from "../support/remoteSources.ts";

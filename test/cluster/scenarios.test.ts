@@ -4,7 +4,7 @@
  */
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createCliCluster } from "../../server/cluster/main.ts";
+import { createCliCluster } from "../../server/io/cluster/main.ts";
 import type { Prediction } from "../../shared/ownership/predict.ts";
 import { folderWith } from "../support/folder.ts";
 import type { LspClient } from "../support/lspClient.ts";

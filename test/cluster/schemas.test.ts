@@ -1,10 +1,10 @@
 /** The schemas and kinds that we read from a real server, and those that we bundle, are what the server describes. */
 import { expect, test, vi } from "vitest";
-import { toGroupVersionPath } from "../../server/cluster/apiPaths.ts";
-import type { ApiServerConnection } from "../../server/cluster/connection.ts";
-import type { ApiAnswer } from "../../server/cluster/model.ts";
-import { createDiscoveryClient } from "../../server/cluster/schemas/discovery.ts";
-import { createOpenApiClient } from "../../server/cluster/schemas/openapi.ts";
+import { toGroupVersionPath } from "../../server/io/cluster/apiPaths.ts";
+import type { ApiServerConnection } from "../../server/io/cluster/connection.ts";
+import type { ApiAnswer } from "../../server/io/cluster/model.ts";
+import { createDiscoveryClient } from "../../server/io/cluster/schemas/discovery.ts";
+import { createOpenApiClient } from "../../server/io/cluster/schemas/openapi.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { findBundledKind, listBundledKinds } from "../../shared/schema/bundled.ts";

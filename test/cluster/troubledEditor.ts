@@ -1,5 +1,5 @@
 /** A language server in this process, and an editor that reaches the test server through a proxy that can fail. */
-import { defaultLimits, type RequestLimits } from "../../server/cluster/model.ts";
+import { defaultLimits, type RequestLimits } from "../../server/io/cluster/model.ts";
 import type { StatusBarState } from "../../shared/messages.ts";
 import { folderWith } from "../support/folder.ts";
 import type { LspClient } from "../support/lspClient.ts";

@@ -4,7 +4,7 @@
  */
 import { beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
-import { hashWithProcessKey } from "../../server/files/processDigest.ts";
+import { hashWithProcessKey } from "../../server/io/files/processDigest.ts";
 import { encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import { getResetFields } from "../../shared/apply/resetFields.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";

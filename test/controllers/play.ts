@@ -1,6 +1,6 @@
 /** Plays scenarios with a real tool on a new cluster. Each step is taken for all of them together, which is what makes it quick. */
-import { createCluster } from "../../server/cluster/cluster.ts";
-import { createCliRequestLimits } from "../../server/cluster/model.ts";
+import { createCluster } from "../../server/io/cluster/cluster.ts";
+import { createCliRequestLimits } from "../../server/io/cluster/model.ts";
 import type { ClusterClient } from "../cluster/connect.ts";
 import { startServer } from "../cluster/server.ts";
 import { findScenarioId, readDocuments, readObjects } from "./clusterState.ts";

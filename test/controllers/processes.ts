@@ -5,7 +5,7 @@ import { openSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { createSemaphore } from "../../server/common/semaphore.ts";
+import { createSemaphore } from "../../server/io/async/semaphore.ts";
 import type { ClusterAddress } from "../cluster/connect.ts";
 
 export interface Controller {

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { getSourceCacheFolder } from "../../server/sources/resolver.ts";
+import { getSourceCacheFolder } from "../../server/io/remoteSources/resolver.ts";
 import { fetchHostNotAllowedNotification } from "../../shared/messages.ts";
 import { buildDeployers } from "../cluster/repositories/programs.ts";
 import { eventually } from "../support/eventually.ts";

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { beforeAll, describe, expect, test } from "vitest";
-import type { RemoteSource } from "../../server/sources/model.ts";
-import { getSourceCacheFolder } from "../../server/sources/resolver.ts";
+import type { RemoteSource } from "../../server/io/remoteSources/model.ts";
+import { getSourceCacheFolder } from "../../server/io/remoteSources/resolver.ts";
 import { buildDeployers } from "../cluster/repositories/programs.ts";
 import { folderWith } from "../support/folder.ts";
 import {

@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { packageInfo } from "../../scripts/releaseFiles.ts";
-import { writeFiles } from "../../server/files/temporaryFolder.ts";
+import { writeFiles } from "../../server/io/files/temporaryFolder.ts";
 import { buildKubernetes } from "../cluster/server.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");

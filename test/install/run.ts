@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { parse } from "yaml";
-import { withTemporaryFolder } from "../../server/files/temporaryFolder.ts";
+import { withTemporaryFolder } from "../../server/io/files/temporaryFolder.ts";
 import { findDocumentedBlock } from "../cluster/documentedRole.ts";
 import { isShortRun } from "../support/shortRun.ts";
 import { assertStandsAlone, installExecutable } from "./executable.ts";

@@ -2,11 +2,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { findHomeFolder } from "../../server/cluster/config/homeFolder.ts";
-import { readKubeconfig } from "../../server/cluster/config/kubeconfig.ts";
-import { findProgram } from "../../server/files/programs/findProgram.ts";
-import { toSpawnCommand } from "../../server/files/programs/spawnCommand.ts";
-import { decodeText, encodeLikeOriginal } from "../../server/files/textEncoding.ts";
+import { findHomeFolder } from "../../server/io/cluster/config/homeFolder.ts";
+import { readKubeconfig } from "../../server/io/cluster/config/kubeconfig.ts";
+import { findProgram } from "../../server/io/files/programs/findProgram.ts";
+import { toSpawnCommand } from "../../server/io/files/programs/spawnCommand.ts";
+import { decodeText, encodeLikeOriginal } from "../../server/io/files/textEncoding.ts";
 import { kubeconfigOf } from "../support/apiServer.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";

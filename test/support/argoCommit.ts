@@ -1,6 +1,6 @@
 /** A commit to a repository with one Argo CD Application, and the cluster as its last sync left it. */
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
-import type { Cluster } from "../../server/cluster/ports.ts";
+import type { Cluster } from "../../server/io/cluster/ports.ts";
 import { fromPlainJson } from "../../shared/fieldpath/value.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { cli } from "./cli.ts";

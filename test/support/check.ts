@@ -1,10 +1,10 @@
 /** Assertions on fixtures. They are exact: a missing finding fails, and so does an unexpected one. */
 
 import { expect } from "vitest";
-import type { OfferedFix, SavedFile } from "../../server/fixes/fix.ts";
-import { fixAll } from "../../server/fixes/fixAll.ts";
-import { listSimulatedFixes } from "../../server/fixes/fixes.ts";
-import { checkSnapshot } from "../../server/rules/check.ts";
+import type { OfferedFix, SavedFile } from "../../server/checks/fixes/fix.ts";
+import { fixAll } from "../../server/checks/fixes/fixAll.ts";
+import { listSimulatedFixes } from "../../server/checks/fixes/fixes.ts";
+import { checkSnapshot } from "../../server/checks/rules/check.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import type { Finding } from "../../shared/ownership/finding.ts";

@@ -1,7 +1,7 @@
 /** Command lines run in this process, with a fake cluster. */
 import path from "node:path";
 import { runCommandLine } from "../../server/cli/run.ts";
-import type { Cluster, ObjectReadResult } from "../../server/cluster/ports.ts";
+import type { Cluster, ObjectReadResult } from "../../server/io/cluster/ports.ts";
 import { createFakeCluster } from "./cluster.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");

@@ -1,5 +1,5 @@
 /** A fake cluster: its kubeconfig description, the requests it received, and its responses. */
-import type { Cluster, ClusterKind, ClusterTarget, ObjectKey, TargetDescription } from "../../server/cluster/ports.ts";
+import type { Cluster, ClusterKind, ClusterTarget, ObjectKey, TargetDescription } from "../../server/io/cluster/ports.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import type { LiveSource } from "../../shared/ownership/snapshot.ts";
 

@@ -1,7 +1,7 @@
 /** A connection to one collection of ConfigMaps, answered as an API server does: GET, paged LIST, watch. */
-import type { ApiServerConnection } from "../../server/cluster/connection.ts";
-import type { ApiAnswer } from "../../server/cluster/model.ts";
-import type { RestLocation } from "../../server/cluster/restLocation.ts";
+import type { ApiServerConnection } from "../../server/io/cluster/connection.ts";
+import type { ApiAnswer } from "../../server/io/cluster/model.ts";
+import type { RestLocation } from "../../server/io/cluster/restLocation.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 
 export interface Collection {

@@ -1,9 +1,9 @@
 /** A real connection from the cluster module for a kubeconfig file. */
 
-import { createKubeconfigResolver } from "../../server/cluster/config/kubeconfig.ts";
-import { type ApiServerConnection, createApiServerConnection } from "../../server/cluster/connection.ts";
-import type { ValueOrErrorMessage as Or, RequestLimits } from "../../server/cluster/model.ts";
-import { resolveEndpoint } from "../../server/cluster/transport/endpoint.ts";
+import { createKubeconfigResolver } from "../../server/io/cluster/config/kubeconfig.ts";
+import { type ApiServerConnection, createApiServerConnection } from "../../server/io/cluster/connection.ts";
+import type { ValueOrErrorMessage as Or, RequestLimits } from "../../server/io/cluster/model.ts";
+import { resolveEndpoint } from "../../server/io/cluster/transport/endpoint.ts";
 import { patientLimits } from "./patientLimits.ts";
 
 export function connectTo(

@@ -1,6 +1,6 @@
 /** A fake connection: serves configured responses and records requests. */
-import type { ApiServerConnection } from "../../server/cluster/connection.ts";
-import type { ApiAnswer, ApiRequest } from "../../server/cluster/model.ts";
+import type { ApiServerConnection } from "../../server/io/cluster/connection.ts";
+import type { ApiAnswer, ApiRequest } from "../../server/io/cluster/model.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 
 export interface FakeConnection extends ApiServerConnection {

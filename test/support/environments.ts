@@ -1,7 +1,7 @@
 /** Repositories with several environments, and fake clusters that run one of them. */
 
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
-import type { Cluster } from "../../server/cluster/ports.ts";
+import type { Cluster } from "../../server/io/cluster/ports.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { cli } from "./cli.ts";

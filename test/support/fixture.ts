@@ -28,10 +28,10 @@
  * In YAML, a missing apiVersion, kind (of the live object), metadata.name or metadata.namespace gets a default.
  */
 
-import { findReinstall } from "../../server/analysis/reinstalls.ts";
-import { findOtherTrackingUnit } from "../../server/deployers/otherUnit.ts";
-import { adjustApplierForDeployer, resolvePrunedObjects } from "../../server/deployers/policy.ts";
-import { readObjectKey } from "../../server/live/liveStore.ts";
+import { findReinstall } from "../../server/unit/analysis/reinstalls.ts";
+import { findOtherTrackingUnit } from "../../server/repository/deployers/otherUnit.ts";
+import { adjustApplierForDeployer, resolvePrunedObjects } from "../../server/repository/deployers/policy.ts";
+import { readObjectKey } from "../../server/unit/liveState/liveStore.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../shared/manifest/documents.ts";

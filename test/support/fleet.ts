@@ -2,8 +2,8 @@
 import { cpSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import type { JsonReport } from "../../server/cli/jsonReport.ts";
-import type { Cluster, ObjectKey } from "../../server/cluster/ports.ts";
-import { readObjectKey } from "../../server/live/liveStore.ts";
+import type { Cluster, ObjectKey } from "../../server/io/cluster/ports.ts";
+import { readObjectKey } from "../../server/unit/liveState/liveStore.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";

@@ -4,7 +4,7 @@
  */
 import { expect, onTestFinished } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
-import type { LocatedFix, ShownFinding } from "../../server/model/session.ts";
+import type { LocatedFix, ShownFinding } from "../../server/unit/types/session.ts";
 import { lastAppliedAnnotation } from "../../shared/apply/lastApplied.ts";
 import { encodeManagedFields } from "../../shared/apply/managedFields.ts";
 import type { ObjectWithManagedFields } from "../../shared/apply/model.ts";

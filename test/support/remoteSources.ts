@@ -5,10 +5,10 @@ import http, { type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { afterAll, expect } from "vitest";
-import { packTgzArchive } from "../../server/sources/archive.ts";
-import { sha256 } from "../../server/sources/fetcher.ts";
-import type { RemoteSourceResolver } from "../../server/sources/model.ts";
-import { createSourceResolver, type SourceResolverOptions } from "../../server/sources/resolver.ts";
+import { packTgzArchive } from "../../server/io/remoteSources/archive.ts";
+import { sha256 } from "../../server/io/remoteSources/fetcher.ts";
+import type { RemoteSourceResolver } from "../../server/io/remoteSources/model.ts";
+import { createSourceResolver, type SourceResolverOptions } from "../../server/io/remoteSources/resolver.ts";
 import { folderWith } from "./folder.ts";
 
 type Files = Readonly<Record<string, string>>;

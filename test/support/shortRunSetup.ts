@@ -11,7 +11,7 @@ const filesByStride: Readonly<Record<number, string>> = {
       hostile/charts hostile/commandLine hostile/consent hostile/kubeconfigs hostile/kustomizations hostile/sources`,
   4: `cluster/chartLookups cluster/dataSafety cluster/kustomizeDifferential cluster/migration cluster/randomWrites cluster/references
       cluster/releaseState cluster/remoteBases cluster/remoteUnits hostile/clusters hostile/shown`,
-  5: "cluster/chartCrds cluster/helmfileServerSide hostile/specialFiles hostile/texts server/fixes/fixes.property",
+  5: "cluster/chartCrds cluster/helmfileServerSide hostile/specialFiles hostile/texts server/checks/fixes/fixes.property",
   8: "cluster/chartRelease cluster/helmUpgrades cluster/leaveToOwner cluster/verdicts",
   10: "cluster/chartRendering cluster/overlays cluster/overrideFixes cluster/requiredFields",
 };

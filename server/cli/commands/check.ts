@@ -1,8 +1,8 @@
 /** The `check` command: reports why and where applying these files would fail. */
 
 import path from "node:path";
-import { getErrorCode } from "../../files/regularFile.ts";
-import { writeAtomically } from "../../files/writeAtomically.ts";
+import { getErrorCode } from "../../io/files/regularFile.ts";
+import { writeAtomically } from "../../io/files/writeAtomically.ts";
 import type { CheckOptions } from "../arguments.ts";
 import { planFlags } from "../ciFlags.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";

@@ -3,9 +3,9 @@
  * a diff, and edits the files with `--write`.
  */
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { describeWhatNewClusterLacks } from "../../fixes/unowned/unownedFields.ts";
-import type { FileRewrite } from "../../model/plan.ts";
-import { countActions, listFindings } from "../../plan/summary.ts";
+import { describeWhatNewClusterLacks } from "../../checks/fixes/unowned/unownedFields.ts";
+import type { FileRewrite } from "../../unit/types/plan.ts";
+import { countActions, listFindings } from "../../unit/plan/summary.ts";
 import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, inputFlags, managerFlags } from "../flagGroups.ts";

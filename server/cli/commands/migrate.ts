@@ -1,7 +1,7 @@
 /** The `migrate` command: previews the migration to server-side apply, or with `--retire` that from another tool, and prints its commands. */
 
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { writeUndoScript } from "../../migrate/commands.ts";
+import { writeUndoScript } from "../../commit/migrate/commands.ts";
 import {
   describeUndo,
   formatMigrationPlan,
@@ -9,9 +9,9 @@ import {
   type MigrationPlan,
   mergeMigrationPlans,
   planMigration,
-} from "../../migrate/plan.ts";
-import type { Plan } from "../../model/plan.ts";
-import { estimatedRemovalsNote } from "../../plan/planFile.ts";
+} from "../../commit/migrate/plan.ts";
+import type { Plan } from "../../unit/types/plan.ts";
+import { estimatedRemovalsNote } from "../../unit/plan/planFile.ts";
 import { defaultCheckOptions, type MigrateOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "../flagGroups.ts";

@@ -4,8 +4,8 @@
 import { statSync } from "node:fs";
 import path from "node:path";
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { getErrorCode } from "../../files/regularFile.ts";
-import { writeAtomically } from "../../files/writeAtomically.ts";
+import { getErrorCode } from "../../io/files/regularFile.ts";
+import { writeAtomically } from "../../io/files/writeAtomically.ts";
 import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flagGroups.ts";

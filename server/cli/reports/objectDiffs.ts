@@ -3,11 +3,11 @@
 import { dirname } from "node:path";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { listFieldOwners } from "../../features/fieldOwners.ts";
-import { type PrintedObjectYaml, printBeforeAndAfter } from "../../features/stateDiff.ts";
-import { toSlashes } from "../../files/findFiles.ts";
-import type { BeforeAfterStates, InputChange, Plan, PlanAction, PlannedObject } from "../../model/plan.ts";
-import { isDeferred, isUncertain } from "../../plan/fate.ts";
+import { listFieldOwners } from "../../checks/printers/fieldOwners.ts";
+import { type PrintedObjectYaml, printBeforeAndAfter } from "../../checks/printers/stateDiff.ts";
+import { toSlashes } from "../../io/files/findFiles.ts";
+import type { BeforeAfterStates, InputChange, Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
+import { isDeferred, isUncertain } from "../../unit/plan/fate.ts";
 import type { PlanRequest } from "../planInputs.ts";
 import { sanitizeLine } from "../printable.ts";
 import { type DiffSide, listDiffLines, printUnifiedDiff } from "../unifiedDiff.ts";

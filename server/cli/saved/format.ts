@@ -10,7 +10,7 @@ import type {
   ObjectReadResult,
   ReleaseObjects,
   ReleaseRevision,
-} from "../../cluster/ports.ts";
+} from "../../io/cluster/ports.ts";
 
 export interface SavedCluster {
   context: string;

@@ -3,7 +3,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Atom, SchemaType, TypeRef } from "../../../shared/schema/model.ts";
-import type { Cluster, ClusterTarget } from "../../cluster/ports.ts";
+import type { Cluster, ClusterTarget } from "../../io/cluster/ports.ts";
 import { createEmptySavedCluster, type SavedCluster, toListId, toRequestId } from "./format.ts";
 
 export interface ClusterResponseRecorder {

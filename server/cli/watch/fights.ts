@@ -9,8 +9,8 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { isContested, updateOwnershipHistory } from "../../../shared/ownership/fields/ownershipChanges.ts";
 import type { LiveObject, OwnershipChange } from "../../../shared/ownership/snapshot.ts";
-import { LRUCache } from "../../common/lruCache.ts";
-import { hashWithProcessKey } from "../../files/processDigest.ts";
+import { LRUCache } from "../../io/caching/lruCache.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { Manager, ValueChange } from "./attribution.ts";
 
 export interface Fight {

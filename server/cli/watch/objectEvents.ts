@@ -6,8 +6,8 @@
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { getUid } from "../../../shared/ownership/text/kubectlCommands.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import type { ObjectReadResult } from "../../cluster/ports.ts";
-import { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer } from "../../live/liveAnswers.ts";
+import type { ObjectReadResult } from "../../io/cluster/ports.ts";
+import { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer } from "../../unit/liveState/liveAnswers.ts";
 import { attributeChanges, type Manager, type OwnerChange, type ValueChange } from "./attribution.ts";
 import { createFightTracker, type Fight } from "./fights.ts";
 

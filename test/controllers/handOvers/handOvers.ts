@@ -1,6 +1,6 @@
 /** `npm run test:controllers -- --hand-overs`: plays the moves to and from Flux and Argo CD with their real controllers. */
 import { dirname } from "node:path";
-import { createCluster } from "../../../server/cluster/cluster.ts";
+import { createCluster } from "../../../server/io/cluster/cluster.ts";
 import { playHandOver } from "../../cluster/handOvers/play.ts";
 import { type DeployTool, deployTools, handOverMatrix, type Site, type ToolId } from "../../cluster/handOvers/tools.ts";
 import { printYaml } from "../generate/print.ts";

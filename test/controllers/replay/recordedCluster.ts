@@ -8,7 +8,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { createCluster } from "../../../server/cluster/cluster.ts";
+import { createCluster } from "../../../server/io/cluster/cluster.ts";
 import { toApiPath } from "../clusterState.ts";
 import { withFiles } from "../folders.ts";
 import { getAt, type Json, listAt, type Manifest } from "../manifest.ts";

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { posix } from "node:path";
 import { parse } from "yaml";
-import { packTgzArchive } from "../../../server/sources/archive.ts";
+import { packTgzArchive } from "../../../server/io/remoteSources/archive.ts";
 import type { ClusterClient } from "../../cluster/connect.ts";
 import { patchAs } from "../generate/applicationSteps.ts";
 import { printYaml } from "../generate/print.ts";

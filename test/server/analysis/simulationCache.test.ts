@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { simulateEditsCached } from "../../../server/analysis/fileFixes.ts";
-import { checkSnapshot } from "../../../server/rules/check.ts";
+import { simulateEditsCached } from "../../../server/unit/analysis/fileFixes.ts";
+import { checkSnapshot } from "../../../server/checks/rules/check.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";

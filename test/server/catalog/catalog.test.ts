@@ -2,7 +2,7 @@
 import { symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { RemoteSource, RemoteSourceResolver } from "../../../server/sources/model.ts";
+import type { RemoteSource, RemoteSourceResolver } from "../../../server/io/remoteSources/model.ts";
 import { fromPlainJson, stringAt } from "../../../shared/fieldpath/value.ts";
 import { configMap, deployerObject, namesOf, openCatalog } from "../../support/catalog.ts";
 import { cli } from "../../support/cli.ts";

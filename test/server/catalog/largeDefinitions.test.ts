@@ -1,7 +1,7 @@
 /** Builds share the parse of a large file of CRDs, and locate the fields of its schemas on demand. */
 import path from "node:path";
 import { expect, test } from "vitest";
-import { findKindInCrds, listCrdsLazily } from "../../../server/files/index/customKinds.ts";
+import { findKindInCrds, listCrdsLazily } from "../../../server/io/files/index/customKinds.ts";
 import { deployerObject, openCatalog } from "../../support/catalog.ts";
 
 const definition = `apiVersion: apiextensions.k8s.io/v1

@@ -1,7 +1,7 @@
 /** Folders and charts whose only deployer is one of their own objects. */
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { RemoteSourceResolver } from "../../../server/sources/model.ts";
+import type { RemoteSourceResolver } from "../../../server/io/remoteSources/model.ts";
 import { fromPlainJson, stringAt } from "../../../shared/fieldpath/value.ts";
 import { configMap, deployerObject, openCatalog } from "../../support/catalog.ts";
 import { folderWith } from "../../support/folder.ts";

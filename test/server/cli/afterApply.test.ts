@@ -2,7 +2,7 @@
 import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import type { Cluster } from "../../../server/cluster/ports.ts";
+import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import * as argo from "../../support/argoCommit.ts";
 import { cli } from "../../support/cli.ts";

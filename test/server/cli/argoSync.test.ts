@@ -1,9 +1,9 @@
 /** The verdict of an Application, and what it means for each object, in the command line and the editor. */
 import { expect, test } from "vitest";
-import { findComparisonError, listSkippedPatternWarnings } from "../../../server/deployers/argo/comparisonErrors.ts";
-import { runSync } from "../../../server/deployers/argo/sync/syncDecision.ts";
-import { toControllerObject } from "../../../server/deployers/deployer.ts";
-import type { ApplyStep } from "../../../server/deployers/unitRun.ts";
+import { findComparisonError, listSkippedPatternWarnings } from "../../../server/repository/deployers/argo/comparisonErrors.ts";
+import { runSync } from "../../../server/repository/deployers/argo/sync/syncDecision.ts";
+import { toControllerObject } from "../../../server/repository/deployers/deployer.ts";
+import type { ApplyStep } from "../../../server/repository/deployers/unitRun.ts";
 import { fromPlainJson, valueAt } from "../../../shared/fieldpath/value.ts";
 import {
   brokenConfig,

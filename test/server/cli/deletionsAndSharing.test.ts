@@ -1,7 +1,7 @@
 /** Deleted and shared objects in the plan of a Flux Kustomization. */
 import { expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
-import type { ObjectReadResult } from "../../../server/cluster/ports.ts";
+import type { ObjectReadResult } from "../../../server/io/cluster/ports.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 import { objectOf } from "../../support/snapshots.ts";

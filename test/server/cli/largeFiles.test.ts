@@ -3,8 +3,8 @@ import { truncateSync } from "node:fs";
 import path from "node:path";
 import { expect, test, vi } from "vitest";
 import type { JsonUnit } from "../../../server/cli/jsonReport.ts";
-import { asyncFileSyscalls, syncFileSyscalls } from "../../../server/files/fileCalls.ts";
-import { createErrorWithCode } from "../../../server/files/regularFile.ts";
+import { asyncFileSyscalls, syncFileSyscalls } from "../../../server/io/files/fileCalls.ts";
+import { createErrorWithCode } from "../../../server/io/files/regularFile.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import type { ObjectReadResult } from "../../../server/cluster/ports.ts";
+import type { ObjectReadResult } from "../../../server/io/cluster/ports.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";

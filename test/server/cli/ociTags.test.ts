@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
-import { pinOciChartAdvice } from "../../../server/sources/address.ts";
+import { pinOciChartAdvice } from "../../../server/io/remoteSources/address.ts";
 import { deployerObject } from "../../support/catalog.ts";
 import { cli } from "../../support/cli.ts";
 import { createFakeCluster } from "../../support/cluster.ts";

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "nod
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
-import { packTgzArchive } from "../../../server/sources/archive.ts";
+import { packTgzArchive } from "../../../server/io/remoteSources/archive.ts";
 import { configMap, deployerObject } from "../../support/catalog.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";

@@ -1,8 +1,8 @@
 /** The checks of a release as a whole, and what a chart may look up. test/cluster/chartRelease.test.ts compares them with the real Helm. */
 import { expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
-import type { Cluster } from "../../../server/cluster/ports.ts";
-import { readLookup } from "../../../server/live/chartLookups.ts";
+import type { Cluster } from "../../../server/io/cluster/ports.ts";
+import { readLookup } from "../../../server/unit/liveState/chartLookups.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import { cli } from "../../support/cli.ts";

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { isSameRepository } from "../../../server/files/git/gitUrls.ts";
+import { isSameRepository } from "../../../server/io/files/git/gitUrls.ts";
 import {
   application,
   applied,

@@ -1,7 +1,7 @@
 /** `check --helm` where the upgrade reuses the values of the last release. */
 import { expect, test } from "vitest";
 import { runCommandLine } from "../../../server/cli/run.ts";
-import type { Cluster, ReleaseQuery } from "../../../server/cluster/ports.ts";
+import type { Cluster, ReleaseQuery } from "../../../server/io/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import { createFakeCluster } from "../../support/cluster.ts";

@@ -3,7 +3,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import { runCommandLine } from "../../../server/cli/run.ts";
-import type { Cluster } from "../../../server/cluster/ports.ts";
+import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 

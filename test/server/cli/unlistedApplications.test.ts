@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
 import { printSavedCluster } from "../../../server/cli/saved/format.ts";
 import { createClusterResponseRecorder } from "../../../server/cli/saved/record.ts";
-import type { Cluster, ObjectList } from "../../../server/cluster/ports.ts";
+import type { Cluster, ObjectList } from "../../../server/io/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { cli } from "../../support/cli.ts";

@@ -1,6 +1,6 @@
 import { memoryUsage } from "node:process";
 import { expect, test } from "vitest";
-import { parseApiResponse } from "../../../server/cluster/answers.ts";
+import { parseApiResponse } from "../../../server/io/cluster/answers.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { collectGarbage } from "../../support/collectGarbage.ts";
 

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from "vitest";
-import { createCluster } from "../../../server/cluster/cluster.ts";
-import type { Cluster, ClusterTarget, ObjectKey } from "../../../server/cluster/ports.ts";
+import { createCluster } from "../../../server/io/cluster/cluster.ts";
+import type { Cluster, ClusterTarget, ObjectKey } from "../../../server/io/cluster/ports.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { type ApiServer, certificateFile, failure, startApiServer } from "../../support/apiServer.ts";
 import { patientLimits } from "../../support/patientLimits.ts";

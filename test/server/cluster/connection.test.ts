@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib";
 import { afterEach, expect, test, vi } from "vitest";
-import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
-import type { RequestLimits } from "../../../server/cluster/model.ts";
+import type { ApiServerConnection } from "../../../server/io/cluster/connection.ts";
+import type { RequestLimits } from "../../../server/io/cluster/model.ts";
 import { type Answer, type ApiServer, dataFile, failure, startApiServer } from "../../support/apiServer.ts";
 import { connectTo } from "../../support/connectTo.ts";
 import { eventually } from "../../support/eventually.ts";

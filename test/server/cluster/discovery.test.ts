@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { createDiscoveryClient } from "../../../server/cluster/schemas/discovery.ts";
+import { createDiscoveryClient } from "../../../server/io/cluster/schemas/discovery.ts";
 import { fakeConnection } from "../../support/connection.ts";
 
 const never = new AbortController().signal;

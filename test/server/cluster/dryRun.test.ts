@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
-import { createDryRunSender } from "../../../server/cluster/dryRun.ts";
-import type { ApiAnswer, ApiRequest } from "../../../server/cluster/model.ts";
-import type { DryRunAnswer } from "../../../server/cluster/ports.ts";
-import type { RestLocation } from "../../../server/cluster/restLocation.ts";
-import type { OpenApiClient } from "../../../server/cluster/schemas/openapi.ts";
+import type { ApiServerConnection } from "../../../server/io/cluster/connection.ts";
+import { createDryRunSender } from "../../../server/io/cluster/dryRun.ts";
+import type { ApiAnswer, ApiRequest } from "../../../server/io/cluster/model.ts";
+import type { DryRunAnswer } from "../../../server/io/cluster/ports.ts";
+import type { RestLocation } from "../../../server/io/cluster/restLocation.ts";
+import type { OpenApiClient } from "../../../server/io/cluster/schemas/openapi.ts";
 import { parseJson, printJson } from "../../../shared/fieldpath/json.ts";
 
 const place: RestLocation = {

@@ -1,8 +1,8 @@
 /** Servers behind gateways that throttle, redirect, add a path prefix or present their own certificate. */
 import { expect, onTestFinished, test } from "vitest";
-import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
-import { createCliRequestLimits, type RequestLimits } from "../../../server/cluster/model.ts";
-import { createOpenApiClient } from "../../../server/cluster/schemas/openapi.ts";
+import type { ApiServerConnection } from "../../../server/io/cluster/connection.ts";
+import { createCliRequestLimits, type RequestLimits } from "../../../server/io/cluster/model.ts";
+import { createOpenApiClient } from "../../../server/io/cluster/schemas/openapi.ts";
 import { type Answer, type ApiServer, dataFile, startApiServer } from "../../support/apiServer.ts";
 import { connectTo } from "../../support/connectTo.ts";
 import { exec, plugin } from "../../support/credentialCases.ts";

@@ -1,9 +1,9 @@
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { parseApiResponse } from "../../../server/cluster/answers.ts";
-import type { ApiAnswer } from "../../../server/cluster/model.ts";
-import type { StoredReleaseResult } from "../../../server/cluster/ports.ts";
-import { listHelmReleases, readStoredRelease } from "../../../server/cluster/releases/helmReleases.ts";
+import { parseApiResponse } from "../../../server/io/cluster/answers.ts";
+import type { ApiAnswer } from "../../../server/io/cluster/model.ts";
+import type { StoredReleaseResult } from "../../../server/io/cluster/ports.ts";
+import { listHelmReleases, readStoredRelease } from "../../../server/io/cluster/releases/helmReleases.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 
 const base64 = (content: string | Buffer): string => Buffer.from(content).toString("base64");

@@ -1,11 +1,11 @@
 /** Malicious servers and manifests: responses are bounded, and a manifest cannot choose the API path. */
 import net from "node:net";
 import { afterEach, expect, test } from "vitest";
-import { createCluster } from "../../../server/cluster/cluster.ts";
-import { createCachedFileReader } from "../../../server/cluster/config/fileContents.ts";
-import type { RequestLimits } from "../../../server/cluster/model.ts";
-import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../../server/cluster/ports.ts";
-import type { SchemaDiskCache } from "../../../server/cluster/schemas/schemaFiles.ts";
+import { createCluster } from "../../../server/io/cluster/cluster.ts";
+import { createCachedFileReader } from "../../../server/io/cluster/config/fileContents.ts";
+import type { RequestLimits } from "../../../server/io/cluster/model.ts";
+import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../../server/io/cluster/ports.ts";
+import type { SchemaDiskCache } from "../../../server/io/cluster/schemas/schemaFiles.ts";
 import { getFieldType, resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import { type Answer, type ApiServer, kubeconfigOf, startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";

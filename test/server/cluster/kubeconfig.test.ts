@@ -1,7 +1,7 @@
 import os from "node:os";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createKubeconfigResolver, listKubeconfigFiles, readKubeconfig, resolveTarget } from "../../../server/cluster/config/kubeconfig.ts";
+import { createKubeconfigResolver, listKubeconfigFiles, readKubeconfig, resolveTarget } from "../../../server/io/cluster/config/kubeconfig.ts";
 import { folderWith } from "../../support/folder.ts";
 import { kubeconfigCases } from "../../support/kubeconfigCases.ts";
 

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createKubeconfigResolver } from "../../../server/cluster/config/kubeconfig.ts";
+import { createKubeconfigResolver } from "../../../server/io/cluster/config/kubeconfig.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const target = { kubeconfig: undefined, context: undefined, namespace: undefined };

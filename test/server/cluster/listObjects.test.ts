@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { listObjects } from "../../../server/cluster/listObjects.ts";
+import { listObjects } from "../../../server/io/cluster/listObjects.ts";
 import { fakeConnection } from "../../support/connection.ts";
 
 const resource = { apiVersion: "a.test/v1", kind: "App", plural: "apps", usualNamespace: "apps" };

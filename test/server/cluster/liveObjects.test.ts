@@ -1,7 +1,7 @@
 /** The requests made for many objects, their order and their results. */
 import { expect, test } from "vitest";
-import { createLiveObjectReader } from "../../../server/cluster/liveObjects.ts";
-import type { ObjectReadResult } from "../../../server/cluster/ports.ts";
+import { createLiveObjectReader } from "../../../server/io/cluster/liveObjects.ts";
+import type { ObjectReadResult } from "../../../server/io/cluster/ports.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { type Collection, startCollection } from "../../support/collection.ts";
 import { eventually } from "../../support/eventually.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { buildKindSchema, joinOpenApiDefinitions, splitOpenApiDefinitions } from "../../../server/cluster/schemas/openApiDocument.ts";
+import { buildKindSchema, joinOpenApiDefinitions, splitOpenApiDefinitions } from "../../../server/io/cluster/schemas/openApiDocument.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { tooManyValuesMessage } from "../../../shared/fieldpath/jsonReader.ts";
 import { schemaFromOpenApi } from "../../../shared/schema/fromOpenApi.ts";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { createOpenApiClient, type OpenApiClient } from "../../../server/cluster/schemas/openapi.ts";
-import type { SchemaDiskCache } from "../../../server/cluster/schemas/schemaFiles.ts";
+import { createOpenApiClient, type OpenApiClient } from "../../../server/io/cluster/schemas/openapi.ts";
+import type { SchemaDiskCache } from "../../../server/io/cluster/schemas/schemaFiles.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { checkPluginPolicy } from "../../../server/cluster/config/pluginPolicy.ts";
+import { checkPluginPolicy } from "../../../server/io/cluster/config/pluginPolicy.ts";
 import { folderWith } from "../../support/folder.ts";
 import { kuberc, pluginPolicies } from "../../support/pluginPolicies.ts";
 

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from "vitest";
-import { parseClusterEntry } from "../../../server/cluster/config/kubeconfigFile.ts";
-import { resolveRoute } from "../../../server/cluster/transport/route.ts";
+import { parseClusterEntry } from "../../../server/io/cluster/config/kubeconfigFile.ts";
+import { resolveRoute } from "../../../server/io/cluster/transport/route.ts";
 import { type ApiServer, certificateFile, startApiServer } from "../../support/apiServer.ts";
 import { connectTo } from "../../support/connectTo.ts";
 import { type PlayedProxy, type ProxyOptions, startHttpProxy, startSocksProxy } from "../../support/proxies.ts";

@@ -1,9 +1,9 @@
 /** The identity that a user consents to: a digest of every program, file and address used, which a new sign-in does not change. */
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createCluster } from "../../../server/cluster/cluster.ts";
-import { createKubeconfigResolver } from "../../../server/cluster/config/kubeconfig.ts";
-import type { TargetDescription } from "../../../server/cluster/ports.ts";
+import { createCluster } from "../../../server/io/cluster/cluster.ts";
+import { createKubeconfigResolver } from "../../../server/io/cluster/config/kubeconfig.ts";
+import type { TargetDescription } from "../../../server/io/cluster/ports.ts";
 import { kubeconfigOf, startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
-import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
-import type { ReleaseObjects } from "../../../server/cluster/ports.ts";
-import { createReleaseExistenceReader } from "../../../server/cluster/releases/releaseExistence.ts";
+import type { ApiServerConnection } from "../../../server/io/cluster/connection.ts";
+import type { ReleaseObjects } from "../../../server/io/cluster/ports.ts";
+import { createReleaseExistenceReader } from "../../../server/io/cluster/releases/releaseExistence.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 
 type Answer = Awaited<ReturnType<ApiServerConnection["send"]>>;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { ApiAnswer, ApiRequest } from "../../../server/cluster/model.ts";
-import { createReleaseObjectFinder } from "../../../server/cluster/releases/releaseObjects.ts";
+import type { ApiAnswer, ApiRequest } from "../../../server/io/cluster/model.ts";
+import { createReleaseObjectFinder } from "../../../server/io/cluster/releases/releaseObjects.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 
 const denied: ApiAnswer = { state: "denied", message: "forbidden" };

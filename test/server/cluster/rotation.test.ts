@@ -2,8 +2,8 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import type { ApiServerConnection } from "../../../server/cluster/connection.ts";
-import { defaultLimits, type RequestLimits } from "../../../server/cluster/model.ts";
+import type { ApiServerConnection } from "../../../server/io/cluster/connection.ts";
+import { defaultLimits, type RequestLimits } from "../../../server/io/cluster/model.ts";
 import { type Answer, type ApiServer, dataFile, failure, startApiServer } from "../../support/apiServer.ts";
 import { connectTo } from "../../support/connectTo.ts";
 import { exec, plugin } from "../../support/credentialCases.ts";

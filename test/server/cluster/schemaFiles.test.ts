@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, statSync, truncateSync, utimesSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createSchemaDiskCache } from "../../../server/cluster/schemas/schemaFiles.ts";
-import { findCacheFolder } from "../../../server/files/cacheFolder.ts";
+import { createSchemaDiskCache } from "../../../server/io/cluster/schemas/schemaFiles.ts";
+import { findCacheFolder } from "../../../server/io/files/cacheFolder.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const named = (name: string) => JSON.stringify({ components: { schemas: { [name]: { type: "object" } } } });

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { createSingleFlightCache, type SingleFlightCache } from "../../../server/cluster/singleFlightCache.ts";
+import { createSingleFlightCache, type SingleFlightCache } from "../../../server/io/cluster/singleFlightCache.ts";
 import { collectGarbage } from "../../support/collectGarbage.ts";
 
 interface Answer {

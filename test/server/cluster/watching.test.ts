@@ -1,8 +1,8 @@
 /** Watch events and the requests they cost, on a fake clock. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { createLiveObjectReader } from "../../../server/cluster/liveObjects.ts";
-import { createWatcher } from "../../../server/cluster/watching.ts";
-import { createSemaphore } from "../../../server/common/semaphore.ts";
+import { createLiveObjectReader } from "../../../server/io/cluster/liveObjects.ts";
+import { createWatcher } from "../../../server/io/cluster/watching.ts";
+import { createSemaphore } from "../../../server/io/async/semaphore.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { type Collection, startCollection } from "../../support/collection.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createSemaphore } from "../../../server/common/semaphore.ts";
+import { createSemaphore } from "../../../server/io/async/semaphore.ts";
 
 test("runs waiters in order, and an aborted or failed one blocks no other", async () => {
   const semaphore = createSemaphore(1);

@@ -1,6 +1,6 @@
 /** An Application whose kustomization has `helmCharts`, while the repository does not configure `--enable-helm`. */
 import { expect, test } from "vitest";
-import { findComparisonError } from "../../../server/deployers/argo/comparisonErrors.ts";
+import { findComparisonError } from "../../../server/repository/deployers/argo/comparisonErrors.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 
 const unit = {

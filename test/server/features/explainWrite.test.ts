@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { buildWriteDiff, describeChangedFields, explainWrite } from "../../../server/features/explainWrite.ts";
-import { parseRequestBody } from "../../../server/queries/writes.ts";
+import { buildWriteDiff, describeChangedFields, explainWrite } from "../../../server/checks/printers/explainWrite.ts";
+import { parseRequestBody } from "../../../server/unit/queries/writes.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
 import { readFixture } from "../../support/fixture.ts";

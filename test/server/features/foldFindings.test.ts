@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { limitInformationFindings } from "../../../server/features/foldFindings.ts";
+import { limitInformationFindings } from "../../../server/checks/printers/foldFindings.ts";
 import type { Severity } from "../../../shared/ownership/finding.ts";
 
 const finding = (text: string, at: number) => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type HoverAction, selectHoverActions } from "../../../server/features/hover.ts";
+import { type HoverAction, selectHoverActions } from "../../../server/checks/hovers/hover.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { applier } from "../../support/snapshots.ts";

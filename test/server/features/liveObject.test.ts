@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { printLiveObjectWithOwners } from "../../../server/features/liveObject.ts";
-import { hashWithProcessKey } from "../../../server/files/processDigest.ts";
+import { printLiveObjectWithOwners } from "../../../server/checks/printers/liveObject.ts";
+import { hashWithProcessKey } from "../../../server/io/files/processDigest.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { marked } from "marked";
 import { expect, test } from "vitest";
-import { buildHover } from "../../../server/features/hover.ts";
-import { escapeMarkdown, formatCode } from "../../../server/features/markdown.ts";
+import { buildHover } from "../../../server/checks/hovers/hover.ts";
+import { escapeMarkdown, formatCode } from "../../../server/checks/printers/markdown.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { applier, documentsOf, savedLive, snapshot } from "../../support/snapshots.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { buildMigrationDiff } from "../../../server/features/migration.ts";
+import { buildMigrationDiff } from "../../../server/checks/printers/migration.ts";
 import { readFixture } from "../../support/fixture.ts";
 
 /** A line diff of both documents, with + and - prefixes. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { toEditorNextStep } from "../../../server/views/unitTree.ts";
+import { toEditorNextStep } from "../../../server/editor/views/unitTree.ts";
 
 test.each([
   ["Read it with --read-release, or from the status bar", /choose "Helm's last release"$/],

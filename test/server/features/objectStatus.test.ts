@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { describePlanStatus } from "../../../server/queries/statusItem.ts";
+import { describePlanStatus } from "../../../server/editor/queries/statusItem.ts";
 import type { StatusIcon } from "../../../shared/messages.ts";
 import type { Applier, LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";

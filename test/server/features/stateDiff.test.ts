@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type ObjectBeforeAndAfter, printBeforeAndAfter } from "../../../server/features/stateDiff.ts";
-import { hashWithProcessKey } from "../../../server/files/processDigest.ts";
+import { type ObjectBeforeAndAfter, printBeforeAndAfter } from "../../../server/checks/printers/stateDiff.ts";
+import { hashWithProcessKey } from "../../../server/io/files/processDigest.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { createKeyedItemElement, equalPaths, field, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { createProjectConfigs } from "../../../server/files/projectConfig.ts";
+import { createProjectConfigs } from "../../../server/io/files/projectConfig.ts";
 import { folderWith } from "../../support/folder.ts";
 
 /** "name namespace chart values…" for each release that the file is a part of. */

@@ -1,8 +1,8 @@
 import { rmSync, utimesSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { createWorkspaceFiles, type WorkspaceFilesOptions } from "../../../server/files/files.ts";
-import { createWorkspaceCrdIndex, parseCrds } from "../../../server/files/index/customKinds.ts";
+import { createWorkspaceFiles, type WorkspaceFilesOptions } from "../../../server/io/files/files.ts";
+import { createWorkspaceCrdIndex, parseCrds } from "../../../server/io/files/index/customKinds.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
 import { getFieldType, resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import { folderWith } from "../../support/folder.ts";

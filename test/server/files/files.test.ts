@@ -1,8 +1,8 @@
 import { rmSync, symlinkSync, utimesSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { createWorkspaceFiles } from "../../../server/files/files.ts";
-import type { SavedLiveObjectQuery } from "../../../server/files/savedObjects.ts";
+import { createWorkspaceFiles } from "../../../server/io/files/files.ts";
+import type { SavedLiveObjectQuery } from "../../../server/io/files/savedObjects.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { folderWith } from "../../support/folder.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { createParsedFileCache } from "../../../server/files/parsedFiles.ts";
-import { limitExceededCode } from "../../../server/files/regularFile.ts";
+import { createParsedFileCache } from "../../../server/io/files/parsedFiles.ts";
+import { limitExceededCode } from "../../../server/io/files/regularFile.ts";
 import { folderWith } from "../../support/folder.ts";
 
 test("a new file beyond the limit on files is reported by a partial scan too", async () => {

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createWorkspaceFiles } from "../../../server/files/files.ts";
+import { createWorkspaceFiles } from "../../../server/io/files/files.ts";
 import { folderWith } from "../../support/folder.ts";
 
 function filesOf(tree: Readonly<Record<string, string>>, repositoryRoots: readonly string[] = ["."]) {

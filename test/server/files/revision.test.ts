@@ -2,9 +2,9 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, symlinkSync, utimesSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { findMatchingFiles } from "../../../server/files/findFiles.ts";
-import { openRevision, type Revision } from "../../../server/files/git/revision.ts";
-import { getErrorCode, readRegularFile, resolveRealPath } from "../../../server/files/regularFile.ts";
+import { findMatchingFiles } from "../../../server/io/files/findFiles.ts";
+import { openRevision, type Revision } from "../../../server/io/files/git/revision.ts";
+import { getErrorCode, readRegularFile, resolveRealPath } from "../../../server/io/files/regularFile.ts";
 import { repositoryWith } from "../../support/repository.ts";
 
 const request = { roots: [], env: process.env };

@@ -4,8 +4,8 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { readSettings } from "../../../server/lsp/editorSettings.ts";
-import { createSession } from "../../../server/service/session/session.ts";
+import { readSettings } from "../../../server/editor/lsp/editorSettings.ts";
+import { createSession } from "../../../server/unit/session/session.ts";
 import { folderWith } from "../../support/folder.ts";
 import { listSkipped } from "../../support/plans.ts";
 import { startSession } from "../../support/session.ts";
@@ -56,7 +56,7 @@ test("a file replaced by a folder is noticed", async () => {
 
 test("a hanging disk blocks no query, and diagnostics follow when it responds", async () => {
   const { root } = folderWith();
-  const { createWorkspaceFiles } = await import("../../../server/files/files.ts");
+  const { createWorkspaceFiles } = await import("../../../server/io/files/files.ts");
   const files = createWorkspaceFiles({ roots: [root], liveGlobs: [] });
   let answer = (): void => undefined;
   const answered = new Promise<void>((resolve) => {

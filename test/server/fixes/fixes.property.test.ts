@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import type { LocatedFinding } from "../../../server/model/session.ts";
+import type { LocatedFinding } from "../../../server/unit/types/session.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { cases, has, readCase, sessionOf } from "../../cases/page.ts";

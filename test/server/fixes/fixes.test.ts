@@ -1,10 +1,10 @@
 /** Invariants of every fix, checked on the examples of all rules. */
 
 import { describe, expect, test } from "vitest";
-import { fixes, listSimulatedFixes } from "../../../server/fixes/fixes.ts";
-import { fitFieldIntoTitle, fitTextIntoTitle, fitValueIntoTitle, maxTitleLength } from "../../../server/fixes/titles.ts";
-import { checkSnapshot } from "../../../server/rules/check.ts";
-import { rules } from "../../../server/rules/rules.ts";
+import { fixes, listSimulatedFixes } from "../../../server/checks/fixes/fixes.ts";
+import { fitFieldIntoTitle, fitTextIntoTitle, fitValueIntoTitle, maxTitleLength } from "../../../server/checks/fixes/titles.ts";
+import { checkSnapshot } from "../../../server/checks/rules/check.ts";
+import { rules } from "../../../server/checks/rules/rules.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { ruleExamples } from "../../support/ruleExamples.ts";

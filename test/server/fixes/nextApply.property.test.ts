@@ -4,10 +4,10 @@
  */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { OfferedFix } from "../../../server/fixes/fix.ts";
-import { listSimulatedFixes } from "../../../server/fixes/fixes.ts";
-import { simulateEdits } from "../../../server/fixes/simulate.ts";
-import { checkSnapshot } from "../../../server/rules/check.ts";
+import type { OfferedFix } from "../../../server/checks/fixes/fix.ts";
+import { listSimulatedFixes } from "../../../server/checks/fixes/fixes.ts";
+import { simulateEdits } from "../../../server/checks/fixes/simulate.ts";
+import { checkSnapshot } from "../../../server/checks/rules/check.ts";
 import type { ObjectWithManagedFields } from "../../../shared/apply/model.ts";
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import type { LocatedFix } from "../../../server/model/session.ts";
+import type { LocatedFix } from "../../../server/unit/types/session.ts";
 import { appliers, type Json, ModelCluster, type ModelEditor, parseObjects, printDocuments } from "../../support/modelCluster.ts";
 
 const readInput = (name: string): Json => parse(readFileSync(new URL(`../../data/fixes/sequences/${name}`, import.meta.url), "utf8"));

@@ -2,12 +2,12 @@
 import { expect, test, vi } from "vitest";
 import type { Connection } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
-import { createKustomizationUnit } from "../../../server/catalog/units.ts";
-import type { ClientAbilities } from "../../../server/lsp/abilities.ts";
-import { createEditorResultPublisher } from "../../../server/lsp/display.ts";
-import type { Session } from "../../../server/model/session.ts";
-import type { Planner } from "../../../server/service/planSelection.ts";
-import { confirmInnerOverlays } from "../../../server/service/selection/confirmInnerOverlays.ts";
+import { createKustomizationUnit } from "../../../server/repository/catalog/units.ts";
+import type { ClientAbilities } from "../../../server/editor/lsp/abilities.ts";
+import { createEditorResultPublisher } from "../../../server/editor/lsp/display.ts";
+import type { Session } from "../../../server/unit/types/session.ts";
+import type { Planner } from "../../../server/commit/planner/planSelection.ts";
+import { confirmInnerOverlays } from "../../../server/commit/selection/confirmInnerOverlays.ts";
 
 const crash = (): Promise<never> => Promise.reject(new RangeError("planted-secret"));
 

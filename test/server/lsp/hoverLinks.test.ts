@@ -3,7 +3,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, expect, test } from "vitest";
 import { type ApplyWorkspaceEditParams, ApplyWorkspaceEditRequest, type Hover } from "vscode-languageserver";
-import { formatHoverLinks } from "../../../server/lsp/hoverLinks.ts";
+import { formatHoverLinks } from "../../../server/editor/lsp/hoverLinks.ts";
 import { type ApplyFixParams, applyFixRequest, workspaceTrustedNotification } from "../../../shared/messages.ts";
 import { folderWith } from "../../support/folder.ts";
 import { liveObject, manifest } from "../../support/shop.ts";

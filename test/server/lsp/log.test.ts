@@ -1,7 +1,7 @@
 /** The log: which requests went to which server and what failed, each at its level. */
 import { afterEach, expect, test } from "vitest";
 import { LogMessageNotification, type LogMessageParams, MessageType } from "vscode-languageserver/node";
-import { createConnectionLog } from "../../../server/lsp/log.ts";
+import { createConnectionLog } from "../../../server/editor/lsp/log.ts";
 import { refreshNotification } from "../../../shared/messages.ts";
 import { failure, startApiServer } from "../../support/apiServer.ts";
 import { eventually } from "../../support/eventually.ts";

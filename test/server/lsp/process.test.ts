@@ -4,7 +4,7 @@ import { once } from "node:events";
 import path from "node:path";
 import { afterEach, expect, test } from "vitest";
 
-const main = path.resolve(import.meta.dirname, "../../../server/lsp/main.ts");
+const main = path.resolve(import.meta.dirname, "../../../server/editor/lsp/main.ts");
 
 const started: ChildProcess[] = [];
 afterEach(() => {

@@ -1,7 +1,7 @@
 /** The units that a HelmRelease, an Application or a Flux Kustomization declares, in the editor and on the command line. */
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
-import { mergeWorkspaceAndOpenFilePlans } from "../../../server/views/unitResults.ts";
+import { mergeWorkspaceAndOpenFilePlans } from "../../../server/editor/views/unitResults.ts";
 import { cli } from "../../support/cli.ts";
 import { liveCluster } from "../../support/cluster.ts";
 import { pathWithHelm } from "../../support/helm.ts";

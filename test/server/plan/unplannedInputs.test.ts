@@ -1,7 +1,7 @@
 /** Units and files that yield no planned object. */
 import { afterEach, expect, test, vi } from "vitest";
-import * as planning from "../../../server/plan/planBuild.ts";
-import * as layers from "../../../server/render/kustomize/renderer.ts";
+import * as planning from "../../../server/unit/plan/planBuild.ts";
+import * as layers from "../../../server/repository/render/kustomize/renderer.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 import { overlayFiles } from "../../support/workspace.ts";

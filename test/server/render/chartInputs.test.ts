@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { type ChartOptions, createChartRenderer } from "../../../server/render/helm/renderer.ts";
-import { findValueUsage } from "../../../server/render/helm/valueUsage.ts";
-import type { Rendering } from "../../../server/render/model.ts";
-import { packTgzArchive, unpackTgzArchive } from "../../../server/sources/archive.ts";
+import { type ChartOptions, createChartRenderer } from "../../../server/repository/render/helm/renderer.ts";
+import { findValueUsage } from "../../../server/repository/render/helm/valueUsage.ts";
+import type { Rendering } from "../../../server/repository/render/model.ts";
+import { packTgzArchive, unpackTgzArchive } from "../../../server/io/remoteSources/archive.ts";
 import { folderWith } from "../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../support/helm.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseRemoteResourceUrl } from "../../../server/render/kustomize/remoteEntries.ts";
+import { parseRemoteResourceUrl } from "../../../server/repository/render/kustomize/remoteEntries.ts";
 
 test.each([
   ["github.com/acme/shop/config/default?ref=v1", { kind: "git", url: "https://github.com/acme/shop", ref: "v1" }, "config/default"],

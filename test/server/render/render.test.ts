@@ -2,9 +2,9 @@
 import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { createKustomizeRenderer, type KustomizeRenderOptions } from "../../../server/render/kustomize/renderer.ts";
-import type { RenderedObject, Rendering } from "../../../server/render/model.ts";
-import { findFieldSource } from "../../../server/render/model.ts";
+import { createKustomizeRenderer, type KustomizeRenderOptions } from "../../../server/repository/render/kustomize/renderer.ts";
+import type { RenderedObject, Rendering } from "../../../server/repository/render/model.ts";
+import { findFieldSource } from "../../../server/repository/render/model.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { checkSnapshot } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/checks/rules/check.ts";
 import { checkDiagnostics, fixIds } from "../../support/check.ts";
 import { readFixture } from "../../support/fixture.ts";
 

@@ -2,8 +2,8 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { checkSnapshot } from "../../../server/rules/check.ts";
-import { findCommandHarm } from "../../../server/rules/commands/harm.ts";
+import { checkSnapshot } from "../../../server/checks/rules/check.ts";
+import { findCommandHarm } from "../../../server/checks/rules/commands/harm.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import type { CommandEffect } from "../../../shared/ownership/commandEffect.ts";
 import { readFixture } from "../../support/fixture.ts";
@@ -12,11 +12,11 @@ const root = path.join(import.meta.dirname, "..", "..", "..");
 
 /** The files that compose a command line without attaching a `CommandEffect`, each with what models its commands instead. */
 const modelsByFile: Readonly<Record<string, string>> = {
-  "server/explain/conflictAdvice.ts": "it names migrate, which only prints a preview",
-  "server/fixes/force.ts": "afterCommand",
-  "server/migrate/commands.ts": "findMigrationHarm, in plan.ts",
-  "server/migrate/plan.ts": "it names the undo script",
-  "server/migrate/scripts.ts": "findCommandHarm, in retirements.ts",
+  "server/commit/explain/conflictAdvice.ts": "it names migrate, which only prints a preview",
+  "server/checks/fixes/force.ts": "afterCommand",
+  "server/commit/migrate/commands.ts": "findMigrationHarm, in plan.ts",
+  "server/commit/migrate/plan.ts": "it names the undo script",
+  "server/commit/migrate/scripts.ts": "findCommandHarm, in retirements.ts",
   "server/cli/retire.ts": "it names the scripts of retirements.ts",
 };
 

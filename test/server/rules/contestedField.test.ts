@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { buildHover } from "../../../server/features/hover.ts";
-import { checkSnapshot } from "../../../server/rules/check.ts";
+import { buildHover } from "../../../server/checks/hovers/hover.ts";
+import { checkSnapshot } from "../../../server/checks/rules/check.ts";
 import { updateOwnershipHistory } from "../../../shared/ownership/fields/ownershipChanges.ts";
 import type { LiveObject, OwnershipChange } from "../../../shared/ownership/snapshot.ts";
 import { checkDiagnostics, fixTitles } from "../../support/check.ts";

@@ -1,12 +1,12 @@
 /** A field that a controller keeps writing is left to it, and an ignore rule for that controller does not hide the user's edits unnoticed. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { toControllerObject } from "../../../server/deployers/deployer.ts";
-import { runRelease } from "../../../server/deployers/flux/releaseRun.ts";
-import { findOtherTrackingUnit } from "../../../server/deployers/otherUnit.ts";
-import type { ApplyStep } from "../../../server/deployers/unitRun.ts";
-import { listSimulatedFixes } from "../../../server/fixes/fixes.ts";
-import { checkSnapshot } from "../../../server/rules/check.ts";
+import { toControllerObject } from "../../../server/repository/deployers/deployer.ts";
+import { runRelease } from "../../../server/repository/deployers/flux/releaseRun.ts";
+import { findOtherTrackingUnit } from "../../../server/repository/deployers/otherUnit.ts";
+import type { ApplyStep } from "../../../server/repository/deployers/unitRun.ts";
+import { listSimulatedFixes } from "../../../server/checks/fixes/fixes.ts";
+import { checkSnapshot } from "../../../server/checks/rules/check.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import { decodeLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";

@@ -1,6 +1,6 @@
 /** An ignore rule that keeps the live value: when the difference is reported as an edit, and when it is what the rule is for. */
 import { expect, test } from "vitest";
-import { checkSnapshot } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/checks/rules/check.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";

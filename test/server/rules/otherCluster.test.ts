@@ -1,8 +1,8 @@
 /** The object's hover names an assumed namespace or context with its source. Findings leave that to the hover and the status. */
 
 import { expect, test } from "vitest";
-import { buildHover } from "../../../server/features/hover.ts";
-import { rules } from "../../../server/rules/rules.ts";
+import { buildHover } from "../../../server/checks/hovers/hover.ts";
+import { rules } from "../../../server/checks/rules/rules.ts";
 import type { LiveLookupResult, LiveSource, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { ruleExamples } from "../../support/ruleExamples.ts";

@@ -1,7 +1,7 @@
 /** Where the policies for a workload's pods come from, and when a violation is not reported. test/cluster compares the checks themselves. */
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/jsonReport.ts";
-import type { Cluster } from "../../../server/cluster/ports.ts";
+import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import * as argo from "../../support/argoCommit.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";

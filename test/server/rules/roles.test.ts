@@ -1,6 +1,6 @@
 /** The role of each managedFields entry, and what follows from it. test/cluster/formerDeployers.test.ts carries the cures out. */
 import { describe, expect, test } from "vitest";
-import { checkSnapshot } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/checks/rules/check.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import { getManagerRole } from "../../../shared/ownership/roles.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { checkSnapshot } from "../../../server/rules/check.ts";
+import { checkSnapshot } from "../../../server/checks/rules/check.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { decodeLiveObject } from "../../../shared/ownership/snapshot.ts";

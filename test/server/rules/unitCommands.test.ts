@@ -1,6 +1,6 @@
 /** The judgement of commands that write to something without a manifest in the apply. */
 import { expect, test } from "vitest";
-import { findCommandHarm } from "../../../server/rules/commands/harm.ts";
+import { findCommandHarm } from "../../../server/checks/rules/commands/harm.ts";
 import { fromPlainJson, type Value } from "../../../shared/fieldpath/value.ts";
 import type { RolledBackObject } from "../../../shared/ownership/commandEffect.ts";
 

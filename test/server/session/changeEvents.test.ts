@@ -1,7 +1,7 @@
 /** A result that changes without an edit fires a change event, and display-only changes cause no new reads. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { Cluster, WatchListener } from "../../../server/cluster/ports.ts";
-import { readSettings } from "../../../server/lsp/editorSettings.ts";
+import type { Cluster, WatchListener } from "../../../server/io/cluster/ports.ts";
+import { readSettings } from "../../../server/editor/lsp/editorSettings.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { startSession } from "../../support/session.ts";

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import type { ClusterKind, ObjectReadResult } from "../../../server/cluster/ports.ts";
+import type { ClusterKind, ObjectReadResult } from "../../../server/io/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { schemaFromOpenApi, toKindKey } from "../../../shared/schema/fromOpenApi.ts";
 import { createFakeCluster } from "../../support/cluster.ts";

@@ -1,12 +1,12 @@
 /** What the editor says of a file between opening it and its first edit. */
 import path from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { readSettings } from "../../../server/lsp/editorSettings.ts";
-import { withChanges } from "../../../server/service/background/changeSession.ts";
-import { createComparisonPlanner } from "../../../server/service/background/comparison.ts";
-import { createLiveReads } from "../../../server/service/background/liveReads.ts";
-import { createSession } from "../../../server/service/session/session.ts";
-import { openWorkspace } from "../../../server/service/workspaces.ts";
+import { readSettings } from "../../../server/editor/lsp/editorSettings.ts";
+import { withChanges } from "../../../server/editor/background/changeSession.ts";
+import { createComparisonPlanner } from "../../../server/editor/background/comparison.ts";
+import { createLiveReads } from "../../../server/editor/background/liveReads.ts";
+import { createSession } from "../../../server/unit/session/session.ts";
+import { openWorkspace } from "../../../server/commit/planner/workspaces.ts";
 import { configMap, deployerObject } from "../../support/catalog.ts";
 import { repositoryWith } from "../../support/repository.ts";
 

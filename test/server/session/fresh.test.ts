@@ -1,7 +1,7 @@
 /** How the live objects of visible files stay fresh, and how stale ones are shown. */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { Cluster, ObjectReadResult, WatchListener } from "../../../server/cluster/ports.ts";
+import type { Cluster, ObjectReadResult, WatchListener } from "../../../server/io/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { eventually } from "../../support/eventually.ts";

@@ -1,7 +1,7 @@
 /** A derived value always equals a fresh computation, and is not recomputed needlessly. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { createGraph, hasSameElements } from "../../../server/common/graph.ts";
+import { createGraph, hasSameElements } from "../../../server/io/caching/graph.ts";
 
 test("a derived value is lazy, and recomputed only when a dependency's value changes", () => {
   const { input, derived } = createGraph();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { createGraph } from "../../../server/common/graph.ts";
-import { type FileConfig, findDocumentAt, OpenFile } from "../../../server/documents/openFile.ts";
+import { createGraph } from "../../../server/io/caching/graph.ts";
+import { type FileConfig, findDocumentAt, OpenFile } from "../../../server/unit/openFiles/openFile.ts";
 
 const surroundings: FileConfig = {
   role: { kind: "manifest" },

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Cluster, ObjectKey, ObjectReadResult } from "../../../server/cluster/ports.ts";
+import type { Cluster, ObjectKey, ObjectReadResult } from "../../../server/io/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { createFakeCluster } from "../../support/cluster.ts";

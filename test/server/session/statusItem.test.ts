@@ -1,6 +1,6 @@
 /** The status item of a file: what it says of several objects, and what its menu offers. */
 import { expect, test } from "vitest";
-import type { Cluster, ObjectReadResult } from "../../../server/cluster/ports.ts";
+import type { Cluster, ObjectReadResult } from "../../../server/io/cluster/ports.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { type SessionOverrides, startSession } from "../../support/session.ts";
 import { objectOf } from "../../support/snapshots.ts";

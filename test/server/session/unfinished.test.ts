@@ -1,6 +1,6 @@
 /** During typing, the rest of the document keeps its results, and the unfinished part gets no findings. */
 import { afterEach, expect, test, vi } from "vitest";
-import type { Cluster } from "../../../server/cluster/ports.ts";
+import type { Cluster } from "../../../server/io/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { startSession } from "../../support/session.ts";

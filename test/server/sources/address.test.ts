@@ -2,10 +2,10 @@
 import { expect, test } from "vitest";
 import { commands } from "../../../server/cli/commands/index.ts";
 import { parseCommandLine } from "../../../server/cli/program.ts";
-import { parseSourceAddress } from "../../../server/sources/address.ts";
-import { FetchError, HostNotAllowedError, parseFetchToolError } from "../../../server/sources/fetchError.ts";
-import type { RemoteSource } from "../../../server/sources/model.ts";
-import { authorizeAddress } from "../../../server/sources/policy.ts";
+import { parseSourceAddress } from "../../../server/io/remoteSources/address.ts";
+import { FetchError, HostNotAllowedError, parseFetchToolError } from "../../../server/io/remoteSources/fetchError.ts";
+import type { RemoteSource } from "../../../server/io/remoteSources/model.ts";
+import { authorizeAddress } from "../../../server/io/remoteSources/policy.ts";
 
 const chart = (repository: string, name = "web", version = "1.0.0"): RemoteSource => ({ kind: "chart", repository, chart: name, version });
 const git = (url: string, ref = "main"): RemoteSource => ({ kind: "git", url, ref });

@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { parseSourceAddress } from "../../../server/sources/address.ts";
-import type { RemoteSource } from "../../../server/sources/model.ts";
+import { parseSourceAddress } from "../../../server/io/remoteSources/address.ts";
+import type { RemoteSource } from "../../../server/io/remoteSources/model.ts";
 import { deployerObject } from "../../support/catalog.ts";
 import {
   createLoopbackResolver,

@@ -4,8 +4,8 @@ import type { ServerResponse } from "node:http";
 import path from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { createCliSourceResolver } from "../../../server/cli/fetchFlags.ts";
-import type { RemoteSource, SourceLookupResult } from "../../../server/sources/model.ts";
-import { getSourceCacheFolder } from "../../../server/sources/resolver.ts";
+import type { RemoteSource, SourceLookupResult } from "../../../server/io/remoteSources/model.ts";
+import { getSourceCacheFolder } from "../../../server/io/remoteSources/resolver.ts";
 import { startApiServer } from "../../support/apiServer.ts";
 import { folderWith } from "../../support/folder.ts";
 import {

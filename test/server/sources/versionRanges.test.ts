@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isVersionInRange, isVersionRange, listHighestVersionsInRange } from "../../../server/sources/versionRanges.ts";
+import { isVersionInRange, isVersionRange, listHighestVersionsInRange } from "../../../server/io/remoteSources/versionRanges.ts";
 
 test.each([
   ["1.10", "1.10.3", "1.1.0"],

@@ -1,0 +1,60 @@
+import type { TextEdit } from "../../../shared/manifest/model.ts";
+import { isJsonText } from "../../../shared/manifest/printYaml.ts";
+import { findRemovalsIfManifestComplete } from "../../../shared/ownership/fields/conditionalRemovals.ts";
+import type { Fix } from "./fix.ts";
+import { fitTextIntoTitle } from "./titles.ts";
+
+/** Declares the document's applier in a comment at its top. Offers the most likely managers, and kubectl. */
+export const declareFieldManager: Fix = {
+  id: "apply-as",
+  findingCodes: ["who-applies"],
+  propose({ snapshot }) {
+    const { applier, document } = snapshot;
+    const offset = findCommentOffset(document.text);
+    if (applier.decided || offset === undefined) return [];
+    const likelyManagers = applier.candidates.map(({ manager }) => manager).filter((manager) => /^[!-~]+$/.test(manager));
+    return [...new Set([...likelyManagers.slice(0, 3), "kubectl"])].map((manager) => ({
+      title: fitTextIntoTitle(manager, (name) => `Applied by ${name} (adds a comment to the file)`),
+      link: `Applied by ${manager}`,
+      isDeclarationOnly: true,
+      edits: [insertComment(document.text, offset, `field-manager: ${manager}`)],
+    }));
+  },
+};
+
+/**
+ * Adds an `apply-partial` comment at the top of the document. It settles a `removes-field` finding that depends on whether the file is the
+ * complete object.
+ */
+export const declarePartialOrComplete: Fix = {
+  id: "record-partial",
+  findingCodes: ["removes-field"],
+  propose({ snapshot }) {
+    const { text } = snapshot.document;
+    const offset = findCommentOffset(text);
+    if (offset === undefined || snapshot.rendered !== undefined || findRemovalsIfManifestComplete(snapshot).length === 0) return [];
+    return [
+      {
+        title: "Mark the file as partial (adds a comment)",
+        link: "Mark as partial",
+        isDeclarationOnly: true,
+        edits: [insertComment(text, offset, "apply-partial: true")],
+      },
+      {
+        title: "Mark the file as the complete object (adds a comment)",
+        isDeclarationOnly: true,
+        edits: [insertComment(text, offset, "apply-partial: false")],
+      },
+    ];
+  },
+};
+
+function insertComment(text: string, offset: number, comment: string): TextEdit {
+  return { range: { start: offset, end: offset }, newText: `# ${comment}${text.includes("\r\n") ? "\r\n" : "\n"}` };
+}
+
+/** The insertion offset, after a byte order mark and the `---` that starts the document; undefined in JSON, which has no comments. */
+function findCommentOffset(text: string): number | undefined {
+  if (isJsonText(text)) return undefined;
+  return /^\uFEFF?(?:---[^\n]*\n)?/.exec(text)?.[0].length ?? 0;
+}

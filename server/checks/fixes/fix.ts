@@ -1,0 +1,104 @@
+/** The quick fix interface: given a finding, a fix offers ways to resolve it. */
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { FieldRemoval } from "../../../shared/manifest/dropFields.ts";
+import type { TextEdit } from "../../../shared/manifest/model.ts";
+import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+
+/** The input of a fix: a finding, identified by its data rather than its position, and the current snapshot. */
+export interface FindingToFix {
+  readonly code: string;
+  readonly path: FieldPath;
+  /** The index of the path's occurrence, if the path appears more than once in the text. */
+  readonly ordinal: number;
+  readonly snapshot: Snapshot;
+  /** Lists the objects in the same apply that have conflicts, since a force flag affects all of them. */
+  readonly listConflictingSnapshots?: () => readonly Snapshot[];
+  /** The saved file, if a command can refer to it. Commands apply the saved content. */
+  readonly file?: () => SavedFile | undefined;
+  /** Replaces `simulateEdits`, so that the caller can cache its results. */
+  readonly simulate?: (snapshot: Snapshot, edits: readonly TextEdit[]) => Snapshot | undefined;
+  /** Only a preferred offer is needed, so the fix can skip computing others. */
+  readonly wantsPreferredOnly?: true;
+  /** Only proposals with a `link` are wanted, so a fix that has none need not compute any. */
+  readonly wantsHoverLinksOnly?: true;
+}
+
+/** A saved file or kustomization folder that is applied as a unit, with all its objects. */
+export interface SavedFile {
+  /** kubectl's input flag and its argument. */
+  readonly source: readonly ["-f" | "-k", string];
+  readonly objects: readonly Snapshot[];
+}
+
+/**
+ * Why a user might regret a fix. `reverted`: another manager undoes it. `dropsItems`: items of other managers are lost for good.
+ * `pinsValue`: it writes a value that a controller moves.
+ */
+export type FixDrawback = "reverted" | "dropsItems" | "discardsEdit" | "pinsValue";
+
+export type FixWording = Pick<FixProposal, "remarks" | "shortTitle" | "link" | "drawback">;
+
+/** One way to resolve a finding: by editing the document, by removing fields from it, or by a command for the user to copy. */
+export type FixProposal = FixDescription & (NoCommand | ModelledCommand);
+
+interface NoCommand {
+  readonly copies?: undefined;
+  readonly afterCommand?: undefined;
+}
+
+interface ModelledCommand {
+  /** A command or flag that is copied to the clipboard for the user to run. It never contains a secret. */
+  readonly copies: string;
+  /** The snapshot after the command has run, and after the fix's edits. Undefined if the command would fail. */
+  readonly afterCommand: () => Snapshot | undefined;
+}
+
+interface FixDescription {
+  /** At most 60 characters (see titles.ts). It states whether the fix edits the file or copies a command. */
+  readonly title: string;
+  /** The consequences of the fix, shown in parentheses in the title as far as they fit. */
+  readonly remarks?: readonly string[];
+  /** The title without its remarks. */
+  readonly shortTitle?: string;
+  /** The link text in the field's hover; absent if the fix belongs only in menus. */
+  readonly link?: string;
+  /** Marks the recommended fix. At most one per finding is preferred. */
+  readonly preferred?: boolean;
+  /** Preferred on explicit request, but never applied automatically on save. */
+  readonly isSkippedOnSave?: boolean;
+  /** Set by a fix that knows its drawback; simulation finds the others. */
+  readonly drawback?: FixDrawback;
+  /** The file's value still differs from the live one, so the fix is simulated with a forced apply. Its title says so. */
+  readonly needsForce?: boolean;
+  /** The fix is for a manager that no longer writes, so it cannot undo the fix. */
+  readonly retiresWriter?: true;
+  /** The fix only declares how or whether the object is applied, so new findings after it do not count as caused by it. */
+  readonly isDeclarationOnly?: true;
+  readonly edits?: readonly TextEdit[];
+  /** The fields to remove. The fix is not offered if the text cannot be edited that way. */
+  readonly fieldRemovals?: readonly FieldRemoval[];
+  /** The values to write. The fix is not offered if that takes no edit, or if the text cannot be edited that way. */
+  readonly writes?: readonly FieldValueWrite[];
+  /** All findings that the fix resolves, if there are more than the requested one. */
+  readonly resolves?: OfferedFix["resolves"];
+}
+
+/** A proposal with defaults filled in for its optional properties. */
+export interface OfferedFix extends FixDescription {
+  /** The id of the fix that made the offer. */
+  readonly id: string;
+  readonly preferred: boolean;
+  /** Empty if the offer copies a command. */
+  readonly edits: readonly TextEdit[];
+  readonly copies?: ModelledCommand["copies"] | undefined;
+  readonly afterCommand?: ModelledCommand["afterCommand"] | undefined;
+  readonly resolves: readonly { readonly snapshot: Snapshot; readonly code: string; readonly path: FieldPath }[];
+}
+
+export interface Fix {
+  readonly id: string;
+  /** The codes of the findings that this fix can resolve. */
+  readonly findingCodes: readonly string[];
+  propose(target: FindingToFix): FixProposal | readonly FixProposal[];
+}

@@ -1,0 +1,139 @@
+/**
+ * Lists all quick fixes and selects those offered for a finding.
+ * Invariant: no offered fix causes a new error or loses data, and a fix with a drawback comes after those without one.
+ */
+
+import { computeRemovalEdits } from "../../../shared/manifest/dropFields.ts";
+import { buildValueWriteEdits } from "../../../shared/manifest/writeValues.ts";
+import { findContestedField } from "../../../shared/ownership/predict.ts";
+import { findNextRunHarm } from "../rules/commands/harm.ts";
+import { declareFieldManager, declarePartialOrComplete } from "./applyAs.ts";
+import { removeServerSetFields } from "./cleanExport.ts";
+import { annotateAsCreateOnly } from "./createOnly.ts";
+import { addDrawbackToTitle, compareByDrawback, findDrawback, leavesFieldToWriter, mayComeFirst } from "./drawbacks.ts";
+import { dropField } from "./dropField.ts";
+import type { FindingToFix, Fix, OfferedFix } from "./fix.ts";
+import { forceConflicts } from "./force.ts";
+import { addLiveFieldsToFile } from "./keepField.ts";
+import { keepHandEdit } from "./keepHandEdit.ts";
+import { restoreMergeKey } from "./keepItemKey.ts";
+import { mergeManagedFieldsEntry } from "./mergeEntry.ts";
+import { mergeItems } from "./mergeItems.ts";
+import { removeDuplicate } from "./removeDuplicate.ts";
+import { removeField } from "./removeField.ts";
+import { removeFromLiveObject } from "./removeLive.ts";
+import { renameField } from "./renameField.ts";
+import { addOrRemoveQuotes } from "./retypeValue.ts";
+import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits, toForcedSnapshot } from "./simulate.ts";
+import { useLiveOrder } from "./useLiveOrder.ts";
+import { useLiveValue } from "./useLiveValue.ts";
+import { writeAsStored } from "./writeAsStored.ts";
+
+/** All fixes in menu order: first those that adopt the live state, then those that leave a field to another manager, then force. */
+export const fixes: readonly Fix[] = [
+  mergeManagedFieldsEntry,
+  keepHandEdit,
+  removeFromLiveObject,
+  mergeItems,
+  useLiveValue,
+  useLiveOrder,
+  restoreMergeKey,
+  addLiveFieldsToFile,
+  writeAsStored,
+  renameField,
+  addOrRemoveQuotes,
+  removeDuplicate,
+  removeField,
+  removeServerSetFields,
+  annotateAsCreateOnly,
+  dropField,
+  declareFieldManager,
+  declarePartialOrComplete,
+  forceConflicts,
+];
+
+/**
+ * Lists a finding's fixes that pass simulation, in menu order. They are computed from the target's current text, so they are never stale.
+ */
+export function listSimulatedFixes(target: FindingToFix): readonly OfferedFix[] {
+  return selectWorkingFixes(target, proposeFixes(target));
+}
+
+/** Like `listSimulatedFixes`, for a hover. Fixes without a hover link are simulated only if no linked fix resolves the finding. */
+export function listHoverLinkFixes(target: FindingToFix): readonly OfferedFix[] {
+  const linkedOffers = proposeFixes({ ...target, wantsHoverLinksOnly: true }).filter(({ link }) => link !== undefined);
+  const workingFixes = selectWorkingFixes(target, linkedOffers);
+  return workingFixes.length > 0 || linkedOffers.length === 0 ? workingFixes : listSimulatedFixes(target);
+}
+
+function selectWorkingFixes(target: FindingToFix, offers: readonly OfferedFix[]): readonly OfferedFix[] {
+  const judgedOffers = offers
+    .flatMap((offer) => judgeFix(target, offer) ?? [])
+    .sort((a, b) => compareByDrawback(a.offer, b.offer) || rankFix(target, a) - rankFix(target, b));
+  if (!judgedOffers.some(({ offer, endsFinding }) => endsFinding && mayComeFirst(target, offer))) return [];
+  return judgedOffers.map(({ offer }, index) => (index > 0 && offer.preferred ? { ...offer, preferred: false } : offer));
+}
+
+interface JudgedFix {
+  readonly offer: OfferedFix;
+  readonly endsFinding: boolean;
+}
+
+function rankFix(target: FindingToFix, { offer, endsFinding }: JudgedFix): number {
+  if (!endsFinding) return 3;
+  if (offer.preferred) return 0;
+  return leavesFieldToWriter(target, offer) ? 1 : 2;
+}
+
+/** Simulates a fix, and adds its drawback. Undefined if it does harm in this cluster or in an empty one. */
+function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefined {
+  const { snapshot, simulate = (before, edits) => simulateEdits([before], edits)?.[0] } = target;
+  if (offer.isDeclarationOnly) return { offer, endsFinding: true };
+  const fixed = offer.afterCommand === undefined ? simulate(snapshot, offer.edits) : offer.afterCommand();
+  const after = fixed !== undefined && offer.needsForce ? toForcedSnapshot(fixed) : fixed;
+  if (after === undefined || causesNewError(snapshot, after)) return undefined;
+  if (offer.copies !== undefined && findNextRunHarm(snapshot, after) !== undefined) return undefined;
+  // An unknown field is needed on no cluster, and hides what else the file lacks.
+  const removesKnownField = offer.fieldRemovals !== undefined && target.code !== "unknown-field";
+  const editsContestedField = offer.edits.length > 0 && findContestedField(snapshot, target.path) !== undefined;
+  if ((removesKnownField || editsContestedField) && breaksObjectCreation(snapshot, after)) return undefined;
+  const endsFinding = resolvesFinding(snapshot, after, target);
+  const drawback = offer.retiresWriter ? undefined : findDrawback(target, offer, after);
+  if (drawback === undefined) return { offer, endsFinding };
+  const title = addDrawbackToTitle(offer, drawback);
+  const shortTitle = addDrawbackToTitle({ title: offer.shortTitle ?? offer.title }, drawback);
+  return {
+    offer: { ...offer, drawback, title, shortTitle, ...(offer.link !== undefined && { link: title }), preferred: false },
+    endsFinding,
+  };
+}
+
+/** The fixes of a finding before they are simulated. */
+export function proposeFixes(target: FindingToFix): readonly OfferedFix[] {
+  return fixes.flatMap((fix) => listOffers(fix, target));
+}
+
+function listOffers(fix: Fix, target: FindingToFix): readonly OfferedFix[] {
+  const { snapshot, code, path, wantsPreferredOnly } = target;
+  if (!fix.findingCodes.includes(code)) return [];
+  return [fix.propose(target)].flat().flatMap((proposal): readonly OfferedFix[] => {
+    const { fieldRemovals, writes, preferred = false } = proposal;
+    if (wantsPreferredOnly && !preferred) return [];
+    const writeEdits = writes && (buildValueWriteEdits(snapshot.object, writes, snapshot.kind.type) ?? []);
+    if (writeEdits?.length === 0) return [];
+    const removalResult = fieldRemovals && computeRemovalEdits(snapshot.object, fieldRemovals, snapshot.kind.type);
+    if (fieldRemovals?.length === 0 || (removalResult !== undefined && removalResult.refused.length > 0)) return [];
+    return [
+      {
+        resolves: [{ snapshot, code, path }],
+        ...proposal,
+        id: fix.id,
+        preferred,
+        // Lazy, because batched removals never read the individual edits.
+        get edits() {
+          return removalResult?.edits ?? writeEdits ?? proposal.edits ?? [];
+        },
+      },
+    ];
+  });
+}

@@ -1,0 +1,24 @@
+/** Finds the field of a manifest that another program was seen to take again and again, whoever holds it at the moment. */
+import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { emptySet } from "../../../shared/fieldpath/set.ts";
+import { hasChildren } from "../../../shared/fieldpath/value.ts";
+import { listContestedChanges } from "../../../shared/ownership/fields/ownershipChanges.ts";
+import type { FieldConflict } from "../../../shared/ownership/predict.ts";
+import { classifyManager } from "../../../shared/ownership/roles.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+
+/** Undefined if the field cannot be left to the others: a person may not write it again, and a new cluster would lack a list's items. */
+export function findFlippingField(snapshot: Snapshot, path: FieldPath): FieldConflict | undefined {
+  const { object, kind, live } = snapshot;
+  const managers = (listContestedChanges(live).find((change) => equalPaths(change.path, path))?.between ?? [])
+    .filter((manager) => {
+      // A script counts as an edit by hand, but one that was seen to write again is no person.
+      const { role, kind: managerKind } = classifyManager(snapshot, manager);
+      return role !== "own" && managerKind !== "hand";
+    })
+    .map((manager) => ({ ...manager, fields: emptySet }));
+  if (managers.length === 0) return undefined;
+  const [liveValue, sent] = [getUpToDateLiveObject(live), object.value].map((root) => valueAtPath(root, path, kind.type));
+  return sent === undefined || hasChildren(sent) ? undefined : { path, managers, live: liveValue, sent, certainty: { kind: "certain" } };
+}

@@ -1,0 +1,172 @@
+import { lastAppliedAnnotation, lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
+import { has } from "../../../shared/fieldpath/set.ts";
+import { isList, isMap, stringAt } from "../../../shared/fieldpath/value.ts";
+import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { includesAutoscaler } from "../../../shared/ownership/controllers.ts";
+import { findDroppedFields, isPartialManifest } from "../../../shared/ownership/fields/droppedFields.ts";
+import { getForceConflictsOption } from "../../../shared/ownership/managers.ts";
+import { attributeCollectionChanges, hasOwnChange } from "../../../shared/ownership/mergeBase.ts";
+import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
+import { isApplyEntryOf } from "../../../shared/ownership/owners.ts";
+import { assumeNoManagedFields, type FieldConflict, findContestedField, predict } from "../../../shared/ownership/predict.ts";
+import { classifyManager } from "../../../shared/ownership/roles.ts";
+import type { Applier, LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
+import { composeApplyCommand, findCommonKubectlTarget } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { describeForceDamage } from "../rules/advice/force.ts";
+import type { Fix, FixProposal, SavedFile } from "./fix.ts";
+import { toForcedSnapshot } from "./simulate.ts";
+import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
+
+/**
+ * Forces the conflict with the deployer's own mechanism and manager name; under a different name the next normal apply would fail. The
+ * kubectl command repeats the apply with force and takes every conflicting field in the file, so it is offered only if the saved file
+ * contains everything this manager applies to its objects. Never offered against an autoscaler, which would revert the field, nor
+ * while any conflict of the apply is an injected value. For a saved
+ * live object the context is unknown, so only the flag is offered. If a different manager name applied the whole object before, the remedy
+ * is that name rather than force.
+ */
+export const forceConflicts: Fix = {
+  id: "force",
+  findingCodes: ["apply-conflict", "self-conflict", "first-apply"],
+  propose({ snapshot, code, path, file, listConflictingSnapshots, wantsPreferredOnly, wantsHoverLinksOnly }) {
+    const { applier, object } = snapshot;
+    if (wantsPreferredOnly || wantsHoverLinksOnly) return [];
+    // A first-apply finding refers to the whole object, so use its first conflict.
+    const conflict =
+      code === "first-apply" ? predict(assumeNoManagedFields(snapshot)).conflicts[0] : findContestedField(snapshot, path)?.conflict;
+    const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
+    if (conflict === undefined || forceMethod === undefined || includesAutoscaler(snapshot, conflict.managers)) return [];
+    const affectedSnapshots = [snapshot, ...((["kubectl", "helm"].includes(forceMethod.tool) && listConflictingSnapshots?.()) || [])];
+    const isForceSafe = affectedSnapshots.every(canBeForcedSafely);
+    const afterCommand = (): Snapshot => toForcedSnapshot(snapshot);
+    const dropsItems = affectedSnapshots.some((affected) => predict(affected).conflicts.some((one) => wouldForceDropItems(affected, one)));
+    const commonProperties = { afterCommand, ...(dropsItems && { drawback: "dropsItems" as const }) };
+    const resetsReplicas = affectedSnapshots.some(hasAutoscaledConflict);
+    if (forceMethod.tool !== "kubectl") {
+      const isFromKubectl = conflict.managers.every(({ manager }) => manager.startsWith("kubectl"));
+      const skipOffers =
+        forceMethod.tool === "helm" && object.kind === "CustomResourceDefinition" && isFromKubectl ? [proposeSkippingCrds(snapshot)] : [];
+      if (!isForceSafe) return skipOffers;
+      const title = forceTitlesByTool[forceMethod.tool];
+      return [
+        ...skipOffers,
+        { ...commonProperties, title: resetsReplicas ? addRemarkToTitle([title], "resets replicas") : title, copies: forceMethod.text },
+      ];
+    }
+    const savedFile = isForceSafe ? file?.() : undefined;
+    // Without a command, a change of the user's would have only fixes that undo it. The flag goes into the user's own apply.
+    const needsFlag = isForceSafe && !resetsReplicas && hasOwnChange(snapshot, conflict);
+    const [noun, copies] = (savedFile && composeForcedApply(savedFile)) ?? (needsFlag ? forceFlag : []);
+    if (copies === undefined) return proposePreviousManagerName(snapshot, conflict);
+    const conflictCount = listConflicts(savedFile ?? { objects: [...new Set(affectedSnapshots)] }).length;
+    const title =
+      conflictCount > 1
+        ? `Copy ${noun} to force-apply ${conflictCount} fields`
+        : fitFieldIntoTitle(conflict.path, (name) => `Copy ${noun} to force-apply ${name}`, describeReplacedValue(snapshot, conflict));
+    return [
+      ...proposePreviousManagerName(snapshot, conflict),
+      { ...commonProperties, title, shortTitle: `Copy ${noun} to force-apply`, copies },
+    ];
+  },
+};
+
+const forceFlag = ["flag", "--force-conflicts"] as const;
+
+function canBeForcedSafely(snapshot: Snapshot): boolean {
+  const { conflicts } = predict(assumeNoManagedFields(snapshot));
+  return (
+    getFinalApplyOutcome(toForcedSnapshot(snapshot)).verdict !== "refused" &&
+    conflicts.every((conflict) => describeForceDamage(snapshot, conflict) === undefined)
+  );
+}
+
+function describeReplacedValue({ object }: Snapshot, { live, sent }: FieldConflict): readonly string[] {
+  const isScalar = live !== undefined && sent !== undefined && !isList(live) && !isMap(live);
+  return isScalar && !object.hasMaskedValues && object.kind !== "Secret" ? [`replaces ${shortenDifferingValues(live, sent, 16)[0]}`] : [];
+}
+
+/** Offers kubectl's flag for the manager name that applied the whole object before, which avoids this conflict. */
+function proposePreviousManagerName(snapshot: Snapshot, { path, managers }: FieldConflict): readonly FixProposal[] {
+  const { applier, live } = snapshot;
+  const [owner] = managers;
+  const isRelease = owner?.operation === "Apply" && classifyManager(snapshot, owner).kind === "release";
+  if (!isRelease || managers.length > 1 || !applier.decided || live.state !== "live") return [];
+  if (live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return [];
+  const asFormerManager: Snapshot = { ...snapshot, applier: { ...applier, manager: owner.manager } };
+  if (findContestedField(asFormerManager, path) !== undefined || !sendsCompleteObject(asFormerManager)) return [];
+  const title = fitTextIntoTitle(owner.manager, (name) => `Copy --field-manager=${name}, the name used before`);
+  return [{ title, preferred: true, copies: `--field-manager=${owner.manager}`, afterCommand: () => asFormerManager }];
+}
+
+function listConflicts({ objects }: Pick<SavedFile, "objects">): readonly FieldConflict[] {
+  return objects.flatMap((snapshot) => predict(snapshot).conflicts);
+}
+
+/**
+ * Returns the command or flag that repeats the file's apply with force. Undefined if forcing would do more than take over the conflicting
+ * fields.
+ */
+function composeForcedApply(file: SavedFile): readonly [noun: "command" | "flag", copies: string] | undefined {
+  const [firstSnapshot] = file.objects;
+  if (firstSnapshot === undefined || !firstSnapshot.applier.decided) return undefined;
+  const { manager } = firstSnapshot.applier;
+  if (!file.objects.every((snapshot) => isCompleteKubectlApply(snapshot, manager)) || file.objects.some(hasAutoscaledConflict))
+    return undefined;
+  if (file.objects.every(({ live }) => "source" in live && live.source.from === "file")) return forceFlag;
+  const target = findCommonKubectlTarget(file.objects);
+  const command = target && composeApplyCommand(target, { manager, force: true, source: file.source });
+  return command === undefined ? undefined : ["command", command];
+}
+
+/** Whether kubectl applies the file as this manager, and the file contains everything the manager applies to the object. */
+function isCompleteKubectlApply(snapshot: Snapshot, manager: string): boolean {
+  const { applier, live, object, duplicates } = snapshot;
+  if (!applier.decided || applier.manager !== manager || applier.with !== "server-side" || duplicates !== undefined) return false;
+  // An object labelled as managed by Helm is rendered chart output, which Helm applies, not kubectl.
+  if (containsPlaceholder(object) || stringAt(object.value, "metadata", "labels", "app.kubernetes.io/managed-by") === "Helm") return false;
+  return sendsCompleteObject(snapshot) && !(live.state === "live" && triggersClientSideMigration(live.live));
+}
+
+/** Whether the apply would succeed apart from conflicts, without removing fields that the same manager applied before. */
+function sendsCompleteObject(snapshot: Snapshot): boolean {
+  const isPredictable = !["refused", "undecided"].includes(predict(snapshot).verdict);
+  return isPredictable && !isPartialManifest(snapshot) && findDroppedFields(snapshot).removed.length === 0;
+}
+
+function hasAutoscaledConflict(snapshot: Snapshot): boolean {
+  return predict(snapshot).conflicts.some((conflict) => includesAutoscaler(snapshot, conflict.managers));
+}
+
+/** Whether forcing would drop list items or map keys that other managers added and will not restore. */
+function wouldForceDropItems(snapshot: Snapshot, conflict: FieldConflict): boolean {
+  const willBeRestored = conflict.managers.every((owner) => classifyManager(snapshot, owner).revertsChanges === "yes");
+  return !willBeRestored && (attributeCollectionChanges(snapshot, conflict)?.lacks.length ?? 0) > 0;
+}
+
+/** Offers `--skip-crds`, for a chart whose CRDs were installed with kubectl. */
+function proposeSkippingCrds(snapshot: Snapshot): FixProposal {
+  const applier: Applier = { decided: false, ask: false, candidates: [], isExempt: true, evidence: "--skip-crds" };
+  return {
+    title: "Copy Helm's flag to skip the chart's crds folder",
+    copies: "--skip-crds",
+    afterCommand: () => ({ ...snapshot, applier }),
+  };
+}
+
+/** Fix titles for the force options of tools other than kubectl. */
+const forceTitlesByTool = {
+  helm: "Copy Helm's force flags (whole release)",
+  pulumi: "Copy Pulumi's annotation to force this object",
+  terraform: "Copy Terraform's option to force this object",
+} as const;
+
+/**
+ * Whether kubectl's server-side apply, under any manager name, would migrate client-side entries and then drop their fields. An object
+ * without managedFields first gets an entry that also owns the last-applied annotation.
+ */
+function triggersClientSideMigration({ object, managedFields }: LiveObject): boolean {
+  if (stringAt(object, "metadata", "annotations", lastAppliedAnnotation) === undefined) return false;
+  const lastAppliedOwners = managedFields.filter((entry) => has(entry.fields, lastAppliedPath));
+  return lastAppliedOwners.length === 0 || lastAppliedOwners.some(({ operation }) => operation === "Update");
+}

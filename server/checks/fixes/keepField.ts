@@ -1,0 +1,66 @@
+import { equalPaths, type FieldPath, field } from "../../../shared/fieldpath/pathElement.ts";
+import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { findDroppedExceptRekeyed, type RemovedField } from "../../../shared/ownership/fields/droppedFields.ts";
+import { findMissingIgnoredFields } from "../../../shared/ownership/fields/missingIgnoredFields.ts";
+import { areAllAutomaticWriters } from "../../../shared/ownership/roles.ts";
+import { findAncestorGroup } from "../../../shared/ownership/text/groupByAncestor.ts";
+import { formatCount, formatShortValue } from "../../../shared/ownership/words.ts";
+import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
+import type { FindingToFix, Fix } from "./fix.ts";
+import { listLeftoversOfFinding } from "./removeLive.ts";
+import { fitFieldIntoTitle } from "./titles.ts";
+import { useLiveValueName } from "./useLiveValue.ts";
+
+/** Adds missing live fields to the file, so that they are kept and owned. Never offered for Secrets. */
+export const addLiveFieldsToFile: Fix = {
+  id: "keep-field",
+  findingCodes: ["ignored-field", "removes-field", "keeps-field", "left-behind"],
+  propose(target) {
+    const { snapshot, path, wantsPreferredOnly } = target;
+    const missingFields = wantsPreferredOnly || snapshot.object.kind === "Secret" ? [] : listMissingFields(target);
+    const writes = missingFields.map(({ path: missingPath, live }) => ({ path: missingPath, value: live }));
+    if (writes.length === 0) return [];
+    // The one value that is not the live one, see `listMissingFields`.
+    if (missingFields.some(({ isReplacement }) => isReplacement)) return { title: defaultAccountTitle, link: defaultAccountTitle, writes };
+    const pinsValue = missingFields.some(
+      (missing) => isLeftToOwner(snapshot, { others: [], ...missing }) && areAllAutomaticWriters(snapshot, missing.others ?? []),
+    );
+    return {
+      title: composeAddFieldsTitle(missingFields, path),
+      link: useLiveValueName,
+      writes,
+      ...(pinsValue && { drawback: "pinsValue" }),
+    };
+  },
+};
+
+const defaultAccountTitle = 'Add serviceAccountName: "default" to the file';
+
+/** Builds a title such as "Use the live value (adds replicas: 5)". */
+export function composeAddFieldsTitle(fields: readonly FieldMissingFromFile[], path: FieldPath): string {
+  const [{ path: missingPath, live } = { path, live: null }] = fields;
+  if (fields.length > 1) return `${useLiveValueName}s (adds ${formatCount(fields.length, "field")})`;
+  const valueSuffix = isList(live) || isMap(live) ? "" : `: ${formatShortValue(live, 14)}`;
+  return fitFieldIntoTitle(missingPath, (name) => `${useLiveValueName} (adds ${name}${valueSuffix})`);
+}
+
+interface FieldMissingFromFile extends Partial<Pick<RemovedField, "others">> {
+  readonly path: FieldPath;
+  readonly live: Value;
+  readonly isReplacement?: true;
+}
+
+/** All missing fields that the finding covers. */
+function listMissingFields(target: FindingToFix): readonly FieldMissingFromFile[] {
+  const { snapshot, code, path } = target;
+  if (code === "left-behind") return listLeftoversOfFinding(target);
+  if (code === "ignored-field")
+    return findMissingIgnoredFields(snapshot).filter(
+      (missingField) => missingField.atomicAncestor === undefined && equalPaths(missingField.path, path),
+    );
+  const { removed, keptByOtherOwners, defaultedFromSibling } = findDroppedExceptRekeyed(snapshot);
+  // The server copies serviceAccountName back from its deprecated alias, serviceAccount, so only an explicit different value changes it.
+  if (code === "keeps-field" && defaultedFromSibling.some((missingField) => equalPaths(missingField.path, path)))
+    return [{ path: [...path.slice(0, -1), field("serviceAccountName")], live: "default", isReplacement: true }];
+  return findAncestorGroup<FieldMissingFromFile>(snapshot, code === "removes-field" ? removed : keptByOtherOwners, path);
+}

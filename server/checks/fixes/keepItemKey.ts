@@ -1,0 +1,51 @@
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { equalPaths, type FieldPath, field } from "../../../shared/fieldpath/pathElement.ts";
+import { valueAt } from "../../../shared/fieldpath/value.ts";
+import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
+import { findRekeyedItems } from "../../../shared/ownership/fields/droppedFields.ts";
+import { findIncompleteMergeKeys } from "../../../shared/ownership/fields/partialKeys.ts";
+import { formatList, formatShortValue } from "../../../shared/ownership/words.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import type { FindingToFix, Fix } from "./fix.ts";
+import { fitTextIntoTitle } from "./titles.ts";
+
+/** Restores a changed or omitted merge key, so that the manifest's item matches the live item. */
+export const restoreMergeKey: Fix = {
+  id: "keep-item-key",
+  findingCodes: ["moved-item", "partial-key"],
+  propose(target) {
+    const { snapshot, code, wantsPreferredOnly } = target;
+    const liveItemPath = wantsPreferredOnly ? undefined : findLiveItemPath(target);
+    // Do not create a duplicate item.
+    if (liveItemPath === undefined || valueAtPath(snapshot.object.value, liveItemPath, snapshot.kind.type) !== undefined) return [];
+    const writes = listMergeKeyWrites(target, liveItemPath);
+    if (writes.length === 0) return [];
+    const keysText = formatList(writes.map(({ name, value }) => `${name}: ${formatShortValue(value, 30)}`));
+    const isMoved = code === "moved-item";
+    const title = fitTextIntoTitle(keysText, (text) => (isMoved ? `Use the live ${text}` : `Add the live ${text} to the file`));
+    return { title, link: fitTextIntoTitle(keysText, (text) => `${isMoved ? "Change to" : "Add"} ${text}`), writes };
+  },
+};
+
+function findLiveItemPath({ snapshot, code, path }: FindingToFix): FieldPath | undefined {
+  if (code === "moved-item") return findRekeyedItems(snapshot).find(({ to }) => equalPaths(to, path))?.from;
+  const partialKey = findIncompleteMergeKeys(snapshot).find((candidate) => candidate.live && equalPaths(candidate.path, path));
+  return partialKey && [...path.slice(0, -1), partialKey.other];
+}
+
+/** Lists the writes for the merge keys that differ. Empty if the file's item has a key that the live item lacks. */
+function listMergeKeyWrites({ snapshot, path }: FindingToFix, liveItemPath: FieldPath): readonly (FieldValueWrite & { name: string })[] {
+  const [fileElement, liveElement] = [path.at(-1), liveItemPath.at(-1)];
+  if (
+    fileElement?.kind !== "key" ||
+    liveElement?.kind !== "key" ||
+    fileElement.keys.some(({ name }) => !liveElement.keys.some((key) => key.name === name))
+  )
+    return [];
+  const item = valueAtPath(snapshot.object.value, path, snapshot.kind.type);
+  return liveElement.keys.flatMap(({ name, value }) => {
+    const fileValue = fileElement.keys.find((key) => key.name === name)?.value ?? valueAt(item, name);
+    if (fileValue !== undefined && equalValues(fileValue, value)) return [];
+    return [{ name, path: [...path, field(name)], value, readAt: [...liveItemPath, field(name)] }];
+  });
+}

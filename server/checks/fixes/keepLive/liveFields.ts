@@ -1,0 +1,206 @@
+/**
+ * Chooses the live values that `fix --keep-live` writes back, and says why others are left out.
+ * Invariants: no value of a Secret is chosen; a controller's value is pinned, or the user's edit undone, only for a field that is named itself.
+ */
+import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
+import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
+import { type FieldPath, fieldPath, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
+import { isTruthy, someString, type Value } from "../../../../shared/fieldpath/value.ts";
+import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import { findNotationDifferences } from "../../../../shared/ownership/compareValues.ts";
+import { isDeployerMetadata } from "../../../../shared/ownership/deployers.ts";
+import { findManualEdits } from "../../../../shared/ownership/fields/manualEdits.ts";
+import { type DifferingField, splitDifference } from "../../../../shared/ownership/fields/valueDifferences.ts";
+import { hasOwnChange, isEditedByUser, readRecordedManifest } from "../../../../shared/ownership/mergeBase.ts";
+import { isEntryOfApplier } from "../../../../shared/ownership/owners.ts";
+import { findContestedField } from "../../../../shared/ownership/predict.ts";
+import { getManagerRole } from "../../../../shared/ownership/roles.ts";
+import { describeMaskTokens, mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
+import type { LiveObject, Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatOwnerNames } from "../../../../shared/ownership/words.ts";
+import { compareLiveValueWithDefault } from "../../../../shared/ownership/writes/defaults.ts";
+import { typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { findNamedPaths } from "./namedPaths.ts";
+
+/** A field whose live value the manifest lacks. */
+export interface LiveField {
+  readonly path: FieldPath;
+  readonly live: Value;
+  readonly sent: Value | undefined;
+  /** Its owners, apart from the file's applier. */
+  readonly managers: readonly ManagedFieldsEntry[];
+  /** Set if a controller will move the value again. */
+  readonly isMoving: boolean;
+}
+
+/** A field that is not kept. `reason` is phrased to end a sentence. */
+export interface OmittedField {
+  readonly path: FieldPath;
+  readonly reason: string;
+  /** False for a field that is only mentioned, since it is not known to be one that the user wants kept. */
+  readonly isWanted: boolean;
+}
+
+export interface LiveFieldSelection {
+  readonly chosen: readonly LiveField[];
+  readonly omitted: readonly OmittedField[];
+  /** The given paths that name a field of this object. */
+  readonly matchedTexts: readonly string[];
+}
+
+/** What the user asks for. Without `pathTexts`, that is every edit by hand. */
+export interface KeepRequest {
+  readonly pathTexts: readonly string[];
+  /** Whether the manifest's field differs from the last commit; undefined if that is not known. */
+  readonly differsFromCommit: (path: FieldPath) => Promise<boolean | undefined>;
+}
+
+export async function selectLiveFields(snapshot: Snapshot, { pathTexts, differsFromCommit }: KeepRequest): Promise<LiveFieldSelection> {
+  const { object, kind, live, applier } = snapshot;
+  const manifest = mergeStringDataIntoData(object.value);
+  const objects = live.state === "live" ? [live.live.object, manifest] : [manifest];
+  const pathsByText = pathTexts.map((text) =>
+    findNamedPaths(object.kind === "Secret" ? text.replace("stringData", "data") : text, objects, kind.type),
+  );
+  const matchedTexts = pathTexts.filter((_, index) => pathsByText[index]?.length);
+  const namedPaths = pathsByText.flat();
+  if (live.state !== "live" || (pathTexts.length > 0 && namedPaths.length === 0)) return { chosen: [], omitted: [], matchedTexts };
+  if (!applier.decided) {
+    const reason = "it is not known what applies this file: pass --field-manager";
+    return { chosen: [], omitted: [{ path: [], reason, isWanted: true }], matchedTexts };
+  }
+
+  const handEdits = listHandEdits(snapshot);
+  const isHandEdit = ({ path }: LiveField): boolean => handEdits.some((edit) => isAtOrBelow(path, edit.path));
+  const isNamed = ({ path }: Pick<LiveField, "path">): boolean => namedPaths.some((namedPath) => isAtOrBelow(namedPath, path));
+  const isInScope = ({ path }: Pick<LiveField, "path">): boolean =>
+    pathTexts.length === 0 || namedPaths.some((namedPath) => pathsOverlap(namedPath, path));
+  const differences = split(snapshot, { path: [], before: manifest, after: live.live.object }).filter(isInScope);
+  const otherFields = differences
+    .flatMap((difference) => narrowAddition(snapshot, difference, namedPaths))
+    .flatMap((difference) => toLiveField(snapshot, live.live, difference));
+  const editedFields = handEdits.filter(isInScope).flatMap((edit) => {
+    const parts = narrowAddition(snapshot, { path: edit.path, before: edit.sent, after: edit.live }, namedPaths);
+    return parts.flatMap((part) => toLiveField(snapshot, live.live, part));
+  });
+  // An addition that holds an edit by hand may also hold what a controller has added.
+  const remainingFields = otherFields.filter((field) =>
+    isNamed(field)
+      ? !editedFields.some(({ path }) => isAtOrBelow(field.path, path))
+      : !editedFields.some(({ path }) => pathsOverlap(path, field.path)),
+  );
+  const coveredFields = editedFields.filter((field) => !remainingFields.some(({ path }) => isAtOrBelow(field.path, path)));
+
+  const [chosen, omitted]: [LiveField[], OmittedField[]] = [[], []];
+  for (const field of [...coveredFields, ...remainingFields]) {
+    const { path, sent, managers, isMoving } = field;
+    const isOthersValue = managers.length > 0 && (sent !== undefined || compareLiveValueWithDefault(snapshot, path) !== "default");
+    const isWanted = isNamed(field) || isHandEdit(field) || (pathTexts.length > 0 && isOthersValue && !isMoving && !isToolMetadata(path));
+    const override = `To keep it all the same, pass --keep-live '${printPath(path)}'`;
+    const obstacle = findObstacle(snapshot, field);
+    if (!isWanted) {
+      const origin = describeOtherOrigin(snapshot, live.live, field);
+      if (origin !== undefined) omitted.push({ path, reason: obstacle === undefined ? `${origin}. ${override}` : origin, isWanted });
+    } else if (obstacle !== undefined) omitted.push({ path, reason: obstacle, isWanted });
+    else if (isNamed(field)) chosen.push(field);
+    else if (isMoving) omitted.push({ path, reason: `a controller keeps changing it. ${override}`, isWanted });
+    else if (mayUndoEdit(snapshot, field, await differsFromCommit(path)))
+      omitted.push({ path, reason: `that may undo your own edit of this field. ${override}`, isWanted });
+    else chosen.push(field);
+  }
+  for (const { path } of differences.filter((difference) => isNamed(difference) || wasRemovedInCluster(snapshot, difference)))
+    if (valueAtPath(live.live.object, path, kind.type) === undefined)
+      omitted.push({
+        path,
+        reason: "the live object lacks it. To keep it that way, delete it from your files",
+        isWanted: isNamed({ path }),
+      });
+  return { chosen, omitted, matchedTexts };
+}
+
+/** Says where a value comes from that the apply would change, and that is not known as an edit by hand. */
+function describeOtherOrigin(snapshot: Snapshot, live: LiveObject, { path, sent, managers }: LiveField): string | undefined {
+  if (managers.length > 0 && findContestedField(snapshot, path) !== undefined)
+    return `it was set by ${formatOwnerNames(snapshot, managers)}, which is not known as an edit by hand`;
+  // Scaling to zero leaves `replicas` without an owner, whether a person or an autoscaler does it.
+  const isUnowned = sent !== undefined && !live.managedFields.some(({ fields }) => hasAtOrBelow(fields, path));
+  return isUnowned && compareLiveValueWithDefault(snapshot, path) !== "default" ? "nothing records who set its live value" : undefined;
+}
+
+/** The edits by hand that the editor may write back, for the given managers. */
+export function listKeepableHandEdits(snapshot: Snapshot, managers: readonly Pick<ManagedFieldsEntry, "manager">[]): readonly LiveField[] {
+  return listHandEdits(snapshot).filter(
+    (field) =>
+      field.managers.some((owner) => managers.some(({ manager }) => manager === owner.manager)) &&
+      !field.isMoving &&
+      findObstacle(snapshot, field) === undefined &&
+      !mayUndoEdit(snapshot, field, undefined),
+  );
+}
+
+function listHandEdits(snapshot: Snapshot): readonly LiveField[] {
+  const { live } = snapshot;
+  if (live.state !== "live") return [];
+  return findManualEdits(snapshot)
+    .flatMap((edit) => split(snapshot, { path: edit.path, before: edit.sent, after: edit.live }))
+    .filter(({ path, before }) => before !== undefined || !isToolMetadata(path))
+    .flatMap((difference) => toLiveField(snapshot, live.live, difference));
+}
+
+/** An added value stays whole, since a part of it may be invalid alone. Labels and annotations are independent of each other. */
+function split({ kind }: Snapshot, difference: DifferingField): readonly DifferingField[] {
+  const holdsIndependentKeys = (path: FieldPath): boolean => /^\.(metadata|labels|annotations|data)$/.test(printPath(path.slice(-1)));
+  return [...splitDifference(difference, typeAtPath(kind.type, difference.path), holdsIndependentKeys)];
+}
+
+/** Of a map that the manifest lacks, takes only the named fields. */
+function narrowAddition({ kind }: Snapshot, difference: DifferingField, namedPaths: readonly FieldPath[]): readonly DifferingField[] {
+  const { path, before } = difference;
+  const type = typeAtPath(kind.type, path);
+  const namedParts = namedPaths.filter((namedPath) => namedPath.length > path.length && isAtOrBelow(namedPath, path));
+  if (before !== undefined || namedParts.length === 0 || namedPaths.some((namedPath) => isAtOrBelow(path, namedPath))) return [difference];
+  const leadsToNamedPart = (partPath: FieldPath): boolean =>
+    namedParts.some((namedPath) => namedPath.length > partPath.length && isAtOrBelow(namedPath, partPath));
+  return [...splitDifference(difference, type, leadsToNamedPart)].filter((part) =>
+    namedParts.some((named) => pathsOverlap(named, part.path)),
+  );
+}
+
+function toLiveField(snapshot: Snapshot, live: LiveObject, { path, before: sent, after }: DifferingField): readonly LiveField[] {
+  if (after === undefined || isAtOrBelow(path, fieldPath("status"))) return [];
+  if (sent !== undefined && findNotationDifferences(snapshot, path, after, sent) !== undefined) return [];
+  const managers = live.managedFields.filter((entry) => hasAtOrBelow(entry.fields, path) && !isEntryOfApplier(snapshot, entry));
+  return [{ path, live: after, sent, managers, isMoving: managers.some((entry) => getManagerRole(snapshot, entry) === "controller") }];
+}
+
+/** Why a value is never written, even on request. */
+function findObstacle({ object, kind }: Snapshot, { path, live }: LiveField): string | undefined {
+  const mayBeSecret = (object.kind === "Secret" || object.hasMaskedValues) && !isAtOrBelow(path, fieldPath("metadata", "labels"));
+  if (mayBeSecret || someString(live, (text) => describeMaskTokens(text, () => "") !== text))
+    return "the values of a Secret are never written to files. Copy it yourself";
+  if (hasPlaceholderAtOrBelow(object, path, kind.type)) return "the file has a placeholder there. Change the value that fills it in";
+  return serverWrittenPattern.test(printPath(path)) ? "it describes this live object alone, and does not belong in a file" : undefined;
+}
+
+const serverWrittenPattern = /^\.metadata\.(uid|resourceVersion|generation|creationTimestamp|deletionTimestamp|managedFields)\b/;
+
+/** Whether a tool keeps its own records in this label or annotation. */
+function isToolMetadata(path: FieldPath): boolean {
+  const key = path.at(-1);
+  return (
+    isDeployerMetadata(path) || (key?.kind === "field" && [lastAppliedAnnotation, "kubectl.kubernetes.io/restartedAt"].includes(key.name))
+  );
+}
+
+/** Without a record of the last apply, an item that only the file has may be the user's, unless the commit has it too. */
+function mayUndoEdit(snapshot: Snapshot, field: LiveField, differsFromCommit: boolean | undefined): boolean {
+  return differsFromCommit === undefined ? hasOwnChange(snapshot, field) : differsFromCommit || isEditedByUser(snapshot, field.path);
+}
+
+/** A removal has no owner, so only the record of the last apply shows it. The server itself drops empty values. */
+function wasRemovedInCluster(snapshot: Snapshot, { path, before }: DifferingField): boolean {
+  const isStoredElsewhere = isAtOrBelow(path, fieldPath("stringData")) || isAtOrBelow(path, fieldPath("metadata", "namespace"));
+  return isTruthy(before) && !isStoredElsewhere && valueAtPath(readRecordedManifest(snapshot), path, snapshot.kind.type) !== undefined;
+}

@@ -1,0 +1,48 @@
+/** Finds the fields that the user names by a path, in any of the forms that our output prints. */
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import type { SchemaType } from "../../../../shared/schema/model.ts";
+import { listValueChildren } from "../../../../shared/typed/atPath.ts";
+
+/**
+ * Takes the first reading that fits a field of the objects: the whole path, the short form such as `containers[app].image`, or the end of
+ * a path. A leading dot allows only the first.
+ */
+export function findNamedPaths(text: string, objects: readonly Value[], type: SchemaType): readonly FieldPath[] {
+  const wanted = normalize(text);
+  const fields = objects.flatMap((object) => [...listSpelledFields(object, type, [], "")]);
+  const select = (fits: (field: SpelledField) => boolean): readonly FieldPath[] => fields.filter(fits).map(({ path }) => path);
+  const wholePaths = select(({ spellings }) => spellings.includes(wanted));
+  if (wholePaths.length > 0 || text.startsWith(".")) return wholePaths;
+  const shortPaths = select(({ path }) => normalize(formatShortFieldPath(path)) === wanted);
+  return shortPaths.length > 0 ? shortPaths : select(({ spellings }) => spellings.some((spelling) => spelling.endsWith(wanted)));
+}
+
+interface SpelledField {
+  readonly path: FieldPath;
+  /** The whole path with items as `[name=app]`, and as `[app]`. */
+  readonly spellings: readonly string[];
+}
+
+/** A shell removes the quotes of `[name="app"]`. */
+function normalize(text: string): string {
+  return `.${text.replace(/^\./, "").replaceAll('"', "")}`;
+}
+
+function* listSpelledFields(
+  value: Value,
+  type: SchemaType | undefined,
+  parent: FieldPath,
+  parentSpelling: string,
+): Generator<SpelledField> {
+  for (const child of listValueChildren(value, type)) {
+    const path = [...parent, child.element];
+    const step = formatShortFieldPath([child.element]);
+    const spelling = `${parentSpelling}${child.element.kind === "field" ? "." : ""}${step}`;
+    if (spelling === ".status" || spelling === ".metadata.managedFields") continue;
+    yield { path, spellings: [normalize(printPath(path)), normalize(spelling)] };
+    yield* listSpelledFields(child.value, child.type, path, spelling);
+  }
+}

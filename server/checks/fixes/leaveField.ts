@@ -1,0 +1,102 @@
+/** Decides whether a field can be left to the manager that writes it, and what the first apply without the field does. */
+
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { hasChildren } from "../../../shared/fieldpath/value.ts";
+import { areControllers, hasItemsToKeep } from "../../../shared/ownership/controllers.ts";
+import { predictObjectAfterApply } from "../../../shared/ownership/fields/droppedFields.ts";
+import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
+import type { AdvisedCommand } from "../../../shared/ownership/finding.ts";
+import { readLastAppliedObject } from "../../../shared/ownership/owners.ts";
+import { type FieldConflict, listOverwrittenFields, predict, withoutFields } from "../../../shared/ownership/predict.ts";
+import { classifyManager } from "../../../shared/ownership/roles.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { formatShortValue } from "../../../shared/ownership/words.ts";
+import { findDefaultOfLiveField } from "../../../shared/ownership/writes/defaults.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
+import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
+import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
+
+/** A field of the manifest, with the other managers that own it. */
+export type OwnedField = Pick<FieldConflict, "path" | "managers">;
+
+/**
+ * Whether the managers will write the field again, so that the manifest should not have it. A list or map counts only if a new cluster gets
+ * its content without the file.
+ */
+export function keepsWritingField(snapshot: Snapshot, { path, managers }: OwnedField): boolean {
+  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return true;
+  return areControllers(snapshot, managers) && !hasItemsToKeep(snapshot, path);
+}
+
+/** Like `keepsWritingField`, but also true for a program that is not known. */
+export function mayKeepWritingField(snapshot: Snapshot, field: OwnedField): boolean {
+  const { path, managers } = field;
+  const arePrograms = managers.every((owner) => areControllers(snapshot, [owner]) || classifyManager(snapshot, owner).kind === "program");
+  return keepsWritingField(snapshot, field) || (managers.length > 0 && arePrograms && !hasContent(snapshot, path));
+}
+
+/** Whether a controller's list or map must stay in the file, so that only the deployer's ignore rule leaves it to that controller. */
+export function needsIgnoreRule(snapshot: Snapshot, field: OwnedField): boolean {
+  if (snapshot.policy?.advice?.ignoreField === undefined || !areControllers(snapshot, field.managers)) return false;
+  return !keepsWritingField(snapshot, field) && !hasPendingEdit(snapshot, field.path);
+}
+
+/** The field, and its namesakes that the same managers set in other items: the `caBundle` of each webhook. */
+export function listSameFields(snapshot: Snapshot, { path, managers }: OwnedField): readonly FieldPath[] {
+  const identify = (fieldPath: FieldPath): string => printPath(fieldPath.filter(({ kind }) => kind === "field"));
+  const namesakes = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].filter(
+    (other) =>
+      identify(other.path) === identify(path) && !equalPaths(other.path, path) && other.managers.every((owner) => managers.includes(owner)),
+  );
+  return [path, ...namesakes.map((other) => other.path)];
+}
+
+function hasContent({ object, kind }: Snapshot, path: FieldPath): boolean {
+  return hasChildren(valueAtPath(object.value, path, kind.type));
+}
+
+/** The replica count that a new object starts with until it is autoscaled; undefined if no autoscaler owns the field. */
+export function getInitialReplicas(snapshot: Snapshot, { path, managers }: OwnedField): string | undefined {
+  if (printPath(path) !== ".spec.replicas" || !managers.every((owner) => classifyManager(snapshot, owner).kind === "autoscaler"))
+    return undefined;
+  const initialReplicas = findDefaultOfLiveField(snapshot, path);
+  return typeof initialReplicas === "string" ? undefined : formatShortValue(initialReplicas.value);
+}
+
+export function withoutManifestFields(snapshot: Snapshot, paths: readonly FieldPath[]): Snapshot {
+  const { object, kind } = snapshot;
+  return { ...snapshot, object: { ...object, value: withoutFields(object.value, paths, kind.type) } };
+}
+
+/** Whether applying the snapshot leaves the live value of a field as it is. */
+export function keepsLiveValue(snapshot: Snapshot, path: FieldPath): boolean {
+  const [liveValue, valueAfterApply] = [getUpToDateLiveObject(snapshot.live), predictObjectAfterApply(snapshot)].map((object) =>
+    valueAtPath(object, path, snapshot.kind.type),
+  );
+  return liveValue !== undefined && valueAfterApply !== undefined && equalValues(liveValue, valueAfterApply);
+}
+
+/** A command to run before the first apply without a field, and the snapshot after it has run. */
+export interface ResetPrevention {
+  readonly command: AdvisedCommand;
+  readonly snapshot: Snapshot;
+}
+
+/**
+ * Finds the command that stops plain `kubectl apply` from deleting a field that it sent before. A deployer gets none, because it may
+ * apply the old manifest again between the command and the commit.
+ */
+export function findResetPrevention(snapshot: Snapshot, ...paths: readonly FieldPath[]): ResetPrevention | undefined {
+  const { applier, live, kind, policy } = snapshot;
+  if (!applier.decided || applier.with !== "client-side" || policy !== undefined || live.state !== "live") return undefined;
+  const lastApplied = readLastAppliedObject(live.live);
+  if (paths.some((path) => valueAtPath(lastApplied, path, kind.type) === undefined)) return undefined;
+  const command = buildLastAppliedRemoval(snapshot, ...paths);
+  const snapshotAfter = command && isLiveObjectEffect(command.effect) ? simulateCommand(snapshot, command.effect) : undefined;
+  if (command === undefined || snapshotAfter === undefined) return undefined;
+  const fixed = withoutManifestFields(snapshotAfter, paths);
+  return paths.every((path) => keepsLiveValue(fixed, path)) ? { command, snapshot: snapshotAfter } : undefined;
+}

@@ -1,0 +1,81 @@
+/** Simulates a fix without applying it: builds the snapshot that would result, and runs the rules on that snapshot. */
+
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
+import type { TextEdit } from "../../../shared/manifest/model.ts";
+import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
+import { assumeNoManagedFields } from "../../../shared/ownership/predict.ts";
+import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/secrets.ts";
+import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { listCreationProblems } from "../../../shared/ownership/validation/creation.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { checkSnapshot } from "../rules/check.ts";
+
+/** The snapshots of one document after edits of its text; undefined if the text no longer parses or loses an object. */
+export function simulateEdits(snapshots: readonly Snapshot[], edits: readonly TextEdit[]): readonly Snapshot[] | undefined {
+  const originalDocument = snapshots[0]?.document;
+  if (originalDocument === undefined) return [];
+  const document = parseDocument(applyEdits(originalDocument.text, edits));
+  if (document.objects.length !== originalDocument.objects.length) return undefined;
+  const editedObjectsByOffset = new Map(originalDocument.objects.map(({ range }, index) => [range.start, document.objects[index]]));
+  return snapshots.map((snapshot) => {
+    const object = { ...snapshot.object, ...editedObjectsByOffset.get(snapshot.object.range.start) };
+    const value = object.hasMaskedValues
+      ? maskSecret(object.value, hashWithProcessKey, mentionsSecretKind(object.source.root))
+      : object.value;
+    return { ...snapshot, document, object: { ...object, value } };
+  });
+}
+
+/** The snapshot after a command has changed the live object. */
+export function replaceLiveObject(snapshot: Snapshot, change: Partial<LiveObject>): Snapshot {
+  const { live } = snapshot;
+  return live.state === "live" ? { ...snapshot, live: { ...live, live: { ...live.live, ...change } } } : snapshot;
+}
+
+export const toForcedSnapshot: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
+  const { applier } = snapshot;
+  return applier.decided ? { ...assumeNoManagedFields(snapshot), applier: { ...applier, force: true } } : snapshot;
+});
+
+type FindingId = Pick<Finding, "code" | "path">;
+
+function getFindingKey({ code, path }: FindingId): string {
+  return `${code} ${printPath(path)}`;
+}
+
+/** Whether the fix resolves a finding. Compares counts, because an item that is written three times has two findings with the same path. */
+export function resolvesFinding(before: Snapshot, after: Snapshot, finding: FindingId): boolean {
+  const key = getFindingKey(finding);
+  const countMatches = (snapshot: Snapshot): number =>
+    checkSnapshot(snapshot).filter((candidate) => getFindingKey(candidate) === key).length;
+  return countMatches(after) < Math.max(countMatches(before), 1);
+}
+
+/** Whether the fix causes an error or a loss of data. */
+export function causesNewError(before: Snapshot, after: Snapshot): boolean {
+  const listErrors = (snapshot: Snapshot): readonly string[] =>
+    checkSnapshot(snapshot).flatMap((finding) => (finding.severity === "error" || finding.dataLoss ? [getFindingKey(finding)] : []));
+  return hasNewProblem(listErrors, before, after);
+}
+
+/**
+ * Whether the fix removed a field that is required to create the object on an empty cluster. Validating against the live object would miss
+ * this, since the live object keeps the field.
+ */
+export function breaksObjectCreation(before: Snapshot, after: Snapshot): boolean {
+  return hasNewProblem(listCreationProblems, before, after);
+}
+
+/**
+ * Whether `after` has a problem that `before` lacks. `after` is checked first, because most fixes leave no problem and `before` can then be
+ * skipped.
+ */
+function hasNewProblem(listProblems: (snapshot: Snapshot) => readonly string[], before: Snapshot, after: Snapshot): boolean {
+  const problemsAfter = listProblems(after);
+  if (problemsAfter.length === 0) return false;
+  const existingProblems = new Set(listProblems(before));
+  return problemsAfter.some((key) => !existingProblems.has(key));
+}

@@ -1,0 +1,53 @@
+/** Shortens field names and values for fix titles. A menu shows about 60 characters, and the diagnostic already marks the field. */
+
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
+import { formatShortFieldPath, formatShortValue, truncate } from "../../../shared/ownership/words.ts";
+
+export const maxTitleLength = 60;
+
+/**
+ * Builds a title with the longest suffix of the field name that fits: "livenessProbe.initialDelaySeconds". If the full name fits, `remarks`
+ * follow in parentheses; leading remarks are dropped until the rest fit.
+ */
+export function fitFieldIntoTitle(path: FieldPath, composeTitle: (name: string) => string, remarks: readonly string[] = []): string {
+  const fullTitle = composeTitle(formatFieldName(path));
+  const titleWithRemarks = remarks
+    .map((_, startIndex) => `${fullTitle} (${remarks.slice(startIndex).join("; ")})`)
+    .find(({ length }) => length <= maxTitleLength);
+  if (titleWithRemarks !== undefined) return titleWithRemarks;
+  const availableLength = maxTitleLength - composeTitle("").length;
+  const nameSuffixes = path.flatMap((step, startIndex) =>
+    startIndex === 0 || step.kind === "field" ? [formatFieldName(path.slice(startIndex))] : [],
+  );
+  return composeTitle(
+    nameSuffixes.find((name) => name.length <= availableLength) ?? truncate(formatFieldName(path.slice(-1)), availableLength),
+  );
+}
+
+/** Formats a field's name for a title. A leading list item is named by its bare key: `LOG_LEVEL`, not `[LOG_LEVEL]`. */
+function formatFieldName(path: FieldPath): string {
+  return formatShortFieldPath(path).replace(/^\[(.*?)\]/, "$1");
+}
+
+/** Builds a title with the longest prefix of the text that fits. */
+export function fitTextIntoTitle(text: string, composeTitle: (text: string) => string): string {
+  return composeTitle(truncate(text, maxTitleLength - composeTitle("").length));
+}
+
+/** Builds a title with a value. A long string is cut to the part that differs from the other value: "…:1.5.0". */
+export function fitValueIntoTitle(value: Value, otherValue: Value | undefined, composeTitle: (value: string) => string): string {
+  const availableLength = maxTitleLength - composeTitle("").length;
+  // Reserve two characters for the quotes or ellipses.
+  const text =
+    otherValue === undefined ? formatShortValue(value, availableLength) : shortenDifferingValues(value, otherValue, availableLength - 2)[0];
+  return fitTextIntoTitle(text, composeTitle);
+}
+
+/** Puts a remark in place of a title's own. Takes the first of `titles` that leaves room for it, or else shortens the last. */
+export function addRemarkToTitle(titles: readonly string[], remark: string): string {
+  const composeTitle = (text: string): string => `${text} (${remark})`;
+  const texts = titles.map((title) => (title.endsWith(")") && title.includes(" (") ? title.slice(0, title.lastIndexOf(" (")) : title));
+  return fitTextIntoTitle(texts.find((text) => composeTitle(text).length <= maxTitleLength) ?? texts.at(-1) ?? "", composeTitle);
+}

@@ -1,0 +1,201 @@
+/**
+ * Walks a manifest and finds the fields that its applier does not own.
+ * Invariants: no candidate is inside another one, and none contains a field that the applier owns or that the file is adding.
+ */
+
+import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
+import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
+import { identityFields } from "../../../../shared/apply/stripMeta.ts";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow, union } from "../../../../shared/fieldpath/set.ts";
+import { hasChildren, isMap, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { findServerSetFields } from "../../../../shared/ownership/fields/exportLeftovers.ts";
+import { mayApplyManifests, writesWholeObjects } from "../../../../shared/ownership/managers.ts";
+import { describeMergeStrategy, isEntryOfApplier, readLastAppliedObject } from "../../../../shared/ownership/owners.ts";
+import { classifyManager } from "../../../../shared/ownership/roles.ts";
+import { renameStringDataToData } from "../../../../shared/ownership/secrets.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { findServerDefault, withDefaults } from "../../../../shared/ownership/writes/defaults.ts";
+import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
+import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../../../shared/typed/atPath.ts";
+
+export interface UnownedFieldCandidate {
+  readonly path: FieldPath;
+  readonly value: Value;
+  /**
+   * Why the applier does not own the field. `noManager` means that it has no owner and is not a known default, like a field that an
+   * admission webhook adds.
+   */
+  readonly cause: "serverSet" | "default" | "otherManager" | "noManager";
+  readonly owners: readonly ManagedFieldsEntry[];
+}
+
+/** Whether the object was read from a cluster, as by `kubectl get -o yaml`. */
+export function isExportedFromCluster({ object }: Snapshot): boolean {
+  return ["uid", "resourceVersion", "creationTimestamp", "managedFields"].some((name) => Boolean(valueAt(object.value, "metadata", name)));
+}
+
+/**
+ * Whether a managedFields entry represents the user: it is the applier's, or comes from creating or restoring the object. While the applier
+ * is unknown, every manager that could be the applier counts.
+ */
+export function isUsersManagedFieldsEntry(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
+  if (entry.subresource !== "") return false;
+  if (isEntryOfApplier(snapshot, entry) || writesWholeObjects(entry.manager) || has(entry.fields, lastAppliedPath)) return true;
+  return classifyManager(snapshot, entry).kind === "nobody" || (!snapshot.applier.decided && mayApplyManifests(entry.manager));
+}
+
+/** Returns the manifest that the last Helm release or client-side apply sent, if it is known. */
+export function findLastSentManifest({ live, released }: Snapshot): Value | undefined {
+  return released ?? ("live" in live ? readLastAppliedObject(live.live) : undefined);
+}
+
+interface UnownedFieldSearch {
+  readonly snapshot: Snapshot;
+  readonly isClusterExport: boolean;
+  readonly live: Value | undefined;
+  readonly entries: readonly ManagedFieldsEntry[];
+  readonly serverSetFields: FieldSet;
+}
+
+type TypedNode = Pick<MapFieldOrListItem, "value" | "type">;
+
+/** Finds the manifest's fields that its applier does not own, in text order. */
+export function findUnownedFieldCandidates(snapshot: Snapshot): readonly UnownedFieldCandidate[] {
+  const { object, kind, live } = snapshot;
+  const entries = live.state === "live" ? live.live.managedFields : [];
+  const context: UnownedFieldSearch = {
+    snapshot,
+    isClusterExport: isExportedFromCluster(snapshot),
+    live: "live" in live ? live.live.object : undefined,
+    // The server stores stringData as data, but records its owner under the name that was sent.
+    entries: entries.map((entry) =>
+      object.kind === "Secret" ? { ...entry, fields: union(entry.fields, renameStringDataToData(entry.fields)) } : entry,
+    ),
+    serverSetFields: fieldSetFromPaths([...findServerSetFields(snapshot), ...deletionFields]),
+  };
+  return visitChildren(context, [], { value: object.value, type: kind.type });
+}
+
+const deletionFields = ["deletionTimestamp", "deletionGracePeriodSeconds"].map((name) => fieldPath("metadata", name));
+
+function visitChildren(context: UnownedFieldSearch, parentPath: FieldPath, node: TypedNode): readonly UnownedFieldCandidate[] {
+  const defaultedKeys = context.isClusterExport && isMap(node.value) ? findDefaultedKeys(context, parentPath, node.value) : [];
+  const parentElement = parentPath.at(-1);
+  return listValueChildren(node.value, node.type).flatMap((child): readonly UnownedFieldCandidate[] => {
+    const { element, value } = child;
+    const path = [...parentPath, element];
+    if (element.kind === "index" || has(identityFields, path)) return [];
+    if (has(context.serverSetFields, path)) return [{ path, value, cause: "serverSet", owners: [] }];
+    if (element.kind !== "field") return visitField(context, path, child);
+    if (defaultedKeys.includes(element.name)) return [{ path, value, cause: "default", owners: [] }];
+    return parentElement?.kind === "key" && parentElement.keys.some(({ name }) => name === element.name)
+      ? []
+      : visitField(context, path, child);
+  });
+}
+
+function visitField(context: UnownedFieldSearch, path: FieldPath, node: TypedNode): readonly UnownedFieldCandidate[] {
+  const { value } = node;
+  const owners = context.entries.filter(({ fields }) => hasAtOrBelow(fields, path));
+  const isOwnedByUser = owners.some((entry) => isUsersManagedFieldsEntry(context.snapshot, entry));
+  if (!isLeaf(node) && (isOwnedByUser || !mustBeRemovedAsWhole(context, path, node, owners))) return visitChildren(context, path, node);
+  if (isOwnedByUser) return [];
+  if (owners.length > 0) return [{ path, value, cause: "otherManager", owners }];
+  if (!context.isClusterExport || wasEditedSinceExport(context, path, value)) return [];
+  if (value === null || isAssignedByServer(context, path, value)) return [{ path, value, cause: "default", owners }];
+  // managedFields never lists an empty value, so a missing owner proves nothing: the user may have written it, like a match-all selector.
+  return context.entries.length > 0 && value !== "" && !(isMap(value) && value.size === 0)
+    ? [{ path, value, cause: "noManager", owners }]
+    : [];
+}
+
+export function isAtomic({ value, type }: TypedNode): boolean {
+  return describeMergeStrategy(type, value)?.startsWith("atomic") === true;
+}
+
+function isLeaf(node: TypedNode): boolean {
+  return !hasChildren(node.value) || isAtomic(node);
+}
+
+/**
+ * Whether a list item or a struct, such as a probe, should be removed as a whole, because part of it would be invalid or mean something
+ * else.
+ */
+function mustBeRemovedAsWhole(
+  context: UnownedFieldSearch,
+  path: FieldPath,
+  node: TypedNode,
+  owners: readonly ManagedFieldsEntry[],
+): boolean {
+  if (hasAtOrBelow(context.serverSetFields, path) || hasFieldNotInLive(context, path, node)) return false;
+  if (path.at(-1)?.kind === "key") return context.entries.length > 0;
+  const isStruct = node.type !== undefined && (resolveSchemaType(node.type)?.map?.fields.size ?? 0) > 0;
+  return isStruct && path.length > 1 && owners.length === 1 && isMap(node.value) && node.value.size > 1;
+}
+
+function hasFieldNotInLive(context: UnownedFieldSearch, path: FieldPath, node: TypedNode): boolean {
+  if (valueAtPath(context.live, path, context.snapshot.kind.type) === undefined) return true;
+  return (
+    !isLeaf(node) && listValueChildren(node.value, node.type).some((child) => hasFieldNotInLive(context, [...path, child.element], child))
+  );
+}
+
+/** Whether the user has added or changed the value since the export. */
+function wasEditedSinceExport({ live, snapshot }: UnownedFieldSearch, path: FieldPath, value: Value): boolean {
+  return live !== undefined && !equalValues(valueAtPath(live, path, snapshot.kind.type) ?? null, value);
+}
+
+/**
+ * Finds the keys that the server would default to the same values if they were removed. Keys are removed one at a time, since one default
+ * can depend on another.
+ */
+function findDefaultedKeys(context: UnownedFieldSearch, parentPath: FieldPath, map: ValueMap): readonly string[] {
+  const { snapshot } = context;
+  const applyDefaults = (value: Value): Value => withDefaults(snapshot, parentPath, value).value;
+  let remainingMap = map;
+  for (const [key, value] of map) {
+    const path = [...parentPath, field(key)];
+    const mayBeDefault = typeof findServerDefault(snapshot, path, map) !== "string" || (isMap(value) && value.size === 0);
+    if (!mayBeDefault || wasSetExplicitly(context, path) || wasEditedSinceExport(context, path, value)) continue;
+    const mapWithoutKey = new Map([...remainingMap].filter(([otherKey]) => otherKey !== key));
+    // An emptied map would be removed too, and an absent map gets no defaults.
+    if (mapWithoutKey.size > 0 && equalValues(applyDefaults(mapWithoutKey), applyDefaults(map))) remainingMap = mapWithoutKey;
+  }
+  return [...map.keys()].filter((key) => !remainingMap.has(key));
+}
+
+/** Whether a client set the value explicitly. An Update entry on the main resource is no proof, because it also lists defaulted fields. */
+function wasSetExplicitly({ snapshot, entries }: UnownedFieldSearch, path: FieldPath): boolean {
+  if (valueAtPath(findLastSentManifest(snapshot), path, snapshot.kind.type) !== undefined) return true;
+  return entries.some(({ operation, subresource, fields }) => (operation === "Apply" || subresource !== "") && hasAtOrBelow(fields, path));
+}
+
+/** Values that the server or its built-in admission plugins choose for each new object, by kind. */
+const serverAssignedPathsByKind: ReadonlyMap<string, RegExp> = new Map([
+  ["Service", /^\.spec\.(?:clusterIPs?|ipFamilies|ipFamilyPolicy|healthCheckNodePort)$|\]\.nodePort$/],
+  ["Job", /^\.spec\.selector$|\.labels\.(?:batch\.kubernetes\.io\/)?(?:controller-uid|job-name)$/],
+  ["Pod", /^\.spec\.(?:nodeName|priority|preemptionPolicy)$|"kube-api-access-|"\/var\/run\/secrets\/kubernetes\.io\/serviceaccount"/],
+  ["PersistentVolumeClaim", /"kubernetes\.io\/pvc-protection"/],
+  ["PersistentVolume", /"kubernetes\.io\/pv-protection"/],
+  ["VolumeAttributesClass", /"kubernetes\.io\/vac-protection"/],
+  ["DaemonSet", /\.deprecated\.daemonset\.template\.generation$/],
+  ["Namespace", /^\.spec\.finalizers$/],
+]);
+
+/**
+ * Whether the server assigned the value. Without managedFields the user may have chosen it, so only values that another cluster would
+ * reject count.
+ */
+function isAssignedByServer({ snapshot, entries }: UnownedFieldSearch, path: FieldPath, value: Value): boolean {
+  const { kind, value: object } = snapshot.object;
+  const printedPath = printPath(path);
+  if (serverAssignedPathsByKind.get(kind)?.test(printedPath) !== true || value === "None") return false;
+  return (
+    entries.length > 0 ||
+    printedPath.startsWith(".spec.clusterIP") ||
+    (kind === "Job" && valueAt(object, "spec", "manualSelector") !== true)
+  );
+}

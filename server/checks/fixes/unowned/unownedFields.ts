@@ -1,0 +1,200 @@
+/**
+ * Implements "Remove Fields I Don't Own": decides which fields of a manifest can be removed, which are preselected (ticked), and the effect
+ * of removing each.
+ * Invariant: without the ticked fields the manifest still creates the object, and applying it after their commands leaves their
+ * live values unchanged.
+ */
+
+import { memoize } from "../../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { has } from "../../../../shared/fieldpath/set.ts";
+import { dropFields } from "../../../../shared/manifest/dropFields.ts";
+import { predictObjectAfterApply } from "../../../../shared/ownership/fields/droppedFields.ts";
+import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/fields/injectedFields.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
+import { classifyManager, getManagerRole } from "../../../../shared/ownership/roles.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/validation/stateRefusals.ts";
+import { formatList, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+import { findDefaultOfLiveField, withDefaults } from "../../../../shared/ownership/writes/defaults.ts";
+import { isRequiredField } from "../../../../shared/ownership/writes/withoutField.ts";
+import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { buildLastAppliedRemoval } from "../../rules/advice/lastApplied.ts";
+import { findResetPrevention, keepsWritingField, withoutManifestFields } from "../leaveField.ts";
+import { breaksObjectCreation } from "../simulate.ts";
+import {
+  findLastSentManifest,
+  findUnownedFieldCandidates,
+  isAtomic,
+  isExportedFromCluster,
+  isUsersManagedFieldsEntry,
+  type UnownedFieldCandidate,
+} from "./candidates.ts";
+
+export interface UnownedField extends Pick<UnownedFieldCandidate, "path" | "cause" | "owners"> {
+  /** The field's checkbox. `ticked`: removed by default. `unticked`: removed only if the user selects it. `locked`: cannot be removed. */
+  readonly state: "ticked" | "unticked" | "locked";
+  /** Who set the field and, unless it is ticked, why it is kept. Empty for server-set fields. */
+  readonly reason: string;
+  /** What an object created without the field would lack: "replicas (defaults to 1)". Undefined if nothing. */
+  readonly lack: string | undefined;
+  /** The command to run before the first apply without the field, which would reset it otherwise. */
+  readonly command: AdvisedCommand | undefined;
+  /** Whether that apply resets or deletes the live value, and no command prevents it. */
+  readonly changesLiveValue: boolean;
+}
+
+/** The fields of a manifest that its applier does not own, in text order. */
+export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] = memoize((snapshot) => {
+  const candidates = findUnownedFieldCandidates(snapshot);
+  if (candidates.length === 0) return [];
+  const risksByCandidate = new Map(candidates.map((candidate) => [candidate, describeRemovalRisk(snapshot, candidate)]));
+  const safeCandidates = candidates.filter((candidate) => risksByCandidate.get(candidate) === undefined);
+  const lockReasons = findUnremovableReasons(snapshot, candidates, safeCandidates);
+  const liveChangeReasons = findLiveChangesIfRemoved(
+    snapshot,
+    candidates.filter(({ path }) => !lockReasons.has(path)),
+  );
+  return candidates.map((candidate) => {
+    const { path, cause, owners } = candidate;
+    const needsCommand = liveChangeReasons.has(path) && keepsWritingField(snapshot, { path, managers: owners });
+    const isPinnedVersion = printPath(path) === ".metadata.resourceVersion" && lastAppliedPinsResourceVersion(snapshot);
+    const command = isPinnedVersion
+      ? buildLastAppliedRemoval(snapshot)
+      : needsCommand
+        ? findResetPrevention(snapshot, path)?.command
+        : undefined;
+    const liveChangeReason = command === undefined ? liveChangeReasons.get(path) : undefined;
+    const reasonToKeep = lockReasons.get(path) ?? liveChangeReason ?? risksByCandidate.get(candidate);
+    const ownerText = owners.length === 0 ? undefined : `set by ${formatOwnerNames(snapshot, owners)}`;
+    return {
+      path,
+      cause,
+      owners,
+      command,
+      changesLiveValue: liveChangeReason !== undefined,
+      state: lockReasons.has(path) ? "locked" : reasonToKeep === undefined ? "ticked" : "unticked",
+      reason: [ownerText, reasonToKeep].filter((part) => part !== undefined).join("; "),
+      lack: describeMissingField(snapshot, candidate),
+    };
+  });
+});
+
+/**
+ * Explains why the field may be the user's own content although another manager or nobody owns it. Returns undefined if it is safe to
+ * remove.
+ */
+function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidate): string | undefined {
+  const { live, kind } = snapshot;
+  const { path, value, cause, owners } = candidate;
+  if (cause === "noManager") return "no manager owns it, but it is not a known default";
+  if (live.state !== "live" || !mayExpressUserIntent(snapshot, candidate)) return undefined;
+  const isOwnedAtomically = containsAtomic({ value, type: typeAtPath(kind.type, path) });
+  if (!isOwnedAtomically && owners.every((owner) => classifyManager(snapshot, owner).kind === "autoscaler")) return undefined;
+  if (!live.live.managedFields.some((entry) => isUsersManagedFieldsEntry(snapshot, entry))) {
+    const areControllers = owners.every((owner) => ["controller", "injector"].includes(classifyManager(snapshot, owner).kind));
+    if (isExportedFromCluster(snapshot) || !areControllers) return "this file owns nothing in the cluster yet";
+  }
+  if (isExportedFromCluster(snapshot)) {
+    if (!equalValues(value, valueAtPath(live.live.object, path, kind.type) ?? null)) return "the file has a different value";
+    if (wasAddedByOwner(snapshot, candidate)) return undefined;
+  }
+  if (owners.some((owner) => getManagerRole(snapshot, owner) === "hand")) return "may be your own field, changed in the cluster";
+  return isOwnedAtomically && path.at(-1)?.kind === "field" ? "owned as a whole, so your own entries would go too" : undefined;
+}
+
+/** Whether the field may express the user's intent. False for what every cluster fills in, and for bookkeeping such as a restart time. */
+function mayExpressUserIntent(snapshot: Snapshot, { path, cause, owners }: UnownedFieldCandidate): boolean {
+  if (cause === "serverSet" || cause === "default") return false;
+  return !isFilledByClusterIfOmitted(snapshot, path, owners) && !bookkeepingPathPattern.test(printPath(path));
+}
+
+const bookkeepingPathPattern =
+  /^\.status\b|^\.metadata\.ownerReferences|\.annotations\.(?:kubectl\.kubernetes\.io\/restartedAt|deprecated\.daemonset\.template\.generation|pv\.kubernetes\.io\/)/;
+
+function containsAtomic(node: Pick<MapFieldOrListItem, "value" | "type">): boolean {
+  return isAtomic(node) || listValueChildren(node.value, node.type).some(containsAtomic);
+}
+
+/** Whether the field's current owner added it, as opposed to changing a field that the user wrote. */
+function wasAddedByOwner(snapshot: Snapshot, { path, owners }: UnownedFieldCandidate): boolean {
+  const lastSent = findLastSentManifest(snapshot);
+  if (lastSent !== undefined) return valueAtPath(lastSent, path, snapshot.kind.type) === undefined;
+  // `kubectl label` and `kubectl annotate` refuse to change an existing key without `--overwrite`.
+  if (owners.every(({ manager }) => manager === "kubectl-label" || manager === "kubectl-annotate")) return true;
+  // A managedFields entry lists a map or list item itself only if that manager created it.
+  return path.at(-1)?.kind !== "field" || owners.every(({ fields }) => has(fields, path.slice(0, -1)));
+}
+
+/** Limits how many candidates are tried one by one, because each trial validates the whole object. */
+const maxRemovalTrials = 100;
+
+/** Maps each field that cannot be removed to the reason. `safeCandidates` will be removed together unless they are locked. */
+function findUnremovableReasons(
+  snapshot: Snapshot,
+  candidates: readonly UnownedFieldCandidate[],
+  safeCandidates: readonly UnownedFieldCandidate[],
+): ReadonlyMap<FieldPath, string> {
+  const { object, kind } = snapshot;
+  const requiredReason = "the object cannot be created without it";
+  const { refused } = dropFields(object, listPaths(candidates), kind.type);
+  const lockReasons = new Map(refused.map(({ path, reason }) => [path, reason]));
+  const intentionalFields = new Set([...safeCandidates, ...candidates].filter((candidate) => mayExpressUserIntent(snapshot, candidate)));
+  for (const { path } of intentionalFields) if (isRequiredField(object, path)) lockReasons.set(path, requiredReason);
+  const filterRemovable = (subset: Iterable<UnownedFieldCandidate>): readonly UnownedFieldCandidate[] =>
+    [...subset].filter((field) => intentionalFields.has(field) && !lockReasons.has(field.path));
+  const breaksIfRemoved = (removedFields: readonly UnownedFieldCandidate[]): boolean =>
+    removedFields.length > 0 && breaksObjectCreation(snapshot, withoutManifestFields(snapshot, listPaths(removedFields)));
+  if (!breaksIfRemoved(filterRemovable(safeCandidates)) && !breaksIfRemoved(filterRemovable(intentionalFields))) return lockReasons;
+  const removed: UnownedFieldCandidate[] = [];
+  for (const [trialIndex, candidate] of filterRemovable(intentionalFields).entries()) {
+    if (trialIndex >= maxRemovalTrials) lockReasons.set(candidate.path, "the object may need it");
+    else if (breaksIfRemoved([...removed, candidate])) lockReasons.set(candidate.path, requiredReason);
+    else removed.push(candidate);
+  }
+  return lockReasons;
+}
+
+/**
+ * Finds the fields whose live value would change if they were removed from the file: a client-side apply deletes fields that it sent
+ * before, and Flux deletes fields that kubectl set.
+ */
+function findLiveChangesIfRemoved(snapshot: Snapshot, candidates: readonly UnownedFieldCandidate[]): ReadonlyMap<FieldPath, string> {
+  const { applier, kind, live, released } = snapshot;
+  const reasonsByPath = new Map<FieldPath, string>();
+  const [liveObject, predictedObject] = [
+    getUpToDateLiveObject(live),
+    predictObjectAfterApply(withoutManifestFields(snapshot, listPaths(candidates))),
+  ];
+  if (liveObject === undefined || predictedObject === undefined) return reasonsByPath;
+  const defaultedObject = withDefaults(snapshot, [], predictedObject, liveObject).value;
+  const isReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined && !isExportedFromCluster(snapshot);
+  for (const { path, cause } of candidates) {
+    const [liveValue, predictedValue] = [liveObject, defaultedObject].map((object) => valueAtPath(object, path, kind.type));
+    if (cause === "serverSet" || liveValue === undefined) continue;
+    if (predictedValue === undefined) reasonsByPath.set(path, "without it the next apply deletes it from the cluster");
+    else if (!equalValues(liveValue, predictedValue))
+      reasonsByPath.set(path, `without it the next apply resets it to ${formatShortValue(predictedValue, 20)}`);
+    else if (isReleaseUnknown) reasonsByPath.set(path, "without it Helm 3 resets it, if the last release set it");
+  }
+  return reasonsByPath;
+}
+
+function listPaths(candidates: readonly UnownedFieldCandidate[]): readonly FieldPath[] {
+  return candidates.map(({ path }) => path);
+}
+
+function describeMissingField(snapshot: Snapshot, candidate: UnownedFieldCandidate): string | undefined {
+  if (!mayExpressUserIntent(snapshot, candidate)) return undefined;
+  const fieldDefault = findDefaultOfLiveField(snapshot, candidate.path);
+  return `${formatShortFieldPath(candidate.path)}${typeof fieldDefault === "string" ? "" : ` (defaults to ${formatShortValue(fieldDefault.value, 20)})`}`;
+}
+
+/** Summarizes what a new object created from the file would lack once the fields selected for removal are removed. */
+export function describeWhatNewClusterLacks(fields: readonly Pick<UnownedField, "state" | "lack">[]): string {
+  const missingFields = new Set(fields.flatMap(({ state, lack }) => (state === "ticked" ? (lack ?? []) : [])));
+  if (missingFields.size > 0) return `A new cluster would lack ${formatList([...missingFields], 8)}`;
+  return fields.some(({ state }) => state === "ticked") ? "The file still creates the same object on a new cluster" : "No field is ticked";
+}

@@ -1,0 +1,82 @@
+import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { findNotationDifferences } from "../../../shared/ownership/compareValues.ts";
+import { isFilledByClusterIfOmitted } from "../../../shared/ownership/fields/injectedFields.ts";
+import { findContestedField } from "../../../shared/ownership/predict.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { compareCollections } from "../../../shared/ownership/text/changeText.ts";
+import { findImmutableFieldChanges } from "../../../shared/ownership/validation/immutable.ts";
+import { formatList } from "../../../shared/ownership/words.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { listClaimTemplateNames } from "../rules/advice/dataLoss.ts";
+import type { Fix } from "./fix.ts";
+import { rewriteValue } from "./rewriteValue.ts";
+import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
+
+/** The one name of every fix that copies a value from the cluster into the file. It is their link, and starts their titles. */
+export const useLiveValueName = "Use the live value";
+
+/**
+ * Writes the live value into the manifest, to share ownership of the field or leave an immutable field unchanged. Secret values are masked
+ * and never written. Preferred if the values are equivalent.
+ */
+export const useLiveValue: Fix = {
+  id: "use-live-value",
+  findingCodes: ["apply-conflict", "self-conflict", "replaces-list", "immutable-field", "spelling", "image-rollback"],
+  propose({ snapshot, code, path, wantsPreferredOnly }) {
+    const change = findLiveAndSentValues(snapshot, code, path);
+    if (change?.live === undefined || change.live === null || change.sent === undefined || snapshot.object.kind === "Secret") return [];
+    const { live, sent } = change;
+    if (isSpecificToLiveObject(snapshot, code, path, live)) return [];
+    if (code === "immutable-field" && leavesMountWithoutClaim(snapshot, path)) return [];
+    const notationCauses = findNotationDifferences(snapshot, path, live, sent);
+    const isEquivalent = notationCauses !== undefined;
+    // 80 and "80" are not always equivalent: in a port field, one is a number and the other a name.
+    const preferred = isEquivalent && !notationCauses.includes("numberOrText");
+    if (wantsPreferredOnly && !preferred) return [];
+    const edits = rewriteValue(snapshot, path, sent, live);
+    if (edits === undefined) return [];
+    const title = composeLiveValueTitle(path, live, sent, isEquivalent);
+    return { title, shortTitle: useLiveValueName, link: useLiveValueName, preferred, edits };
+  },
+};
+
+/** Whether the file mounts a claim template that the live StatefulSet lacks. Restoring the templates alone would leave that mount empty. */
+function leavesMountWithoutClaim({ object, live }: Snapshot, path: FieldPath): boolean {
+  if (!printPath(path).startsWith(".spec.volumeClaimTemplates")) return false;
+  const liveNames = listClaimTemplateNames(getUpToDateLiveObject(live));
+  const newNames = listClaimTemplateNames(object.value).filter((name) => !liveNames.includes(name));
+  return ["containers", "initContainers"]
+    .flatMap((list) => listAt(object.value, "spec", "template", "spec", list))
+    .flatMap((container) => [...listAt(container, "volumeMounts"), ...listAt(container, "volumeDevices")])
+    .some((mount) => newNames.includes(stringAt(mount, "name") ?? ""));
+}
+
+/** Whether the live value is specific to this instance of the object, such as an injected value or a generated name. */
+export function isSpecificToLiveObject(snapshot: Snapshot, code: string, path: FieldPath, liveValue: Value): boolean {
+  const managers = findContestedField(snapshot, path)?.conflict.managers ?? [];
+  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return true;
+  // Map entries that a controller adds, as to a selector, are instance-specific too. So are a ServiceAccount's secrets.
+  return code === "replaces-list"
+    ? isMap(liveValue)
+    : snapshot.object.kind === "ServiceAccount" && /^\.(imagePullS|s)ecrets$/.test(printPath(path));
+}
+
+/** Builds a title such as "Use the live value …:1.4.1" or "Use the live value of tolerations (adds dedicated)". */
+export function composeLiveValueTitle(path: FieldPath, liveValue: Value, sentValue: Value, isEquivalent = false): string {
+  const remark = isEquivalent ? " (equivalent)" : "";
+  if (!isMap(liveValue) && !isList(liveValue))
+    return fitValueIntoTitle(liveValue, sentValue, (value) => `${useLiveValueName} ${value}${remark}`);
+  const missingNames = isEquivalent ? [] : (compareCollections(liveValue, sentValue)?.lacks ?? []);
+  const remarks = missingNames.length === 0 ? [] : [`adds ${formatList(missingNames)}`];
+  return fitFieldIntoTitle(path, (name) => `${useLiveValueName} of ${name}${remark}`, remarks);
+}
+
+function findLiveAndSentValues(snapshot: Snapshot, code: string, path: FieldPath) {
+  const { object, kind, live } = snapshot;
+  if (code === "immutable-field") return findImmutableFieldChanges(snapshot).find((candidate) => equalPaths(candidate.path, path));
+  if (code !== "spelling" && code !== "image-rollback") return findContestedField(snapshot, path)?.conflict;
+  if (live.state !== "live") return undefined;
+  return { live: valueAtPath(live.live.object, path, kind.type), sent: valueAtPath(object.value, path, kind.type) };
+}

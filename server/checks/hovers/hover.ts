@@ -1,0 +1,155 @@
+/**
+ * Builds hovers: finds the hovered field, and puts its findings, its lines and the actions together.
+ * Invariant: never waits; it uses what the snapshot has and states what is missing.
+ */
+
+import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { fieldPathAtOffset, findAliasUsesAt, findFieldLocations, type PathAtOffset } from "../../../shared/manifest/locate.ts";
+import type { ManifestObject, Range } from "../../../shared/manifest/model.ts";
+import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
+import { findAtomicAncestor } from "../../../shared/ownership/owners.ts";
+import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { formatList, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import type { SchemaType } from "../../../shared/schema/model.ts";
+import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
+import { describeFlips } from "./hoverFlips.ts";
+import { describeField, describeObject, type HoverRequest } from "./hoverLines.ts";
+import { escapeMarkdown, formatCode } from "../printers/markdown.ts";
+import {
+  describeFieldCountsByOwner,
+  describeFieldOwners,
+  describeMissingManagedFields,
+  type OwnerDescriptionContext,
+} from "./ownerLines.ts";
+
+export interface Hover {
+  readonly actions: readonly HoverAction[];
+  readonly range: Range;
+  readonly markdown: string;
+  /** The findings about the hovered field. Their ranges may cover another part of the field, such as its key. */
+  readonly findings: readonly Finding[];
+}
+
+/** What a user may want to do from a hover, besides the fixes of its findings. */
+export type HoverAction = "allFields" | "verify" | "refresh" | "connect";
+
+/** The maximum number of hover lines, excluding the line of links. */
+const maxHoverLines = 3;
+
+/** Returns the hover at a document offset; undefined if there is no field. `findings`: the object's findings. */
+export function buildHover(
+  snapshot: Snapshot,
+  offset: number,
+  findings: readonly Finding[] = [],
+  request: HoverRequest = snapshot,
+): Hover | undefined {
+  const { document, object, kind } = snapshot;
+  if (document.kind !== "objects") return undefined;
+  const hoveredField = findFieldAt(object, offset, kind.type);
+  if (hoveredField === undefined) return undefined;
+  const { path } = hoveredField;
+  const ownedPath = findAtomicAncestor(kind.type, path) ?? path;
+  const fieldFindings = findings.filter((finding) => equalPaths(finding.path, path) || equalPaths(finding.path, ownedPath));
+  const isOverDiagnostic = fieldFindings.some(({ range }) => range.start <= offset && offset <= range.end);
+  const sharedTextPaths = findAliasUsesAt(object, offset, path, kind.type).map((use) => formatCode(formatShortFieldPath(use)));
+  const lines = [
+    // The editor shows a diagnostic only on the key, so repeat it when the value is hovered.
+    ...(isOverDiagnostic ? [] : fieldFindings.slice(0, 1).map(({ message }) => escapeMarkdown(message))),
+    ...describeFlips(snapshot, isIdentityFieldPath(path) ? [] : ownedPath),
+    ...buildHoverLines(snapshot, hoveredField, fieldFindings, request),
+  ].slice(0, sharedTextPaths.length > 0 ? maxHoverLines - 1 : maxHoverLines);
+  if (sharedTextPaths.length > 0) lines.push(`The same text is used for ${formatList(sharedTextPaths)}`);
+  const actions = selectHoverActions(snapshot, isIdentityFieldPath(path) ? "object" : "field");
+  const range = findHoverRange(object, kind.type, hoveredField, document.text);
+  return { range, markdown: lines.join("  \n"), actions, findings: fieldFindings };
+}
+
+function buildHoverLines(
+  snapshot: Snapshot,
+  hoveredField: PathAtOffset,
+  findings: readonly Finding[],
+  request: HoverRequest,
+): readonly string[] {
+  if (isIdentityFieldPath(hoveredField.path)) return describeObject(snapshot, findings, request);
+  if (!isOverriddenByDuplicate(snapshot.object, hoveredField, snapshot.kind.type))
+    return describeField(snapshot, hoveredField.path, findings, request);
+  return findings.length > 0 ? [] : ["Not sent: the same key appears again below"];
+}
+
+/** Returns the hover in a saved live object, based on its own managedFields. */
+export function buildLiveObjectHover(
+  snapshot: Pick<Snapshot, "document" | "object" | "kind" | "now" | "names">,
+  live: LiveObject,
+  offset: number,
+): Hover | undefined {
+  const { document, object, kind } = snapshot;
+  const hoveredField = findFieldAt(object, offset, kind.type);
+  if (document.kind !== "objects" || hoveredField === undefined) return undefined;
+  const managedObject: OwnerDescriptionContext = {
+    ...snapshot,
+    live,
+    applier: { decided: false, ask: false, candidates: [], evidence: "" },
+  };
+  const lines = isIdentityFieldPath(hoveredField.path)
+    ? [describeFieldCountsByOwner(managedObject, []) ?? describeMissingManagedFields(live)]
+    : describeFieldOwners(managedObject, hoveredField.path);
+  return { range: findHoverRange(object, kind.type, hoveredField, document.text), markdown: lines.join("  \n"), actions: [], findings: [] };
+}
+
+/** Identity fields have no owner, so their hover describes the whole object. */
+function isIdentityFieldPath(path: FieldPath): boolean {
+  const identityPaths = [fieldPath("apiVersion"), fieldPath("kind"), fieldPath("metadata", "name"), fieldPath("metadata", "namespace")];
+  return path.length === 0 || identityPaths.some((identityPath) => isAtOrBelow(path, identityPath));
+}
+
+/**
+ * Returns the field at an offset. In an object with masked values the path is cut to its unmasked part, because keys below a masked value,
+ * or misplaced in a Secret, may themselves be secret.
+ */
+function findFieldAt(object: ManifestObject, offset: number, type: SchemaType): PathAtOffset | undefined {
+  const fieldAtOffset = fieldPathAtOffset(object, offset, type);
+  if (fieldAtOffset === undefined || !object.hasMaskedValues) return fieldAtOffset;
+  const path = findExistingPathPrefix(object.value, fieldAtOffset.path, type);
+  return path.length === fieldAtOffset.path.length ? fieldAtOffset : { path, ordinal: 0, partAtOffset: "value" };
+}
+
+/** Whether a later duplicate key overrides this occurrence. kubectl sends only the last occurrence. */
+function isOverriddenByDuplicate(object: ManifestObject, { path, ordinal }: PathAtOffset, type: SchemaType): boolean {
+  return findFieldLocations(object, path, type)[ordinal]?.effective === false;
+}
+
+/** The range to highlight during the hover: the key, or the value's first line. */
+function findHoverRange(object: ManifestObject, type: SchemaType, hoveredField: PathAtOffset, text: string): Range {
+  const fieldLocation = findFieldLocations(object, hoveredField.path, type).find((location) => location.ordinal === hoveredField.ordinal);
+  if (fieldLocation === undefined) return { start: object.range.start, end: object.range.start };
+  const { key, value } = fieldLocation;
+  const firstLineBreak = text.slice(value.start, value.end).search(/[\r\n]/);
+  if (key !== undefined && (hoveredField.partAtOffset === "key" || firstLineBreak >= 0)) return key;
+  return firstLineBreak < 0 ? value : { start: value.start, end: value.start + firstLineBreak };
+}
+
+/** Selects the actions relevant to this hover. */
+export function selectHoverActions({ live, applier, object }: Snapshot, hoverTarget: "object" | "field"): readonly HoverAction[] {
+  const objectActions: readonly HoverAction[] = "live" in live ? ["allFields"] : [];
+  switch (live.state) {
+    case "off":
+      return live.connect === undefined ? [] : ["connect"];
+    case "live":
+    case "absent": {
+      if (live.source.from !== "cluster") return objectActions;
+      if (live.state === "live" && live.stale !== undefined) return [...objectActions, "refresh"];
+      if (hoverTarget === "field") return objectActions;
+      const isVerifiable = applier.decided && applier.with === "server-side" && !containsPlaceholder(object);
+      return [...objectActions, ...(isVerifiable ? (["verify"] as const) : []), "refresh"];
+    }
+    case "denied":
+    case "signedOut":
+    case "unreachable":
+    case "slow":
+    case "noSuchKind":
+      return ["refresh"];
+    default:
+      return objectActions;
+  }
+}

@@ -1,0 +1,24 @@
+/** The hover line that counts how often a field has changed its owner while the file was open. */
+import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { listContestedChanges } from "../../../shared/ownership/fields/ownershipChanges.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { formatCount, formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
+import { escapeMarkdown, formatCode } from "../printers/markdown.ts";
+
+/** Returns at most one line. A field that the file lacks is shown at its nearest ancestor, and at the object, whose path is empty. */
+export function describeFlips(snapshot: Snapshot, hoveredPath: FieldPath): readonly string[] {
+  const { object, kind, live } = snapshot;
+  const [change, ...otherChanges] = listContestedChanges(live)
+    .filter(({ path }) => {
+      const writtenPath = findExistingPathPrefix(object.value, path, kind.type);
+      return equalPaths(writtenPath, hoveredPath) || (hoveredPath.length === 0 && writtenPath.length < path.length);
+    })
+    .toSorted((a, b) => b.changeCount - a.changeCount);
+  if (change === undefined) return [];
+  const { path, changeCount, between } = change;
+  const subject = equalPaths(path, hoveredPath) ? "Flipped" : `${formatCode(formatShortFieldPath(path))} flipped`;
+  const ownerNames = escapeMarkdown(formatOwnerNames(snapshot, between, 4));
+  const others = otherChanges.length === 0 ? "" : `, and so did ${formatCount(otherChanges.length, "other field")}`;
+  return [`${subject} ${changeCount} times between ${ownerNames} since the file was opened${others}`];
+}

@@ -1,0 +1,234 @@
+/**
+ * The lines of a hover. On a field: its owners and the effect of omitting it. On an object's kind or name: the effect of the apply.
+ * Finding messages that the editor already shows are not repeated.
+ */
+
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { has } from "../../../shared/fieldpath/set.ts";
+import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
+import { keepsLiveValueIfOmitted } from "../../../shared/ownership/fields/droppedFields.ts";
+import { findIgnoredField } from "../../../shared/ownership/fields/ignoredFields.ts";
+import { composeFindingMessage, type Finding } from "../../../shared/ownership/finding.ts";
+import { findOutdatedCrdCaveat } from "../../../shared/ownership/outcome.ts";
+import { describeMergeStrategy, findAtomicAncestor, findFieldOwners } from "../../../shared/ownership/owners.ts";
+import { findContestedField, predict } from "../../../shared/ownership/predict.ts";
+import { mergeStringDataIntoData } from "../../../shared/ownership/secrets.ts";
+import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { describeValueChange } from "../../../shared/ownership/text/changeText.ts";
+import {
+  capitalize,
+  describeLiveSource,
+  describeReadTime,
+  formatAge,
+  formatList,
+  formatShortValue,
+  ignoredStatusStatement,
+} from "../../../shared/ownership/words.ts";
+import { compareLiveValueWithDefault } from "../../../shared/ownership/writes/defaults.ts";
+import type { SchemaType } from "../../../shared/schema/model.ts";
+import { findExistingPathPrefix, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { describeApplierOfObject } from "../printers/applierText.ts";
+import { findStoredSecretPath, toStoredEntries } from "../printers/fieldOwners.ts";
+import { escapeMarkdown, formatCode } from "../printers/markdown.ts";
+import {
+  describeCoOwners,
+  describeFieldCountsByOwner,
+  describeFieldOwners,
+  describeMissingManagedFields,
+  type OwnerDescriptionContext,
+} from "./ownerLines.ts";
+
+/** What a hover depends on besides the snapshot, which stays cached as time passes and is shared by all its source files. */
+export interface HoverRequest {
+  readonly now: number;
+  /** When the live object was last known to be current. */
+  readonly readAt?: number | undefined;
+  /** False if deleting the hovered line would not remove the field, as in a patch or a values file. */
+  readonly isLineRemovable?: boolean;
+  /** States what the plan says of the object. Called only for a hover on the whole object. */
+  readonly describeVerdict?: () => string | undefined;
+}
+
+/** Describes the whole object: the apply's effect, field counts per owner, and where and when it was read. */
+export function describeObject(snapshot: Snapshot, findings: readonly Finding[], { now, readAt, describeVerdict }: HoverRequest): string[] {
+  const { live, namespaceProblem } = snapshot;
+  const appliedBy = describeApplierOfObject(snapshot);
+  const appliedByNote = appliedBy === undefined ? [] : [`applied ${appliedBy}`];
+  const verdict = findings.length > 0 ? [] : [describeVerdict?.() ?? []].flat();
+  if (live.state === "absent" && namespaceProblem === undefined) {
+    return [...verdict, [describeMissingLiveObject(snapshot), ...appliedByNote].join(" · ")].map(escapeMarkdown);
+  }
+  if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
+  const verdictLine =
+    live.stale === undefined
+      ? escapeMarkdown(capitalize([...verdict, ...listUncheckedAspects(snapshot)].join(" · ")))
+      : describeStaleObject(snapshot).join("");
+  const sourceText = `Compared with ${describeLiveSource(live.source)}`;
+  return [
+    ...(verdictLine === "" ? [] : [verdictLine]),
+    describeFieldCountsByOwner({ ...snapshot, live: live.live }, []) ?? describeMissingManagedFields(live.live),
+    escapeMarkdown(
+      [
+        live.stale === undefined ? `${sourceText}, ${describeReadTime({ ...live, readAt: readAt ?? live.readAt }, now)}` : sourceText,
+        ...appliedByNote,
+      ].join(" · "),
+    ),
+  ];
+}
+
+/** Lists what the prediction does not cover: lists if there is no schema, and removals if the manager applies more than this file. */
+function listUncheckedAspects(snapshot: Snapshot): string[] {
+  const { applier, kind, object } = snapshot;
+  const isPartialManifest = applier.decided && applier.with === "server-side" && applier.partial === true;
+  return [
+    ...(kind.schemaSource === "deduced" ? [`lists not checked: no schema found for ${object.kind}`] : []),
+    ...(isPartialManifest ? [`removals are not checked: "${applier.manager}" sends more than this file`] : []),
+  ];
+}
+
+/** Describes the apply's effect on a field and its owners. With a finding, gives owner details and the effect of omitting the field. */
+export function describeField(
+  snapshot: Snapshot,
+  path: FieldPath,
+  findings: readonly Finding[],
+  { now, isLineRemovable = true }: HoverRequest,
+): string[] {
+  const { kind, live } = snapshot;
+  if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
+  const isReported = findings.length > 0;
+  const dataPath = findStoredSecretPath(snapshot.object.kind, path);
+  if (dataPath !== undefined) {
+    const effectLines = isReported ? [] : describeStringDataEffect(snapshot, live.live, path, dataPath);
+    const isStored = valueAtPath(live.live.object, dataPath, kind.type) !== undefined;
+    const managedFields = toStoredEntries(snapshot.object.kind, live.live.managedFields);
+    const ownerLines = isStored ? describeFieldOwners({ ...snapshot, live: { ...live.live, managedFields }, now }, dataPath) : [];
+    return [...describeStaleObject(snapshot), ...effectLines, ...ownerLines];
+  }
+  const effectLines = isReported ? [] : describeApplyEffect(snapshot, live.live, path);
+  const liveValue = valueAtPath(live.live.object, findAtomicAncestor(kind.type, path) ?? path, kind.type);
+  if (liveValue === undefined) return [...describeStaleObject(snapshot), ...effectLines];
+  const managedObject: OwnerDescriptionContext = { ...snapshot, live: live.live, now };
+  if (!isReported && effectLines.length === 0) {
+    if (isUnownedDefault(snapshot, path)) return [...describeStaleObject(snapshot), "Kubernetes default: nobody has set it"];
+    const coOwnerLines = isAtomicValue(kind.type, path, liveValue) ? describeCoOwners(managedObject, path, liveValue) : undefined;
+    return [...describeStaleObject(snapshot), ...(coOwnerLines ?? describeFieldOwners(managedObject, path))];
+  }
+  const [firstOwnerLine = "", ...otherOwnerLines] = describeFieldOwners(managedObject, path);
+  const isRemovalExplained = findings.some(({ removalResult }) => removalResult !== undefined);
+  const ignoredField = findIgnoredField(snapshot, path);
+  const ignoredNote = isReported && ignoredField?.isApplied ? [escapeMarkdown(ignoredField.because)] : [];
+  return [
+    ...describeStaleObject(snapshot),
+    ...effectLines,
+    firstOwnerLine,
+    ...ignoredNote,
+    ...(isRemovalExplained || !isLineRemovable ? [] : describeRemovalEffect(snapshot, path, liveValue)),
+    ...otherOwnerLines,
+  ];
+}
+
+/** Describes the apply's effect on a key of `stringData`, which the server stores at `dataPath`; empty if it is unchanged. */
+function describeStringDataEffect(snapshot: Snapshot, live: LiveObject, path: FieldPath, dataPath: FieldPath): string[] {
+  const { object, kind } = snapshot;
+  const liveValue = valueAtPath(live.object, dataPath, kind.type);
+  if (liveValue === undefined) return ["Not in the cluster yet"];
+  if (hasPlaceholderAtOrBelow(object, path, kind.type)) return [];
+  const sentValue = valueAtPath(mergeStringDataIntoData(object.value), dataPath, kind.type);
+  return sentValue === undefined || isMap(sentValue) || equalValues(liveValue, sentValue) ? [] : ["The cluster has another value"];
+}
+
+function isUnownedDefault(snapshot: Snapshot, path: FieldPath): boolean {
+  const { live, kind } = snapshot;
+  if (live.state !== "live" || compareLiveValueWithDefault(snapshot, path) !== "default") return false;
+  const { owners, descendantOwners } = findFieldOwners(live.live, path, kind.type);
+  return owners.length + descendantOwners.length === 0;
+}
+
+/**
+ * Says that another manager's value stays if the field is removed from the file. Returns nothing for lists and maps, whose content a new
+ * cluster would lack, or for forced applies, which keep taking ownership of the field.
+ */
+function describeRemovalEffect(snapshot: Snapshot, path: FieldPath, liveValue: Value): string[] {
+  const contestedField = isList(liveValue) || isMap(liveValue) ? undefined : findContestedField(snapshot, path);
+  if (contestedField === undefined || contestedField.taken || !keepsLiveValueIfOmitted(snapshot, contestedField.conflict)) return [];
+  return [`Remove it from the file and it stays ${escapeMarkdown(formatShortValue(liveValue, 40))}`];
+}
+
+/** Describes the apply's effect on the field; empty if it is unchanged. */
+function describeApplyEffect(snapshot: Snapshot, live: LiveObject, path: FieldPath): string[] {
+  const { object, kind, applier } = snapshot;
+  if (isResetField(snapshot, path)) {
+    return [
+      path[0]?.kind === "field" && path[0].name === "status"
+        ? composeFindingMessage(ignoredStatusStatement)
+        : "Apply leaves it as it is, whatever the file says",
+    ];
+  }
+  if (!applier.decided && applier.isExempt) return [escapeMarkdown(`Apply won't change it: ${applier.evidence}`)];
+  const liveValue = valueAtPath(live.object, path, kind.type);
+  const sentValue = valueAtPath(object.value, path, kind.type);
+  const ignoredField = findIgnoredField(snapshot, path);
+  if (ignoredField !== undefined && !ignoredField.isApplied) return [escapeMarkdown(`Apply won't change it: ${ignoredField.because}`)];
+  if (liveValue === undefined) return [describeNewListItem(snapshot, live, path) ?? "Not in the cluster yet"];
+  if (sentValue === undefined || equalValues(liveValue, sentValue) || !isAtomicValue(kind.type, path, sentValue)) return [];
+  const { verdict, result } = predict(snapshot);
+  const predictedValue = valueAtPath(result?.object, path, kind.type);
+  if (predictedValue !== undefined && equalValues(predictedValue, liveValue)) return ["Apply won't change it"];
+  const change = describeValueChange(snapshot, { path, live: liveValue, sent: sentValue });
+  return [
+    escapeMarkdown(
+      verdict === "changes" && findOutdatedCrdCaveat(snapshot) === undefined ? `Apply will change it: ${change}` : capitalize(change),
+    ),
+  ];
+}
+
+/** For a field in a new list item, explains which keys distinguish the item from the live ones. */
+function describeNewListItem({ object, kind }: Snapshot, live: LiveObject, path: FieldPath): string | undefined {
+  const listPath = findExistingPathPrefix(live.object, path, kind.type);
+  const element = path[listPath.length];
+  if (element?.kind !== "key") return undefined;
+  const item = valueAtPath(object.value, [...listPath, element], kind.type);
+  const keys = element.keys.map(({ name, value }) =>
+    isMap(item) && !item.has(name) ? `${formatCode(name)} (${escapeMarkdown(String(value))} by default)` : formatCode(name),
+  );
+  return `Not in the cluster yet: no item there has this ${formatList(keys)}`;
+}
+
+/** Whether the server ignores this field in an apply. */
+function isResetField({ kind }: Snapshot, path: FieldPath): boolean {
+  return kind.schemaSource !== "deduced" && path.some((_, i) => has(kind.resetFields, path.slice(0, i + 1)));
+}
+
+/** Whether a field is owned as a unit: a scalar, or an atomic list or map. */
+function isAtomicValue(type: SchemaType, path: FieldPath, value: Value): boolean {
+  return !(isList(value) || isMap(value)) || describeMergeStrategy(typeAtPath(type, path), value)?.startsWith("atomic") === true;
+}
+
+/** Explains why there is no live object to compare with, and what the user can do about it. */
+function describeMissingLiveObject({ live, namespaceProblem }: Snapshot): string {
+  switch (live.state) {
+    case "live":
+      return "";
+    case "absent":
+      if (namespaceProblem === "missing") return `Apply will fail: there is no such namespace yet (${describeLiveSource(live.source)})`;
+      if (namespaceProblem === "terminating") return `Apply will fail: the namespace is being deleted (${describeLiveSource(live.source)})`;
+      return `Not in ${describeLiveSource(live.source)} yet`;
+    case "ownersUnknown":
+      return `Not checked: ${describeLiveSource(live.source)} has no managedFields. Save it again with --show-managed-fields`;
+    case "pending":
+      return "Reading the live object";
+    case "untrusted":
+    case "off":
+      return `Not checked: ${live.message}`;
+    default:
+      return `Not checked with ${describeLiveSource(live.source)}: ${live.message}`;
+  }
+}
+
+/** Warns that the live object could not be refreshed, so that stale data never looks current. */
+function describeStaleObject({ live, now }: Snapshot): string[] {
+  if (live.state !== "live" || live.stale === undefined) return [];
+  return [escapeMarkdown(`Possibly outdated, last read ${formatAge(live.readAt, now)}: ${live.stale.message}`)];
+}

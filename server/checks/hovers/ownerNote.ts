@@ -1,0 +1,52 @@
+/** Builds the inline annotation for one line of a manifest: the field's managers, and a note if other managers set it. */
+
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { findAtomicAncestor, isEntryOfApplier } from "../../../shared/ownership/owners.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { formatList, formatShortValue, pluralize, toSanitizedLine, truncate } from "../../../shared/ownership/words.ts";
+import type { FieldOwners } from "../../../shared/protocol/owners.ts";
+import { findStoredSecretPath, listFieldOwners } from "../printers/fieldOwners.ts";
+
+const maxNoteLength = 60;
+
+/**
+ * Describes the owners of one line's field. `isMultilineValue` means that the value continues on later lines; such a line gets owners only if all
+ * fields below it have the same owner.
+ */
+export function describeLineOwners(snapshot: Snapshot, manifestPath: FieldPath, isMultilineValue: boolean): FieldOwners | undefined {
+  const { live, kind, object, names } = snapshot;
+  if (live.state !== "live") return undefined;
+  const path = findStoredSecretPath(object.kind, manifestPath) ?? findAtomicAncestor(kind.type, manifestPath) ?? manifestPath;
+  const entries = new Set<ManagedFieldsEntry>();
+  let value: Value | undefined;
+  for (const ownedField of listFieldOwners(live.live, kind.type, path)) {
+    for (const entry of ownedField.managers) entries.add(entry);
+    if (ownedField.path.length === path.length) value = ownedField.value;
+    else if (isMultilineValue && entries.size > 1) return undefined;
+  }
+  if (entries.size === 0) return undefined;
+  const otherEntries = [...entries].filter((entry) => !isEntryOfApplier(snapshot, entry));
+  const others = [...new Set(otherEntries.map((entry) => toSanitizedLine(getManagerDisplayName(entry, names))))];
+  const isOwn = otherEntries.length < entries.size;
+  const owners = { others, isOwn, isRepeated: path.length < manifestPath.length || (isMultilineValue && value === undefined) };
+  if (others.length === 0) return owners;
+  const fieldPhrase = value === undefined && entries.size > 1 ? "part of this" : `this${isOwn ? " too" : ""}`;
+  const ownerPhrase = `${truncate(formatList(others, 2), 38)} ${pluralize(others.length, "sets", "set")} ${fieldPhrase}`;
+  return { ...owners, note: isOwn || live.stale !== undefined ? ownerPhrase : appendLiveValue(ownerPhrase, value) };
+}
+
+/**
+ * Appends a scalar live value to the note if it fits. A long value is cut at the start, because image tags and versions differ at the end.
+ */
+function appendLiveValue(ownerPhrase: string, value: Value | undefined): string {
+  if (value === undefined || isMap(value) || isList(value)) return ownerPhrase;
+  const prefix = `${ownerPhrase} · live `;
+  const [text, remainingLength] = [toSanitizedLine(formatShortValue(value, 200)), maxNoteLength - prefix.length];
+  if (text.length <= remainingLength) return prefix + text;
+  if (remainingLength < 10 || text.length >= 200) return ownerPhrase;
+  const end = text.replace(/"$/, "").slice(1 - remainingLength);
+  return `${prefix}…${end.replace(/^.*\//, "/")}`;
+}

@@ -1,0 +1,27 @@
+/** Says who applies an object, and how. */
+
+import { findKnownManager, forcesConflicts, getManagerDisplayName, kubectlClientSideManager } from "../../../shared/ownership/managers.ts";
+import type { DecidedApplier, Snapshot } from "../../../shared/ownership/snapshot.ts";
+
+/** Describes an object's applier, such as "server-side as team-cd" or "by Argo CD, on a manual sync"; undefined if it is not known. */
+export function describeApplierOfObject({ applier, policy }: Snapshot): string | undefined {
+  if (!applier.decided) return undefined;
+  if (policy?.pauseReason === undefined) return describeApplier(applier);
+  return `${describeApplier(applier)}, ${{ suspended: "but suspended", "no upgrade": "at its next upgrade", "manual sync": "on a manual sync" }[policy.pauseReason]}`;
+}
+
+/** Describes the applier, such as "server-side as team-cd", "by Helm, with force". */
+export function describeApplier({
+  manager,
+  with: method,
+  force,
+}: Pick<DecidedApplier, "manager" | "with"> & Partial<Pick<DecidedApplier, "force">>): string {
+  if (method === "helm3") return "by Helm 3";
+  if (manager === kubectlClientSideManager) return "client-side by kubectl";
+  const identity = { manager, operation: method === "server-side" ? "Apply" : "Update", apiVersion: "", subresource: "" } as const;
+  const kind = manager === "kubectl" ? undefined : findKnownManager(identity)?.kind;
+  const isDeploymentTool = kind === "deployer" || kind === "release";
+  // Flux and Argo CD always override conflicts, and their own "force" option means recreating the object.
+  const forceNote = force === true && !forcesConflicts(manager, "server-side") ? ", with force" : "";
+  return isDeploymentTool ? `by ${getManagerDisplayName(identity, { aliases: {} })}${forceNote}` : `${method} as ${manager}${forceNote}`;
+}

@@ -1,0 +1,45 @@
+/** The two documents of the editor's diff view, shared by the apply preview, the dry run, migrations and explained writes. */
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { type ObjectBeforeAndAfter, printBeforeAndAfter } from "./stateDiff.ts";
+
+export interface DiffAnnotations {
+  /** The lines of the header comment, starting with the verdict. */
+  readonly summary: readonly string[];
+  /** The captions of the left and right side, such as "Live" and "After the apply". */
+  readonly captions: readonly [string, string];
+  /** Comments above fields on the right side. */
+  readonly comments?: readonly { readonly path: FieldPath; readonly text: string }[];
+}
+
+export interface DiffDocuments {
+  readonly before: string;
+  readonly after: string;
+  /** The zero-based line of each comment in `after`. */
+  readonly commentLines: readonly number[];
+}
+
+/** VS Code folds a longer run of unchanged lines at the top of a diff, which would hide the verdict. */
+const maxLinesAboveCaption = 5;
+
+/**
+ * Builds both sides of the diff. The summary is the same on both, so that it is not coloured as an addition. The captions differ, so that
+ * the editor opens the diff at the top.
+ */
+export function composeDiff(states: ObjectBeforeAndAfter, { summary, captions, comments = [] }: DiffAnnotations): DiffDocuments {
+  const printedStates = printBeforeAndAfter(states);
+  const summaryLines = printedStates === undefined ? [...summary, "The object is too large to show"] : summary;
+  const buildHeader = (caption: string): string[] =>
+    summaryLines.toSpliced(maxLinesAboveCaption, 0, caption).map((line) => `# ${toSanitizedLine(line)}`);
+  const locatedComments = comments.map(({ path, text }, index) => ({ text, index, line: printedStates?.after.findLineOfField(path) ?? 0 }));
+  const afterLines = buildHeader(captions[1]);
+  const commentLines: number[] = [];
+  for (const [lineNumber, line] of (printedStates?.after.text ?? "").split("\n").entries()) {
+    for (const { text, index } of locatedComments.filter((comment) => comment.line === lineNumber)) {
+      commentLines[index] = afterLines.length;
+      afterLines.push(`# ${toSanitizedLine(text)}`);
+    }
+    afterLines.push(line);
+  }
+  return { before: [...buildHeader(captions[0]), printedStates?.before.text ?? ""].join("\n"), after: afterLines.join("\n"), commentLines };
+}

@@ -1,0 +1,290 @@
+/**
+ * Explains a write to a live object: the verdict, each changed value with its old and new owners, and which managers will react.
+ * This shows why a controller and an apply keep reverting each other.
+ */
+
+import { extractAppliedConfiguration } from "../../../shared/apply/extractApplied.ts";
+import { serializeManagerIdentity } from "../../../shared/apply/managedFields.ts";
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import { predictApply } from "../../../shared/apply/predictApply.ts";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { type FieldPath, isAtOrBelow, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import { difference, emptySet, type FieldSet, iteratePaths, leaves, listTopmostPaths, union } from "../../../shared/fieldpath/set.ts";
+import { isList, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { findKnownManager, forcesConflicts, getApplyMethod, getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { findFieldOwners, readLastAppliedObject } from "../../../shared/ownership/owners.ts";
+import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { compareCollections, describeItemsOrKeys } from "../../../shared/ownership/text/changeText.ts";
+import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
+import { formatFieldPaths } from "../../../shared/ownership/text/groupByAncestor.ts";
+import { serverSetMetadataPaths } from "../../../shared/ownership/verification.ts";
+import {
+  capitalize,
+  formatCount,
+  formatList,
+  formatShortFieldPath,
+  formatShortValue,
+  getObjectNameWithoutContext,
+  pluralize,
+} from "../../../shared/ownership/words.ts";
+import { predictWrite, type WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { compare } from "../../../shared/typed/compare.ts";
+import { composeDiff } from "./diffDocuments.ts";
+import { describeMaskedSecrets } from "./liveObject.ts";
+
+/** The predicted result of a write (apply, patch or replace) to a live object. */
+export interface WriteExplanation {
+  readonly verdict: "creates" | "changes" | "unchanged" | "conflict" | "refused" | "undecided";
+  /** The verdict as a sentence that names the object. */
+  readonly summary: string;
+  /** The API server's error if it would reject the write. */
+  readonly refusal?: { readonly code: number; readonly message: string };
+  readonly fields: readonly WrittenField[];
+  /** One sentence for each manager that will write again or fail as a result. */
+  readonly next: readonly string[];
+  /** The live object after the write; undefined if the write fails or cannot be predicted. */
+  readonly after?: LiveObject;
+}
+
+/** A field whose value or owners change. */
+export interface WrittenField {
+  readonly path: FieldPath;
+  /** Undefined if the field is absent. */
+  readonly before: Value | undefined;
+  readonly after: Value | undefined;
+  readonly ownersBefore: readonly ManagedFieldsEntry[];
+  readonly ownersAfter: readonly ManagedFieldsEntry[];
+}
+
+/** Predicts and describes a write. The snapshot's live object must be loaded or known to be absent. */
+export function explainWrite(snapshot: Snapshot, write: WriteRequest): WriteExplanation {
+  const { object, kind, live } = snapshot;
+  const liveBefore = "live" in live ? live.live : undefined;
+  const outcome = predictWrite({ object: { ...object, name: object.name ?? "" }, kind, live: liveBefore }, write);
+  const verb = `${verbsByWriteMethod[write.how]}${write.subresource === "" ? "" : ` of the ${write.subresource}`}`;
+  const name = getObjectNameWithoutContext(snapshot);
+  const noEffects = { fields: [], next: [] };
+  switch (outcome.verdict) {
+    case "undecided": {
+      const reasons = describeMaskedSecrets(formatList(outcome.reasons));
+      return { ...noEffects, verdict: "undecided", summary: `Only the cluster can tell what it does to ${name}: ${reasons}` };
+    }
+    case "refused":
+    case "conflict": {
+      const refusal = { code: outcome.verdict === "refused" ? outcome.code : 409, message: describeMaskedSecrets(outcome.message) };
+      const next = "reason" in outcome && outcome.reason !== undefined ? [describeMaskedSecrets(capitalize(outcome.reason))] : [];
+      return { ...noEffects, verdict: outcome.verdict, summary: `${verb} will fail for ${name}`, refusal, next };
+    }
+  }
+  const { managedFields } = outcome;
+  const after = { object: outcome.object, managedFields, problems: [] };
+  if (liveBefore === undefined) return { ...noEffects, verdict: "creates", summary: `${verb} will create ${name}`, after };
+  const fields = outcome.unchanged ? [] : listWrittenFields(snapshot, liveBefore, after);
+  const changedCount = fields.filter((field) => !isValueUnchanged(field)).length;
+  const changeSummary =
+    changedCount > 0 ? formatCount(changedCount, "field") : fields.length > 0 ? "no value, only who sets it," : "nothing";
+  const verdict = fields.length === 0 ? "unchanged" : "changes";
+  return {
+    verdict,
+    summary: `${verb} will change ${changeSummary} in ${name}`,
+    fields,
+    next: describeConsequences(snapshot, write, liveBefore, after, fields),
+    after,
+  };
+}
+
+const maxDiffComments = 200;
+
+/** The live object before and after the write, for the diff view. Undefined if either does not exist. */
+export function buildWriteDiff(
+  snapshot: Snapshot,
+  { summary, fields, next, after }: WriteExplanation,
+): { readonly before: string; readonly after: string } | undefined {
+  const { live } = snapshot;
+  if (!("live" in live) || after === undefined) return undefined;
+  const commentedFields = fields.filter((field) => !isValueUnchanged(field)).slice(0, maxDiffComments);
+  const documents = composeDiff(
+    { before: live.live, after, type: snapshot.kind.type },
+    {
+      summary: [summary, ...next, ...describeChangedFields(snapshot, fields.filter(isValueUnchanged))],
+      captions: ["Live", "After the write"],
+      comments: commentedFields.map((field) => ({ path: field.path, text: describeChangedFields(snapshot, [field]).join("") })),
+    },
+  );
+  return { before: documents.before, after: documents.after };
+}
+
+const verbsByWriteMethod = { replace: "Replace", apply: "Apply", merge: "Patch", strategic: "Patch", json: "Patch" } as const;
+
+/**
+ * Returns one line per changed value, such as `replicas: 5 becomes 2, set by "my-controller" (before: the autoscaler)`, and one
+ * per group of fields with the same ownership-only change.
+ */
+export function describeChangedFields({ names }: Pick<Snapshot, "names">, fields: readonly WrittenField[]): readonly string[] {
+  const describeOwners = ({ ownersAfter, ownersBefore }: WrittenField): string => {
+    // Managers that share a display name, such as autoscalers, are shown by their field manager names.
+    const nameOwner = (owner: ManagedFieldsEntry): string => {
+      const name = getManagerDisplayName(owner, names);
+      const isNameAmbiguous = [...ownersAfter, ...ownersBefore].some(
+        (other) => other.manager !== owner.manager && getManagerDisplayName(other, names) === name,
+      );
+      return isNameAmbiguous ? `"${owner.manager}"` : name;
+    };
+    const formatNames = (owners: readonly ManagedFieldsEntry[]): string => formatList([...new Set(owners.map(nameOwner))]);
+    const [namesAfter, namesBefore] = [formatNames(ownersAfter), formatNames(ownersBefore)];
+    return `${namesAfter === "" ? "" : `, set by ${namesAfter}`}${namesBefore === "" || namesBefore === namesAfter ? "" : ` (before: ${namesBefore})`}`;
+  };
+  const unchangedByOwnerText = groupBy(fields.filter(isValueUnchanged), describeOwners);
+  return [
+    ...fields
+      .filter((field) => !isValueUnchanged(field))
+      .map((field) => `${formatShortFieldPath(field.path)}: ${describeFieldWrite(field)}${describeOwners(field)}`),
+    ...[...unchangedByOwnerText].map(
+      ([ownerText, group]) => `${formatFieldPaths(group)}: same value${ownerText.startsWith(",") ? "" : ", no longer owned"}${ownerText}`,
+    ),
+  ];
+}
+
+function describeFieldWrite(field: WrittenField): string {
+  const { before, after } = field;
+  if (after === undefined) return before === undefined ? "not there" : `${formatShortValue(before)} goes`;
+  if (before === undefined) return `${formatShortValue(after)} is new`;
+  const partComparison = compareCollections(before, after);
+  if (partComparison !== undefined) {
+    const { lacks, addedNames, changeDescriptions } = partComparison;
+    const changes = [["loses", lacks] as const, ["gets", addedNames] as const, ["has other values in", changeDescriptions] as const].filter(
+      ([, items]) => items.length > 0,
+    );
+    return changes.length === 0
+      ? "another order"
+      : formatList(changes.map(([verb, items]) => `${verb} ${describeItemsOrKeys(partComparison, items)}`));
+  }
+  const [oldText, newText] = shortenDifferingValues(before, after);
+  return `${oldText} becomes ${newText}`;
+}
+
+function isValueUnchanged({ before, after }: WrittenField): boolean {
+  return before !== undefined && after !== undefined && equalValues(before, after);
+}
+
+/** Lists the affected fields in object order, value changes first. */
+function listWrittenFields({ kind: { type } }: Snapshot, before: LiveObject, after: LiveObject): readonly WrittenField[] {
+  const listOwners = (live: LiveObject, path: FieldPath): readonly ManagedFieldsEntry[] => {
+    const { owners, descendantOwners } = findFieldOwners(live, path, type);
+    return owners.length > 0 ? owners : descendantOwners.map(({ entry }) => entry);
+  };
+  const { removed, modified, added } = compare(before.object, after.object, type);
+  const changedPaths = listTopmostPaths(union(union(removed, modified), added)).filter(
+    (path) => !serverSetMetadataPaths.some((metadataPath) => isAtOrBelow(path, metadataPath)),
+  );
+  const ownerChangePaths = [...iteratePaths(leaves(findOwnershipChanges(before.managedFields, after.managedFields)))].filter(
+    (path) => !changedPaths.some((changedPath) => pathsOverlap(path, changedPath)),
+  );
+  return [...changedPaths, ...ownerChangePaths].map((path) => ({
+    path,
+    before: valueAtPath(before.object, path, type),
+    after: valueAtPath(after.object, path, type),
+    ownersBefore: listOwners(before, path),
+    ownersAfter: listOwners(after, path),
+  }));
+}
+
+/** Returns the fields that any manager gained or lost. */
+function findOwnershipChanges(before: readonly ManagedFieldsEntry[], after: readonly ManagedFieldsEntry[]): FieldSet {
+  const [oldFields, newFields] = [before, after].map(
+    (entries) => new Map(entries.map((entry) => [serializeManagerIdentity(entry), entry.fields])),
+  );
+  return [...new Set([...(oldFields?.keys() ?? []), ...(newFields?.keys() ?? [])])].reduce((changedFields, id) => {
+    const [oldSet, newSet] = [oldFields?.get(id) ?? emptySet, newFields?.get(id) ?? emptySet];
+    return union(changedFields, union(difference(oldSet, newSet), difference(newSet, oldSet)));
+  }, emptySet);
+}
+
+/** Describes the consequences: which managers will revert the change or conflict with it, and other side effects. */
+function describeConsequences(
+  snapshot: Snapshot,
+  write: WriteRequest,
+  before: LiveObject,
+  after: LiveObject,
+  fields: readonly WrittenField[],
+): readonly string[] {
+  const changedFields = fields.filter((field) => !isValueUnchanged(field));
+  return [
+    ...(before.managedFields.length > 0 && after.managedFields.length === 0 ? ["All managedFields entries are removed"] : []),
+    ...(isHeldByFinalizer(before.object) && !isHeldByFinalizer(after.object)
+      ? ["The object is removed: it was being deleted, and this was its last finalizer"]
+      : []),
+    ...describeNextApplies(snapshot, write, before, after, changedFields),
+    ...describeRevertsByUpdaters(snapshot, before, changedFields),
+  ];
+}
+
+/** An object that is being deleted stays for as long as it has a finalizer. */
+function isHeldByFinalizer(object: Value): boolean {
+  const finalizers = valueAt(object, "metadata", "finalizers");
+  return valueAt(object, "metadata", "deletionTimestamp") !== undefined && isList(finalizers) && finalizers.length > 0;
+}
+
+/** Predicts each existing applier's next apply: it either conflicts on fields that the write took, or reverts the write. */
+function describeNextApplies(
+  { kind, names }: Snapshot,
+  write: WriteRequest,
+  before: LiveObject,
+  after: LiveObject,
+  changedFields: readonly WrittenField[],
+): readonly string[] {
+  const { type, typeAt, resetFields } = kind;
+  return before.managedFields.flatMap((entry) => {
+    const { manager, operation, subresource } = entry;
+    const isWriter = write.how === "apply" && write.manager === manager;
+    const appliedConfig =
+      operation !== "Apply" || subresource !== "" || isWriter ? undefined : extractAppliedConfiguration(before, manager, "", type).value;
+    if (appliedConfig === undefined) return [];
+    const force = forcesConflicts(manager, "server-side") === true;
+    const nextApply = predictApply({ live: after, config: appliedConfig, type, typeAt, manager, force, subresource, resetFields });
+    const name = getManagerDisplayName(entry, names);
+    if (nextApply.verdict === "accepted") {
+      const revertedFields = changedFields.filter((field) =>
+        isValueUnchanged({ ...field, after: valueAtPath(nextApply.object, field.path, type) }),
+      );
+      return revertedFields.length === 0 ? [] : [`The next apply by ${name} will undo it: ${formatFieldPaths(revertedFields)}`];
+    }
+    if (nextApply.verdict !== "conflict") return [];
+    const relatedConflicts = nextApply.conflicts.filter(({ path }) => changedFields.some((field) => pathsOverlap(path, field.path)));
+    const conflictingManagers = [...new Set(relatedConflicts.map((conflict) => getManagerDisplayName(conflict.manager, names)))];
+    if (relatedConflicts.length === 0) return [];
+    const subject = `${formatList(conflictingManagers)} ${pluralize(conflictingManagers.length, "sets", "set")}`;
+    return [`The next apply by ${name} will fail: ${subject} ${formatFieldPaths(relatedConflicts)}`];
+  });
+}
+
+/**
+ * Describes the field managers that will revert a changed field: controllers when they reconcile, client-side appliers on their next apply.
+ */
+function describeRevertsByUpdaters(
+  { kind, names }: Snapshot,
+  before: LiveObject,
+  changedFields: readonly WrittenField[],
+): readonly string[] {
+  const lastApplied = readLastAppliedObject(before);
+  return before.managedFields.flatMap((entry) => {
+    if (entry.operation === "Apply") return [];
+    const isClientSide = getApplyMethod(entry.manager) === "client-side";
+    const reclaimedFields = changedFields.filter((field) => {
+      if (isClientSide) {
+        const lastAppliedValue = valueAtPath(lastApplied, field.path, kind.type);
+        return lastAppliedValue !== undefined && (field.after === undefined || !equalValues(lastAppliedValue, field.after));
+      }
+      const id = serializeManagerIdentity(entry);
+      const hasLostOwnership =
+        field.ownersBefore.includes(entry) && !field.ownersAfter.some((owner) => serializeManagerIdentity(owner) === id);
+      return hasLostOwnership && findKnownManager(entry)?.revertsChanges === "yes";
+    });
+    const name = getManagerDisplayName(entry, names);
+    if (reclaimedFields.length === 0) return [];
+    const paths = formatFieldPaths(reclaimedFields);
+    return isClientSide ? `The next ${name} will undo it: ${paths}` : `${capitalize(name)} will write ${paths} again`;
+  });
+}

@@ -1,0 +1,22 @@
+/**
+ * Limits the findings shown in the editor: all errors, warnings and hints, but only three information findings per object. The
+ * third states how many more there are.
+ */
+import type { Finding } from "../../../shared/ownership/finding.ts";
+
+const maxInformationFindings = 3;
+
+/** Hides the information findings beyond the limit. `findings` must belong to one object and be in text order. */
+export function limitInformationFindings<F extends Pick<Finding, "severity" | "message" | "range">>(findings: readonly F[]): readonly F[] {
+  const informationFindings = findings.filter(({ severity }) => severity === "information");
+  const hiddenCount = informationFindings.length - maxInformationFindings;
+  if (hiddenCount <= 0) return findings;
+  const lastShownFinding = informationFindings[maxInformationFindings - 1];
+  const hiddenFindings = new Set(informationFindings.slice(maxInformationFindings));
+  return findings.flatMap((finding) => {
+    if (hiddenFindings.has(finding)) return [];
+    return finding === lastShownFinding
+      ? [{ ...finding, message: `${finding.message} (and ${hiddenCount} more in this object)` }]
+      : [finding];
+  });
+}

@@ -1,0 +1,227 @@
+/**
+ * Prints a live object as YAML with field owners in trailing comments.
+ * Invariant: a comment covers its line and all nested lines without their own, so every value's owners are shown.
+ */
+
+import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import { stripMeta } from "../../../shared/apply/stripMeta.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { createFieldSet, isEmpty } from "../../../shared/fieldpath/set.ts";
+import { isList, isMap, mapChildren, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
+import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { printYaml, type YamlLayout } from "../../../shared/manifest/printYaml.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { describeMergeStrategy, findFieldOwners } from "../../../shared/ownership/owners.ts";
+import { describeRole } from "../../../shared/ownership/roles.ts";
+import { describeMaskTokens } from "../../../shared/ownership/secrets.ts";
+import type { KindInfo, LiveLookupResult, LiveObject, ManagerNameSettings, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { describeLiveSource, describeWriteMethod, formatCount, formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { type FieldDefault, findServerDefault } from "../../../shared/ownership/writes/defaults.ts";
+import type { SchemaType } from "../../../shared/schema/model.ts";
+import { listValueChildren } from "../../../shared/typed/atPath.ts";
+import type { YamlNode } from "../../../shared/yaml/node.ts";
+import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
+import { toStoredEntries } from "./fieldOwners.ts";
+
+export interface PrintedLiveObject {
+  readonly text: string;
+  /** The 0-based line of the requested field or its nearest existing ancestor. */
+  readonly line: number;
+  /** Lines to fold initially, because their content is long and rarely needed. */
+  readonly folded: readonly number[];
+}
+
+/** A live object with its kind's schema and the display names of its field managers. */
+export interface LiveObjectWithSchema extends Pick<Snapshot, "kind" | "names"> {
+  readonly object: Pick<Snapshot["object"], "apiVersion" | "kind" | "name" | "namespace">;
+  readonly live: Extract<LiveLookupResult, { readonly live: LiveObject }>;
+}
+
+/**
+ * Prints the object; undefined if it is so large that printing would block the server. `focusPath` is the field to reveal. With `isBlame`,
+ * every field gets its own comment with the raw manager names.
+ */
+export function printLiveObjectWithOwners(
+  subject: LiveObjectWithSchema,
+  focusPath: FieldPath,
+  { isBlame = false }: { readonly isBlame?: boolean } = {},
+): PrintedLiveObject | undefined {
+  const object = orderKeysForDisplay(subject.live.live.object);
+  const maxSize = Math.floor(maxOwnerLookups / (subject.live.live.managedFields.length + 10));
+  if (estimateSize(object, maxSize) > maxSize) return undefined;
+  const yaml = printYaml(replaceMaskedSecretValues(object), liveObjectLayout);
+  const { positionAt } = createLineIndex(yaml);
+  const describeOwners = createOwnerDescriber(subject, isBlame);
+  const commentsByLine = new Map<number, string>();
+  const foldedLines: number[] = [];
+  let focusLine = 0;
+
+  /** Returns the owners shared by a node's whole subtree; undefined if they differ, in which case its children are annotated. */
+  function annotate(node: YamlNode | undefined, { value, type, path, siblings }: PrintedValueContext): string | undefined {
+    const childValues = describeMergeStrategy(type, value)?.startsWith("atomic") ? [] : listValueChildren(value, type);
+    if (childValues.length === 0 || node === undefined || !("entries" in node)) return describeOwners(path, value, siblings);
+    const children = childValues.map((part, index) => {
+      const entry = node.entries[index];
+      const lineIndex = positionAt(entry?.start ?? 0).line;
+      const child = { ...part, path: [...path, part.element], siblings: isMap(value) ? value : emptyMap };
+      if (isAtOrBelow(focusPath, child.path)) focusLine = lineIndex;
+      if (initiallyFoldedPaths.some((foldedPath) => equalPaths(foldedPath, child.path))) foldedLines.push(lineIndex);
+      return { at: lineIndex, note: annotate(entry?.value, child) };
+    });
+    const [firstChild] = children;
+    if (!isBlame && children.every(({ note }) => note === firstChild?.note)) return firstChild?.note;
+    for (const { at: lineIndex, note = "" } of children) if (note !== "") commentsByLine.set(lineIndex, note);
+    return undefined;
+  }
+
+  annotate(parseYaml(yaml, 0).root, { value: object, type: subject.kind.type, path: [], siblings: emptyMap });
+  const headerLines = buildHeader(subject).map((text) => `# ${toSanitizedLine(text)}`);
+  const bodyLines = appendComments(yaml.split("\n"), commentsByLine);
+  return {
+    text: [...headerLines, ...bodyLines].join("\n"),
+    line: focusLine + headerLines.length,
+    folded: foldedLines.map((lineIndex) => lineIndex + headerLines.length),
+  };
+}
+
+/**
+ * Lists are indented so that nesting and folding work for them. Long strings, such as certificates, are not printed beside their key, where
+ * they would push the owner comment off screen.
+ */
+const liveObjectLayout: YamlLayout = { indent: 2, indentSeq: true, longestBesideKey: 72 };
+
+/** The limit on the number of values times the number of field managers. Printing 30,000 values with ten managers takes a second or two. */
+const maxOwnerLookups = 600_000;
+
+/** Estimates the print size by counting values, weighting long strings by length. Stops counting once `maxSize` is exceeded. */
+function estimateSize(value: Value, maxSize: number): number {
+  let size = typeof value === "string" ? 1 + value.length / 64 : 1;
+  if (isMap(value) || isList(value)) {
+    for (const item of value.values()) {
+      size += estimateSize(item, maxSize - size);
+      if (size > maxSize) break;
+    }
+  }
+  return size;
+}
+
+export function isTooLargeToPrint(object: Value): boolean {
+  const maxSize = maxOwnerLookups / 10;
+  return estimateSize(object, maxSize) > maxSize;
+}
+
+interface PrintedValueContext {
+  readonly value: Value;
+  readonly type: SchemaType | undefined;
+  readonly path: FieldPath;
+  /** The map that contains the value. */
+  readonly siblings: ValueMap;
+}
+
+const emptyMap: ValueMap = new Map();
+
+const initiallyFoldedPaths: readonly FieldPath[] = [fieldPath("status"), fieldPath("metadata", "annotations", lastAppliedAnnotation)];
+
+/** Builds the header: the object's name, its source, and a readable summary of managedFields. */
+function buildHeader({ object, live, names }: LiveObjectWithSchema): string[] {
+  const { managedFields, problems } = live.live;
+  const name = [object.namespace, object.name].filter((part) => part !== undefined).join("/");
+  const stale = live.state === "live" ? live.stale : undefined;
+  const staleNote = stale === undefined ? "" : `. It may have changed since ${formatTime(live.readAt)}: ${stale.message}`;
+  const origin = live.source.from === "file" ? `saved in ${live.source.file}` : `live in ${describeLiveSource(live.source)}`;
+  const headerLines = [`${object.kind} ${name}, ${origin}${staleNote}`];
+  if (live.state === "ownersUnknown")
+    return [...headerLines, "It was saved without managedFields: save it again with --show-managed-fields"];
+  if (problems.length > 0) headerLines.push(`Some managedFields entries can't be read: ${formatList(problems)}`);
+  if (managedFields.length === 0) return [...headerLines, "It has no managedFields"];
+  const entryLines = managedFields.map((entry) => formatManagedFieldsEntry(entry, names));
+  return [...headerLines, ownerCommentLegend, ...entryLines];
+}
+
+const ownerCommentLegend = "Each comment names the manager of its line and of everything indented below it";
+
+/** Formats an entry: "- the autoscaler: kube-controller-manager (by scaling), a controller, last write 2026-11-28 17:40 UTC". */
+function formatManagedFieldsEntry(entry: ManagedFieldsEntry, names: ManagerNameSettings): string {
+  const { manager, time } = entry;
+  const name = getManagerDisplayName(entry, names);
+  const operationText = describeWriteMethod(entry);
+  const role = describeRole({ names }, entry);
+  const lastWriteText = time === undefined ? "" : `, last write ${formatTime(Date.parse(time))}`;
+  return `- ${name === `"${manager}"` ? name : `${name}: ${manager}`} (${operationText})${role === undefined ? "" : `, ${role}`}${lastWriteText}`;
+}
+
+function describeOperation({ operation, subresource }: ManagedFieldsEntry): string {
+  return subresource === "" ? operation : `${operation}, ${subresource}`;
+}
+
+/** Formats an absolute time, since a relative one would go stale while the document is open. */
+function formatTime(time: number): string {
+  return Number.isNaN(time) ? "an unknown time" : `${new Date(time).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}
+
+/** Creates the function that describes a value's owners. Untracked fields get no comment. */
+function createOwnerDescriber({ live: { live }, object, kind, names }: LiveObjectWithSchema, isBlame: boolean) {
+  const managedFields = toStoredEntries(object.kind, live.managedFields);
+  const liveWithDataOwners = { ...live, managedFields };
+  return (path: FieldPath, value: Value, siblings: ValueMap): string => {
+    if (managedFields.length === 0 || isEmpty(stripMeta(createFieldSet(path)))) return "";
+    const { owners } = findFieldOwners(liveWithDataOwners, path, kind.type);
+    if (isBlame && owners.length > 0) return owners.map((entry) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
+    if (owners.length > 0) return formatList([...new Set(owners.map((entry) => getManagerDisplayName(entry, names)))], owners.length);
+    return isServerDefaulted(findServerDefault({ object, kind }, path, siblings), value, kind) ? "default" : "not recorded";
+  };
+}
+
+/** Whether an unowned value was defaulted or allocated by Kubernetes, such as a cluster IP. */
+function isServerDefaulted(fieldDefault: FieldDefault, value: Value, { schemaSource }: KindInfo): boolean {
+  if ((isMap(value) && value.size === 0) || (isList(value) && value.length === 0)) return true;
+  return typeof fieldDefault === "object"
+    ? equalValues(fieldDefault.value, value)
+    : fieldDefault === "unknown" && schemaSource !== "deduced";
+}
+
+/** Orders identifying fields first and status last. Drops managedFields, which the comments replace. */
+export function orderKeysForDisplay(object: Value): Value {
+  if (!isMap(object)) return object;
+  const metadata = object.get("metadata");
+  const orderedMetadata = isMap(metadata) ? orderKeys(metadata, ["name", "namespace", "labels", "annotations"]) : new Map<string, Value>();
+  orderedMetadata.delete("managedFields");
+  const orderedObject = orderKeys(object, ["apiVersion", "kind", "metadata"], ["status"]);
+  for (const [key, value] of orderedObject) orderedObject.set(key, key === "metadata" ? orderedMetadata : moveNameKeysFirst(value));
+  return orderedObject;
+}
+
+function moveNameKeysFirst(value: Value): Value {
+  return mapChildren(isMap(value) ? orderKeys(value, ["name"]) : value, moveNameKeysFirst);
+}
+
+function orderKeys(map: ValueMap, firstKeys: readonly string[], lastKeys: readonly string[] = []): Map<string, Value> {
+  const middleKeys = [...map.keys()].filter((key) => !firstKeys.includes(key) && !lastKeys.includes(key));
+  return new Map([...firstKeys, ...middleKeys, ...lastKeys].flatMap((key) => (map.has(key) ? [[key, map.get(key) ?? null]] : [])));
+}
+
+/** Replaces masked Secret values with readable placeholders, recursively. */
+export function replaceMaskedSecretValues(value: Value): Value {
+  return typeof value === "string" ? describeMaskedSecrets(value) : mapChildren(value, replaceMaskedSecretValues);
+}
+
+/** Replaces each masked value in a string with a readable placeholder. */
+export function describeMaskedSecrets(text: string): string {
+  return describeMaskTokens(text, (bytes) => `(hidden, ${formatCount(bytes, "byte")})`);
+}
+
+/** Appends the comments, aligned in one column except on longer lines. */
+function appendComments(lines: readonly string[], commentsByLine: ReadonlyMap<number, string>): string[] {
+  const lengths = [...commentsByLine.keys()]
+    .map((lineIndex) => lines[lineIndex]?.length ?? 0)
+    .filter((length) => length <= maxCommentColumn);
+  const column = Math.max(0, ...lengths);
+  return lines.map((line, lineIndex) => {
+    const note = commentsByLine.get(lineIndex);
+    return note === undefined ? line : `${line.padEnd(column)}  # ${toSanitizedLine(note)}`;
+  });
+}
+
+const maxCommentColumn = 48;

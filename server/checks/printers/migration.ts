@@ -1,0 +1,54 @@
+/** Describes an object's migration to server-side apply, as sentences and as documents for a diff. */
+import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
+import { describeRemovals } from "../../../shared/ownership/fields/droppedFields.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { conflictsOnlyWithMigratedEntries, predictMigration, type ServerSideMigration } from "../../../shared/ownership/migration.ts";
+import type { FieldConflict } from "../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { describeValueChange } from "../../../shared/ownership/text/changeText.ts";
+import { describeLiveSource, formatCount, formatList, formatShortFieldPath, pluralize } from "../../../shared/ownership/words.ts";
+import { composeDiff } from "./diffDocuments.ts";
+
+/** Lists the effects in order, such as "will fail: …" or "will cut replicas from 5 to 1, the default". Never empty. */
+export function describeMigrationEffects(snapshot: Snapshot, migration: ServerSideMigration): readonly string[] {
+  const { applier, conflicts, removedFields, changedPaths } = migration;
+  const hasOnlySelfConflicts = applier.force !== true && conflictsOnlyWithMigratedEntries(migration);
+  const [selfConflicts, otherConflicts] = hasOnlySelfConflicts ? [conflicts, []] : [[], conflicts];
+  const selfConflictText = `${formatList(selfConflicts.map(({ path }) => formatShortFieldPath(path)))} ${pluralize(selfConflicts.length, "conflicts", "conflict")}`;
+  const omittedCount = otherConflicts.length - maxListedConflicts;
+  const conflictPrefix = applier.force === true ? "will overwrite" : "will fail unless forced:";
+  const otherChanges = changedPaths.filter((path) => !otherConflicts.some((conflict) => equalPaths(conflict.path, path)));
+  const effectTexts = [
+    ...(hasOnlySelfConflicts ? [`needs --force-conflicts: ${selfConflictText} only with your own earlier applies`] : []),
+    ...otherConflicts.slice(0, maxListedConflicts).map((conflict) => `${conflictPrefix} ${describeConflict(snapshot, conflict)}`),
+    ...(omittedCount > 0 ? [`${conflictPrefix} ${formatCount(omittedCount, "more field")}`] : []),
+    ...describeRemovals({ ...snapshot, applier }, removedFields).map((text) => `will ${text}`),
+    ...(otherChanges.length > 0 ? [`will change ${formatCount(otherChanges.length, "field")} to what the file says`] : []),
+  ];
+  return effectTexts.length > 0 ? effectTexts : ["will change nothing but managedFields"];
+}
+
+/** The live object before and after the migration, for the diff view. */
+export function buildMigrationDiff(snapshot: Snapshot): { readonly before: string; readonly after: string } | { readonly problem: string } {
+  const { live } = snapshot;
+  const migration = predictMigration(snapshot);
+  if (migration === undefined || live.state !== "live") return { problem: "nothing to migrate, it was not applied client-side" };
+  if ("problem" in migration) return migration;
+  const { before, after } = composeDiff(
+    { before: live.live, after: migration.after, type: snapshot.kind.type },
+    {
+      summary: describeMigrationEffects(snapshot, migration).map((text) => `The first server-side apply ${text}`),
+      captions: [`Live (${describeLiveSource(live.source)})`, "After the migration"],
+    },
+  );
+  return { before, after };
+}
+
+/** The maximum number of conflicts listed, to keep terminal output readable. */
+const maxListedConflicts = 5;
+
+/** Formats a conflict: "replicas, set by the autoscaler (live 5, file 3)". */
+function describeConflict(snapshot: Snapshot, { path, managers, live, sent }: FieldConflict): string {
+  const names = [...new Set(managers.map((owner) => getManagerDisplayName(owner, snapshot.names)))];
+  return `${formatShortFieldPath(path)}, set by ${formatList(names)} (${describeValueChange(snapshot, { path, live, sent })})`;
+}

@@ -1,0 +1,27 @@
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import type { Advice } from "../../../../shared/ownership/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { isSecretData, separateSecretInstruction } from "./secrets.ts";
+
+/** Whether the object is the rendering of a Helm release's chart, so that there is no file to speak of. */
+export function isFromChart({ rendered, policy }: Snapshot): boolean {
+  return rendered !== undefined && policy?.release !== undefined;
+}
+
+/** How to keep a field that the apply does not send, such as "add it to the file". */
+export function adviseAddingField(snapshot: Snapshot, pronoun: string, path: FieldPath): string {
+  if (isSecretData(snapshot, path)) return separateSecretInstruction;
+  return isFromChart(snapshot) ? `set ${pronoun} in your values if the chart allows` : `add ${pronoun} to the file`;
+}
+
+/**
+ * Advice for a custom resource that the cluster rejects because its CRD is older than the chart's. The command belongs to `skipped-crds`,
+ * which has both versions of each CRD to judge it by.
+ */
+export function adviseApplyingChartCrds({ renderFacts, kind, live, keepsLiveCrd }: Snapshot): Advice | undefined {
+  const crdUpgradePolicy = renderFacts?.crdOnUpgrade;
+  if (crdUpgradePolicy === undefined || crdUpgradePolicy === "replace" || (kind.schemaSource !== "server" && live.state !== "noSuchKind"))
+    return undefined;
+  if (crdUpgradePolicy === "create" && !keepsLiveCrd) return undefined;
+  return { advice: "Helm does not upgrade the chart's crds/, so apply them first" };
+}

@@ -1,0 +1,68 @@
+/**
+ * How to leave a field to the controller that keeps writing it, for conflicts and overwrites alike.
+ * Invariant: the advice does not begin with copying the controller's value, and the file still creates the object on an empty cluster.
+ */
+
+import { hasChildren, isList } from "../../../../shared/fieldpath/value.ts";
+import { areControllers, hasItemsToKeep, isNeededForCreation } from "../../../../shared/ownership/controllers.ts";
+import { keepsLiveValueIfOmitted } from "../../../../shared/ownership/fields/droppedFields.ts";
+import { type Advice, adviseFieldRemoval } from "../../../../shared/ownership/finding.ts";
+import { type FieldConflict, findConflict } from "../../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatOwnerNames, formatShortValue } from "../../../../shared/ownership/words.ts";
+import { adviseForce } from "./force.ts";
+import { adviseOnIgnoreRule, hasPendingEdit } from "./ignoreRule.ts";
+import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "./lastApplied.ts";
+import { isSecretData } from "./secrets.ts";
+import { getForceOption } from "./tool.ts";
+
+/** Undefined unless controllers own the field, or if the user's own edit of a list or map must be merged with theirs first. */
+export function adviseLeavingToController(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
+  const { path, managers, live } = conflict;
+  if (!areControllers(snapshot, managers)) return undefined;
+  const advice = adviseRemovalOrIgnoreRule(snapshot, conflict);
+  if (advice !== undefined) return advice;
+  if (hasItemsToKeep(snapshot, path) && hasPendingEdit(snapshot, path)) return undefined;
+  const ownerNames = formatOwnerNames(snapshot, managers);
+  if (hasItemsToKeep(snapshot, path) && !isNeededForCreation(snapshot, path) && keepsLiveValueIfOmitted(snapshot, conflict))
+    return adviseFieldRemoval(
+      ` to leave it to ${ownerNames}, unless a new cluster needs your ${isList(live) ? "items" : "keys"}`,
+      `the ${isList(live) ? "list" : "map"} from the file`,
+    );
+  const reconfiguration = `The file can't leave it to ${ownerNames}: configure ${ownerNames} to write your value, or to leave this field alone`;
+  const lastResort = isSecretData(snapshot, path) ? "" : ". If writing it is its job, use the live value";
+  const forceOption = findConflict(snapshot, path) !== undefined ? getForceOption(snapshot) : undefined;
+  if (forceOption === undefined) return { advice: reconfiguration + lastResort };
+  return adviseForce(`${reconfiguration} and then apply once with ${forceOption}${lastResort}`, reconfiguration + lastResort);
+}
+
+/** A client-side apply deletes what it sent before, even if another manager owns it now. */
+export function adviseRemovalOrIgnoreRule(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
+  const { applier, policy } = snapshot;
+  const { path, managers, live, sent } = conflict;
+  const ownerNames = formatOwnerNames(snapshot, managers);
+  const target = hasChildren(sent) ? "it from the file" : undefined;
+  const isRemovable = !hasItemsToKeep(snapshot, path) && !isNeededForCreation(snapshot, path);
+  // Drift is corrected from the last release, which an edit of the chart alone does not replace.
+  const ignoreDrift = policy?.advice?.ignoreDrift;
+  const driftClause = ignoreDrift === undefined ? "" : `, and ${ignoreDrift}`;
+  if (isRemovable && keepsLiveValueIfOmitted(snapshot, conflict)) {
+    const showsValue = findConflict(snapshot, path) !== undefined && typeof live !== "object" && live !== undefined;
+    const result = showsValue ? ` to keep ${formatShortValue(live, 40)}` : ` to leave it to ${ownerNames}`;
+    return adviseFieldRemoval(result + driftClause, target);
+  }
+  const ignoreFieldAdvice = adviseOnIgnoreRule(snapshot, path);
+  if (ignoreFieldAdvice !== undefined) return { advice: ignoreFieldAdvice };
+  const method = isRemovable && applier.decided ? applier.with : undefined;
+  if (method === "helm3") return adviseFieldRemoval(` to leave it to ${ownerNames}, after one reset to the default${driftClause}`, target);
+  if (method === "client-side")
+    return {
+      ...adviseFieldRemoval(`, but first ${lastAppliedRemovalInstruction}`, target),
+      command: buildLastAppliedRemoval(snapshot, path),
+    };
+  return ignoreDrift === undefined ? undefined : { advice: adviseIgnoringDrift(ownerNames, ignoreDrift) };
+}
+
+export function adviseIgnoringDrift(ownerNames: string, ignoreDrift: string): string {
+  return `To leave it to ${ownerNames} between upgrades, ${ignoreDrift}. Each upgrade still overwrites it`;
+}

@@ -1,0 +1,47 @@
+/** Finds the conflicts that force must not settle. Force takes every conflict of an apply, so one of them rules it out for all. */
+
+import { equalPaths, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { findInjectedPlaceholders, isFilledByClusterIfOmitted } from "../../../../shared/ownership/fields/injectedFields.ts";
+import type { Advice, Finding } from "../../../../shared/ownership/finding.ts";
+import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
+import { classifyManager } from "../../../../shared/ownership/roles.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { deletesClaims } from "./dataLoss.ts";
+import { isEmptySecretValue, listFilledSecretKeys, wasWrittenByPerson } from "./secrets.ts";
+
+/** A value of an injector that is longer than this is a certificate or a key, rather than a setting. */
+const maxSettingLength = 40;
+
+/** Whether the cluster filled in the live value, and the file has a placeholder or an outdated copy. */
+export function isInjectedValue(snapshot: Snapshot, { path, managers, live }: FieldConflict): boolean {
+  return (
+    isFilledByClusterIfOmitted(snapshot, path, managers) ||
+    findInjectedPlaceholders(snapshot).some((placeholder) => equalPaths(placeholder.path, path)) ||
+    (typeof live === "string" &&
+      live.length > maxSettingLength &&
+      managers.some((owner) => classifyManager(snapshot, owner).kind === "injector"))
+  );
+}
+
+/** Describes the damage of forcing this conflict, to follow "force would"; undefined if force only replaces a setting. */
+export function describeForceDamage(snapshot: Snapshot, conflict: FieldConflict): string | undefined {
+  const { path, live, sent } = conflict;
+  if (isInjectedValue(snapshot, conflict)) return `overwrite the injected ${formatShortFieldPath(path.slice(-1))}`;
+  const filledKeys = listFilledSecretKeys(getUpToDateLiveObject(snapshot.live));
+  const filled = filledKeys.find(({ key }) => equalPaths(path, fieldPath("data", key)));
+  if (filled !== undefined && (isEmptySecretValue(sent) || !wasWrittenByPerson(snapshot, filled.owners)))
+    return `overwrite ${filled.key}, which may have no other copy`;
+  const cutsReplicas = printPath(path) === ".spec.replicas" && typeof live === "number" && typeof sent === "number" && sent < live;
+  return cutsReplicas && deletesClaims(snapshot.object.value, "whenScaled") ? "cut replicas and delete claims" : undefined;
+}
+
+export function findForceDamage(findings: readonly Pick<Finding, "forceDamage">[]): string | undefined {
+  return findings.find(({ forceDamage }) => forceDamage !== undefined)?.forceDamage;
+}
+
+/** Marks advice that leads to a forced apply, so that it is not given where the apply has a `forceDamage`. */
+export function adviseForce(advice: string, adviceWithoutForce = "Use the live value"): Advice {
+  return { advice, adviceWithoutForce };
+}

@@ -1,0 +1,53 @@
+/** An ignore rule stops the user's own edits of the field too, so it is never advised or offered while one is pending. */
+
+import { isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { isList, isMap } from "../../../../shared/fieldpath/value.ts";
+import { hasEditBesideIgnoredFields } from "../../../../shared/ownership/comparison/settling.ts";
+import { hasItemsToKeep } from "../../../../shared/ownership/controllers.ts";
+import { findListIgnoredForManager, type ListIgnoredForManager } from "../../../../shared/ownership/fields/hiddenListEdits.ts";
+import { hasOwnChange, isEditedByUser } from "../../../../shared/ownership/mergeBase.ts";
+import { findContestedField } from "../../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatList, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+
+export function hasPendingEdit(snapshot: Snapshot, path: FieldPath): boolean {
+  const conflict = findContestedField(snapshot, path)?.conflict;
+  if (conflict === undefined) return false;
+  if (hasEditBesideIgnoredFields(snapshot, path)) return true;
+  // A map that its controller has replaced lacks the file's keys without any edit.
+  return isMap(conflict.sent) && !hasItemsToKeep(snapshot, path) ? isEditedByUser(snapshot, path) : hasOwnChange(snapshot, conflict);
+}
+
+/** Undefined if the deployer has no ignore rules. */
+export function adviseOnIgnoreRule(snapshot: Snapshot, path: FieldPath): string | undefined {
+  const advice = snapshot.policy?.advice?.ignoreField;
+  if (advice === undefined) return undefined;
+  if (hasEditBesideIgnoredFields(snapshot, path))
+    return "Let your edit be applied when that reset does no harm. If the difference is not your edit, extend the ignore rule to it";
+  const { sent = null } = findContestedField(snapshot, path)?.conflict ?? {};
+  const hasItems = (isList(sent) || isMap(sent)) && !isSatisfiedByLive(sent, undefined);
+  if (hasPendingEdit(snapshot, path))
+    return `${hasItems ? "To keep both changes, merge the live one into the file" : "Let your edit be applied first"}: an ignore rule would stop your edit too`;
+  return hasItems ? `${advice}. No edit of ${formatShortFieldPath(path)} is applied from then on` : advice;
+}
+
+/** Advises a rule for single fields in place of one for a manager. Undefined unless such a rule hides an edit of this list. */
+export function adviseNarrowingIgnoreRule(snapshot: Snapshot, path: FieldPath): string | undefined {
+  const list = findListIgnoredForManager(snapshot, path);
+  return list === undefined || list.edit === "none" ? undefined : describeNarrowerRule(snapshot, list);
+}
+
+export function describeNarrowerRule(snapshot: Snapshot, { managers, narrowerPaths }: ListIgnoredForManager): string {
+  const ownerNames = formatOwnerNames(snapshot, managers);
+  const managerNames = formatList([...new Set(managers.map(({ manager }) => manager))]);
+  const rule =
+    narrowerPaths.length === 0
+      ? `jqPathExpressions for only the fields that ${ownerNames} sets`
+      : `jqPathExpressions: [${narrowerPaths.map((jqPath) => `'${jqPath}'`).join(", ")}]`;
+  const sync =
+    snapshot.policy?.ignore?.liveValuePatchType === "none"
+      ? "The sync of your edit then"
+      : "RespectIgnoreDifferences=true keeps the whole list under any rule, so sync this object once without it, which";
+  return `Replace ${managerNames} in managedFieldsManagers with ${rule}. ${sync} resets what ${ownerNames} set`;
+}

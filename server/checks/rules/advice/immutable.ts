@@ -1,0 +1,99 @@
+/** Advises on a change to an immutable field, by kind and tool. Invariant: deleting is never advised where it can lose data. */
+import { isMap, valueAt } from "../../../../shared/fieldpath/value.ts";
+import type { Advice, FindingStatement } from "../../../../shared/ownership/finding.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { ImmutableFieldChange } from "../../../../shared/ownership/validation/immutable.ts";
+import { findBundledKind } from "../../../../shared/schema/bundled.ts";
+import { deletesClaims, findAbandonedClaims, readReplicas } from "./dataLoss.ts";
+import { buildKubectlPipeline } from "./tool.ts";
+
+export function adviseOnImmutableChange(snapshot: Snapshot, change: ImmutableFieldChange): Advice & Pick<FindingStatement, "dataLoss"> {
+  const { apiVersion, kind, value } = snapshot.object;
+  const deletionRisk = findBundledKind(apiVersion, kind) === undefined ? "may delete what it manages" : deletionRisksByKind.get(kind);
+  // "Beside" matters: a deployer that prunes would delete a renamed object.
+  if (deletionRisk !== undefined)
+    return { advice: `Keep the live value, or add a new ${kind} beside it: deleting or renaming this one ${deletionRisk}` };
+  const abandonedClaims = findAbandonedClaims(getUpToDateLiveObject(snapshot.live), value);
+  if (abandonedClaims !== undefined)
+    return { advice: `Data loss: ${abandonedClaims.consequence} if you recreate it. ${abandonedClaims.advice}`, dataLoss: true };
+  if (workloadKinds.includes(kind)) return adviseOnWorkloadRecreation(snapshot, change);
+  const recreateAdvice = snapshot.policy?.advice?.recreate;
+  if (recreateAdvice !== undefined) return { advice: recreateAdvice };
+  return {
+    advice: `To ${recreationGoalsByKind.get(kind) ?? "recreate the object"}, delete it and ${describeNextApply(snapshot)}`,
+    command: buildKubectlPipeline(snapshot, "delete the live object", { kind: "delete", orphans: false }, (resource) => [
+      ["delete", resource],
+    ]),
+  };
+}
+
+const deletionRisksByKind: ReadonlyMap<string, string> = new Map([
+  ["PersistentVolumeClaim", "may delete its data"],
+  ["PersistentVolume", "may delete its data"],
+  ["Secret", "loses the keys that the file does not have"],
+  ["CustomResourceDefinition", "deletes all objects of its kind"],
+]);
+
+const recreationGoalsByKind: ReadonlyMap<string, string> = new Map([
+  ["Job", "recreate the Job and run it again"],
+  ["Pod", "recreate the Pod, which empties its temporary volumes"],
+  ["ConfigMap", "recreate it with only the keys in the file"],
+  ["Service", "recreate the Service, which changes its addresses"],
+  ["StorageClass", "recreate the class (existing volumes stay as they are)"],
+  ["RoleBinding", "recreate the binding, which briefly revokes its permissions"],
+  ["ClusterRoleBinding", "recreate the binding, which briefly revokes its permissions"],
+]);
+
+const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
+
+function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldChange): Advice {
+  const label = findNewSelectorLabel(snapshot, change);
+  if (label !== undefined && mayComeFromCommonLabels(snapshot, label))
+    return {
+      advice: `If commonLabels adds ${label}, use labels without includeSelectors instead. commonLabels also changes the selectors of Services, which then match no pod`,
+    };
+  const [manifest, liveObject] = [snapshot.object.value, getUpToDateLiveObject(snapshot.live)];
+  // A new object starts with the file's count, even if another manager scaled the old one.
+  const [liveReplicas = 0, newReplicas = liveReplicas] = [readReplicas(liveObject), readReplicas(manifest)];
+  if (newReplicas < liveReplicas && deletesClaims(manifest, "whenScaled"))
+    return {
+      advice: `Keep the live value, or set replicas: ${liveReplicas} before you recreate it: with fewer, whenScaled deletes claims`,
+    };
+  // A deployer deletes without orphaning, which takes these claims along.
+  const recreateAdvice = deletesClaims(liveObject, "whenDeleted") ? undefined : snapshot.policy?.advice?.recreate;
+  const sentences = [
+    `To recreate it and keep the pods running, delete it with --cascade=orphan and ${describeNextApply(snapshot)}`,
+    ...(newReplicas < liveReplicas ? [`That cuts replicas from ${liveReplicas} to ${newReplicas}`] : []),
+    ...(change.immutablePath === ".spec.volumeClaimTemplates" ? ["Existing claims don't change"] : []),
+    ...(label === undefined
+      ? []
+      : [`Then delete any old ${snapshot.object.kind === "Deployment" ? "ReplicaSets" : "pods"} that the new selector misses`]),
+    ...(recreateAdvice === undefined ? [] : [`${recreateAdvice} (this stops the pods)`]),
+  ];
+  return {
+    advice: sentences.join(". "),
+    command: buildKubectlPipeline(snapshot, "delete it and keep its pods", { kind: "delete", orphans: true }, (resource) => [
+      ["delete", resource, "--cascade=orphan"],
+    ]),
+  };
+}
+
+function describeNextApply({ policy }: Snapshot): string {
+  return policy === undefined ? "apply again" : `let ${policy.tool} apply it again`;
+}
+
+/** The first label that this change adds to the selector or gives another value. */
+export function findNewSelectorLabel({ object, live }: Snapshot, { immutablePath }: ImmutableFieldChange): string | undefined {
+  const [manifestLabels, liveLabels] = [object.value, getUpToDateLiveObject(live)].map((value) =>
+    valueAt(value, "spec", "selector", "matchLabels"),
+  );
+  if (immutablePath !== ".spec.selector" || !isMap(manifestLabels)) return undefined;
+  return [...manifestLabels].find(([key, value]) => valueAt(liveLabels, key) !== value)?.[0];
+}
+
+/** Whether the new selector label may come from kustomize's `commonLabels`, which adds a label to both the object and its selector. */
+function mayComeFromCommonLabels({ object, live, rendered, applier }: Snapshot, label: string): boolean {
+  if (rendered === undefined || (applier.decided && applier.manager.startsWith("helm"))) return false;
+  const isNewInSelector = valueAt(getUpToDateLiveObject(live), "spec", "selector", "matchLabels", label) === undefined;
+  return isNewInSelector && valueAt(object.value, "metadata", "labels", label) !== undefined;
+}

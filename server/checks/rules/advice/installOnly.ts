@@ -1,0 +1,31 @@
+/**
+ * A chart may install a webhook with `failurePolicy: Ignore`, so that the cluster works before the webhook's server runs. That server then
+ * sets `Fail`. An install needs the line, and an upgrade must not send it.
+ */
+
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import type { Advice } from "../../../../shared/ownership/finding.ts";
+import { isEditedByUser } from "../../../../shared/ownership/mergeBase.ts";
+import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
+import { classifyManager } from "../../../../shared/ownership/roles.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatOwnerNames } from "../../../../shared/ownership/words.ts";
+import { isFromChart } from "./charts.ts";
+
+export function isWebhookFailurePolicy({ object }: Snapshot, path: FieldPath): boolean {
+  return object.kind.endsWith("WebhookConfiguration") && path.length === 3 && printPath(path.slice(-1)) === ".failurePolicy";
+}
+
+/** Whether a program has switched the policy of a release's webhook from the chart's `Ignore` to `Fail`. */
+export function isTightenedAfterInstall(snapshot: Snapshot, { path, managers, live, sent }: FieldConflict): boolean {
+  if (!isFromChart(snapshot) || !isWebhookFailurePolicy(snapshot, path) || live !== "Fail" || sent !== "Ignore") return false;
+  if (isEditedByUser(snapshot, path)) return false;
+  return managers.every((owner) => ["program", "platform", "controller", "injector"].includes(classifyManager(snapshot, owner).kind));
+}
+
+export function adviseInstallOnly(snapshot: Snapshot, conflict: FieldConflict): Advice | undefined {
+  return isTightenedAfterInstall(snapshot, conflict)
+    ? { advice: `To leave it to ${formatOwnerNames(snapshot, conflict.managers)}, have the chart render it on install only` }
+    : undefined;
+}

@@ -1,0 +1,108 @@
+/**
+ * The command that edits kubectl's last-applied annotation, so that the next client-side apply leaves some fields alone.
+ * Invariant: a clipboard holds one command, so each command covers all that its object needs now, and can be run twice.
+ */
+import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
+import { memoize } from "../../../../shared/fieldpath/collections.ts";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
+import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
+import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
+import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import type { LiveObjectEffect } from "../../../../shared/ownership/commandEffect.ts";
+import { findDroppedFields, type RemovedField } from "../../../../shared/ownership/fields/droppedFields.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
+import { readLastAppliedObject } from "../../../../shared/ownership/owners.ts";
+import { listOverwrittenFields, withoutFields } from "../../../../shared/ownership/predict.ts";
+import { areAllAutomaticWriters, isManualEdit } from "../../../../shared/ownership/roles.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { createMergeKeyTests, createPatchOperation } from "../../../../shared/ownership/text/kubectlCommands.ts";
+import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/validation/stateRefusals.ts";
+import { findExistingPathPrefix, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { buildKubectlPipeline } from "./tool.ts";
+
+/** What `buildLastAppliedRemoval` does, for use in advice. */
+export const lastAppliedRemovalInstruction = "make kubectl forget that it set this field";
+
+/**
+ * Builds the command for `paths` and for the other fields that are left to their owners. `set-last-applied -f FILE` would be shorter, but
+ * it also removes every other field that the file has dropped, and no apply would then delete those.
+ */
+export function buildLastAppliedRemoval(snapshot: Snapshot, ...paths: readonly FieldPath[]): AdvisedCommand | undefined {
+  const patchArgs = buildPatchArguments(snapshot, [...listFieldsForOwners(snapshot), ...paths]);
+  const annotation = `${printJson(predictLastApplied(snapshot, paths))}\n`;
+  return (
+    patchArgs &&
+    buildKubectlPipeline(snapshot, "edit the last-applied annotation", toLastAppliedEffect(annotation), (resource) => [
+      ["apply", "view-last-applied", resource],
+      ["patch", "--local", "-f-", ...patchArgs, "-ojson"],
+      ["apply", "set-last-applied", "-f-"],
+    ])
+  );
+}
+
+/** The effect of setting the last-applied annotation, or of removing it with null. */
+export function toLastAppliedEffect(annotation: string | null): LiveObjectEffect {
+  return { kind: "mergePatch", patch: withValueAtKeyPath(new Map(), ["metadata", "annotations", lastAppliedAnnotation], annotation) };
+}
+
+/** Like `buildLastAppliedRemoval`, for an apply that does harm until the command has run. */
+export function buildOverdueRemoval(snapshot: Snapshot): AdvisedCommand | undefined {
+  const command = buildLastAppliedRemoval(snapshot);
+  return command && { ...command, runsFirst: true };
+}
+
+/** The last-applied object after the command for `paths`. */
+function predictLastApplied(snapshot: Snapshot, paths: readonly FieldPath[]): Value {
+  return withoutFields(readLastApplied(snapshot), [...listFieldsForOwners(snapshot), ...paths], snapshot.kind.type);
+}
+
+/** Whether a client-side apply removes a field only because it once sent it, although a program has taken all of it over since. */
+export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<RemovedField, "path" | "others">): boolean {
+  const isTakenOver = (at: FieldPath, value: Value | undefined): boolean => {
+    if (isMap(value) && value.size > 0) return [...value].every(([name, child]) => isTakenOver([...at, field(name)], child));
+    return value !== undefined && !(isList(value) && value.length > 0) && others.some(({ fields }) => hasAtOrBelow(fields, at));
+  };
+  const { applier, kind } = snapshot;
+  if (!applier.decided || applier.with !== "client-side" || path.at(-1)?.kind !== "field" || isManualEdit(snapshot, others)) return false;
+  return isTakenOver(path, valueAtPath(readLastApplied(snapshot), path, kind.type));
+}
+
+/** The fields that the file has left to their owners, or is advised to. It does no harm to drop a field that the file still has. */
+const listFieldsForOwners = memoize((snapshot: Snapshot): readonly FieldPath[] => {
+  const overwritten = listOverwrittenFields(snapshot).flatMap(({ path, managers }) =>
+    areAllAutomaticWriters(snapshot, managers) ? [{ path, others: managers }] : [],
+  );
+  const fields = [...findDroppedFields(snapshot).removed, ...overwritten].filter((candidate) => isLeftToOwner(snapshot, candidate));
+  return [
+    ...fields.map(({ path }) => path),
+    ...(lastAppliedPinsResourceVersion(snapshot) ? [fieldPath("metadata", "resourceVersion")] : []),
+  ];
+});
+
+function readLastApplied({ live }: Snapshot): Value {
+  return (live.state === "live" ? readLastAppliedObject(live.live) : undefined) ?? null;
+}
+
+function buildPatchArguments(snapshot: Snapshot, fieldPaths: readonly FieldPath[]): readonly string[] | undefined {
+  const [lastApplied, { type }] = [readLastApplied(snapshot), snapshot.kind];
+  // An emptied parent goes too: if it stayed and the file lacked it, the apply would delete it with all that others have put into it.
+  const remaining = withoutFields(lastApplied, fieldPaths, type);
+  const outermostPaths = fieldPaths.map((path) => path.slice(0, findExistingPathPrefix(remaining, path, type).length + 1));
+  const paths = [...new Map(outermostPaths.map((path) => [printPath(path), path]))]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, path]) => path);
+  const keyPaths = paths.flatMap((path) => [toKeyPath(lastApplied, path, type) ?? []]);
+  if (paths.length === 0 || keyPaths.some(({ length }) => length === 0)) return undefined;
+  if (keyPaths.flat().every((key) => typeof key === "string"))
+    return ["--type=merge", "-p", printJson(keyPaths.reduce<Value>((patch, keys) => withValueAtKeyPath(patch, keys, null), new Map()))];
+  const operations = keyPaths.flatMap((keys, index) => {
+    const tests = createMergeKeyTests(lastApplied, paths[index] ?? [], keys);
+    // Removing a key fails if an earlier run has removed it.
+    const addition = typeof keys.at(-1) === "string" ? [createPatchOperation("add", keys, "")] : [];
+    return [...tests, ...addition, createPatchOperation("remove", keys)];
+  });
+  return ["--type=json", "-p", printJson(operations)];
+}

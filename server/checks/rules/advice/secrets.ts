@@ -1,0 +1,54 @@
+/** Finds the values of a Secret that exist only in the cluster. Invariant: no advice puts a Secret's value into a file. */
+
+import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
+import { type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { has } from "../../../../shared/fieldpath/set.ts";
+import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { findKnownManager, isBackupTool, writesWholeObjects } from "../../../../shared/ownership/managers.ts";
+import { readLastAppliedObject } from "../../../../shared/ownership/owners.ts";
+import { getManagerRole, type RoleContext } from "../../../../shared/ownership/roles.ts";
+import { hasSecretKind, mergeStringDataIntoData, readMaskedByteLength } from "../../../../shared/ownership/secrets.ts";
+import { decodeLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+
+export interface FilledSecretKey {
+  readonly key: string;
+  readonly value: string;
+  readonly owners: readonly ManagedFieldsEntry[];
+}
+
+/** Lists the keys that a program or a person wrote, and that neither came from a manifest nor will be written again. */
+export function listFilledSecretKeys(secret: Value | undefined): readonly FilledSecretKey[] {
+  const data = valueAt(secret, "data");
+  if (secret === undefined || !hasSecretKind(secret) || !isMap(data)) return [];
+  // A controller derives such a Secret from its owner.
+  if (listAt(secret, "metadata", "ownerReferences").some((owner) => valueAt(owner, "controller") === true)) return [];
+  const live = decodeLiveObject(secret);
+  const lastApplied = mergeStringDataIntoData(readLastAppliedObject(live) ?? null);
+  return [...data].flatMap(([key, value]) => {
+    if (typeof value !== "string" || isEmptySecretValue(value) || stringAt(lastApplied, "data", key) === value) return [];
+    const owners = live.managedFields.filter(({ fields }) => has(fields, fieldPath("data", key)));
+    return owners.length === 0 || owners.some(hasOtherCopy) ? [] : { key, value, owners };
+  });
+}
+
+/** Whether a person chose a Secret's value, by editing or creating the object, so that no program's only copy is in it. */
+export function wasWrittenByPerson(context: RoleContext, owners: readonly ManagedFieldsEntry[]): boolean {
+  return owners.every((owner) => getManagerRole(context, owner) === "hand" || writesWholeObjects(owner.manager));
+}
+
+function hasOtherCopy(owner: ManagedFieldsEntry): boolean {
+  const { kind = "program", revertsChanges } = findKnownManager(owner) ?? {};
+  const copiesSecrets = /^(?:external-?secrets|cert-manager)|reflector|replicator/.test(owner.manager) || isBackupTool(owner.manager);
+  return copiesSecrets || revertsChanges === "yes" || ["release", "clientSide", "nobody"].includes(kind);
+}
+
+export function isEmptySecretValue(value: Value | undefined): boolean {
+  return !value || (typeof value === "string" && readMaskedByteLength(value) === 0);
+}
+
+export function isSecretData({ object }: Pick<Snapshot, "object">, path: FieldPath): boolean {
+  return object.kind === "Secret" && ["data", "stringData"].some((name) => isAtOrBelow(path, fieldPath(name)));
+}
+
+/** Stands in for the advice to write a live value into the file. */
+export const separateSecretInstruction = "move the value to a Secret that is not deployed from Git";

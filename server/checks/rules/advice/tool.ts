@@ -1,0 +1,44 @@
+/** Builds the flags and kubectl commands that appear in advice text. A deployer's own options are in `ApplyPolicy.advice`. */
+
+import { stringAt } from "../../../../shared/fieldpath/value.ts";
+import type { CommandEffect } from "../../../../shared/ownership/commandEffect.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
+import { getForceConflictsOption } from "../../../../shared/ownership/managers.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import {
+  composeCommandLine,
+  composeKubectlCommand,
+  formatResourceArgument,
+  toAdvisedCommand,
+} from "../../../../shared/ownership/text/kubectlCommands.ts";
+
+/** The flag or option that overrides conflicts, on one line; undefined where none is known. */
+export function getForceOption({ applier }: Snapshot): string | undefined {
+  const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
+  return forceMethod?.tool === "kubectl" ? "--force-conflicts" : forceMethod?.text.replace(/\s+/g, " ");
+}
+
+/** The arguments of one kubectl call. */
+type KubectlArgs = readonly string[];
+
+/**
+ * Builds a finding's command: a pipeline of kubectl calls for the live object, with its kubeconfig, context and namespace. Returns undefined
+ * if the line would not be safe to copy.
+ */
+export function buildKubectlPipeline(
+  { live, kind }: Snapshot,
+  purpose: string,
+  effect: CommandEffect,
+  buildArgs: (resource: string) => readonly KubectlArgs[],
+): AdvisedCommand | undefined {
+  if (live.state !== "live") return undefined;
+  const target = { source: live.source, namespace: kind.namespaced ? stringAt(live.live.object, "metadata", "namespace") : undefined };
+  const resource = formatResourceArgument(live);
+  const commands = buildArgs(resource).map((args) =>
+    args.includes("--local") ? composeCommandLine(["kubectl", ...args]) : composeKubectlCommand(target, args),
+  );
+  const line = commands.join(" | ");
+  // Messages are shown with their whitespace collapsed, and a backtick would end the quotation early.
+  if (resource.startsWith("-") || commands.includes(undefined) || /`|\s\s/.test(line)) return undefined;
+  return toAdvisedCommand(live.source, purpose, line, effect);
+}

@@ -1,0 +1,175 @@
+/**
+ * Runs the rules on one object, locates their findings in the text, and applies the user's severities and suppressions.
+ * Invariants: only documents that parse have findings, and findings are in text order. A field has at most one finding: the first error, or
+ * else the finding of the rule listed first, which a later one may extend by its `consequence`.
+ */
+
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { listSnapshotsPerApplier } from "../../../shared/ownership/appliers/inferApplier.ts";
+import { composeFindingMessage, type Finding, type FindingStatement } from "../../../shared/ownership/finding.ts";
+import { findDeployerVersionCaveat, findPendingCrdCaveat, pendingCrdAdvice } from "../../../shared/ownership/outcome.ts";
+import { predict } from "../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { softenFindingForUnknownInputs } from "../../../shared/ownership/unknownInputs.ts";
+import { getDecisiveSnapshot } from "../../../shared/ownership/writes/decisiveWrite.ts";
+import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/writes/driftCorrection.ts";
+import { findCommandHarm } from "./commands/harm.ts";
+import { applyFails } from "./deployment/applyFails.ts";
+import { findDiagnosticRange } from "./locateFinding.ts";
+import type { Rule, RuleFinding, UnitRule } from "./rule.ts";
+import { rules } from "./rules.ts";
+import { isFindingSuppressed, type Suppressions } from "./suppression.ts";
+
+/** A finding whose message is not composed yet. */
+type Draft = Omit<Finding, "message">;
+
+/**
+ * Runs all rules on one object and returns their findings. Memoized, because each fix simulation compares its result with these findings.
+ */
+export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize((snapshot) => {
+  if (snapshot.document.kind !== "objects") return [];
+  if (getDecisiveSnapshot(snapshot) !== snapshot) return checkSnapshot(getDecisiveSnapshot(snapshot));
+  const findingsByField = new Map([...findFindingsForEveryManager(snapshot), ...runRules(snapshot)]);
+  const findings = [...findingsByField.values()];
+  return [...findings, ...reportUnexplainedFailure(snapshot, findings)]
+    .map((draft) => toFinding(deferIfPaused(snapshot, draft), snapshot))
+    .sort((a, b) => a.range.start - b.range.start);
+});
+
+const specificRules = rules.filter((rule) => rule !== applyFails);
+
+/** Gives a predicted failure a finding if it has none, unless the user has suppressed the one that explains it. */
+function reportUnexplainedFailure(snapshot: Snapshot, findings: readonly Draft[]): readonly Draft[] {
+  if (findings.some(reportsFailure)) return [];
+  const failures = [...runRules(snapshot, [applyFails]).values()];
+  if (failures.length === 0) return [];
+  const snapshotsPerApplier = listSnapshotsPerApplier(snapshot);
+  const isSuppressed =
+    snapshotsPerApplier.length === 0
+      ? doesAnyRuleReportFailure(snapshot)
+      : !snapshotsPerApplier.every((applierSnapshot) => checkSnapshot(applierSnapshot).some(reportsFailure));
+  return isSuppressed ? [] : failures;
+}
+
+function reportsFailure({ severity, verdict }: Pick<RuleFinding, "severity" | "verdict">): boolean {
+  return severity === "error" || verdict === "fails" || verdict === "failsServerSide";
+}
+
+/** Whether any rule reports an error or predicts that the apply fails, regardless of the user's severities and suppressions. */
+export function doesAnyRuleReportFailure(snapshot: Snapshot): boolean {
+  if (getDecisiveSnapshot(snapshot) !== snapshot) return doesAnyRuleReportFailure(getDecisiveSnapshot(snapshot));
+  const ruleFindings: RuleFinding[] = [];
+  for (const rule of specificRules)
+    rule.check(snapshot, predict(snapshot), (ruleFinding) =>
+      ruleFindings.push({ ...(rule.severity === "error" && { severity: "error" }), ...ruleFinding }),
+    );
+  return ruleFindings.some(reportsFailure) || listSnapshotsPerApplier(snapshot).some(doesAnyRuleReportFailure);
+}
+
+/** If the field manager is undecided, returns the findings that all candidate managers have in common. */
+function findFindingsForEveryManager(snapshot: Snapshot): readonly (readonly [string, Draft])[] {
+  const [firstApplierFindings = [], ...otherApplierFindings] = listSnapshotsPerApplier(snapshot).map((applierSnapshot) =>
+    runRules(applierSnapshot),
+  );
+  return [...firstApplierFindings].filter(([key, { code, verdict }]) =>
+    otherApplierFindings.every((otherFindings) => otherFindings.get(key)?.code === code && otherFindings.get(key)?.verdict === verdict),
+  );
+}
+
+/** Runs the enabled rules. The findings are keyed by field, so that each field keeps only one. */
+function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[] = specificRules): ReadonlyMap<string, Draft> {
+  const prediction = predict(snapshot);
+  const findingsByField = new Map<string, Draft>();
+  const config = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
+  for (const rule of rulesToRun) {
+    const { code } = rule;
+    if ((snapshot.levels[code] ?? rule.severity) === "off") continue;
+    rule.check(snapshot, prediction, (ruleFinding) => {
+      const position = findDiagnosticRange(snapshot, ruleFinding);
+      const pathText = printPath(ruleFinding.path);
+      // Findings about the whole object are keyed by rule, so they do not displace each other.
+      const key = pathText === ".kind" ? `${code} ${ruleFinding.ordinal ?? 0}` : `${position.ordinal} ${pathText}`;
+      const existingFinding = findingsByField.get(key);
+      if (existingFinding?.severity === "error") return;
+      const qualifiedFinding = softenFindingForUnknownInputs(
+        snapshot,
+        { ...ruleFinding, ...position, ...downgradeIfVersionDependent(snapshot, rule, ruleFinding) },
+        rule.severity,
+      );
+      const finding = qualifiedFinding && draftUnlessSuppressed(config, rule, qualifiedFinding);
+      if (finding === undefined) return;
+      const { consequence } = ruleFinding;
+      if (consequence !== undefined && existingFinding?.severity === "warning" && finding.severity !== "error")
+        findingsByField.set(key, { ...existingFinding, detail: `${existingFinding.detail}, so ${consequence}` });
+      else if (existingFinding === undefined || finding.severity === "error" || consequence !== undefined)
+        findingsByField.set(key, finding);
+    });
+  }
+  return findingsByField;
+}
+
+/** While the deployer starts nothing, a finding is about a later apply, and nothing fails now. */
+function deferIfPaused(snapshot: Snapshot, finding: Draft): Draft {
+  const { policy, levels } = snapshot;
+  if (policy?.pauseReason === undefined || policy.pauseReason === "manual sync") return finding;
+  const isError = finding.severity === "error";
+  // Drift correction writes without an upgrade.
+  if (isError ? failsDriftCheck(snapshot) : hasCorrectedDrift(snapshot)) return finding;
+  return { ...finding, isDeferred: true, ...(isError && !(finding.code in levels) && { severity: "warning" }) };
+}
+
+/** Downgrades an error to a warning if the failure depends on the version of the deployer or of the object's CRD. */
+function downgradeIfVersionDependent(snapshot: Snapshot, rule: Rule, { severity, detail }: RuleFinding): Partial<Finding> {
+  if ((severity ?? rule.severity) !== "error") return {};
+  const crdCaveat = findPendingCrdCaveat(snapshot);
+  if (crdCaveat !== undefined)
+    return {
+      severity: "warning",
+      verdict: "possiblyFails",
+      detail: `${detail} (${crdCaveat})`,
+      advice: pendingCrdAdvice,
+      adviceWithoutForce: undefined,
+      command: undefined,
+    };
+  const caveat = findDeployerVersionCaveat(snapshot);
+  return caveat === undefined ? {} : { severity: "warning", detail: `${detail} (${caveat})` };
+}
+
+/** The user's severities and suppressions. */
+type RuleConfig = Pick<Snapshot, "levels"> & Suppressions;
+
+type PartialFinding = Partial<Draft> & FindingStatement & Pick<Finding, "path" | "range">;
+
+/** Builds a finding at a text range with the configured severity; undefined if it is suppressed. */
+export function createFindingUnlessSuppressed(config: RuleConfig, rule: UnitRule, partialFinding: PartialFinding): Finding | undefined {
+  const draft = draftUnlessSuppressed(config, rule, partialFinding);
+  return draft && toFinding(draft);
+}
+
+/** Every finding passes through here, so no command reaches the user without its simulation. */
+function toFinding(draft: Draft, snapshot?: Snapshot): Finding {
+  const safeDraft = withoutHarmfulCommand(draft, snapshot);
+  return { ...safeDraft, message: composeFindingMessage(safeDraft) };
+}
+
+function withoutHarmfulCommand(draft: Draft, snapshot: Snapshot | undefined): Draft {
+  const harm = draft.command && findCommandHarm(draft.command.effect, snapshot);
+  if (harm === undefined) return draft;
+  return {
+    ...draft,
+    command: undefined,
+    advice: [draft.advice ?? [], `No command is offered, because it would ${harm}`].flat().join(". "),
+  };
+}
+
+function draftUnlessSuppressed(config: RuleConfig, rule: UnitRule, partialFinding: PartialFinding): Draft | undefined {
+  const { code } = rule;
+  const severity = config.levels[code] ?? partialFinding.severity ?? rule.severity;
+  if (severity === "off" || isFindingSuppressed(config, code, printPath(partialFinding.path), partialFinding.range)) return undefined;
+  const dataLoss = partialFinding.verdict === "losesData" && { dataLoss: true };
+  return { ...findingDefaults, ...partialFinding, ...dataLoss, code, severity };
+}
+
+/** Defaults for the properties that a rule omits from a finding. */
+const findingDefaults = { ordinal: 0, related: [], managers: [], certainty: { kind: "certain" } } as const;

@@ -1,0 +1,129 @@
+/**
+ * Judges a command by the deployer's next run after it, with all rules.
+ * Invariant: no command is offered after which that run loses data, cuts replicas or drops a finalizer, unless it would do so anyway. The
+ * user's severities and suppressions hide no harm.
+ */
+
+import { getOrCompute, memoize } from "../../../../shared/fieldpath/collections.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { asMap, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import type { CommandEffect, LiveObjectEffect } from "../../../../shared/ownership/commandEffect.ts";
+import { predictObjectAfterApply } from "../../../../shared/ownership/fields/droppedFields.ts";
+import { predict } from "../../../../shared/ownership/predict.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
+import { type DecidedApplier, getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatList } from "../../../../shared/ownership/words.ts";
+import { getDecisiveSnapshot } from "../../../../shared/ownership/writes/decisiveWrite.ts";
+import { describeDataLostByDeletion, readReplicas } from "../advice/dataLoss.ts";
+import type { RuleFinding } from "../rule.ts";
+import { rules } from "../rules.ts";
+import { findCrdApplyHarm } from "./crdApplyHarm.ts";
+import { findRollbackHarm } from "./rollbackHarm.ts";
+import { isLiveObjectEffect, simulateCommand } from "./simulateCommand.ts";
+
+/** Describes the harm of a command, to follow "it would"; undefined if there is none. `snapshot` is absent for a finding about a unit. */
+export function findCommandHarm(effect: CommandEffect, snapshot: Snapshot | undefined): string | undefined {
+  if (isLiveObjectEffect(effect))
+    return snapshot === undefined
+      ? unpredictableHarm
+      : getOrCompute(getHarmCache(snapshot), effect, () => [findHarmToLiveObject(snapshot, effect)])[0];
+  switch (effect.kind) {
+    case "deleteRemovedObject":
+      return describeDeletionHarm(effect.live);
+    case "keepRemovedObject":
+      return effect.isKeptByNextRun ? undefined : "not keep the object";
+    case "applyCrds":
+      return findCrdApplyHarm(effect.crds);
+    case "rollBackRelease":
+      return findRollbackHarm(effect.objects);
+    case "rewriteStoredRelease":
+      return undefined;
+  }
+}
+
+/** One old entry can cause hundreds of conflicts, which share a command. */
+const getHarmCache = memoize((_: Snapshot) => new Map<LiveObjectEffect, readonly (string | undefined)[]>());
+
+const unpredictableHarm = "have an effect that cannot be predicted";
+
+function findHarmToLiveObject(snapshot: Snapshot, effect: LiveObjectEffect): string | undefined {
+  const after = simulateCommand(snapshot, effect);
+  if (after === undefined) return unpredictableHarm;
+  if (effect.kind !== "delete") return findNextRunHarm(snapshot, after);
+  const deletionHarm = effect.orphans ? undefined : describeDeletionHarm(getUpToDateLiveObject(snapshot.live));
+  const failsToCreate = listUnfilteredFindings(after).some(({ severity }) => severity === "error");
+  return deletionHarm ?? (failsToCreate ? "delete an object that the apply then fails to create" : findNextRunHarm(snapshot, after));
+}
+
+function describeDeletionHarm(live: Value | undefined): string | undefined {
+  const lostData = describeDataLostByDeletion(live);
+  return lostData && `delete the ${stringAt(live, "kind")}${lostData}`;
+}
+
+/** The harm that the run after a command does beyond the run before it. */
+export function findNextRunHarm(before: Snapshot, after: Snapshot): string | undefined {
+  const getKey = ({ code, path }: UnfilteredFinding): string => `${code} ${printPath(path)}`;
+  const isNew = (loss: UnfilteredFinding): boolean => !listLosses(before).some((known) => getKey(known) === getKey(loss));
+  const loss = listLosses(after).find(isNew);
+  if (loss !== undefined) return `lose data (${loss.detail})`;
+  const live = getUpToDateLiveObject(before.live);
+  const result = after.live.state === "absent" ? after.object.value : predictObjectAfterApply(after);
+  if (live === undefined || result === undefined) return undefined;
+  return compareResults(after, live, result, () => predictObjectAfterApply(before) ?? live);
+}
+
+/** The harm of a first server-side apply, after which the tool merges the old entries and applies again. `result` is the object after all that. */
+export function findMigrationHarm(snapshot: Snapshot, applier: DecidedApplier, result: Value): string | undefined {
+  const live = getUpToDateLiveObject(snapshot.live);
+  const firstApply = { ...snapshot, applier: { ...applier, force: true } };
+  if (live === undefined) return undefined;
+  return compareResults(firstApply, live, result, () => live) ?? findNextRunHarm(snapshot, firstApply);
+}
+
+function compareResults(after: Snapshot, live: Value, result: Value, predictBaseline: () => Value): string | undefined {
+  return (
+    describeReplicaCut(after, live, result, predictBaseline) ??
+    describeLostSecretKeys(live, result, predictBaseline) ??
+    // The finalizers of a deleted object run, so they are not dropped.
+    (after.live.state === "absent" ? undefined : describeDroppedFinalizers(live, result, predictBaseline))
+  );
+}
+
+/** A count that the file states is the user's own choice, and the finding about that field announces it. */
+function describeReplicaCut({ object }: Snapshot, live: Value, result: Value, predictBaseline: () => Value): string | undefined {
+  if (valueAt(live, "spec", "replicas") === undefined || valueAt(object.value, "spec", "replicas") !== undefined) return undefined;
+  const [liveCount, newCount] = [readReplicas(live), readReplicas(result)];
+  if (liveCount === undefined || newCount === undefined || newCount >= liveCount) return undefined;
+  return newCount < (readReplicas(predictBaseline()) ?? liveCount) ? `cut replicas from ${liveCount} to ${newCount}` : undefined;
+}
+
+function describeLostSecretKeys(live: Value, result: Value, predictBaseline: () => Value): string | undefined {
+  if (stringAt(live, "kind") !== "Secret") return undefined;
+  const listKeys = (object: Value): readonly string[] => [...asMap(valueAt(mergeStringDataIntoData(object), "data")).keys()];
+  const [keptKeys, baselineKeys] = [new Set(listKeys(result)), new Set(listKeys(predictBaseline()))];
+  const lostKeys = listKeys(live).filter((key) => !keptKeys.has(key) && baselineKeys.has(key));
+  return lostKeys.length === 0 ? undefined : `delete ${formatList(lostKeys)} from the Secret`;
+}
+
+function describeDroppedFinalizers(live: Value, result: Value, predictBaseline: () => Value): string | undefined {
+  const listFinalizers = (object: Value): readonly string[] => stringsAt(object, "metadata", "finalizers");
+  const dropped = listFinalizers(live).filter(
+    (name) => !listFinalizers(result).includes(name) && listFinalizers(predictBaseline()).includes(name),
+  );
+  return dropped.length === 0 ? undefined : `drop the finalizer ${formatList(dropped)}`;
+}
+
+function listLosses(snapshot: Snapshot): readonly UnfilteredFinding[] {
+  return listUnfilteredFindings(snapshot).filter(({ verdict, dataLoss }) => verdict === "losesData" || dataLoss === true);
+}
+
+type UnfilteredFinding = RuleFinding & { readonly code: string };
+
+/** What all rules report, with their default severities and without suppressions. Their own commands are not judged in turn. */
+const listUnfilteredFindings: (snapshot: Snapshot) => readonly UnfilteredFinding[] = memoize((snapshot) => {
+  if (getDecisiveSnapshot(snapshot) !== snapshot) return listUnfilteredFindings(getDecisiveSnapshot(snapshot));
+  const findings: UnfilteredFinding[] = [];
+  for (const { code, severity, check } of rules)
+    if (severity !== "off") check(snapshot, predict(snapshot), (finding) => findings.push({ code, severity, ...finding }));
+  return findings;
+});

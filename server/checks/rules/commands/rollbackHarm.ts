@@ -1,0 +1,42 @@
+/**
+ * Judges `helm rollback`, which deletes the objects that the restored revision lacks and writes its values over the others.
+ * Counterpart in Go: `performRollback`.
+ */
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { has } from "../../../../shared/fieldpath/set.ts";
+import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { isHelmManager, isKeptByResourcePolicy, resourcePolicyAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
+import type { RolledBackObject } from "../../../../shared/ownership/commandEffect.ts";
+import { decodeLiveObject } from "../../../../shared/ownership/snapshot.ts";
+import { describeDataLostByDeletion, readReplicas } from "../advice/dataLoss.ts";
+
+/** Describes the harm, to follow "it would"; undefined if there is none. */
+export function findRollbackHarm(objects: readonly RolledBackObject[]): string | undefined {
+  return [...objects.map(describeLostData), ...objects.map(describeReplicaCut)].find((harm) => harm !== undefined);
+}
+
+function describeLostData({ live, target }: RolledBackObject): string | undefined {
+  const lostData = target === "absent" && !isKeptByResourcePolicy(live) ? describeDataLostByDeletion(live) : undefined;
+  return lostData && `delete ${formatKindAndName(live)}${lostData}. First annotate that with "${resourcePolicyAnnotation}: keep"`;
+}
+
+function describeReplicaCut({ live, target, next }: RolledBackObject): string | undefined {
+  if (target === "absent" || target === "unread" || valueAt(live, "spec", "replicas") === undefined) return undefined;
+  // A count that neither revision states stays as it is.
+  if (valueAt(target, "spec", "replicas") === undefined && !areReplicasSetByHelm(live)) return undefined;
+  const [liveCount, restoredCount] = [readReplicas(live), readReplicas(target)];
+  if (liveCount === undefined || restoredCount === undefined || restoredCount >= liveCount) return undefined;
+  const nextCount = valueAt(next, "spec", "replicas");
+  const isCutAnyway = typeof nextCount === "number" && nextCount <= restoredCount;
+  return isCutAnyway ? undefined : `cut the replicas of ${formatKindAndName(live)} from ${liveCount} to ${restoredCount}`;
+}
+
+function areReplicasSetByHelm(live: Value): boolean {
+  return decodeLiveObject(live).managedFields.some(
+    ({ manager, fields }) => isHelmManager(manager) && has(fields, fieldPath("spec", "replicas")),
+  );
+}
+
+function formatKindAndName(object: Value): string {
+  return `${stringAt(object, "kind")} ${stringAt(object, "metadata", "name")}`;
+}

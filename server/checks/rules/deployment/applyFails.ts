@@ -1,0 +1,30 @@
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { listSnapshotsPerApplier } from "../../../../shared/ownership/appliers/inferApplier.ts";
+import { getFinalApplyOutcome } from "../../../../shared/ownership/outcome.ts";
+import type { Rule } from "../rule.ts";
+
+/**
+ * The apply is predicted to fail, and no other rule says why. Usually it is not known which tool applies the file, and each candidate fails
+ * on a different field. If the tool and the schema are known, this is an error.
+ *
+ * What to do: choose the tool in the status bar, or write a comment `# field-manager: NAME`, to see the fields. If the tool is known, a
+ * server-side dry run gives the API server's own answer.
+ */
+export const applyFails: Rule = {
+  code: "apply-fails",
+  severity: "warning",
+  check(snapshot, _prediction, report) {
+    const { verdict, serverMessage, uncertain } = getFinalApplyOutcome(snapshot);
+    // An object with a generated name is meant for kubectl create, which `generate-name` says.
+    if ((verdict !== "conflict" && verdict !== "refused") || snapshot.object.name === undefined) return;
+    const path = fieldPath("kind");
+    if (listSnapshotsPerApplier(snapshot).length > 0)
+      return report({ path, verdict: "failsIf", detail: "with each tool that may apply this file", advice: "Choose the tool to see why" });
+    report({
+      path,
+      ...(uncertain.length === 0 ? { severity: "error", verdict: "fails" } : { verdict: "possiblyFails" }),
+      detail: serverMessage?.split("\n")[0] ?? "the API server refuses this object",
+      advice: "Confirm it with a server-side dry run",
+    });
+  },
+};

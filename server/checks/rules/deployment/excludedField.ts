@@ -1,0 +1,40 @@
+import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import { findExclusiveFieldPairs } from "../../../../shared/ownership/fields/excludedFields.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import type { Rule } from "../rule.ts";
+
+/**
+ * The manifest sets a field that can't be combined with another one, which is still in the live object. Nothing conflicts, but the API
+ * server refuses the merged object.
+ *
+ * This happens when a Deployment gets `type: Recreate` and the `rollingUpdate` that the server had filled in is left, or when a variable
+ * gets `valueFrom` after somebody had set its `value` with `kubectl edit`. Writing null does not help, since that removes only what earlier
+ * applies of this file set.
+ *
+ * What to do: change both fields in the live object once with `kubectl patch` or `kubectl edit`, or have the other field removed where it
+ * comes from.
+ */
+export const excludedField: Rule = {
+  code: "excluded-field",
+  severity: "error",
+  check(snapshot, _prediction, report) {
+    const { object, kind, applier } = snapshot;
+    for (const { path, stays, keepers, mayBeRemoved } of findExclusiveFieldPairs(snapshot)) {
+      if (!applier.decided || hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
+      const reason = keepers.length === 0 ? "nobody has set it, so no apply removes it" : `${formatOwnerNames(snapshot, keepers)} set it`;
+      const [sentField, liveField] = [path, stays].map((field) => formatShortFieldPath(field));
+      if (mayBeRemoved) {
+        const detail = `unless the last release had ${liveField}: ${reason}, and ${sentField} can't be combined with it`;
+        report({ path, verdict: "failsIf", severity: "warning", detail, advice: "Check with --read-release", managers: keepers });
+        continue;
+      }
+      report({
+        path,
+        verdict: "fails",
+        detail: `${sentField} can't be combined with ${liveField}, which stays in the cluster (${reason})`,
+        advice: "Change both fields in the cluster first, in one kubectl edit",
+        managers: keepers,
+      });
+    }
+  },
+};

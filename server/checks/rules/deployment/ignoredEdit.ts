@@ -1,0 +1,87 @@
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { compareAsDeployer } from "../../../../shared/ownership/comparison/compareAsDeployer.ts";
+import { findListIgnoredForManager, type ListIgnoredForManager } from "../../../../shared/ownership/fields/hiddenListEdits.ts";
+import { findIgnoredField, listIgnoredPaths } from "../../../../shared/ownership/fields/ignoredFields.ts";
+import { readLastAppliedObject } from "../../../../shared/ownership/owners.ts";
+import { listOverwrittenFields, predict } from "../../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { describeNarrowerRule } from "../advice/ignoreRule.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
+
+/**
+ * The file changes only fields that `ignoreDifferences` covers. Argo CD sees no difference, so the Application stays Synced and the edit is
+ * not applied. It arrives later, with the next sync that some other change starts.
+ *
+ * An entry of `managedFieldsManagers` covers the whole of each atomic list that the manager has changed, such as the routes of a
+ * VirtualService in which Argo Rollouts sets the weights. The message then names the manager. It is information if no earlier version of the
+ * file shows whose change the difference is.
+ *
+ * What to do: sync by hand, or take the field out of `ignoreDifferences`. Replace a rule for a manager with `jqPathExpressions` for the
+ * fields that it sets.
+ */
+export const ignoredEdit: Rule = {
+  code: "ignored-edit",
+  severity: "warning",
+  check(snapshot, _prediction, report) {
+    const isSkipped = snapshot.policy?.comparison?.skipsEqualObjects === true;
+    for (const path of listUnseenFields(snapshot)) {
+      const list = findListIgnoredForManager(snapshot, path);
+      if (list !== undefined && list.edit !== "none") report(describeHiddenListEdit(snapshot, path, list));
+      else if (isEdited(snapshot, path))
+        report({
+          path,
+          verdict: "note",
+          detail: `This edit of ${formatShortFieldPath(path)} starts no sync, since ignoreDifferences covers it. It waits for a change of ${isSkipped ? "this object" : "something else"}`,
+          advice: `To apply it now, ${isSkipped ? "" : "sync by hand, or "}take it out of ignoreDifferences`,
+        });
+    }
+  },
+};
+
+/** It stands at an item, because the list itself has the finding of a sync that something else starts. */
+function describeHiddenListEdit(snapshot: Snapshot, path: FieldPath, list: ListIgnoredForManager): RuleFinding {
+  const { managers, edit, editedIndex } = list;
+  const subject = `${edit === "proven" ? "This" : "An"} edit of ${formatShortFieldPath(path)}`;
+  return {
+    path: [...path, { kind: "index", index: editedIndex }],
+    severity: edit === "proven" ? "warning" : "information",
+    verdict: "note",
+    detail: `${subject} starts no sync: ignoreDifferences covers the whole list, because ${formatOwnerNames(snapshot, managers)} changed it`,
+    advice: describeNarrowerRule(snapshot, list),
+    managers,
+  };
+}
+
+/** The ignored fields that the file changes, if the deployer sees no other difference in the object. */
+export function listIgnoredEdits(snapshot: Snapshot): readonly FieldPath[] {
+  return listUnseenFields(snapshot).filter(
+    (path) => findListIgnoredForManager(snapshot, path)?.edit === "proven" || isEdited(snapshot, path),
+  );
+}
+
+/** The ignored fields that a sync would apply, if the deployer sees no reason for one. */
+function listUnseenFields(snapshot: Snapshot): readonly FieldPath[] {
+  if (predict(snapshot).verdict !== "changes") return [];
+  const ignoredPaths = listIgnoredPaths(snapshot);
+  if (ignoredPaths.length === 0 || compareAsDeployer(snapshot)?.state !== "same") return [];
+  return ignoredPaths.filter((path) => findIgnoredField(snapshot, path)?.isApplied === true);
+}
+
+/** Tells an edit of the file from a change in the cluster: by the last-applied annotation, or else by who owns the field. */
+function isEdited(snapshot: Snapshot, path: FieldPath): boolean {
+  const { live, kind, object, applier } = snapshot;
+  if (live.state !== "live") return false;
+  const differsIn = (a: Value | undefined, b: Value | undefined): boolean =>
+    !equalValues(valueAtPath(a ?? null, path, kind.type) ?? null, valueAtPath(b ?? null, path, kind.type) ?? null);
+  if (!differsIn(live.live.object, predict(snapshot).result?.object)) return false;
+  const lastApplied = applier.decided && applier.with === "client-side" ? readLastAppliedObject(live.live) : undefined;
+  // Such a list has its other owner whoever changed it last.
+  if (lastApplied === undefined && findListIgnoredForManager(snapshot, path) !== undefined) return false;
+  return lastApplied === undefined
+    ? !listOverwrittenFields(snapshot).some((field) => isAtOrBelow(field.path, path) || isAtOrBelow(path, field.path))
+    : differsIn(lastApplied, object.value);
+}

@@ -1,0 +1,76 @@
+import { isList } from "../../../../shared/fieldpath/value.ts";
+import { type DiscardedEdit, listDiscardedEdits } from "../../../../shared/ownership/fields/discardedEdits.ts";
+import { findListIgnoredForManager } from "../../../../shared/ownership/fields/hiddenListEdits.ts";
+import { findIgnoredField, findListsWithLostEdits } from "../../../../shared/ownership/fields/ignoredFields.ts";
+import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../../../../shared/ownership/fields/missingIgnoredFields.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { describeValueChange } from "../../../../shared/ownership/text/changeText.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+import { describeNarrowerRule } from "../advice/ignoreRule.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
+
+/**
+ * An ignore rule stops your edit of this field, or makes the apply fail.
+ *
+ * With `ignore` in a Flux Kustomization, or `ignoreDifferences` and `RespectIgnoreDifferences=true` in Argo CD, the deployer sends the live
+ * value, so your edit never arrives. A rule for a field manager covers the whole of each atomic list that the manager has changed. For a
+ * field inside a list without a merge key, as any list of a custom resource is, Argo CD sends the whole live list. This is a warning, or
+ * information if nothing shows that the difference is your edit. A single value that another manager owns is reported only if it is.
+ *
+ * Flux fails if the file lacks an ignored field: `replicas` before the autoscaler has written it, or a part of an atomic map, such as one
+ * key of a Service's `selector`. As long as nothing else of the object changes, Flux applies nothing: then this is a warning.
+ *
+ * What to do: make your edit in the cluster too, or remove the rule. Replace a rule for a manager with one for the fields that it sets.
+ * Write a missing field into the file, or have Flux ignore the map as a whole.
+ */
+export const ignoredField: Rule = {
+  code: "ignored-field",
+  severity: "error",
+  check(snapshot, _prediction, report) {
+    const failsNow = failsOnMissingIgnoredFields(snapshot);
+    const verdict = failsNow ? "fails" : "failsLater";
+    for (const { path, live, atomicAncestor } of findMissingIgnoredFields(snapshot)) {
+      const advice =
+        atomicAncestor === undefined
+          ? `Add it (live ${formatShortValue(live, 40)})`
+          : `Have it ignore all of ${formatShortFieldPath(atomicAncestor)}`;
+      report({
+        path,
+        verdict,
+        detail: `${snapshot.policy?.tool} can't ignore ${formatShortFieldPath(path)} where the file lacks it`,
+        advice,
+        ...(!failsNow && { severity: "warning" as const }),
+      });
+    }
+    for (const { path, hasIgnoredField } of findListsWithLostEdits(snapshot)) {
+      const versionNote = hasIgnoredField ? "" : " (newer versions apply it and drop the ignored field)";
+      report({
+        path,
+        severity: "warning",
+        verdict: "keeps",
+        detail: `change ${formatShortFieldPath(path)}: ${snapshot.policy?.tool} keeps the whole live list when it ignores a field in it${versionNote}`,
+        advice: "Sync once without the ignore rule, which also resets the ignored field",
+      });
+    }
+    for (const edit of listDiscardedEdits(snapshot).slice(0, maxFindings)) report(describeDiscardedEdit(snapshot, edit));
+  },
+};
+
+const maxFindings = 20;
+
+function describeDiscardedEdit(snapshot: Snapshot, edit: DiscardedEdit): RuleFinding {
+  const { path, live, managers, isProven } = edit;
+  const values = snapshot.object.hasMaskedValues ? "" : ` (${describeValueChange(snapshot, edit)})`;
+  const ownerNames = managers.length === 0 ? undefined : formatOwnerNames(snapshot, managers);
+  const scope = ownerNames !== undefined && isList(live) ? `. That rule covers the whole list, which ${ownerNames} changed` : "";
+  const list = findListIgnoredForManager(snapshot, path);
+  const removalAdvice = `Make your edit in the cluster too, or remove the rule${ownerNames === undefined ? "" : `, which resets what ${ownerNames} set`}`;
+  return {
+    path,
+    severity: isProven ? "warning" : "information",
+    verdict: "keeps",
+    detail: `change ${formatShortFieldPath(path)}${values}: ${findIgnoredField(snapshot, path)?.because}${scope}`,
+    advice: list === undefined ? removalAdvice : describeNarrowerRule(snapshot, list),
+    managers,
+  };
+}

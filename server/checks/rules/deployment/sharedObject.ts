@@ -1,0 +1,63 @@
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { findHelmOwnershipMismatches } from "../../../../shared/ownership/releaseOwnership.ts";
+import { getUpToDateLiveObject, type OtherUnit, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
+
+/**
+ * Another Application, Kustomization or release applies this object too. Units of one tool share a field manager, so no conflict stops them:
+ * each apply undoes the other's, and removing the object from one of them may delete it.
+ *
+ * The other unit is known from the live object's tracking labels and annotations, or because it is checked in the same run. A Helm release
+ * that has lost an object to another one still lists it. The release that adopted it sees that only if the Secrets of both
+ * releases are among the saved live objects, so check both.
+ *
+ * One release can have two deployers too. A check with `--helm` names a Flux HelmRelease that upgrades the same release, unless that is
+ * suspended. A check of the HelmRelease names an object that the helm command has written since.
+ *
+ * What to do: protect the object from pruning in both, apply both, and only then take it out of one. With Helm, the annotation must be in the
+ * chart: an uninstall ignores one on the live object. If the other unit serves another environment, you are comparing with the wrong cluster.
+ */
+export const sharedObject: Rule = {
+  code: "shared-object",
+  severity: "warning",
+  check(snapshot, _prediction, report) {
+    const { upgradingHelmRelease, live, applier, object } = snapshot;
+    if (!applier.decided || getUpToDateLiveObject(live) === undefined) return;
+    const note = { path: fieldPath("kind"), verdict: "note" } as const;
+    if (upgradingHelmRelease !== undefined)
+      return report({
+        ...note,
+        detail: `${upgradingHelmRelease} also upgrades this release, and Flux will undo an upgrade with the helm command`,
+        advice: "Make the change in the HelmRelease, or suspend it first. Don't delete it while it is active: that uninstalls the release",
+      });
+    const sharedWith = snapshot.sharedWith ?? findListingRelease(snapshot);
+    if (sharedWith === undefined || findHelmOwnershipMismatches(snapshot).length > 0) return;
+    const { name, keepAnnotation, release } = sharedWith;
+    if (release === "same")
+      return report({
+        ...note,
+        detail: `The helm command also upgrades this release: it changed this ${object.kind} after Flux did, and Flux will undo that`,
+        advice: "Put that change into the HelmRelease, and stop upgrading the release with the helm command",
+      });
+    report({
+      ...describeDoublyAppliedObject(object.kind, name),
+      ...(release === "other" && {
+        detail: `This ${object.kind} is also applied by ${name}: each upgrade takes it back, and dropping it from either release deletes it for both`,
+      }),
+      advice: `To keep it only here, add "${keepAnnotation}" to it in both, apply both, then take it out of the other's files and apply this one again. Don't uninstall or delete ${name} for this`,
+    });
+  },
+};
+
+function findListingRelease({ otherListingRelease: name }: Snapshot): OtherUnit | undefined {
+  return name === undefined ? undefined : { name: `release ${name}`, keepAnnotation: "helm.sh/resource-policy: keep", release: "other" };
+}
+
+export function describeDoublyAppliedObject(kind: string, otherUnit: string): Pick<RuleFinding, "path" | "verdict" | "detail" | "advice"> {
+  return {
+    path: fieldPath("kind"),
+    verdict: "note",
+    detail: `This ${kind} is also applied by ${otherUnit}, which may overwrite or delete it`,
+    advice: "Before you apply, take it out of the files of one of them",
+  };
+}

@@ -1,0 +1,33 @@
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import type { UndeployedFile } from "../../../../shared/manifest/model.ts";
+import { isDefaultApplier } from "../../../../shared/ownership/appliers/inferApplier.ts";
+import { isSimulated, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { Rule } from "../rule.ts";
+
+/**
+ * No Application or Kustomization reads this file, so a commit does not deploy it, and the plan does not count it as a change. It lies in a
+ * subfolder that the source above it leaves out, or in a folder beside those that are sources.
+ *
+ * Nothing is said if the object or its neighbours are in the cluster, if `.field-ownership.yaml` or a flag names a field manager, or of
+ * folders with names like `bootstrap`, `manual` and `examples`.
+ *
+ * What to do: add the folder to a source. If you apply the file with kubectl, give it a `manager` in `.field-ownership.yaml`.
+ */
+export const undeployedFile: Rule = {
+  code: "undeployed-file",
+  severity: "warning",
+  check(snapshot, _prediction, report) {
+    const { reason, advice, isInSource } = findUndeployedReason(snapshot) ?? {};
+    if (reason === undefined) return;
+    const detail = `Nothing deploys this file: ${reason}`;
+    report({ path: fieldPath("kind"), verdict: "note", detail, advice, ...(!isInSource && { severity: "information" }) });
+  },
+};
+
+/** Undefined if anything shows that the file is applied in another way. */
+export function findUndeployedReason({ undeployed, live, applier }: Snapshot): UndeployedFile | undefined {
+  if (undeployed === undefined || (applier.decided && !applier.inferred)) return undefined;
+  // A simulated cluster has every manifest of the base, deployed or not.
+  if (undeployed.isInSource && (isSimulated(live) || live.state === "off")) return undeployed;
+  return live.state === "absent" && (!applier.decided || isDefaultApplier(applier)) ? undeployed : undefined;
+}

@@ -1,0 +1,65 @@
+import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { difference, iteratePaths } from "../../../../shared/fieldpath/set.ts";
+import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import { computeAppliedLeafFields } from "../../../../shared/ownership/owners.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { findValidationErrors, getValidationErrorPath } from "../../../../shared/ownership/validation/schemaProblems.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { getClientSideToolName, getServerSideOptionName } from "../../../../shared/ownership/writes/clientSideApply.ts";
+import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
+import { findExistingPathPrefix, typeAtPath } from "../../../../shared/typed/atPath.ts";
+import type { Rule } from "../rule.ts";
+
+/**
+ * The file has this list item, and after the apply the cluster does not. A client-side apply tells the items of many lists apart by fewer fields
+ * than the API server does: the ports of a Service by their number alone. So a UDP port replaces the TCP port of the same number.
+ *
+ * Only plain `kubectl apply`, Argo CD without server-side apply and Helm 3 do this, and only when they change the list. Creating the object works.
+ *
+ * What to do: apply it with `--server-side`.
+ */
+export const lostItem: Rule = {
+  code: "lost-item",
+  severity: "warning",
+  check(snapshot, { result }, report) {
+    const { applier, live, kind, object } = snapshot;
+    if (!applier.decided || applier.with === "server-side" || live.state !== "live" || result === undefined) return;
+    if (kind.schemaSource === "deduced") return;
+    // Treat duplicate items as already reported, since the duplicate-item rule covers them.
+    const reportedPaths = findValidationErrors(snapshot).flatMap((validationError) =>
+      validationError.kind === "duplicate" ? [getValidationErrorPath(validationError)] : [],
+    );
+    for (const path of iteratePaths(
+      difference(computeAppliedLeafFields([object.value], kind), computeAppliedLeafFields([result.object], kind)),
+    )) {
+      const existingDepth = findExistingPathPrefix(result.object, path, kind.type).length;
+      // If the whole list is lost, report its items.
+      const itemPath = path.slice(
+        0,
+        path[existingDepth]?.kind === "field" && path[existingDepth + 1]?.kind === "key" ? existingDepth + 2 : existingDepth + 1,
+      );
+      if (
+        itemPath.at(-1)?.kind !== "key" ||
+        reportedPaths.some((reportedPath) => equalPaths(reportedPath, itemPath)) ||
+        hasPlaceholderAtOrBelow(object, itemPath, kind.type)
+      )
+        continue;
+      reportedPaths.push(itemPath);
+      report({
+        path: itemPath,
+        verdict: "changes",
+        detail: `lose ${formatShortFieldPath(itemPath)}: ${describeMergeKey(snapshot, itemPath)}`,
+        advice: `Use ${getServerSideOptionName(snapshot)}`,
+      });
+    }
+  },
+};
+
+/** Explains the patch merge key, such as "kubectl apply tells ports apart by number alone". */
+function describeMergeKey({ kind, applier, names }: Snapshot, itemPath: FieldPath): string {
+  const listPathElement = itemPath.at(-2);
+  const parentType = typeAtPath(kind.type, itemPath.slice(0, -2));
+  const listName = listPathElement?.kind === "field" ? listPathElement.name : "";
+  const mergeKey = (parentType && resolveSchemaType(parentType)?.map?.fields.get(listName)?.patch?.mergeKey) ?? "";
+  return `${getClientSideToolName(applier, names)} tells ${listName} apart by ${/port$/i.test(mergeKey) ? "number" : mergeKey} alone`;
+}

@@ -1,0 +1,57 @@
+import { isCollection, isList } from "../../../../shared/fieldpath/value.ts";
+import type { Advice } from "../../../../shared/ownership/finding.ts";
+import { type AttributedChanges, attributeCollectionChanges } from "../../../../shared/ownership/mergeBase.ts";
+import { type FieldConflict, listOverwrittenFields } from "../../../../shared/ownership/predict.ts";
+import { areAllAutomaticWriters, isManualEdit } from "../../../../shared/ownership/roles.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { describeItemsOrKeys } from "../../../../shared/ownership/text/changeText.ts";
+import { formatOwnerNames, formatShortFieldPath, pluralize } from "../../../../shared/ownership/words.ts";
+import { adviseOnOverwrite } from "../advice/overwrite.ts";
+import { locateConflict } from "../ownership/applyConflict.ts";
+import type { Rule } from "../rule.ts";
+
+/**
+ * This forced apply replaces an atomic list or map, which removes the entries that another manager added and this file lacks.
+ *
+ * Items that differ only by server defaults do not count as lost, nor do items that you removed from the file. Flux's `kustomize.toolkit.fluxcd.io/ssa: Merge` does not help: it keeps
+ * fields, not parts of one.
+ *
+ * What to do: leave the list to a controller that fills it, with the deployer's ignore rule or by removing it from the file. Otherwise write
+ * the lost items into the file.
+ */
+export const replacesList: Rule = {
+  code: "replaces-list",
+  severity: "warning",
+  check(snapshot, _prediction, report) {
+    for (const conflict of listOverwrittenFields(snapshot)) {
+      const itemDiff = attributeCollectionChanges(snapshot, conflict);
+      if (itemDiff === undefined || itemDiff.lacks.length === 0) continue;
+      if (!itemDiff.isProven && isManualEdit(snapshot, conflict.managers) && isChangedInPlace(conflict)) continue;
+      const detail = describeReplacement(snapshot, conflict, itemDiff);
+      report({ ...locateConflict(conflict), verdict: "changes", detail, ...adviseOnReplacement(snapshot, conflict) });
+    }
+  },
+};
+
+/** Whether only words differ, as in a command. No item is lost then, and `edited-by-hand` reports that the edit is undone. */
+function isChangedInPlace({ live, sent }: FieldConflict): boolean {
+  return isList(live) && isList(sent) && live.length === sent.length && !live.some(isCollection);
+}
+
+function adviseOnReplacement(snapshot: Snapshot, conflict: FieldConflict): Advice {
+  const createOnlyOption = snapshot.policy?.advice?.createOnlyAnnotation;
+  if (createOnlyOption === undefined) return adviseOnOverwrite(snapshot, conflict);
+  return {
+    advice: `${createOnlyOption.insteadOf} does not help, since ${formatShortFieldPath(conflict.path)} is replaced as a whole: use ${createOnlyOption.label}`,
+  };
+}
+
+function describeReplacement(snapshot: Snapshot, { path, managers }: FieldConflict, changes: AttributedChanges): string {
+  const ownerNames = formatOwnerNames(snapshot, managers);
+  const removal = `remove ${describeItemsOrKeys(changes, changes.lacks)} from ${formatShortFieldPath(path)}`;
+  if (areAllAutomaticWriters(snapshot, managers))
+    return `briefly ${removal}: ${ownerNames} adds ${pluralize(changes.lacks.length, "it", "them")} back`;
+  if (isManualEdit(snapshot, managers))
+    return `${removal}, ${changes.isProven ? "added" : "which was changed"} in the cluster with ${ownerNames}`;
+  return changes.isProven ? `${removal}, added by ${ownerNames}` : `${removal}, which ${ownerNames} set`;
+}

@@ -1,0 +1,61 @@
+/** Turns live fields that the manifest lacks, anywhere in the object, into one finding. */
+
+import { type FieldPath, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../../shared/ownership/text/groupByAncestor.ts";
+import { listFieldsHelm3MayRemove } from "../../../shared/ownership/unreadRelease.ts";
+import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
+import { findDiagnosticRange } from "./locateFinding.ts";
+import type { RuleFinding } from "./rule.ts";
+import { isFindingSuppressed } from "./suppression.ts";
+
+interface MissingField {
+  readonly path: FieldPath;
+}
+
+const maxRelatedPlaces = 10;
+
+/** The finding stands where the first field is missing. The other such places are its related locations. */
+export function locateMissingFields(
+  snapshot: Snapshot,
+  fields: NonEmptyArray<MissingField>,
+): Pick<RuleFinding, "path" | "fields" | "related"> {
+  const [, ...otherPlaces] = groupByExistingAncestor(snapshot, fields);
+  return {
+    path: fields[0].path,
+    fields: fields.map(({ path }) => path),
+    related: otherPlaces.slice(0, maxRelatedPlaces).map((group) => ({
+      path: findExistingPathPrefix(snapshot.object.value, group[0].path, snapshot.kind.type),
+      message: `the file lacks ${formatFieldPaths(group)}`,
+    })),
+  };
+}
+
+/** Says that the fields stay, unless that depends on a Helm release that was not read. `subject` names them and their origin. */
+export function describeStaying(
+  snapshot: Snapshot,
+  fields: readonly MissingField[],
+  subject: string,
+  reason = "",
+): Pick<RuleFinding, "verdict" | "detail"> {
+  const mayBeRemoved = listFieldsHelm3MayRemove(snapshot, true).some((path) => fields.some((field) => pathsOverlap(field.path, path)));
+  return mayBeRemoved
+    ? { verdict: "possiblyChanges", detail: `keep ${subject}: Helm deletes only what its last release had, which was not read` }
+    : { verdict: "keeps", detail: `delete ${subject}${reason}` };
+}
+
+/** Leaves out the fields of each place at which the user ignores the rule, so that one ignore does not hide the other places. */
+export function selectUnsuppressed<T extends MissingField>(snapshot: Snapshot, code: string, fields: readonly T[]): readonly T[] {
+  const config = { ignores: snapshot.ignores, text: snapshot.document.text };
+  return groupByExistingAncestor(snapshot, fields).flatMap((group) => {
+    const { range } = findDiagnosticRange(snapshot, group[0]);
+    const existingLength = findExistingPathPrefix(snapshot.object.value, group[0].path, snapshot.kind.type).length;
+    // An ignore may name a field, or the missing map or list that it is in.
+    const pathTexts = group.flatMap(({ path }) =>
+      path.slice(existingLength).map((_, i) => printPath(path.slice(0, existingLength + i + 1))),
+    );
+    const isIgnored = config.ignores.some((ignore) => ignore.code === code && pathTexts.includes(ignore.field ?? ""));
+    return isIgnored || isFindingSuppressed(config, code, printPath(group[0].path), range) ? [] : group;
+  });
+}

@@ -1,0 +1,100 @@
+import { groupBy } from "../../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { isCollection } from "../../../../shared/fieldpath/value.ts";
+import { findDroppedFields } from "../../../../shared/ownership/fields/droppedFields.ts";
+import { findExclusiveFieldPairs } from "../../../../shared/ownership/fields/excludedFields.ts";
+import { findIgnoredField } from "../../../../shared/ownership/fields/ignoredFields.ts";
+import { findLeftovers, type Leftover } from "../../../../shared/ownership/fields/leftovers.ts";
+import { findManualEdits, type ManualEdit } from "../../../../shared/ownership/fields/manualEdits.ts";
+import { hasOnlyOwnChanges } from "../../../../shared/ownership/mergeBase.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { describeValueChange } from "../../../../shared/ownership/text/changeText.ts";
+import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/text/groupByAncestor.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } from "../../../../shared/ownership/words.ts";
+import { findDefaultOfLiveField } from "../../../../shared/ownership/writes/defaults.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { adviseAddingField, isFromChart } from "../advice/charts.ts";
+import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
+import { describeDeletedSecretKeys } from "../removals/lostSecretKeys.ts";
+import { planLiveRemoval } from "../retirement/liveRemoval.ts";
+import { describeRemovalHarm } from "../retirement/protectedFields.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
+
+/**
+ * This field was changed in the cluster with `kubectl edit`, `patch`, `set`, `label` or `rollout undo`, a dashboard, a script or an AI
+ * agent's tool, and the file has another value or lacks the field. The fields that one manager added share a finding.
+ *
+ * The next apply restores the file's value. A field that the file lacks stays in the live object, invisible to readers of the file. Flux
+ * removes such a field too where kubectl set it, unless `kustomize.toolkit.fluxcd.io/ssa: Merge` tells it not to. Restarts are not
+ * reported. Scaling is reported only where the file sets `replicas`.
+ *
+ * What to do: to keep the edit, write the live value into the file, or run `kubectl ownership fix --keep-live`. To undo a changed value,
+ * apply. To undo a field that the file lacks, write its default into the file, or remove it with the finding's command.
+ */
+export const editedByHand: Rule = {
+  code: "edited-by-hand",
+  severity: "information",
+  check(snapshot, { result }, report) {
+    if (!snapshot.applier.decided) return;
+    const edits = findManualEdits(snapshot);
+    // An unforced server-side apply fails instead of reverting the edit. Without a reportable conflict, the outcome is unknown.
+    const revertsEdits = snapshot.applier.with !== "server-side" || snapshot.applier.force === true;
+    // For a custom resource Helm 3 sends only what changed in the chart.
+    const survivesApply = ({ path, live }: ManualEdit): boolean =>
+      result !== undefined && equalValues(valueAtPath(result.object, path, snapshot.kind.type) ?? null, live);
+    for (const edit of edits)
+      if (edit.sent !== undefined && revertsEdits && !survivesApply(edit) && !hasOnlyOwnChanges(snapshot, edit))
+        report(describeRevertedManualEdit(snapshot, edit));
+    for (const group of groupAddedFields(snapshot)) report(describeAddedFields(snapshot, group));
+  },
+};
+
+function describeRevertedManualEdit(snapshot: Snapshot, { path, owner, live, sent }: ManualEdit): RuleFinding {
+  const detail = `undo a change made in the cluster with ${formatOwnerNames(snapshot, [owner])}: ${formatShortFieldPath(path)} (${describeValueChange(snapshot, { path, live, sent })})`;
+  const ignoredField = findIgnoredField(snapshot, path);
+  return { path, verdict: "changes", detail, managers: [owner], advice: ignoredField?.isApplied ? ignoredField.because : undefined };
+}
+
+/** The fields of each finding about additions. Those that a command can remove come first, so that it ends the finding. */
+export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Leftover>[] {
+  const additions = findLeftovers(snapshot).filter(({ role }) => role === "hand");
+  if (additions.length === 0) return [];
+  // `excluded-field` reports a live field that excludes one of the manifest, and `removes-field` what goes with an ancestor or loses data.
+  const reportedPaths = [
+    ...findExclusiveFieldPairs(snapshot).map(({ stays }) => stays),
+    ...[...findDroppedFields(snapshot).removed, ...describeDeletedSecretKeys(snapshot)].map(({ path }) => path),
+  ];
+  const unreported = additions.filter(({ path }) => !reportedPaths.some((reportedPath) => isAtOrBelow(path, reportedPath)));
+  const isProtected = ({ path }: Leftover): number => Number(describeRemovalHarm(snapshot, path) !== undefined);
+  const fields = selectUnsuppressed(snapshot, editedByHand.code, unreported).toSorted((a, b) => isProtected(a) - isProtected(b));
+  return [...groupBy(fields, ({ owner, fate }) => `${fate} ${owner.manager}`).values()];
+}
+
+function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): RuleFinding {
+  const [{ path, live, fate }] = group;
+  const managers = [...new Set(group.map(({ owner }) => owner))];
+  const pronoun = pluralize(group.length, "it", "them");
+  const subject = `${describeFieldGroup(group, live)}, added in the cluster with ${formatOwnerNames(snapshot, managers)}`;
+  const keepAdvice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun, path)}`;
+  const place = { ...locateMissingFields(snapshot, group), managers };
+  if (fate === "migrated")
+    return { ...place, verdict: "possiblyChanges", detail: `delete ${subject}: the tool takes over that entry`, advice: keepAdvice };
+  if (fate === "adopted")
+    return { ...place, verdict: "changes", detail: `delete ${subject}: ${snapshot.policy?.managerAdoption?.because}`, advice: keepAdvice };
+  const statement = describeStaying(snapshot, group, subject, `: ${pluralize(group.length, "it is", "they are")} not in the file`);
+  const undoAdvice = adviseWritingDefault(snapshot, group);
+  const command = undoAdvice === undefined ? planLiveRemoval(snapshot, group)?.command : undefined;
+  return { ...place, ...statement, advice: [undoAdvice ?? [], keepAdvice].flat().join(". "), command };
+}
+
+/** A written default undoes the edit now and after each repetition. An apply without force would conflict on it instead. */
+function adviseWritingDefault(snapshot: Snapshot, [{ path }, otherField]: NonEmptyArray<Leftover>): string | undefined {
+  const { applier } = snapshot;
+  const [element, fieldDefault] = [path.at(-1), findDefaultOfLiveField(snapshot, path)];
+  if (otherField !== undefined || element?.kind !== "field" || describeRemovalHarm(snapshot, path) !== undefined) return undefined;
+  if (!applier.decided || (applier.with === "server-side" && applier.force !== true)) return undefined;
+  if (typeof fieldDefault === "string" || isCollection(fieldDefault.value)) return undefined;
+  const place = isFromChart(snapshot) ? "have the chart render" : "write";
+  return `To undo it, ${place} ${element.name}: ${formatShortValue(fieldDefault.value)}${isFromChart(snapshot) ? "" : " into the file"}`;
+}

@@ -1,0 +1,93 @@
+import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { has } from "../../../../shared/fieldpath/set.ts";
+import { valueAt } from "../../../../shared/fieldpath/value.ts";
+import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import { isPartialManifest } from "../../../../shared/ownership/fields/droppedFields.ts";
+import { forcesConflicts } from "../../../../shared/ownership/managers.ts";
+import { isEditedByUser, listEarlierValues } from "../../../../shared/ownership/mergeBase.ts";
+import { isEntryOfApplier } from "../../../../shared/ownership/owners.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { shortenDifferingValues } from "../../../../shared/ownership/text/differingText.ts";
+import { formatOwnerNames } from "../../../../shared/ownership/words.ts";
+import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import type { Rule } from "../rule.ts";
+
+/**
+ * The apply takes a running image back: a pipeline or a person set another one in the cluster, and the file still has the old one.
+ *
+ * If another field manager set the image, as `kubectl set image` does, this is reported unless the file's version is higher, or you have
+ * just changed the image. If a pipeline set it under the file's own manager, as `helm upgrade --set` does, it is reported when the file's
+ * version is lower. A rollback that you have just made in the file, or that its recent commits show, is not reported.
+ *
+ * What to do: write the live image into the file, or apply if you mean to roll back.
+ */
+export const imageRollback: Rule = {
+  code: "image-rollback",
+  severity: "warning",
+  check(snapshot, { verdict, result }, report) {
+    const { live, object, kind } = snapshot;
+    if (verdict !== "changes" || live.state !== "live") return;
+    for (const path of listImagePaths(snapshot)) {
+      const [running, applied] = [live.live.object, result?.object].map((value) => valueAtPath(value, path, kind.type));
+      if (typeof running !== "string" || typeof applied !== "string" || running === applied) continue;
+      const order = compareImageVersions(applied, running);
+      if (order > 0 || hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
+      const owners = live.live.managedFields.filter(({ fields }) => has(fields, path));
+      const isSetByOthers = owners.length > 0 && !owners.some((owner) => isEntryOfApplier(snapshot, owner));
+      const isRollback = isSetByOthers
+        ? order < 0 || !isEditedByUser(snapshot, path)
+        : order < 0 && mayBeSetByPipeline(snapshot, path, running);
+      if (!isRollback) continue;
+      const [from, to] = shortenDifferingValues(running, applied);
+      report({
+        path,
+        verdict: "changes",
+        detail: `take image back from ${from} to ${to}${isSetByOthers ? `: the live one came from ${formatOwnerNames(snapshot, owners)}` : ""}`,
+        advice: "Use the live value, unless you mean to roll back",
+        managers: isSetByOthers ? owners : [],
+      });
+    }
+  },
+};
+
+/** Whether the applier's own image may have come from elsewhere than this file. A reconciler applies only what is in Git. */
+function mayBeSetByPipeline(snapshot: Snapshot, path: FieldPath, runningImage: string): boolean {
+  const { applier, policy } = snapshot;
+  const isReconciler =
+    (policy !== undefined && policy.tool !== "Helm") || (applier.decided && forcesConflicts(applier.manager, "server-side"));
+  // A partial manifest is completed elsewhere, and an overlay there usually sets the image.
+  return !isReconciler && !isPartialManifest(snapshot) && !listEarlierValues(snapshot, path).includes(runningImage);
+}
+
+const podSpecPaths = [["spec"], ["spec", "template", "spec"], ["spec", "jobTemplate", "spec", "template", "spec"]];
+
+/** The images of the manifest's containers, and `spec.image`, which many custom kinds have. */
+function listImagePaths({ object, kind }: Snapshot): readonly FieldPath[] {
+  const containerPaths = podSpecPaths
+    .flatMap((podSpec) => ["containers", "initContainers"].map((list) => [...podSpec, list]))
+    .flatMap((names) => {
+      const containers = valueAt(object.value, ...names);
+      const children = containers === undefined ? [] : listValueChildren(containers, typeAtPath(kind.type, fieldPath(...names)));
+      return children.map(({ element }) => [...fieldPath(...names), element]);
+    });
+  return [fieldPath("spec"), ...containerPaths].map((path) => [...path, field("image")]);
+}
+
+/** Compares the version numbers in the tags of one repository. Returns 0 if they are equal or cannot be compared. */
+function compareImageVersions(a: string, b: string): number {
+  const [first, second] = [parseImage(a), parseImage(b)];
+  if (first.repository !== second.repository) return 0;
+  return first.version.map((part, index) => part - (second.version[index] ?? part)).find((difference) => difference !== 0) ?? 0;
+}
+
+function parseImage(image: string): { readonly repository: string; readonly version: readonly number[] } {
+  const [name = ""] = image.split("@");
+  const tagStart = name.lastIndexOf(":");
+  if (tagStart <= name.lastIndexOf("/")) return { repository: name, version: [] };
+  const [numbers = ""] = name
+    .slice(tagStart + 1)
+    .replace(/^v/, "")
+    .split(/[-_]/);
+  const version = numbers.split(".");
+  return { repository: name.slice(0, tagStart), version: version.every((part) => /^\d+$/.test(part)) ? version.map(Number) : [] };
+}

@@ -1,0 +1,95 @@
+import { pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import { difference, hasAtOrBelow, iteratePaths, leaves } from "../../../../shared/fieldpath/set.ts";
+import { isList } from "../../../../shared/fieldpath/value.ts";
+import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import {
+  type FieldKeptByOtherOwners,
+  findDroppedExceptRekeyed,
+  isPartialManifest,
+} from "../../../../shared/ownership/fields/droppedFields.ts";
+import { findLeftovers } from "../../../../shared/ownership/fields/leftovers.ts";
+import { isApplyEntryOf } from "../../../../shared/ownership/owners.ts";
+import { predict } from "../../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import {
+  describeFieldGroup,
+  formatFieldPaths,
+  groupByExistingAncestor,
+  type NonEmptyArray,
+} from "../../../../shared/ownership/text/groupByAncestor.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue, pluralize } from "../../../../shared/ownership/words.ts";
+import { getListItemType, resolveSchemaType } from "../../../../shared/schema/resolve.ts";
+import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { computeFieldSet } from "../../../../shared/typed/toFieldSet.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
+import { conjugateSetForManagers } from "./applyConflict.ts";
+
+/**
+ * You removed this field from the file, but it stays in the live object because another field manager also owns it. After the next apply,
+ * only that manager owns it. That manager is a controller or unknown: a former deployer's fields are `left-behind`, and those of an edit
+ * `edited-by-hand`. If you know what the manager is, [give it a role](../former-deployers.md#roles).
+ *
+ * Items of a list that was atomic when it was applied stay too: the list is recorded as a whole, so no apply removes single items. A field
+ * can also stay because of its old name: the server copies `serviceAccountName` back from `serviceAccount`. That is a warning, since the
+ * account and its rights stay. Writing `default` resets both.
+ *
+ * What to do: nothing, if the other manager should set the field. To get rid of it, remove it from that manager's files too. An item
+ * without a recorded manager has to be removed in the cluster.
+ */
+export const keepsField: Rule = {
+  code: "keeps-field",
+  severity: "hint",
+  check(snapshot, _prediction, report) {
+    if (!snapshot.applier.decided) return;
+    const leftoverPaths = findLeftovers(snapshot).map(({ path }) => path);
+    const droppedFields = findDroppedExceptRekeyed(snapshot);
+    const keptFields = droppedFields.keptByOtherOwners.filter(
+      ({ path }) => !leftoverPaths.some((leftoverPath) => pathsOverlap(leftoverPath, path)),
+    );
+    for (const group of groupByExistingAncestor(snapshot, keptFields)) report(describeFieldsKeptByOthers(snapshot, group));
+    for (const { path, live, sourceField } of droppedFields.defaultedFromSibling) {
+      const detail = `delete ${formatShortFieldPath(path)} (live ${formatShortValue(live)}): the server copies it back from its old name, ${sourceField}`;
+      report({ path, verdict: "keeps", detail, advice: 'Write "default" to reset it', severity: "warning" });
+    }
+    for (const finding of describeUnownedListItems(snapshot)) report(finding);
+  },
+};
+
+function describeFieldsKeptByOthers(snapshot: Snapshot, group: NonEmptyArray<FieldKeptByOtherOwners>): RuleFinding {
+  const [{ path, live }] = group;
+  const managers = [...new Set(group.flatMap((field) => field.remainingOwners))];
+  const ownerNames = formatOwnerNames(snapshot, managers);
+  const detail = `delete ${describeFieldGroup(group, live)}: ${ownerNames} ${conjugateSetForManagers(snapshot, managers)} ${pluralize(group.length, "it", "them")} too`;
+  return { path, verdict: "keeps", detail, managers };
+}
+
+/**
+ * Describes live items that the manifest lacks and no manager owns, in lists that are not empty in the manifest. The applier owns such a
+ * list as a leaf, from when it was atomic or empty, so no apply removes its items.
+ */
+function describeUnownedListItems(snapshot: Snapshot): readonly RuleFinding[] {
+  const { applier, kind, live, object, duplicates } = snapshot;
+  if (duplicates !== undefined || kind.schemaSource === "deduced" || !applier.decided || live.state !== "live") return [];
+  const applierEntry = live.live.managedFields.find(
+    (entry) => isApplyEntryOf(applier.manager, entry) && entry.apiVersion === object.apiVersion,
+  );
+  if (applierEntry === undefined || predict(snapshot).result === undefined || isPartialManifest(snapshot)) return [];
+  const manifestFields = computeFieldSet(object.value, kind.type);
+  return [...iteratePaths(leaves(difference(applierEntry.fields, manifestFields)))].flatMap((listPath) => {
+    const type = typeAtPath(kind.type, listPath);
+    const listSchema = type && resolveSchemaType(type)?.list;
+    const [liveList, manifestList] = [live.live.object, object.value].map((value) => valueAtPath(value, listPath, kind.type));
+    if (type === undefined || listSchema?.relationship !== "associative" || getListItemType(type) === undefined) return [];
+    if (!isList(liveList) || !isList(manifestList) || manifestList.length === 0 || hasPlaceholderAtOrBelow(object, listPath, kind.type))
+      return [];
+    const items = listValueChildren(liveList, type)
+      .flatMap(({ element }) => (element.kind === "index" ? [] : [{ path: [...listPath, element] }]))
+      .filter(
+        ({ path }) =>
+          ![manifestFields, ...live.live.managedFields.map(({ fields }) => fields)].some((fieldSet) => hasAtOrBelow(fieldSet, path)),
+      );
+    if (items[0] === undefined) return [];
+    const detail = `delete ${formatFieldPaths(items)}: the last apply set ${formatShortFieldPath(listPath)} as a whole, and no apply removes its items now`;
+    return { path: items[0].path, verdict: "keeps", detail, managers: [applierEntry] };
+  });
+}

@@ -1,0 +1,57 @@
+import { leaves, size } from "../../../../shared/fieldpath/set.ts";
+import type { Advice } from "../../../../shared/ownership/finding.ts";
+import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
+import { isSelfConflict } from "../../../../shared/ownership/owners.ts";
+import type { FieldConflict } from "../../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatCount, formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/words.ts";
+import { describeForceDamage } from "../advice/force.ts";
+import { planConflictRetirement } from "../retirement/conflictAdvice.ts";
+import { adviseRetirement } from "../retirement/retirementText.ts";
+import type { Rule } from "../rule.ts";
+import { locateConflict } from "./applyConflict.ts";
+
+/**
+ * A `managedFields` entry from this file's earlier applies still owns the field, under a different manager name or operation. The API
+ * server treats it as another manager, and without force rejects the whole object with a 409.
+ *
+ * This happens after a migration from client-side to server-side apply, when a tool switched from Update to Apply (Helm), or when a manager
+ * was renamed. Fields that kubectl's unchanged last-applied annotation covers don't conflict and are not reported. `kubectl scale` counts
+ * as a manual edit, not as an apply of this file.
+ *
+ * What to do: merge the old entry into the current manager's, with the finding's command. An apply with force takes only the fields that it changes, so the others
+ * conflict later. List your other manager names under `us` in `.field-ownership.yaml`.
+ */
+export const selfConflict: Rule = {
+  code: "self-conflict",
+  severity: "error",
+  check(snapshot, { conflicts }, report) {
+    for (const conflict of conflicts) {
+      const { path, managers } = conflict;
+      if (!isSelfConflict(snapshot, managers)) continue;
+      const otherFieldCount = Math.max(0, ...managers.map(({ fields }) => size(leaves(fields)) - 1));
+      const otherFieldsText = otherFieldCount === 0 ? "" : ` and ${formatCount(otherFieldCount, "more field")}`;
+      report({
+        ...locateConflict(conflict),
+        verdict: getServerSideFailureVerdict(snapshot),
+        detail: `${nameOlderManagedFieldsEntry(snapshot, managers)} still owns ${formatShortFieldPath(path)}${otherFieldsText}`,
+        ...adviseEndingSelfConflict(snapshot, conflict),
+      });
+    }
+  },
+};
+
+function adviseEndingSelfConflict(snapshot: Snapshot, conflict: FieldConflict): Advice {
+  const retirement = planConflictRetirement(snapshot, conflict);
+  const cure = retirement && adviseRetirement(snapshot, retirement);
+  const damage = describeForceDamage(snapshot, conflict);
+  if (cure === undefined && damage !== undefined) return { advice: `Use the live value: taking the field over would ${damage}` };
+  return { ...cure, advice: `${cure?.advice ?? "Merge the old entry into the current one"}. Force would settle only this apply` };
+}
+
+/** Names the entry, such as "an older managedFields entry of Helm" or "an older managedFields entry (old-cd)". */
+function nameOlderManagedFieldsEntry({ names }: Snapshot, managers: FieldConflict["managers"]): string {
+  const [owner] = managers;
+  const name = owner === undefined ? "" : getManagerDisplayName(owner, names);
+  return name.startsWith('"') ? `an older managedFields entry (${owner?.manager})` : `an older managedFields entry of ${name}`;
+}

@@ -1,0 +1,83 @@
+import { mayBeRewritten } from "../../../../shared/ownership/comparison/settling.ts";
+import type { FindingStatement } from "../../../../shared/ownership/finding.ts";
+import { attributeCollectionChanges, hasOnlyOwnChanges } from "../../../../shared/ownership/mergeBase.ts";
+import { type FieldConflict, listOverwrittenFields } from "../../../../shared/ownership/predict.ts";
+import { classifyManager, isManualEdit } from "../../../../shared/ownership/roles.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { compareCollections, describeValueChange, explainEquivalentValues } from "../../../../shared/ownership/text/changeText.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { adviseOnOverwrite } from "../advice/overwrite.ts";
+import { describeOverwrittenSecretKeys } from "../removals/lostSecretKeys.ts";
+import { describeReplacedSecret } from "../removals/replacedSecret.ts";
+import type { Rule } from "../rule.ts";
+import { locateConflict } from "./applyConflict.ts";
+
+/**
+ * This apply silently overwrites a value that another field manager set. A server-side apply does this when forced; a client-side apply
+ * always does.
+ *
+ * Deployers that force (Flux, or Argo CD with server-side apply) undo changes made in the cluster this way, which may be what you want. An
+ * autoscaler or another controller writes its value again, and both change the field back and forth.
+ *
+ * A list that has the other manager's items and differs only by your own edits is not reported.
+ *
+ * The message starts with "Data loss" if the file empties or overwrites a key that a program wrote into a Secret.
+ *
+ * So it does if a new ExternalSecret targets a Secret that has such keys. With `creationPolicy: Owner`, the default, or `Orphan`, External
+ * Secrets deletes every key but its own; the template's `mergePolicy` does not change that. `creationPolicy: Merge` keeps them.
+ *
+ * What to do: leave a controller's field to it, by removing the field or with the deployer's ignore rule. Otherwise write the live value,
+ * unless that is a secret.
+ */
+export const takesOver: Rule = {
+  code: "takes-over",
+  severity: "warning",
+  check(snapshot, _prediction, report) {
+    for (const finding of [...describeOverwrittenSecretKeys(snapshot), ...describeReplacedSecret(snapshot)]) report(finding);
+    const { applier } = snapshot;
+    const isClientSideApply = applier.decided && applier.with !== "server-side";
+    for (const conflict of listOverwrittenFields(snapshot)) {
+      const { managers } = conflict;
+      // Every client-side apply reverts manual edits; the edited-by-hand rule reports those.
+      if (
+        (attributeCollectionChanges(snapshot, conflict)?.lacks ?? []).length > 0 ||
+        (isClientSideApply && isManualEdit(snapshot, managers))
+      )
+        continue;
+      // Another deployer restores its whole list, whatever the file has kept of it.
+      if (hasOnlyOwnChanges(snapshot, conflict) && !managers.some((owner) => classifyManager(snapshot, owner).kind === "deployer"))
+        continue;
+      const equivalenceAdvice = explainEquivalentValues(snapshot, conflict)?.advice;
+      report({
+        ...locateConflict(conflict),
+        ...(equivalenceAdvice === undefined ? adviseOnOverwrite(snapshot, conflict) : { advice: equivalenceAdvice }),
+        ...describeFieldOverwrite(snapshot, conflict),
+      });
+    }
+  },
+};
+
+function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): FindingStatement {
+  const { path, live, sent, managers } = conflict;
+  const [fieldName, ownerNames] = [formatShortFieldPath(path), formatOwnerNames(snapshot, managers)];
+  const equivalence = explainEquivalentValues(snapshot, conflict);
+  const isScalar = compareCollections(live, sent) === undefined;
+  if (equivalence !== undefined)
+    return isScalar
+      ? { verdict: "changes", detail: `change only the spelling: ${equivalence.detail}` }
+      : { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set, and change nothing but defaults` };
+  const changeText = describeValueChange(snapshot, conflict);
+  if (isManualEdit(snapshot, managers))
+    return { verdict: "changes", detail: `undo a change made in the cluster with ${ownerNames}: ${fieldName} (${changeText})` };
+  if (!managers.every((owner) => classifyManager(snapshot, owner).revertsChanges === "yes")) {
+    const risk = mayBeRewritten(snapshot, conflict) ? `. If that is written again, ${snapshot.policy?.comparison?.consequence}` : "";
+    return { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set (${changeText})${risk}` };
+  }
+  if (typeof live !== "number" || typeof sent !== "number")
+    return { verdict: "changesRepeatedly", detail: `overwrite ${fieldName} until ${ownerNames} writes it again (${changeText})` };
+  const [verb, reverseVerb] = sent < live ? ["cut", "raises"] : ["raise", "lowers"];
+  return {
+    verdict: "changesRepeatedly",
+    detail: `${verb} ${fieldName} from ${live} to ${sent} until ${ownerNames} ${reverseVerb} it again`,
+  };
+}

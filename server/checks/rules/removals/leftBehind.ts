@@ -1,0 +1,136 @@
+import { groupBy } from "../../../../shared/fieldpath/collections.ts";
+import { isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import { findDroppedFields } from "../../../../shared/ownership/fields/droppedFields.ts";
+import { findExclusiveFieldPairs } from "../../../../shared/ownership/fields/excludedFields.ts";
+import { findDeployerLeftovers, isCurrentEntry, type Leftover } from "../../../../shared/ownership/fields/leftovers.ts";
+import type { Advice } from "../../../../shared/ownership/finding.ts";
+import { getForceConflictsOption, getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
+import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { describeFieldGroup, formatFieldPaths, type NonEmptyArray } from "../../../../shared/ownership/text/groupByAncestor.ts";
+import { capitalize, pluralize } from "../../../../shared/ownership/words.ts";
+import { adviseAddingField } from "../advice/charts.ts";
+import { isSecretData } from "../advice/secrets.ts";
+import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
+import { planRetirement, type Retirement } from "../retirement/planRetirement.ts";
+import { adviseRetirement, nameFormerDeployer } from "../retirement/retirementText.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
+
+/**
+ * The live object has fields that the file lacks, and that an earlier deployer set: Helm before a move to Argo CD, a pipeline under its old
+ * name, or the same tool before it applied server-side. An apply removes only what the same field manager applied before, so they stay for
+ * ever. There is one finding for each object and former deployer, before the apply and after it.
+ *
+ * Helm 3 also leaves what only a failed upgrade had, because it compares with the last deployed revision.
+ *
+ * Fields of controllers and of unknown managers are not reported, nor are defaults. Where the deployer takes over the old entry by itself,
+ * as kubectl, Flux and Argo CD do with a client-side apply, the finding says that the next apply deletes the fields.
+ *
+ * What to do: write a field into the file if it is wanted. Then [retire the former deployer](../former-deployers.md) with the finding's
+ * command, or with `kubectl ownership migrate --retire`. The command leaves out replicas, finalizers and whatever else would do harm.
+ */
+export const leftBehind: Rule = {
+  code: "left-behind",
+  severity: "warning",
+  check(snapshot, _prediction, report) {
+    for (const group of groupLeftBehindFields(snapshot))
+      report({
+        ...locateMissingFields(snapshot, group),
+        managers: listOwners(group),
+        ...(group[0].fate === "stays" ? describeStayingFields(snapshot, group) : describeDeletedFields(snapshot, group)),
+      });
+  },
+};
+
+/** The fields of each finding. Those that a retirement can remove come first, so that its command ends the finding. */
+export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArray<Leftover>[] {
+  const leftovers = findDeployerLeftovers(snapshot);
+  if (leftovers.length === 0) return [];
+  const { removed } = findDroppedFields(snapshot);
+  // `excluded-field` reports a live field that excludes one of the manifest.
+  const exclusions = findExclusiveFieldPairs(snapshot);
+  const unreported = leftovers
+    .filter(({ path, fate }) => fate !== "adopted" || !removed.some((field) => pathsOverlap(field.path, path)))
+    .filter(({ path }) => !exclusions.some(({ stays }) => isAtOrBelow(path, stays)));
+  const groups = groupBy(selectUnsuppressed(snapshot, leftBehind.code, unreported), ({ owner, fate }) => `${fate} ${owner.manager}`);
+  return [...groups.values()].map((group) => {
+    if (group[0].fate !== "stays") return group;
+    const retirement = planLeftoverRetirement(snapshot, group);
+    return group.sort((a, b) => Number(isWithheld(retirement, a)) - Number(isWithheld(retirement, b)));
+  });
+}
+
+/** Retires all former deployers that hold these fields, since a field stays as long as one of them does. */
+export function planLeftoverRetirement(snapshot: Snapshot, group: readonly Leftover[]): Retirement {
+  return planRetirement(snapshot, [...new Set(group.flatMap(({ owner, otherHolders }) => [owner, ...otherHolders]))]);
+}
+
+function listOwners(group: readonly Leftover[]): readonly Leftover["owner"][] {
+  return [...new Set(group.map(({ owner }) => owner))];
+}
+
+function isWithheld({ withheld }: Retirement, { path }: Leftover): boolean {
+  return withheld.some((field) => pathsOverlap(field.path, path));
+}
+
+type Statement = Pick<RuleFinding, "verdict" | "detail"> & Advice;
+
+function describeStayingFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): Statement {
+  const retirement = planLeftoverRetirement(snapshot, group);
+  const cure = group.every((leftover) => isWithheld(retirement, leftover)) ? undefined : adviseRetirement(snapshot, retirement);
+  const withheld = retirement.withheld.filter(({ path }) => group.some((leftover) => pathsOverlap(leftover.path, path)));
+  const harmSentences = [...groupBy(withheld, ({ harm }) => harm)].map(([harm, fields]) => {
+    const instruction = adviseAddingField(snapshot, pluralize(fields.length, "it", "them"), fields[0].path);
+    const remedy = isSecretData(snapshot, fields[0].path) ? `${instruction}, or remove it with kubectl edit` : instruction;
+    return `Removing ${formatFieldPaths(fields)} would ${harm}, so no command does: ${remedy}`;
+  });
+  const [{ path, live }] = group;
+  const pronoun = pluralize(group.length, "it", "them");
+  const keepInstruction = adviseAddingField(snapshot, pronoun, path);
+  const sentences =
+    cure !== undefined
+      ? [...adviseRollback(snapshot, group), cure.advice, ...harmSentences]
+      : harmSentences.length > 0
+        ? harmSentences
+        : [`${capitalize(keepInstruction)}, or remove ${pronoun} with kubectl edit`];
+  return {
+    ...describeStaying(snapshot, group, `${describeFieldGroup(group, live)}, left over from ${nameOrigin(snapshot, group[0])}`),
+    advice: sentences.join(". "),
+    command: cure?.command,
+  };
+}
+
+/** Helm compares a rollback with the failed revision, but only until the next upgrade. */
+function adviseRollback(snapshot: Snapshot, [leftover]: NonEmptyArray<Leftover>): readonly string[] {
+  const { failedRevision } = snapshot;
+  if (failedRevision === undefined || !isInCurrentEntry(snapshot, leftover)) return [];
+  return [`A helm rollback to revision ${failedRevision.deployedNumber} before this upgrade would undo all of the failed one`];
+}
+
+function describeDeletedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): Statement {
+  const { applier, policy } = snapshot;
+  const [{ path, live, fate }] = group;
+  const pronoun = pluralize(group.length, "it", "them");
+  const deletion = `delete ${describeFieldGroup(group, live)}, left over from ${nameOrigin(snapshot, group[0])}`;
+  const advice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun, path)}`;
+  if (fate === "adopted") return { verdict: "changes", detail: `${deletion}: ${policy?.managerAdoption?.because}`, advice };
+  if (applier.decided && getForceConflictsOption(applier.manager)?.tool === "pulumi")
+    return { verdict: "possiblyChanges", detail: `${deletion}: Pulumi takes over that entry when it updates the object`, advice };
+  return { verdict: "changes", detail: `${deletion}, if kubectl applies it. Other tools leave it`, advice };
+}
+
+function isInCurrentEntry({ applier }: Snapshot, { owner }: Leftover): boolean {
+  return applier.decided && isCurrentEntry(applier, owner);
+}
+
+/** Names what left the field behind, such as "Helm", "an older release" or "older writes as old-cd". */
+function nameOrigin(snapshot: Snapshot, leftover: Leftover): string {
+  const { failedRevision, names } = snapshot;
+  const { owner, role } = leftover;
+  if (isInCurrentEntry(snapshot, leftover))
+    return failedRevision === undefined ? "a failed upgrade or another release" : `the failed revision ${failedRevision.number}`;
+  const name = getManagerDisplayName(owner, names);
+  if (ownsLastAppliedAnnotation(owner) && owner.manager.startsWith("kubectl")) return "a client-side apply";
+  if (role === "deployer") return nameFormerDeployer(snapshot, owner);
+  return name === "Helm" ? "an older release" : name.startsWith('"') ? `older writes as ${owner.manager}` : `an older ${name}`;
+}

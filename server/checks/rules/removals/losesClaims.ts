@@ -1,0 +1,45 @@
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { predict } from "../../../../shared/ownership/predict.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { deletesClaims, findAbandonedClaims, readReplicas } from "../advice/dataLoss.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
+
+/**
+ * The apply succeeds, and a StatefulSet loses volumes by it.
+ *
+ * With `persistentVolumeClaimRetentionPolicy.whenScaled: Delete`, fewer replicas delete the claims of the pods that go. That includes an
+ * apply that resets a count which an autoscaler or a person raised.
+ *
+ * A claim is named after its template and its StatefulSet. If the StatefulSet is created again with another template name than in Helm's
+ * last release, its pods start on new, empty claims.
+ *
+ * What to do: keep the count or the name. To scale down and keep the data, set `whenScaled: Retain`.
+ */
+export const losesClaims: Rule = {
+  code: "loses-claims",
+  severity: "warning",
+  check(snapshot, _prediction, report) {
+    const { object, live, released } = snapshot;
+    if (object.kind !== "StatefulSet") return;
+    const scaleDown = findScaleDownDeletingClaims(snapshot);
+    if (scaleDown !== undefined) report(scaleDown);
+    const abandonedClaims = live.state === "absent" ? findAbandonedClaims(released, object.value) : undefined;
+    if (abandonedClaims === undefined) return;
+    const detail = `create the StatefulSet again, and ${abandonedClaims.consequence}`;
+    report({ path: fieldPath("spec", "volumeClaimTemplates"), verdict: "losesData", detail, advice: abandonedClaims.advice });
+  },
+};
+
+export function findScaleDownDeletingClaims(snapshot: Snapshot): RuleFinding | undefined {
+  const { result, uncertain } = predict(snapshot);
+  if (result === undefined || uncertain.length > 0 || !deletesClaims(result.object, "whenScaled")) return undefined;
+  const liveObject = getUpToDateLiveObject(snapshot.live);
+  const [before, after] = [liveObject === undefined ? undefined : readReplicas(liveObject), readReplicas(result.object)];
+  if (before === undefined || after === undefined || after >= before) return undefined;
+  return {
+    path: fieldPath("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled"),
+    verdict: "losesData",
+    detail: `delete the claims of the pods that go: it cuts replicas from ${before} to ${after}`,
+    advice: `To keep them, set whenScaled: Retain, or keep ${before} replicas`,
+  };
+}

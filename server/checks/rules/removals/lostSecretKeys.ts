@@ -1,0 +1,86 @@
+/** The findings of `removes-field` and `takes-over` for the keys of a Secret whose only copy may be in the cluster. */
+
+import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import { isEntryAdoptedByApplier } from "../../../../shared/ownership/deployers.ts";
+import { isPartialManifest } from "../../../../shared/ownership/fields/droppedFields.ts";
+import { type Advice, adviseFieldRemoval } from "../../../../shared/ownership/finding.ts";
+import { getFinalApplyOutcome, isRecreatedByDeployer } from "../../../../shared/ownership/outcome.ts";
+import { predict } from "../../../../shared/ownership/predict.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { findUnknownInputAffecting } from "../../../../shared/ownership/unknownInputs.ts";
+import { formatList, formatOwnerNames, pluralize } from "../../../../shared/ownership/words.ts";
+import { buildLastAppliedRemoval, lastAppliedRemovalInstruction } from "../advice/lastApplied.ts";
+import {
+  type FilledSecretKey,
+  isEmptySecretValue,
+  listFilledSecretKeys,
+  separateSecretInstruction,
+  wasWrittenByPerson,
+} from "../advice/secrets.ts";
+import type { RuleFinding } from "../rule.ts";
+
+export function describeDeletedSecretKeys(snapshot: Snapshot): readonly RuleFinding[] {
+  const keys = listChangedKeys(snapshot).filter(({ sent }) => sent === undefined);
+  return isPartialManifest(snapshot) ? [] : describeLoss(snapshot, keys, "delete");
+}
+
+/** Undoing a manual edit of a value that the file has is what an apply is for, so that is left out. */
+export function describeOverwrittenSecretKeys(snapshot: Snapshot): readonly RuleFinding[] {
+  return listChangedKeys(snapshot).flatMap((changed) => {
+    const isEmptied = isEmptySecretValue(changed.sent);
+    if (changed.sent === undefined || (!isEmptied && wasWrittenByPerson(snapshot, changed.owners))) return [];
+    return describeLoss(snapshot, [changed], isEmptied ? "empty" : "overwrite");
+  });
+}
+
+interface ChangedKey extends FilledSecretKey {
+  readonly sent: Value | undefined;
+  /** That of the finding which the loss replaces: all of `data`, if none of it stays. */
+  readonly path: FieldPath;
+}
+
+function listChangedKeys(snapshot: Snapshot): readonly ChangedKey[] {
+  const { applier, object, kind, live } = snapshot;
+  if (object.kind !== "Secret" || !applier.decided || kind.schemaSource === "deduced" || isRecreatedByDeployer(snapshot)) return [];
+  const { result } = predict(snapshot);
+  if (result === undefined || getFinalApplyOutcome(snapshot).verdict === "refused") return [];
+  const [sent, stored] = [object.value, result.object].map((value) => valueAt(mergeStringDataIntoData(value), "data"));
+  return listFilledSecretKeys(getUpToDateLiveObject(live)).flatMap((filled) => {
+    const { key, value, owners } = filled;
+    const isUnknown =
+      findUnknownInputAffecting(snapshot, fieldPath("data", key)) !== undefined ||
+      ["data", "stringData"].some((name) => hasPlaceholderAtOrBelow(object, fieldPath(name, key), kind.type));
+    if (valueAt(stored, key) === value || isUnknown || owners.some(({ manager }) => manager === applier.manager)) return [];
+    return { ...filled, sent: valueAt(sent, key), path: (sent ?? stored) === undefined ? fieldPath("data") : fieldPath("data", key) };
+  });
+}
+
+function describeLoss(snapshot: Snapshot, keys: readonly ChangedKey[], verb: string): readonly RuleFinding[] {
+  const [first] = keys;
+  if (first === undefined) return [];
+  const managers = [...new Set(keys.flatMap(({ owners }) => owners))];
+  const detail = `${verb} ${formatList(keys.map(({ key }) => key))}, which ${formatOwnerNames(snapshot, managers)} wrote into the Secret`;
+  return [
+    { path: first.path, severity: "warning", verdict: "losesData", detail, managers, ...adviseOnKeeping(snapshot, first, keys.length) },
+  ];
+}
+
+function adviseOnKeeping(snapshot: Snapshot, { key, owners, sent }: ChangedKey, count: number): Advice {
+  const isInFile = sent !== undefined;
+  const { applier, policy } = snapshot;
+  const [method, toKeep] = [applier.decided && applier.with, `To keep ${pluralize(count, "it", "them")}`];
+  if (method === "replace")
+    return { advice: `${toKeep}, ${isInFile ? "remove the line and " : ""}deploy without ${policy?.replaceOption ?? "replacing"}` };
+  if (method === "server-side" && isInFile && !owners.some((owner) => isEntryAdoptedByApplier(snapshot, owner)))
+    return adviseFieldRemoval(" to keep it");
+  if (method !== "client-side") return { advice: `${toKeep}, first ${separateSecretInstruction}` };
+  if (policy?.advice?.ignoreField !== undefined) return { advice: policy.advice.ignoreField };
+  if (valueAt(snapshot.object.value, "stringData", key) !== undefined) return adviseFieldRemoval(" to keep it");
+  const command = count === 1 ? buildLastAppliedRemoval(snapshot, fieldPath("data", key)) : undefined;
+  return isInFile
+    ? { ...adviseFieldRemoval(`, but first ${lastAppliedRemovalInstruction}`), command }
+    : { advice: `${toKeep}, first ${lastAppliedRemovalInstruction}`, command };
+}

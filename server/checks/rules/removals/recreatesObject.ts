@@ -1,0 +1,64 @@
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { getFinalApplyOutcome, listEntriesAdoptedAfterDeletion } from "../../../../shared/ownership/outcome.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { listInvalidPaths } from "../../../../shared/ownership/writes/decisiveWrite.ts";
+import { describeDataLostByDeletion } from "../advice/dataLoss.ts";
+import type { Rule } from "../rule.ts";
+import { explainInvalidField } from "../validity/invalidField.ts";
+
+/**
+ * Flux deletes this object and creates it again. A Kustomization with `force: true` does so whenever the API server calls the change
+ * invalid, not only for an immutable field: a smaller claim is enough. If the manifest is invalid by itself, the object is deleted and not
+ * created again. A HelmRelease does so with each object when it [reinstalls its release](reinstalls-release.md).
+ *
+ * If kubectl has written to the object, the Kustomization fails between the deletion and the creation. That is an error, because the object
+ * is missing until the next retry.
+ *
+ * The message starts with "Data loss" for claims, volumes, Namespaces and CRDs. In a reinstall, other objects are information.
+ *
+ * What to do: correct the value, or remove `force` so that the apply fails and the object stays.
+ */
+export const recreatesObject: Rule = {
+  code: "recreates-object",
+  severity: "warning",
+  check(snapshot, _prediction, report) {
+    const adoptedEntries = listEntriesAdoptedAfterDeletion(snapshot);
+    if (adoptedEntries.length > 0)
+      report({
+        path: fieldPath("metadata", "name"),
+        severity: "error",
+        verdict: "fails",
+        detail: `${snapshot.policy?.tool} deletes the object and then tries to take over what ${formatOwnerNames(snapshot, adoptedEntries)} set in it. Only its next retry creates it again`,
+        advice: "To shorten the time without it, run flux reconcile kustomization after the failure",
+      });
+    if (snapshot.deletedFirst === undefined) return;
+    const { live, because, refusedSnapshot } = snapshot.deletedFirst;
+    const losesData = describeDataLostByDeletion(live) !== undefined;
+    const failsToCreate = getFinalApplyOutcome(snapshot).verdict === "refused";
+    const effect = `delete ${losesData ? `this ${snapshot.object.kind}` : "the object"} and ${failsToCreate ? "fail to create it" : "create it again"}`;
+    const verdict = losesData ? "losesData" : "changes";
+    if (refusedSnapshot === undefined) {
+      const statement = { path: fieldPath("kind"), verdict, detail: `${effect}: ${because}` } as const;
+      report(
+        losesData ? { ...statement, advice: "Undo that change, or back up the data first" } : { ...statement, severity: "information" },
+      );
+      return;
+    }
+    const [invalidPath = fieldPath("kind")] = listInvalidPaths(refusedSnapshot);
+    report({
+      // A field has one finding, and the invalid field then has the error.
+      path: failsToCreate ? fieldPath("kind") : invalidPath,
+      verdict,
+      detail: `${effect}: ${describeRefusal(refusedSnapshot)}. ${because}`,
+      advice: "To keep it, correct the value or remove force",
+    });
+  },
+};
+
+function describeRefusal(snapshot: Snapshot): string {
+  const [invalidField] = findInvalidFields(snapshot);
+  if (invalidField !== undefined) return explainInvalidField(snapshot, invalidField).detail;
+  return `${formatShortFieldPath(listInvalidPaths(snapshot)[0] ?? [])} can't be combined with a field that stays in the cluster`;
+}

@@ -1,0 +1,151 @@
+import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
+import { groupBy } from "../../../../shared/fieldpath/collections.ts";
+import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { stringAt } from "../../../../shared/fieldpath/value.ts";
+import { isEntryAdoptedByApplier } from "../../../../shared/ownership/deployers.ts";
+import { findRemovalsIfManifestComplete } from "../../../../shared/ownership/fields/conditionalRemovals.ts";
+import { describeRemovals, findDroppedExceptRekeyed, type RemovedField } from "../../../../shared/ownership/fields/droppedFields.ts";
+import type { Advice } from "../../../../shared/ownership/finding.ts";
+import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../../shared/ownership/owners.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatFieldPaths, groupByExistingAncestor, type NonEmptyArray } from "../../../../shared/ownership/text/groupByAncestor.ts";
+import { mayKeepEstimatedRemovals } from "../../../../shared/ownership/unreadRelease.ts";
+import { formatList, formatOwnerNames, formatShortValue, pluralize } from "../../../../shared/ownership/words.ts";
+import { adviseAddingField, isFromChart } from "../advice/charts.ts";
+import { buildLastAppliedRemoval, buildOverdueRemoval, isLeftToOwner, lastAppliedRemovalInstruction } from "../advice/lastApplied.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
+import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
+
+/**
+ * An earlier apply set this field and the file lacks it now, so the next apply deletes it from the live object or resets it to the server's
+ * default. No other manager owns it.
+ *
+ * Usually that is intended. It is a warning where the default differs from the live value, where fields of other managers disappear with a
+ * list item, and for finalizers and owner references. Fields that Flux or Argo CD take over and then drop count too.
+ *
+ * A file that kubectl applies is the complete object. Another field manager may send more than the file, for example from a generator. Then
+ * there is one conditional note, and its quick fixes record whether the file is partial.
+ *
+ * Plain `kubectl apply`, Argo CD and Helm 3 remove what they sent before, even if another tool sets it now: leave `replicas` out of the file
+ * for an autoscaler, and the next apply scales to 1. kubectl and Argo CD read what they sent in an annotation. Take the field out of it with
+ * `kubectl apply edit-last-applied` first, and the live value stays. With Helm 3 the reset happens once and can't be avoided.
+ *
+ * Helm 3 compares an upgrade with the last deployed revision, so a field that only a failed upgrade set stays. Until the last release is
+ * read, the message therefore says "may", unless the release's history has no failure. It is a warning if the latest revision failed,
+ * because `helm rollback` removes such a field only before the next upgrade.
+ *
+ * With the sync option `Replace=true` Argo CD writes the file over the whole object, which removes everything that other managers added.
+ *
+ * The message starts with "Data loss" for a key that a program or a person wrote into a Secret, unless it is known to be written again, as
+ * by cert-manager. The same holds if such a Secret is pruned or recreated.
+ *
+ * What to do: write the field into the file again to keep it, unless it is a secret.
+ */
+export const removesField: Rule = {
+  code: "removes-field",
+  severity: "information",
+  check(snapshot, _prediction, report) {
+    if (!snapshot.applier.decided) return;
+    for (const finding of describeDeletedSecretKeys(snapshot)) report(finding);
+    const removalsByCause = groupBy(findDroppedExceptRekeyed(snapshot).removed, (field) => listAdoptedOwners(snapshot, field).length > 0);
+    for (const removals of removalsByCause.values())
+      for (const group of groupByExistingAncestor(snapshot, removals)) report(describeRemovedFields(snapshot, group));
+    const conditionalRemovals = findRemovalsIfManifestComplete(snapshot);
+    const [firstRemoval] = conditionalRemovals;
+    if (firstRemoval === undefined) return;
+    report({
+      path: firstRemoval.path,
+      verdict: "note",
+      detail: `If this file is all that ${snapshot.applier.manager} applies, the apply ${formatList(describeRemovals(snapshot, conditionalRemovals, "s"))}`,
+      advice: "If not, set partial: true in .field-ownership.yaml",
+      managers: conditionalRemovals.flatMap(({ others }) => others),
+    });
+  },
+};
+
+function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): RuleFinding {
+  const { live } = snapshot;
+  const fieldsWithUnknownDefault = group.filter(({ becomes }) => becomes === "unknown");
+  const isBeingDeleted = live.state === "live" && stringAt(live.live.object, "metadata", "deletionTimestamp") !== undefined;
+  const removesFinalizer = isBeingDeleted && group.some(({ path }) => isAtOrBelow(path, finalizersPath));
+  const adoptedOwners = [...new Set(group.flatMap((field) => listAdoptedOwners(snapshot, field)))];
+  const reason = explainRemoval(snapshot, group, adoptedOwners);
+  const finding: RuleFinding = {
+    path: group[0].path,
+    verdict: "changes",
+    detail: `${formatList(describeRemovals(snapshot, group))}: ${reason}${removesFinalizer ? ". The object disappears with its last finalizer" : ""}`,
+    ...adviseOnFieldRemoval(snapshot, group),
+    managers: [...adoptedOwners, ...group.flatMap(({ others }) => others)],
+    ...(fieldsWithUnknownDefault.length > 0 && {
+      certainty: { kind: "serverDecides", reason: `the default of ${formatFieldPaths(fieldsWithUnknownDefault)} is not known` },
+    }),
+    severity: group.some(isRiskyFieldRemoval) ? "warning" : "information",
+  };
+  return mayKeepEstimatedRemovals(snapshot) ? qualifyEstimatedRemoval(snapshot, finding, group.length) : finding;
+}
+
+/** The field's managers, if it is deleted only because the deployer takes their entries over. The file need never have had it. */
+function listAdoptedOwners(snapshot: Snapshot, { path }: RemovedField): readonly ManagedFieldsEntry[] {
+  const { live, kind, policy } = snapshot;
+  if (policy?.managerAdoption === undefined || live.state !== "live") return [];
+  const owners = listOwnersAtOrBelow(live.live, path, kind.type);
+  return owners.every((owner) => isEntryAdoptedByApplier(snapshot, owner) && !isEntryOfApplier(snapshot, owner)) ? owners : [];
+}
+
+function explainRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedField>, adoptedOwners: readonly ManagedFieldsEntry[]): string {
+  const { applier, policy } = snapshot;
+  const pronoun = pluralize(group.length, "it", "them");
+  if (applier.decided && applier.with === "replace") return `${policy?.replaceOption ?? "a replace"} leaves only what the file has`;
+  if (adoptedOwners.length > 0)
+    return `${formatOwnerNames(snapshot, adoptedOwners)} set ${pronoun}, and ${policy?.managerAdoption?.because}`;
+  if (isFromChart(snapshot)) return `the chart no longer renders ${pronoun}`;
+  return `${pluralize(group.length, "it is", "they are")} no longer in the file`;
+}
+
+function qualifyEstimatedRemoval({ failedRevision }: Snapshot, finding: RuleFinding, fieldCount: number): RuleFinding {
+  const [subject, pronoun] = fieldCount === 1 ? ["It stays", "it"] : ["They stay", "them"];
+  const revision = failedRevision === undefined ? "a failed upgrade" : `the failed revision ${failedRevision.number}`;
+  return {
+    ...finding,
+    verdict: "possiblyChanges",
+    detail: `${finding.detail}. ${subject} if only ${revision} set ${pronoun}`,
+    ...(failedRevision && {
+      severity: "warning",
+      advice: `Pass --read-release to find out. To undo revision ${failedRevision.number}, run helm rollback before this upgrade: that also deletes the objects that it added`,
+    }),
+  };
+}
+
+/**
+ * Advises how to stop a client-side apply from resetting a field that the file leaves to others. Helm's stored release cannot be edited, so
+ * with Helm the reset happens once.
+ */
+function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): Advice {
+  const { applier } = snapshot;
+  const [{ path, live, becomes, others }] = group;
+  if (!group.some(isRiskyFieldRemoval) && listAdoptedOwners(snapshot, group[0]).length === 0) return {};
+  const pronoun = pluralize(group.length, "it", "them");
+  const leftFields = group.filter((removedField) => isLeftToOwner(snapshot, removedField));
+  if (leftFields.length > 0) {
+    const kept = group.length > 1 ? formatFieldPaths(leftFields) : typeof becomes === "string" ? "it" : formatShortValue(live, 40);
+    return { advice: `To keep ${kept}, first ${lastAppliedRemovalInstruction}`, command: buildOverdueRemoval(snapshot) };
+  }
+  const restoreAdvice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun, path)}`;
+  if (applier.decided && applier.with === "replace")
+    return { advice: `${restoreAdvice}, or deploy without ${snapshot.policy?.replaceOption ?? "replacing"}` };
+  if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1)
+    return { advice: restoreAdvice };
+  if (applier.with === "client-side")
+    return {
+      advice: `To keep ${formatShortValue(live, 40)}, first ${lastAppliedRemovalInstruction}`,
+      command: buildLastAppliedRemoval(snapshot, path),
+    };
+  return { advice: others.length === 0 ? restoreAdvice : "This happens once, so upgrade at a quiet time" };
+}
+
+function isRiskyFieldRemoval({ path, becomes, others }: RemovedField): boolean {
+  return typeof becomes !== "string" || others.length > 0 || isAtOrBelow(path, finalizersPath) || isAtOrBelow(path, ownerReferencesPath);
+}
+
+const finalizersPath = fieldPath("metadata", "finalizers");
+const ownerReferencesPath = fieldPath("metadata", "ownerReferences");

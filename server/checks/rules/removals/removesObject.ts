@@ -1,0 +1,128 @@
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { stringAt } from "../../../../shared/fieldpath/value.ts";
+import type { PrunedObject } from "../../../../shared/ownership/applyPolicy.ts";
+import type { AdvisedCommand, Finding, FindingStatement } from "../../../../shared/ownership/finding.ts";
+import { decodeLiveObject, type LiveSource } from "../../../../shared/ownership/snapshot.ts";
+import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
+import { formatList, formatObjectKey, pluralize } from "../../../../shared/ownership/words.ts";
+import { describeDataLostByDeletion, findAbandonedClaims } from "../advice/dataLoss.ts";
+import type { Rule } from "../rule.ts";
+
+/**
+ * Helm, Flux or Argo CD applied an object that the files no longer have. Helm deletes it, and so do the other two with `prune`. Changing
+ * the name or namespace has the same effect: the old one is deleted, and the new one starts empty. Where the old one stays, this is
+ * information. The message starts with "Data loss" for claims, volumes, Namespaces and CRDs, and for a renamed StatefulSet with claims.
+ *
+ * A Flux `Kustomization` or `HelmRelease`, or an Argo CD `Application` or `ApplicationSet`, may take along all that it deployed. The plan lists
+ * those objects too, and each that holds data gets a finding of its own.
+ *
+ * The finding appears at the changed line that causes the deletion, or for a deleted file at what listed or applies it. If no single change
+ * explains it, it appears at the chart's version, the kustomization's `resources` or the folder's first object.
+ *
+ * An object of a chart that gets the annotation `helm.sh/hook` leaves its release too, and the finding appears at that annotation. A
+ * pre-upgrade hook replaces the live object first, so `helm.sh/resource-policy: keep` must then be in the template.
+ *
+ * If one commit changes both the files and the spec of a `Kustomization`, `HelmRelease` or `Application`, its controller can deploy the new
+ * files with the old spec. What that would delete with its data is reported as "may", at that object.
+ *
+ * What was applied is read from the `Kustomization` or `Application` in the cluster, or from Helm's last release. Without that release, it is
+ * the live objects with its annotations. If none of these is available, the plan says that deletions were not checked. A generated ConfigMap
+ * or Secret that only gets another hash is listed in the plan, without a finding, unless the old one keeps an Application OutOfSync.
+ *
+ * If Argo CD tracks by label, it also prunes an object that was never in Git, because an operator copied that label to it.
+ *
+ * What to do: usually that is intended. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`.
+ * That protects it from an upgrade only: an uninstall reads the annotation from the release, so suspend a `HelmRelease` before you remove it.
+ * With a `Kustomization` or `Application`, put the object back with `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`, and remove it
+ * once that has been applied. The Application then stays OutOfSync unless the object also has `argocd.argoproj.io/compare-options: IgnoreExtraneous`.
+ */
+export const removesObject: Rule = {
+  code: "removes-object",
+  severity: "warning",
+  check({ replaces = [], live, object }, _prediction, report) {
+    if (replaces.length === 0) return;
+    const finding = describePrunedObjects(replaces, "source" in live ? live.source : undefined);
+    const [abandonedClaims] = replaces.flatMap((replaced) => findAbandonedClaims(replaced.live, object.value) ?? []);
+    if (abandonedClaims === undefined || finding.verdict === "keeps") return report(finding);
+    // Keeping the old StatefulSet would not bring its data to the new one.
+    const detail = `${finding.detail}, and ${abandonedClaims.consequence}`;
+    report({ ...finding, verdict: "losesData", detail, advice: abandonedClaims.advice, command: undefined });
+  },
+};
+
+/** Describes removed objects; if any is deleted, those that stay are omitted. `source` is the cluster that the advised command targets. */
+export function describePrunedObjects(
+  objects: readonly PrunedObject[],
+  source: LiveSource | undefined,
+): FindingStatement & Pick<Finding, "path" | "severity"> {
+  const path = fieldPath("metadata", "name");
+  const deletedObjects = objects.filter(({ notPrunedReason }) => notPrunedReason === undefined).sort(compareByDataLoss);
+  const [firstDeletedObject] = deletedObjects;
+  if (firstDeletedObject === undefined) {
+    const { notPrunedReason: reason, origin, leftover } = objects[0] ?? {};
+    const keptNames = objects.filter((object) => object.notPrunedReason === reason && object.origin === origin).map(formatObjectName);
+    return {
+      path,
+      severity: leftover?.severity ?? "information",
+      verdict: "keeps",
+      detail: `delete ${formatList(keptNames)}, ${origin ?? "no longer in the files"}: ${reason}${leftover ? `. ${leftover.consequence}` : ""}`,
+      advice: leftover?.advice,
+    };
+  }
+  const deletedNames = deletedObjects.map(
+    (object) =>
+      `${formatObjectName(object)}${describeDataLostByDeletion(object.live) ?? (object.cascades ? " with what it deployed" : "")}`,
+  );
+  const { unit, cause: otherCause } = deletedObjects.find((object) => object.cause === undefined) ?? firstDeletedObject;
+  const cause = otherCause ?? `${pluralize(deletedNames.length, "it is", "they are")} no longer part of ${unit}`;
+  return {
+    path,
+    severity: "warning",
+    ...chooseVerdict(firstDeletedObject),
+    detail: [`delete ${formatList(deletedNames)}: ${cause}`, firstDeletedObject.race ?? []].flat().join(". "),
+    advice: adviseOnKeepingObject(firstDeletedObject),
+    command: source !== undefined && deletedObjects.length === 1 ? buildKeepCommand(firstDeletedObject, source) : undefined,
+  };
+}
+
+function chooseVerdict(object: PrunedObject): Pick<FindingStatement, "verdict" | "dataLoss"> {
+  if (object.race === undefined) return { verdict: deletionLosesData(object) ? "losesData" : "changes" };
+  return deletionLosesData(object) ? { verdict: "mayLoseData", dataLoss: true } : { verdict: "possiblyChanges" };
+}
+
+/** The hover text for a removed object, which no longer has a manifest. */
+export function explainPrunedObject(object: PrunedObject): readonly string[] {
+  if (object.notPrunedReason !== undefined) return [`It stays in the cluster, and ${object.tool} no longer updates it`];
+  return [`${object.tool} deletes it once it applies these files`, adviseOnKeepingObject(object)];
+}
+
+/** A comparator that puts objects whose deletion loses data first. */
+export function compareByDataLoss(a: PrunedObject, b: PrunedObject): number {
+  return Number(deletionLosesData(b)) - Number(deletionLosesData(a));
+}
+
+export function deletionLosesData(object: PrunedObject): boolean {
+  return describeDataLostByDeletion(object.live) !== undefined;
+}
+
+function adviseOnKeepingObject({ tool, keepAnnotation, keepsManualAnnotation, preventPruneAdvice }: PrunedObject): string {
+  if (preventPruneAdvice !== undefined) return preventPruneAdvice;
+  return keepsManualAnnotation
+    ? `To keep it, first annotate the live object with "${keepAnnotation}". The upgrade then leaves it behind, outside the release`
+    : `To keep it: undo this, annotate it with "${keepAnnotation}", let ${tool} apply that, then remove it. ${tool} then no longer updates it`;
+}
+
+function buildKeepCommand(object: PrunedObject, source: LiveSource): AdvisedCommand | undefined {
+  const { live, keepAnnotation, keepsManualAnnotation, isKeptIfAnnotated = false } = object;
+  if (!keepsManualAnnotation) return undefined;
+  const args = ["annotate", "--overwrite", formatResourceArgument({ live: decodeLiveObject(live) }), keepAnnotation.replace(": ", "=")];
+  const line = composeKubectlCommand({ source, namespace: stringAt(live, "metadata", "namespace") }, args);
+  return toAdvisedCommand(source, "annotate the live object", line, { kind: "keepRemovedObject", isKeptByNextRun: isKeptIfAnnotated });
+}
+
+function formatObjectName({ live }: PrunedObject): string {
+  const [kind = "", namespace, name = ""] = [["kind"], ["metadata", "namespace"], ["metadata", "name"]].map((keys) =>
+    stringAt(live, ...keys),
+  );
+  return formatObjectKey({ kind, namespace, name });
+}

@@ -1,0 +1,88 @@
+/** The findings of `takes-over` and `controlled-object` for the keys of a Secret that an ExternalSecret deletes. They name keys only. */
+
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { has } from "../../../../shared/fieldpath/set.ts";
+import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import {
+  externalSecretManagerPrefix,
+  findOwningExternalSecret,
+  getCreationPolicy,
+  listWrittenKeys,
+  takesOverSecret,
+} from "../../../../shared/ownership/externalSecrets.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/secrets.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatList, formatOwnerNames, pluralize } from "../../../../shared/ownership/words.ts";
+import { isEmptySecretValue, listFilledSecretKeys } from "../advice/secrets.ts";
+import type { RuleFinding } from "../rule.ts";
+
+/** For an ExternalSecret: the keys of other managers that its first write deletes. */
+export function describeReplacedSecret(snapshot: Snapshot): readonly RuleFinding[] {
+  const { object, replacedSecret } = snapshot;
+  if (replacedSecret === undefined || !("live" in replacedSecret)) return [];
+  const secret = getUpToDateLiveObject(replacedSecret);
+  if (secret === undefined || !takesOverSecret(object.value, secret)) return [];
+  const { keys: writtenKeys, isComplete } = listWrittenKeys(object.value);
+  const listOwners = (key: string) => replacedSecret.live.managedFields.filter(({ fields }) => has(fields, fieldPath("data", key)));
+  const isOwnKey = (key: string): boolean =>
+    writtenKeys.includes(key) || listOwners(key).some(({ manager }) => manager === externalSecretManagerPrefix + object.name);
+  const keys = listKeys(secret).filter((key) => !isOwnKey(key) && !isEmptySecretValue(valueAt(secret, "data", key)));
+  if (keys.length === 0) return [];
+
+  const owners = keys.map(listOwners);
+  // The writers are named as they are: the applier of this file did not write them from it.
+  const writers = formatOwnerNames({ names: snapshot.names, applier: unknownApplier }, [...new Set(owners.flat())]);
+  const losesData = owners.some(({ length }) => length === 0) || listFilledSecretKeys(secret).some(({ key }) => keys.includes(key));
+  const pronoun = pluralize(keys.length, "it", "them");
+  const detail = [
+    `delete ${formatList(keys)} from Secret ${stringAt(secret, "metadata", "name")}${writers && `, which ${writers} wrote`}`,
+    `: with creationPolicy ${getCreationPolicy(object.value)}, External Secrets keeps only its own keys`,
+    isComplete ? "" : `, and may not fetch ${pronoun}`,
+  ].join("");
+  // External Secrets refuses that deletion policy beside Merge.
+  const companionEdit = stringAt(object.value, "spec", "target", "deletionPolicy") === "Delete" ? " with deletionPolicy: Retain" : "";
+  const hasTargetName = Boolean(stringAt(object.value, "spec", "target", "name"));
+  return [
+    {
+      path: hasTargetName ? fieldPath("spec", "target", "name") : fieldPath("metadata", "name"),
+      ...chooseVerdict(losesData, isComplete),
+      detail,
+      advice: `To keep ${pronoun}, set target.creationPolicy: Merge${companionEdit}, which never creates the Secret, or choose another target.name`,
+    },
+  ];
+}
+
+const unknownApplier: Snapshot["applier"] = { decided: false, ask: false, candidates: [], evidence: "" };
+
+function chooseVerdict(losesData: boolean, isCertain: boolean): Pick<RuleFinding, "verdict" | "dataLoss"> {
+  if (isCertain) return { verdict: losesData ? "losesData" : "changes" };
+  return losesData ? { verdict: "mayLoseData", dataLoss: true } : { verdict: "possiblyChanges" };
+}
+
+/** For a Secret that an ExternalSecret owns: the file's keys that it deletes after each apply. */
+export function describeDiscardedSecretKeys({ object, live }: Snapshot): RuleFinding | undefined {
+  const secret = object.kind === "Secret" ? getUpToDateLiveObject(live) : undefined;
+  const owner = findOwningExternalSecret(secret);
+  if (owner === undefined) return undefined;
+  const entries = "live" in live ? live.live.managedFields : [];
+  // A key that the cluster has is the ExternalSecret's, unless only others are recorded for it.
+  const isFetched = (key: string): boolean => {
+    const owners = entries.filter(({ fields }) => has(fields, fieldPath("data", key)));
+    const isOthers = owners.length > 0 && !owners.some(({ manager }) => /^external-?secrets/.test(manager));
+    return valueAt(secret, "data", key) !== undefined && !isOthers;
+  };
+  const keys = listKeys(mergeStringDataIntoData(object.value)).filter((key) => !isFetched(key));
+  // A key that has survived in the cluster shows that the ExternalSecret does not clear the data, or not now.
+  if (keys.every((key) => valueAt(secret, "data", key) !== undefined)) return undefined;
+  return {
+    path: fieldPath("kind"),
+    verdict: "reverted",
+    detail: `ExternalSecret ${owner} owns this Secret, and deletes ${formatList(keys)} again`,
+    advice: `Move ${pluralize(keys.length, "that key", "these keys")} to another Secret, or set target.creationPolicy: Merge in ExternalSecret ${owner}`,
+  };
+}
+
+function listKeys(secret: Value): readonly string[] {
+  const data = valueAt(secret, "data");
+  return isMap(data) ? [...data.keys()] : [];
+}

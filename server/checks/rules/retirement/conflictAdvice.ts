@@ -1,0 +1,23 @@
+/** Finds the retirement that ends a failure: a conflict with a former deployer, or a list item of which it keeps a half. */
+import { type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { findLeftovers, type Leftover } from "../../../../shared/ownership/fields/leftovers.ts";
+import { type FieldConflict, findConflict } from "../../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { isRetirable, planRetirement, type Retirement } from "./planRetirement.ts";
+
+/** Undefined unless the field no longer conflicts with the retired entries afterwards. */
+export function planConflictRetirement(snapshot: Snapshot, { path, managers }: FieldConflict): Retirement | undefined {
+  const formerEntries = managers.filter((entry) => isRetirable(snapshot, entry));
+  if (formerEntries.length === 0) return undefined;
+  const retirement = planRetirement(snapshot, formerEntries);
+  if (retirement.step === undefined) return undefined;
+  const remaining = findConflict(retirement.step.after, path)?.managers ?? [];
+  return remaining.length + formerEntries.length <= managers.length ? retirement : undefined;
+}
+
+/** The leftover that keeps the item or map around a field, after the apply has removed the applier's own part of it. */
+export function findHalfRemovedItem(snapshot: Snapshot, path: FieldPath): Leftover | undefined {
+  return findLeftovers(snapshot).find(
+    (leftover) => leftover.fate === "stays" && leftover.path.length < path.length && isAtOrBelow(path, leftover.path),
+  );
+}

@@ -1,0 +1,32 @@
+/** The fields that no command of ours removes, or hands to a deployer whose file lacks them. */
+import { type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { isDeletionProtection } from "../../../../shared/ownership/deployers.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { findDefaultOfLiveField } from "../../../../shared/ownership/writes/defaults.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { deletesClaims } from "../advice/dataLoss.ts";
+import { isSecretData } from "../advice/secrets.ts";
+
+/** Describes what removing a live field would do, to follow "would"; undefined if that is no lasting harm. */
+export function describeRemovalHarm(snapshot: Snapshot, path: FieldPath): string | undefined {
+  if (isSecretData(snapshot, path)) return "delete a Secret's key, which may have no other copy";
+  if (isAtOrBelow(path, fieldPath("metadata", "finalizers"))) return "drop a finalizer";
+  if (isAtOrBelow(path, fieldPath("metadata", "ownerReferences"))) return "detach the object from its owner";
+  if (isDeletionProtection(path)) return "end its protection from deletion";
+  if (snapshot.object.kind === "PersistentVolume" && /^\.spec\.(?:claimRef|persistentVolumeReclaimPolicy)/.test(printPath(path)))
+    return "put the volume's data at risk";
+  return printPath(path) === ".spec.replicas" ? describeReplicaReset(snapshot, path) : undefined;
+}
+
+function describeReplicaReset(snapshot: Snapshot, path: FieldPath): string | undefined {
+  const liveObject = getUpToDateLiveObject(snapshot.live);
+  const liveCount = valueAtPath(liveObject, path, snapshot.kind.type);
+  const liveDefault = findDefaultOfLiveField(snapshot, path);
+  const defaultCount = typeof liveDefault === "string" ? undefined : liveDefault.value;
+  if (typeof liveCount !== "number") return undefined;
+  if (typeof defaultCount !== "number") return liveCount > 1 ? `let its operator cut replicas from ${liveCount}` : undefined;
+  if (defaultCount >= liveCount) return undefined;
+  const losesClaims = [liveObject, snapshot.object.value].some((object) => deletesClaims(object, "whenScaled"));
+  return `cut replicas from ${liveCount} to ${defaultCount}${losesClaims ? " and delete claims" : ""}`;
+}

@@ -1,0 +1,134 @@
+/** Words a retirement: as the advice and command of a finding, and as the preview that the editor and `migrate --retire` show. */
+
+import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
+import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
+import { isBookkeepingField, isDeployerMetadata } from "../../../../shared/ownership/deployers.ts";
+import { describeRemovals, type RemovedField } from "../../../../shared/ownership/fields/droppedFields.ts";
+import type { Advice, AdvisedCommand } from "../../../../shared/ownership/finding.ts";
+import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
+import { getManagerRole } from "../../../../shared/ownership/roles.ts";
+import type { OtherDeployerUnit, Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
+import { buildPatchCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
+import { capitalize, formatCount, formatList, formatObjectKey, pluralize, truncate } from "../../../../shared/ownership/words.ts";
+import type { Retirement, RetirementStep } from "./planRetirement.ts";
+
+/** A deployer's name in a sentence. Flux has two controllers, so its display name would not say which one is meant. */
+export function nameFormerDeployer({ names, policy }: Snapshot, owner: ManagedFieldsEntry): string {
+  const name = getManagerDisplayName(owner, names);
+  return name === policy?.tool ? owner.manager : name;
+}
+
+/** Names the other deployers of a retirement. Undefined if its entries are the applier's own past, or nobody's. */
+export function nameRetiredDeployers(snapshot: Snapshot, retirement: Retirement): string | undefined {
+  const names = listRetiredDeployers(snapshot, retirement);
+  return names.length === 0 ? undefined : formatList(names);
+}
+
+function listRetiredDeployers(snapshot: Snapshot, { entries }: Retirement): readonly string[] {
+  const names = entries.flatMap((entry) => (getManagerRole(snapshot, entry) === "deployer" ? nameFormerDeployer(snapshot, entry) : []));
+  return [...new Set(names)];
+}
+
+/** The cure for a finding that old entries cause. Undefined if there is no command. */
+export function adviseRetirement(snapshot: Snapshot, retirement: Retirement): Advice | undefined {
+  const { step } = retirement;
+  if (step === undefined) return undefined;
+  const deployerNames = nameRetiredDeployers(snapshot, retirement);
+  // Tracking labels go with every retirement, and are listed only in the preview.
+  const removals = describeRemovals(
+    snapshot,
+    step.removed.filter(({ path }) => !isTrackingField(snapshot, path)),
+    "s",
+  );
+  const deployerCount = listRetiredDeployers(snapshot, retirement).length;
+  const handOver =
+    deployerCount === 0 ? "merge the old entry into the current one" : `take over ${pluralize(deployerCount, "its", "their")} fields`;
+  const action =
+    step.method === "remove"
+      ? `remove ${formatFieldPaths(step.removed)} from the live object`
+      : `${handOver}${removals.length === 0 ? "" : `: the next apply then ${formatList(removals)}`}`;
+  const activeUnits = listOtherUnits(snapshot, retirement).filter(({ presence }) => presence !== "unknown");
+  const sentences =
+    deployerNames === undefined
+      ? [capitalize(action)]
+      : activeUnits.length === 0
+        ? [`If ${deployerNames} no longer ${pluralize(deployerCount, "deploys", "deploy")} this, ${action}`]
+        : [...activeUnits.map(describeFirstStep), `Then ${action}`];
+  const command = getCommandBuilder(snapshot)(retirement);
+  const scriptHint = command === undefined ? ["kubectl ownership migrate --retire writes the script for that"] : [];
+  return { advice: [...sentences, ...scriptHint].join(". "), command };
+}
+
+function isTrackingField({ object }: Snapshot, path: RemovedField["path"]): boolean {
+  return isDeployerMetadata(path) || (object.kind !== "Secret" && isBookkeepingField(path));
+}
+
+/** Linux refuses an argument of 128 KiB. */
+export const maxCommandLength = 100_000;
+
+/** All conflicts with an entry share one command, which is then simulated once. */
+const getCommandBuilder = memoize((snapshot: Snapshot) =>
+  memoize((retirement: Retirement): AdvisedCommand | undefined => {
+    const { step } = retirement;
+    const command = step && buildPatchCommand(step.target, describePurpose(snapshot, retirement, step), step.operations);
+    if (command === undefined || command.line.length > maxCommandLength) return undefined;
+    return { ...command, preview: describeRetirement(snapshot, retirement) };
+  }),
+);
+
+function describePurpose(snapshot: Snapshot, retirement: Retirement, { method }: RetirementStep): string {
+  const deployerNames = nameRetiredDeployers(snapshot, retirement);
+  if (method === "remove") return "remove the leftovers";
+  return deployerNames === undefined ? "merge the old entry" : `take over from ${truncate(deployerNames, 28)}`;
+}
+
+/** The whole preview, as sentences: what to do first, what passes, what is then deleted or reset, and what stays. */
+export function describeRetirement(snapshot: Snapshot, retirement: Retirement): readonly string[] {
+  const { entries, step, withheld } = retirement;
+  const { applier, object } = snapshot;
+  const managerNames = formatList([...new Set(entries.map(({ manager }) => `"${manager}"`))]);
+  const objectName = formatObjectKey({ ...object, name: object.name ?? "" });
+  const passedPaths = (step?.passedPaths ?? []).map((path) => ({ path }));
+  const subject = step?.method === "remove" ? "The command" : "The next apply then";
+  const removals = (step?.removed ?? []).flatMap((field) => describeRemovals(snapshot, [field], "s"));
+  return [
+    ...listOtherUnits(snapshot, retirement).map(describeFirstStep),
+    ...(passedPaths.length > 0 && applier.decided
+      ? [
+          `${formatCount(passedPaths.length, "field")} of ${objectName} ${pluralize(passedPaths.length, "passes", "pass")} from ${managerNames} to "${applier.manager}": ${formatFieldPaths(passedPaths, 12)}`,
+        ]
+      : []),
+    ...(step !== undefined && removals.length === 0 ? ["No value changes, and the next apply deletes nothing more"] : []),
+    ...removals.map((removal) => `${subject} ${removal}`),
+    ...[...groupBy(withheld, ({ harm }) => harm)].map(
+      ([harm, fields]) =>
+        `${formatFieldPaths(fields)} ${pluralize(fields.length, "stays", "stay")} with ${managerNames}: taking ${pluralize(fields.length, "it", "them")} would ${harm}`,
+    ),
+  ];
+}
+
+/** The units that may still deploy the object. A tool that keeps its state outside the cluster always may. */
+function listOtherUnits(snapshot: Snapshot, { entries }: Retirement): readonly OtherDeployerUnit[] {
+  const managers = entries.filter((entry) => getManagerRole(snapshot, entry) === "deployer");
+  const knownUnits = (snapshot.otherUnits ?? []).filter((unit) => managers.some(({ manager }) => unit.managers.includes(manager)));
+  const statefulTools = [...new Set(managers.map((entry) => getManagerDisplayName(entry, { aliases: {} })))].flatMap((tool) => {
+    const retirementStep = retirementStepsByTool.get(tool);
+    return retirementStep === undefined ? [] : { name: `${tool}'s state`, managers: [], presence: "unknown" as const, retirementStep };
+  });
+  return [...knownUnits, ...statefulTools];
+}
+
+const retirementStepsByTool: ReadonlyMap<string, string> = new Map([
+  ["Terraform", 'run "terraform state rm" for it before you remove it from the configuration'],
+  ["Pulumi", 'run "pulumi state delete" for it before you remove it from the program'],
+]);
+
+function describeFirstStep({ name, presence, retirementStep }: OtherDeployerUnit): string {
+  const condition = {
+    lists: `${capitalize(name)} still lists this object. First`,
+    exists: `${capitalize(name)} is still installed. If it lists this object, first`,
+    unknown: `If ${name} still lists this object, first`,
+  }[presence];
+  return `${condition} make it let go without deleting the object: ${retirementStep}`;
+}

@@ -1,0 +1,40 @@
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Range } from "../../../shared/manifest/model.ts";
+import type { Finding, FindingStatement, Severity } from "../../../shared/ownership/finding.ts";
+import type { Prediction } from "../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+
+/** A check that reports findings under one diagnostic code. Each rule's page in docs/rules is generated from its doc comment. */
+export interface Rule {
+  /** The diagnostic code, in kebab-case. It must never change. */
+  readonly code: string;
+  /** The default severity. A rule that is `off` must be enabled by the user. */
+  readonly severity: Severity | "off";
+  /** Reports the rule's findings synchronously. */
+  check(snapshot: Snapshot, prediction: Prediction, report: (finding: RuleFinding) => void): void;
+}
+
+/** A rule about a whole unit, which needs no object. Its page in docs/rules is generated from its doc comment too. */
+export type UnitRule = Omit<Rule, "check">;
+
+/**
+ * A finding as a rule reports it. The path determines its range; `.kind` means the whole object. An absent field is marked at its nearest
+ * ancestor, so rules report absent fields once per ancestor. `certainty` defaults to certain.
+ */
+export interface RuleFinding
+  extends FindingStatement,
+    Pick<Finding, "path">,
+    Partial<Pick<Finding, "managers" | "certainty" | "causePath" | "fields">> {
+  /** Overrides the rule's default severity. */
+  readonly severity?: Severity;
+  /** The finding is about an unknown input itself, so its dependence on that input makes it no less certain. */
+  readonly isAboutUnknownInput?: true;
+  /** A clause that is added to the field's other warning, if it has one: "Application shop will stay OutOfSync". */
+  readonly consequence?: string;
+  /** Selects the occurrence if the path appears several times in the document. Defaults to the occurrence that kubectl sends. */
+  readonly ordinal?: number;
+  /** An explicit text range, if the path does not identify it. */
+  readonly range?: Range;
+  /** Related locations below the path, each with a short message. */
+  readonly related?: readonly { readonly path: FieldPath; readonly ordinal?: number; readonly message: string }[];
+}

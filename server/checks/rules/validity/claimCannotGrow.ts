@@ -1,0 +1,59 @@
+import { findQuotaRefusals } from "../../../../shared/ownership/admission/objectQuotas.ts";
+import {
+  type ClaimGrowth,
+  claimSizePath,
+  findDoubtfulClaimGrowth,
+  isGrowthRefused,
+} from "../../../../shared/ownership/validation/claimExpansion.ts";
+import { getDecisiveSnapshot } from "../../../../shared/ownership/writes/decisiveWrite.ts";
+import type { Rule } from "../rule.ts";
+
+/**
+ * A PersistentVolumeClaim grows, but its StorageClass lacks `allowVolumeExpansion: true`, does not exist, or the claim has none. The API
+ * server forbids the change, and force does not help.
+ *
+ * It is only a note if the class was not read, or if the repository has a version of it that allows expansion.
+ *
+ * What to do: if the class's driver can expand volumes, allow it in the class first. Otherwise keep the size, or copy the data to a new
+ * claim. Deleting the claim loses its data.
+ */
+export const claimCannotGrow: Rule = {
+  code: "claim-cannot-grow",
+  severity: "error",
+  check(snapshot, _prediction, report) {
+    const growth = findDoubtfulClaimGrowth(getDecisiveSnapshot(snapshot));
+    if (growth === undefined) return;
+    const { from, to, className, obstacle } = growth;
+    const reason = describeObstacle(growth);
+    if (!isGrowthRefused(growth)) {
+      // A note must not hide the finding of a quota at the same field.
+      if (findQuotaRefusals(getDecisiveSnapshot(snapshot)).length > 0) return;
+      report({ path: claimSizePath, severity: "information", verdict: "note", detail: `The claim can grow only if ${reason}` });
+      return;
+    }
+    report({
+      path: claimSizePath,
+      verdict: "fails",
+      detail: `${reason} (live ${from}, file ${to})`,
+      advice:
+        obstacle === "fixed"
+          ? `Keep ${from}, or first set allowVolumeExpansion: true in ${className} if its driver supports that`
+          : `Keep ${from}, or copy the data to a new claim`,
+    });
+  },
+};
+
+function describeObstacle({ className, obstacle }: ClaimGrowth): string {
+  switch (obstacle) {
+    case "none":
+      return "a claim without a StorageClass cannot grow";
+    case "missing":
+      return `the claim cannot grow, since StorageClass ${className} does not exist`;
+    case "pending":
+      return `StorageClass ${className} gets allowVolumeExpansion first`;
+    case "unread":
+      return `StorageClass ${className}, which was not read, allows expansion`;
+    default:
+      return `StorageClass ${className} does not let a claim grow`;
+  }
+}

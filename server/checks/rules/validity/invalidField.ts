@@ -1,0 +1,194 @@
+import { type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { isList } from "../../../../shared/fieldpath/value.ts";
+import { findRekeyedItems } from "../../../../shared/ownership/fields/droppedFields.ts";
+import type { Advice, FindingStatement } from "../../../../shared/ownership/finding.ts";
+import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
+import { isApplyEntryOf, isEntryOfApplier, listOwnersAtOrBelow } from "../../../../shared/ownership/owners.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { findInvalidFields } from "../../../../shared/ownership/validation/invalidFields.ts";
+import type { InvalidField } from "../../../../shared/ownership/validation/model.ts";
+import { getSchemaErrorCertainty } from "../../../../shared/ownership/validation/schemaProblems.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/words.ts";
+import type { ConstraintViolation } from "../../../../shared/schema/bounds.ts";
+import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { planLeftoverRetirement } from "../removals/leftBehind.ts";
+import { findHalfRemovedItem } from "../retirement/conflictAdvice.ts";
+import { planLiveRemoval } from "../retirement/liveRemoval.ts";
+import { adviseRetirement } from "../retirement/retirementText.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
+
+/**
+ * The API server's validation rejects the resulting object: a required field is missing, a value is not allowed, or two items have the same
+ * name.
+ *
+ * Custom kinds are checked against their CRD (`required`, `enum`, `minimum`, …), built-in kinds against what a real server refused. That
+ * includes object and port names, label and data keys, Ingress hosts, port ranges, negative counts and resources, `maxSurge` with
+ * `maxUnavailable`, and fields that exclude each other. Only what the apply would change is checked, and only a dry run finds
+ * everything: CEL rules, admission webhooks, quotas and the rest of the validation.
+ *
+ * What to do: add the field or correct its value. If the clashing item is in the live object, remove it there. If you removed a whole item
+ * and another manager keeps a half of it, run the finding's command first.
+ */
+export const invalidField: Rule = {
+  code: "invalid-field",
+  severity: "error",
+  check(snapshot, { forbiddenNullPath }, report) {
+    if (forbiddenNullPath !== undefined) {
+      const detail = `${formatShortFieldPath(forbiddenNullPath)} would be null, which its CRD does not allow`;
+      const { certainty } = getSchemaErrorCertainty(snapshot);
+      report({ path: forbiddenNullPath, verdict: "fails", detail, advice: "Leave the field out, or give it a value", certainty });
+    }
+    for (const violation of findInvalidFields(snapshot)) {
+      // The moved-item rule reports validation errors that a changed merge key causes.
+      if (!isValueInvalidInIsolation(violation) && findRekeyedItems(snapshot).some(({ to }) => isAtOrBelow(violation.path, to))) continue;
+      const certaintyOverride = !isBuiltInKind(snapshot.object) && { certainty: getSchemaErrorCertainty(snapshot).certainty };
+      const explanation = explainHalfRemovedItem(snapshot, violation) ?? explainInvalidField(snapshot, violation);
+      report({ path: violation.path, verdict: "fails", ...explanation, ...certaintyOverride });
+    }
+  },
+};
+
+/** Adding the missing field would undo the user's removal of the whole item, so the cure is to release the rest of it. */
+function explainHalfRemovedItem(
+  snapshot: Snapshot,
+  { path, problem }: InvalidField,
+): (Pick<RuleFinding, "detail" | "managers"> & Advice) | undefined {
+  const item = problem.kind === "missing" ? findHalfRemovedItem(snapshot, path) : undefined;
+  if (item === undefined) return undefined;
+  const [itemName, ownerName] = [formatShortFieldPath(item.path), getManagerDisplayName(item.owner, snapshot.names)];
+  const cure =
+    item.role === "hand"
+      ? { advice: `First remove ${itemName} from the live object`, command: planLiveRemoval(snapshot, [item])?.command }
+      : adviseRetirement(snapshot, planLeftoverRetirement(snapshot, [item]));
+  return {
+    detail: `the entry of ${ownerName} keeps ${itemName}, and the apply removes its required ${formatShortFieldPath(path.slice(item.path.length))}`,
+    managers: [item.owner],
+    ...(cure ?? { advice: `First remove ${itemName} with kubectl edit` }),
+  };
+}
+
+/** Whether the value is invalid by itself, regardless of the rest of the object. */
+export function isValueInvalidInIsolation({ problem }: InvalidField): boolean {
+  return problem.kind === "notAllowed" || problem.kind === "invalidName";
+}
+
+/** Says in one sentence why the API server rejects the field, and what to do. */
+export function explainInvalidField(snapshot: Snapshot, { path, problem }: InvalidField): Pick<FindingStatement, "detail" | "advice"> {
+  const { live, kind, object } = snapshot;
+  const fieldName = formatShortFieldPath(path);
+  const value = "value" in problem ? formatShortValue(problem.value) : "";
+  switch (problem.kind) {
+    case "missing": {
+      const [manifestValue, advice] = [valueAtPath(object.value, path, kind.type), "Add it to the file"];
+      // A patch may remove all items of a list whose merge keys don't distinguish them.
+      if (isList(manifestValue) && manifestValue.length > 0)
+        return { detail: `${fieldName} is required, and nothing of it would stay`, advice };
+      const isInLiveObject = live.state === "live" && valueAtPath(live.live.object, path, kind.type) !== undefined;
+      return { detail: `${fieldName} is required${isInLiveObject ? " and no longer in the file" : ""}`, advice };
+    }
+    case "notAllowed": {
+      const constraintText = constraintTextByKeyword[problem.keyword]?.(formatShortValue(problem.bound, 200)) ?? ", which is not allowed";
+      return { detail: `${fieldName} is ${value}${constraintText}`, advice: adviseOnConstraintViolation(problem) };
+    }
+    case "sameName": {
+      const clash = describeClashWithLiveItem(snapshot, problem.other, value);
+      return clash === undefined
+        ? { detail: `${fieldName} and ${formatShortFieldPath(problem.other)} are both ${value}`, advice: "Rename one of them" }
+        : { detail: clash, advice: "Use another name, or change the old item with kubectl edit first" };
+    }
+    case "unnamedPort": {
+      const otherPort = `${formatShortFieldPath(problem.other.slice(0, -1))}${isItemInManifest(snapshot, problem.other) ? "" : ", which stays in the cluster"}`;
+      return { detail: `${fieldName} is required beside ${otherPort}`, advice: "Give every port a name" };
+    }
+    case "noSuchVolume":
+      return { detail: `${fieldName} is ${value}, and there is no such volume`, advice: "Add the volume, or correct the name" };
+    case "noneOf":
+      return { detail: `${fieldName} needs one of ${problem.fields.join(", ")}`, advice: "Add one of them" };
+    case "excluded":
+      return { detail: `${fieldName} can't be combined with ${problem.label}`, advice: "Remove one of them" };
+    case "invalidName": {
+      const isQuotedPort = problem.noun === undefined && /^\d+$/.test(problem.value);
+      return {
+        detail: `${value} is not a valid ${problem.noun ?? (path.length === 2 ? `${object.kind} name` : `name for ${fieldName}`)}`,
+        advice: isQuotedPort ? "Write a port number without quotes, or a name with a letter" : `Use ${problem.format}`,
+      };
+    }
+    case "noBase64": {
+      const advice = object.kind === "Secret" ? "Encode it: plain text belongs in stringData" : "Encode it with base64";
+      return { detail: `${fieldName} is not base64`, advice };
+    }
+    case "selectsOthers": {
+      const detail = `the selector requires the label ${problem.label}: ${value}, which the pod template doesn't have`;
+      return { detail, advice: "Add the label to the pod template" };
+    }
+  }
+}
+
+function adviseOnConstraintViolation({ keyword, value, bound }: ConstraintViolation): string {
+  if (keyword === "enum") {
+    const suggestion = isList(bound)
+      ? bound.find((allowedValue) => String(allowedValue).toLowerCase() === String(value).toLowerCase())
+      : undefined;
+    return suggestion === undefined ? "Use one of the allowed values" : `Write ${formatShortValue(suggestion)}`;
+  }
+  return adviceBySchemaKeyword[keyword] ?? "Correct the value";
+}
+
+const adviceBySchemaKeyword: Readonly<Record<string, string>> = {
+  minimum: "Raise it",
+  maximum: "Lower it",
+  maxLength: "Shorten it",
+  label: 'Use letters, digits, "-", "_" and ".", or make it an annotation',
+  immutable: "Keep the live value, or give the Job a new name",
+  unbound: "Keep the live value until the claim is bound",
+  once: "Change or remove one of them",
+  operator: "Remove the values, or use In or NotIn",
+  serviceType: "Remove it, or change the type",
+  limit: "Lower the request, or raise the limit",
+  bothZero: "Raise one of them",
+  neitherZero: "Set one of them to 0",
+};
+
+/** Describes the allowed values, keyed by the failed schema keyword or check. */
+const constraintTextByKeyword: Readonly<Record<string, (bound: string) => string>> = {
+  enum: (values) => `, allowed: ${values.replace(/^\[|\]$/g, "")}`,
+  minimum: (min) => `, and must be at least ${min}`,
+  maximum: (max) => `, and must be at most ${max}`,
+  minLength: (min) => `, which is shorter than ${min}`,
+  maxLength: (max) => `, which is longer than ${max}`,
+  minItems: (min) => `, and needs ${min} or more items`,
+  maxItems: (max) => `, and takes no more than ${max} items`,
+  label: () => ", which is not a valid label value",
+  immutable: (liveValue) => `, and never changes from ${liveValue}`,
+  unbound: (liveValue) => `, and stays ${liveValue} until the claim has a volume`,
+  schedule: () => ", which is not a cron schedule (minute hour day month weekday)",
+  once: () => ", which may be there only once",
+  operator: (operator) => `, but the operator ${operator} takes no values`,
+  serviceType: (type) => `, which a Service of type ${type} cannot have`,
+  limit: (limit) => `, which is more than its limit of ${limit}`,
+  bothZero: () => ", and so is maxSurge",
+  neitherZero: (maxUnavailable) => `, which a DaemonSet allows only if maxUnavailable is 0, not ${maxUnavailable}`,
+  pattern: (pattern) => `, which does not match ${pattern}`,
+  minProperties: (min) => `, and needs ${min} or more keys`,
+  maxProperties: (max) => `, and takes no more than ${max} keys`,
+};
+
+/** Whether the manifest has the list item that contains this field. */
+function isItemInManifest({ object, kind }: Snapshot, path: FieldPath): boolean {
+  return valueAtPath(object.value, path.slice(0, -1), kind.type) !== undefined;
+}
+
+/** Describes a name clash with a list item that is only in the live object, and names that item's managers. */
+function describeClashWithLiveItem(snapshot: Snapshot, path: FieldPath, name: string): string | undefined {
+  const { live, kind, applier } = snapshot;
+  if (isItemInManifest(snapshot, path) || live.state !== "live") return undefined;
+  const itemPath = path.slice(0, -1);
+  const ownerEntries = listOwnersAtOrBelow(live.live, itemPath, kind.type);
+  const otherEntries = ownerEntries.filter((entry) => !applier.decided || !isApplyEntryOf(applier.manager, entry));
+  const ownerNames = otherEntries.every((entry) => isEntryOfApplier(snapshot, entry))
+    ? "an older apply"
+    : formatOwnerNames(snapshot, otherEntries);
+  const ownerClause = otherEntries.length === 0 ? "" : ` (${ownerNames} set it)`;
+  return `${formatShortFieldPath(itemPath)} stays beside your new one${ownerClause}, and both are named ${name}`;
+}

@@ -1,0 +1,120 @@
+/** Weighs how closely an edit is tied to a deletion or a failure. 0 means not at all, and the more specific tie weighs more. */
+import path from "node:path";
+import { listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { kustomizationNames } from "../../io/files/index/kustomization.ts";
+import type { PlanFinding } from "../../unit/types/plan.ts";
+import type { Edit } from "./edits.ts";
+
+export interface Deletion {
+  readonly object: ObjectKey;
+  /** The objects of its kind that the unit sends for the first time. */
+  readonly newObjects: readonly ObjectKey[];
+  /** The file that defined it before the change, followed by the folders that include that file. Empty if that is unknown. */
+  readonly origins: readonly string[];
+  readonly repositoryRoot: string | undefined;
+}
+
+/** Returns the edit that outweighs all others. A tie has none: no location is better than a wrong one. */
+export function findHeaviest(edits: readonly Edit[], weigh: (edit: Edit) => number): Edit | undefined {
+  const [first, second] = edits.map((edit) => ({ edit, weight: weigh(edit) })).sort((a, b) => b.weight - a.weight);
+  return first !== undefined && first.weight > (second?.weight ?? 0) ? first.edit : undefined;
+}
+
+export function weighForDeletion(edit: Edit, deletion: Deletion): number {
+  const { object, newObjects, origins } = deletion;
+  const { keys, before, after } = edit;
+  const isOwnDocument = isDocumentOf(edit, object) && (origins[0] ?? edit.file) === edit.file;
+  const movedObject = newObjects.find(({ name }) => name === object.name);
+  // Any edit of the unit may be the cause if the base had the object.
+  const fallback = origins.length > 0 ? 1 : 0;
+  if (movedObject !== undefined) {
+    const isMove = (before ?? object.namespace) === object.namespace && (after ?? movedObject.namespace) === movedObject.namespace;
+    return isMove && /namespace$/i.test(keys.at(-1) ?? "") ? 4 + Number(isOwnDocument) + Number(after !== undefined) : fallback;
+  }
+  if (isOwnDocument && dropsDocument(edit) && edit.range !== undefined) return 7 + getShare(getDocumentName(edit), object.name);
+  if (origins.some((origin) => dropsPath(edit, origin, deletion.repositoryRoot))) return 6;
+  if (edit.file === origins[0] && keys.length === 0 && (edit.document === undefined || isOwnDocument)) return 5;
+  // Flux finds an overlay by its folder, so deleting that edits no reference. The nearest overlay weighs most.
+  const isDeletedOverlay = dropsDocument(edit) && edit.range === undefined && kustomizationNames.includes(path.basename(edit.file));
+  if (isDeletedOverlay && origins.includes(path.dirname(edit.file))) return 4 + 1 / (1 + origins.indexOf(path.dirname(edit.file)));
+  if (newObjects.some(({ name }) => renames(edit, object.name, name))) return 4;
+  if (keys[1] === "generators" && before !== undefined) {
+    const keptValues = listScalarTexts(after);
+    return 2 + listScalarTexts(before).reduce((sum, text) => sum + (keptValues.includes(text) ? 0 : getShare(text, object.name)), 0);
+  }
+  if (before === object.namespace && /^spec\.(?:targetNamespace|destination\.namespace)$/.test(keys.join("."))) return 3;
+  const isNewPatch = isDocumentOf(edit, object) && valueAt(after, "$patch") === "delete";
+  return isNewPatch || (origins.length === 0 && isSourcePath(keys) && after !== undefined) ? 2 : fallback;
+}
+
+/** A failure is tied to an edit below its field, or by the names and values that it quotes. */
+export function createFailureWeigher(
+  { object, path: field, detail, advice = "" }: PlanFinding,
+  canReach: (edit: Edit) => boolean,
+): (edit: Edit) => number {
+  const words = new Set(detail.toLowerCase().match(/[\w@-]+(?:[.:][\w@-]+)*/g));
+  const isWord = (word: string): boolean => words.has(word);
+  const isQuoted = (value: Value | undefined): boolean =>
+    value !== undefined && typeof value !== "object" && String(value).toLowerCase().split("/").every(isWord);
+  const fieldKeys = field.flatMap((element) => (element.kind === "field" ? element.name : []));
+  return (edit) => {
+    const isOwnDocument = object !== undefined && isDocumentOf(edit, object);
+    // What the unit needs, such as a Namespace, may come from any other.
+    if (!isOwnDocument && dropsDocument(edit) && isQuoted(stringAt(edit.document, "kind")) && isQuoted(getDocumentName(edit))) return 2;
+    // The advice on a project's refusal names the list that decides.
+    if (isProjectEdit(edit) && `${detail} `.includes(`AppProject ${getDocumentName(edit)} `)) {
+      const namespace = edit.keys.at(-1) === "namespace" ? edit.before : valueAt(edit.before, "namespace");
+      const wasForOtherNamespace = typeof namespace === "string" && /^[a-z0-9-]+$/.test(namespace) && !isQuoted(namespace);
+      if (edit.keys[1] === "syncWindows") return isWord("window") ? 0.5 : 0;
+      return advice.includes(` ${edit.keys[1]} `) && !wasForOtherNamespace ? 0.5 : 0;
+    }
+    if (!canReach(edit)) return 0;
+    if (isOwnDocument && fieldKeys.length > 1 && fieldKeys.every((key, index) => key === edit.keys[index])) return 4;
+    if (isQuoted(edit.before) && isQuoted(edit.after)) return 3;
+    // A finding about one field has been traced to that field's source.
+    return typeof edit.after === "string" && isQuoted(edit.after) && (fieldKeys[0] ?? "metadata") === "metadata" ? 1 : 0;
+  };
+}
+
+/** Whether the edit is in an object's manifest, or in a patch of it. An overlay may put a prefix or suffix around the name. */
+export function isDocumentOf(edit: Edit, { kind, name }: Pick<ObjectKey, "kind" | "name">): boolean {
+  return stringAt(edit.document, "kind") === kind && getShare(getDocumentName(edit), name) > 0;
+}
+
+export function getDocumentName({ document }: Edit): string | undefined {
+  return stringAt(document, "metadata", "name");
+}
+
+/** Whether the edit removes a reference to a file or folder. A deployer's path starts at the repository, and any other at its own file. */
+export function dropsPath({ file, keys, before }: Edit, target: string, repositoryRoot: string | undefined): boolean {
+  const folder = isSourcePath(keys) ? repositoryRoot : path.dirname(file);
+  return (
+    folder !== undefined && keys.length > 0 && listScalarTexts(before).some((name) => path.resolve(path.join(folder, name)) === target)
+  );
+}
+
+function isSourcePath(keys: readonly string[]): boolean {
+  return /^spec\.(?:.*\.)?(?:path|sources)$/.test(keys.join("."));
+}
+
+/** A project decides what its Applications may sync, although it is none of their inputs. */
+export function isProjectEdit({ document }: Edit): boolean {
+  return stringAt(document, "kind") === "AppProject";
+}
+
+export function dropsDocument({ keys, before }: Edit): boolean {
+  return before !== undefined && (keys.length === 0 || keys.join(".") === "metadata.name");
+}
+
+function renames({ keys, before, after }: Edit, oldName: string, newName: string): boolean {
+  if (typeof before === "string" && typeof after === "string" && oldName.replace(before, () => after) === newName) return true;
+  const isOnlyIn = (value: Value | undefined, name: string, otherName: string): boolean =>
+    value === undefined || (typeof value === "string" && name.includes(value) && !otherName.includes(value));
+  return /name(?!space)/i.test(keys.at(-1) ?? "") && isOnlyIn(before, oldName, newName) && isOnlyIn(after, newName, oldName);
+}
+
+/** How much of a name a part of it makes up; 0 if it is no part. */
+function getShare(part: string | undefined, name: string): number {
+  return part !== undefined && name.includes(part) ? part.length / name.length : 0;
+}

@@ -1,0 +1,187 @@
+/** Chooses, among the edits that can reach a unit, the one that causes a finding. */
+import path from "node:path";
+import { collectReachable, getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { Range } from "../../../shared/manifest/model.ts";
+import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { ApplyUnit, SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
+import { listValueSources } from "../../repository/deployers/registry.ts";
+import { listFolderAndAncestors, toSlashes } from "../../io/files/findFiles.ts";
+import { toWorkingTreePath } from "../../io/files/mounts.ts";
+import { readObjectKey } from "../../unit/liveState/liveStore.ts";
+import type { PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { listIncludingFolders, type Sides } from "../changes/changedInputs.ts";
+import type { FormerTexts } from "../placement/unitEvidence.ts";
+import { type Edit, locateSourcePath } from "./edits.ts";
+import {
+  createFailureWeigher,
+  dropsDocument,
+  dropsPath,
+  findHeaviest,
+  getDocumentName,
+  isDocumentOf,
+  isProjectEdit,
+  weighForDeletion,
+} from "./evidence.ts";
+
+export interface ChangeSinceBase extends Sides {
+  readonly formerTexts: FormerTexts;
+  findFormerUnit(unit: ApplyUnit): ApplyUnit | undefined;
+}
+
+/** `note` says what the line no longer shows. */
+export type Cause = SourceLocation & { readonly note?: string | undefined; readonly mayBeSecret?: boolean };
+
+interface CauseContext {
+  readonly change: ChangeSinceBase | undefined;
+  readonly edits: readonly Edit[];
+  /** The present texts of the edited files, and of the file that declares the unit. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** Shared by the units of a commit, since what a deleted generator takes along is in a later plan. */
+  readonly causesByDeletedObject: Map<ObjectId, Cause | undefined>;
+}
+
+export async function createCauseFinder(
+  run: PredictedUnit,
+  { change, edits: allEdits, texts, causesByDeletedObject }: CauseContext,
+): Promise<(finding: PlanFinding, planned: PlannedObject | undefined) => Cause | undefined> {
+  const former = change && run.objects.some(({ removal }) => removal) ? await renderFormerUnit(change, run.unit) : undefined;
+  const declarations = listUnitAndAncestors(run.unit).map(({ declaredAt }) => declaredAt);
+  const inputFiles = new Set([...run.texts.files, ...(former?.files ?? []), ...declarations.map(({ file }) => file)]);
+  const edits = allEdits.filter((edit) => inputFiles.has(edit.file) || dropsDocument(edit) || isProjectEdit(edit));
+  const causesById = new Map<ObjectId, Cause | undefined>();
+  const isDeleted = (file: string): boolean => !texts.has(file) && !run.texts.files.includes(file);
+  const repositoryRoot = change?.revision.root;
+  const objectsById = new Map(run.objects.map((planned) => [getObjectId(planned.object), planned]));
+  const newObjects = run.objects.flatMap(({ object, removal, live }) => (removal || live?.state === "live" ? [] : object));
+
+  /** An edit of another object's manifest reaches this one only if that object configures the unit. */
+  function canReach(edit: Edit, object: ObjectKey | undefined): boolean {
+    const [kind, name] = [stringAt(edit.document, "kind"), getDocumentName(edit)];
+    if (!inputFiles.has(edit.file)) return false;
+    if (name === undefined || stringAt(edit.document, "apiVersion")?.startsWith("kustomize.config.k8s.io/")) return true;
+    const { declaration } = run.unit;
+    return (
+      [object ?? [], declaration ? readObjectKey(declaration.value) : []].flat().some((key) => isDocumentOf(edit, key)) ||
+      declarations.some((declaredAt) => isAt(declaredAt, edit.file, edit.documentRange)) ||
+      declaration?.references?.includes(`${kind} ${name}`) === true
+    );
+  }
+
+  function toCause(edit: Edit | undefined): Cause | undefined {
+    if (edit === undefined) return undefined;
+    const { file, range, keys, before, after } = edit;
+    const isRemoval = before !== undefined && after === undefined;
+    const note = isRemoval ? `${keys.length === 0 ? "a document" : "an entry"} was removed here` : undefined;
+    const isIdentity = !isRemoval && /^(?:name|namespace|path|releaseName|targetNamespace)$/.test(keys.at(-1) ?? "");
+    if (range !== undefined) return { file, range, note, mayBeSecret: !isIdentity || keys.some((key) => /values|helm/.test(key)) };
+    if (!isDeleted(file)) return undefined;
+    const referrer = findHeaviest(allEdits, (other) => Number(other.range !== undefined && dropsPath(other, file, repositoryRoot)));
+    return toCause(referrer);
+  }
+
+  function findDeletionCause(object: ObjectKey): Cause | undefined {
+    const origin = former?.findOrigin(object);
+    const deletion = {
+      object,
+      newObjects: newObjects.filter(({ kind }) => kind === object.kind),
+      origins: change && origin ? listOrigins(change, origin) : [],
+      repositoryRoot,
+    };
+    // No edit since the base deletes what the base did not have either.
+    const candidates = former && origin === undefined ? [] : edits.filter((edit) => canReach(edit, object));
+    const edit = findHeaviest(candidates, (candidate) => weighForDeletion(candidate, deletion));
+    const cause = toCause(edit);
+    if (cause !== undefined) return cause;
+    // Of a template with several edits, only the file is known.
+    if (edit !== undefined && edit.file === origin && !isDeleted(origin))
+      return { file: origin, range: { start: 0, end: 0 }, mayBeSecret: true };
+    if (edit !== undefined && isDeleted(edit.file) && run.unit.declaration !== undefined) {
+      const { file, range } = run.unit.declaredAt;
+      const note = `${toSlashes(path.relative(repositoryRoot ?? "", edit.file))} was deleted`;
+      return { file, range: locateSourcePath(file, texts.get(file) ?? "", range.start) ?? range, note };
+    }
+    // What a renamed object takes along belongs with the finding at its new name.
+    const successor = objectsById.get(getObjectId(object))?.removal?.successor;
+    const renamed =
+      successor && run.objects.find((one) => !one.removal && one.object.kind === successor.kind && one.object.name === successor.name);
+    return renamed?.findings.find(({ code }) => code === removesObject.code);
+  }
+
+  /** Finds the edited value or variable, unless the unit's own manifest is edited too. */
+  function findInputEdit(): Edit | undefined {
+    const { deployer, declaredAt } = run.unit;
+    if (edits.some(({ file, documentRange }) => isAt(declaredAt, file, documentRange))) return undefined;
+    const inputs = listValueSources(valueAt(deployer?.value, "spec"), undefined);
+    return findHeaviest(allEdits, (edit) => (inputs.some((key) => isDocumentOf(edit, key)) ? 1 + Number(edit.before !== undefined) : 0));
+  }
+
+  return (finding, planned) => {
+    // A race between a unit's files and its inputs is reported at the unit, whose file the change may not touch.
+    const isRace = planned?.fate?.cause === "race" && isAt(finding, run.unit.declaredAt.file, run.unit.declaredAt.range);
+    const inputCause = isRace && !planned.removal ? toCause(findInputEdit()) : undefined;
+    if (inputCause !== undefined) return inputCause;
+    const isOnEdit = edits.some(({ file, range, keys, before, documentRange }) =>
+      isAt(finding, file, keys.length === 0 && before === undefined ? (documentRange ?? range) : range),
+    );
+    const isOfDeletion = finding.code === removesObject.code || planned?.removal !== undefined;
+    const deleted = isOfDeletion && planned ? findDeletedObject(run, objectsById, planned) : undefined;
+    if (isOnEdit && (deleted === undefined || finding.causeValue !== undefined)) return undefined;
+    const reachesObject = (edit: Edit): boolean => canReach(edit, finding.object);
+    if (deleted === undefined) return toCause(findHeaviest(edits, createFailureWeigher(finding, reachesObject)));
+    const id = getObjectId(deleted);
+    if (!objectsById.has(id)) return causesByDeletedObject.get(id) ?? findDeletionCause(deleted);
+    const cause = getOrCompute(causesById, id, () => findDeletionCause(deleted));
+    causesByDeletedObject.set(id, cause);
+    return cause;
+  };
+}
+
+export function isAt(location: SourceLocation, file: string, range: Range | undefined): boolean {
+  return range !== undefined && location.file === file && location.range.start <= range.end && range.start <= location.range.end;
+}
+
+/** Returns the object whose removal from the files a finding reports: the one that this object replaces, goes with, or is. */
+function findDeletedObject(
+  { objects }: PredictedUnit,
+  objectsById: ReadonlyMap<ObjectId, PlannedObject>,
+  planned: PlannedObject,
+): ObjectKey | undefined {
+  const { kind, name } = planned.object;
+  if (planned.removal === undefined)
+    return objects.find(({ removal }) => removal?.successor?.kind === kind && removal.successor.name === name)?.object;
+  const chain = collectReachable([planned.object], (key) => [objectsById.get(getObjectId(key))?.removal?.owner ?? key]);
+  return [...chain].at(-1);
+}
+
+/** Renders a unit in the base, to learn its files and where each object came from. Undefined if not all of that is known. */
+async function renderFormerUnit({ base, revision, findFormerUnit }: ChangeSinceBase, unit: ApplyUnit) {
+  const formerUnit = findFormerUnit(unit);
+  if (formerUnit === undefined || formerUnit.source.kind === "files" || formerUnit.source.kind === "unavailable") return undefined;
+  const rendered = await base
+    .index([formerUnit])
+    .then(() => base.render(formerUnit, { trace: "objects" }))
+    .catch(() => undefined);
+  if (rendered === undefined || rendered.rendering.refusal !== undefined) return undefined;
+  const { files, objects } = rendered.rendering;
+  const origins = objects.map(({ value, sources }) => ({ ...readObjectKey(value), file: sources.get("")?.file ?? "" }));
+  return {
+    files: [...files.keys()].map((file) => toWorkingTreePath(revision, file)),
+    findOrigin({ kind, name, namespace }: ObjectKey): string | undefined {
+      const namesakes = origins.filter((origin) => origin.name === name && origin.kind === kind);
+      const origin = namesakes.find((one) => one.namespace === namespace) ?? namesakes[0];
+      return origin && toWorkingTreePath(revision, origin.file);
+    },
+  };
+}
+
+/** Lists a file, and the folders whose kustomizations include it or that hold it. */
+function listOrigins(sides: Sides, file: string): readonly string[] {
+  const origins = new Set([file]);
+  for (const origin of origins)
+    for (const folder of listIncludingFolders(sides, origin === file ? file : path.join(origin, "kustomization.yaml"))) origins.add(folder);
+  return [...origins, ...listFolderAndAncestors(path.dirname(file))];
+}

@@ -1,0 +1,104 @@
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ObjectId } from "../../repository/deployers/objectId.ts";
+import { readTextFile } from "../../io/files/regularFile.ts";
+import type { PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { addSourceTexts } from "../../unit/plan/sourceTexts.ts";
+import { isUnitFailure, listFindings } from "../../unit/plan/summary.ts";
+import { predecessorCollision } from "../../checks/rules/deployment/references.ts";
+import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { hasIgnoreComment } from "../../checks/rules/suppression.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+import { type Edit, listEdits, listSpecEdits } from "./edits.ts";
+import { type Cause, type ChangeSinceBase, createCauseFinder, isAt } from "./findCause.ts";
+
+const maxFileBytes = 1024 * 1024;
+
+export function createCauseLocator(head: UnitTree, change: ChangeSinceBase | undefined): (run: PredictedUnit) => Promise<PredictedUnit> {
+  const texts = new Map<string, string>();
+  const causesByDeletedObject = new Map<ObjectId, Cause | undefined>();
+  const getEditsSinceBase = memoize(listEditsSinceBase);
+
+  async function readText(file: string): Promise<string | undefined> {
+    const text = texts.get(file) ?? head.inputTexts.get(file) ?? (await readTextFile(file, maxFileBytes).catch(() => undefined));
+    if (text !== undefined) texts.set(file, text);
+    return text;
+  }
+
+  async function listEditsSinceBase({ formerTexts }: ChangeSinceBase): Promise<readonly Edit[]> {
+    const edits: (readonly Edit[])[] = [];
+    for (const [file, formerText] of formerTexts) edits.push(listEdits(file, formerText, await readText(file)));
+    return edits.flat();
+  }
+
+  async function listEditsSinceSync({ unit: { declaredAt, deployer }, deployment }: PredictedUnit): Promise<readonly Edit[]> {
+    if (deployer === undefined || deployment?.liveSpec === undefined) return [];
+    const edits = listSpecEdits(declaredAt.file, (await readText(declaredAt.file)) ?? "", declaredAt.range.start, deployment.liveSpec);
+    // The file may hold a generator, and a parent may patch what it says.
+    const isAsBuilt = ({ keys, after }: Edit): boolean =>
+      keys.includes("sources") || equalValues(valueAt(deployer.value, ...keys) ?? null, after ?? null);
+    return edits.filter((edit) => stringAt(edit.document, "kind") === stringAt(deployer.value, "kind") && isAsBuilt(edit));
+  }
+
+  return async (run) => {
+    if (!listFindings([run]).some(hasCause)) return run;
+    const edits = await (change ? getEditsSinceBase(change) : listEditsSinceSync(run));
+    if (run.unit.declaration !== undefined) await readText(run.unit.declaredAt.file);
+    const findCause = await createCauseFinder(run, { change, edits, texts, causesByDeletedObject });
+    for (const { file } of listFindings([run]).filter(hasCause)) await readText(file);
+    const causeFiles = new Set<string>();
+    /** Undefined if a comment at the blamed line ignores the finding. */
+    function locate<F extends PlanFinding>(finding: F, planned?: PlannedObject): F | undefined {
+      const cause = hasCause(finding) || (planned?.removal && finding.severity === "warning") ? findCause(finding, planned) : undefined;
+      const blamed = cause ?? finding;
+      if (hasIgnoreComment(texts.get(blamed.file) ?? "", finding.code, blamed.range)) {
+        causeFiles.add(blamed.file);
+        return undefined;
+      }
+      if (cause === undefined || (cause.file === finding.file && cause.range.start === finding.range.start && !cause.note)) return finding;
+      const { file, range, note, mayBeSecret } = cause;
+      causeFiles.add(file);
+      const related = [
+        ...(note === undefined ? [] : [{ message: note, file, range }]),
+        ...(planned === undefined || planned.removal || isAt(finding, file, range)
+          ? []
+          : [{ message: `it affects ${formatObjectKey(planned.object)}`, file: finding.file, range: finding.range }]),
+        ...finding.related,
+      ];
+      return { ...finding, file, range, related, causeValue: mayBeSecret ? "set" : undefined };
+    }
+
+    const gaps = [...run.gaps];
+    const findings = run.findings.flatMap((finding) => {
+      const [located, { detail, file, range }] = [locate(finding), finding];
+      // A unit whose failure is ignored must not pass for checked.
+      if (located === undefined && isUnitFailure(finding) && !run.isSetAside)
+        gaps.push({ cause: "invalid-input", reason: detail, file, range });
+      return located ?? [];
+    });
+    const objects = run.objects.map((planned) => {
+      const located = planned.findings.flatMap((finding) => locate(finding, planned) ?? []);
+      const isWaived = planned.action === "fail" && planned.findings.some(isError) && !located.some(isError);
+      const { file, range } = (planned.removal && located[0]) ?? planned;
+      return { ...planned, file, range, findings: located, ...(isWaived && { isFailureWaived: true as const }) };
+    });
+    if (causeFiles.size === 0) return run;
+    const newTexts = new Map<string, string>();
+    for (const file of causeFiles) newTexts.set(file, (await readText(file)) ?? "");
+    // A file that was saved meanwhile has other offsets than the plan.
+    if ([...newTexts].some(([file, text]) => run.texts.files.includes(file) && !run.texts.isCurrent(file, text))) return run;
+    return { ...run, findings, objects, gaps, texts: addSourceTexts(run.texts, newTexts, objects) };
+  };
+}
+
+/** A conflict or a collision stays at the contested value. */
+function hasCause({ code, severity, dataLoss, verdict, managers }: PlanFinding): boolean {
+  const isHarm = severity === "error" || dataLoss === true || code === removesObject.code || /fail/i.test(verdict);
+  return isHarm && managers.length === 0 && code !== predecessorCollision.code && (severity === "error" || severity === "warning");
+}
+
+function isError({ severity }: PlanFinding): boolean {
+  return severity === "error";
+}

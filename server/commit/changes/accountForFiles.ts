@@ -1,0 +1,186 @@
+/**
+ * Says what became of each changed file. Invariant: a file that could be deployment input counts as shown or as without effect only if a
+ * unit that reads it was built. Whatever else happens to it, it is listed.
+ */
+import path from "node:path";
+import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
+import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { type ApplyUnit, getRepositoryRelativeName, type NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
+import { couldBeDeploymentInput, hasDeploymentInputName } from "../../io/files/deploymentInputs.ts";
+import { toMountPath } from "../../io/files/mounts.ts";
+import { findInputRefusal } from "../../io/files/readPolicy.ts";
+import { findStats, readTextFile } from "../../io/files/regularFile.ts";
+import type { ChangedFile } from "../../unit/types/changedFiles.ts";
+import type { FileAccountRequest, Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
+import { willUnitFail } from "../../unit/plan/summary.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+import type { UnitChanges } from "./affectedUnits.ts";
+import type { Sides } from "./changedInputs.ts";
+import { createFileReaderFinder, type FileReaders } from "./fileReaders.ts";
+import { listDifferences, readWrittenObjects } from "./objectVersions.ts";
+
+type Verdict = Pick<ChangedFile, "status" | "cause" | "reason" | "isCountedInPlan">;
+type ObjectChanges = Pick<ChangedFile, "gains" | "loses" | "edits">;
+
+/** One side of a file. `text` is undefined if it may not or cannot be read. */
+type FileSide = { readonly text: string | undefined } | undefined;
+
+interface FileWithText {
+  readonly entry: ChangedFile;
+  readonly text: string | undefined;
+}
+
+const maxFileBytes = 8 * 1024 * 1024;
+const unread: Verdict = { status: "unread", cause: "undeployed", reason: "no known unit reads it" };
+/** If several units read a file, the first of these that one of them gives counts. Each unit's own gaps are in its plan. */
+const statusOrder: readonly ChangedFile["status"][] = ["shown", "notChecked", "outOfScope", "noEffect", "unread"];
+
+export async function accountForFiles(sides: Sides, changes: UnitChanges, request: FileAccountRequest): Promise<readonly ChangedFile[]> {
+  const { head, base, revision } = sides;
+  const { plans, isInScope, accepted = [] } = request;
+  const plansById = new Map(plans.map((plan) => [plan.unit.id, plan]));
+  const gapsByFile = groupBy(
+    plans.flatMap(({ gaps }) => gaps),
+    ({ file }) => file,
+  );
+  const findReaders = createFileReaderFinder(sides, changes, plans);
+
+  function judgeByUnit(unit: ApplyUnit, file: string, listObjectChanges: () => ObjectChanges): Verdict {
+    if (head.selections.get(unit.id)?.isUnused) return unread;
+    const { id, source } = unit;
+    if (!changes.affectedIds.has(id))
+      return source.kind === "unavailable" ? { status: "notChecked", cause: source.cause, reason: source.reason } : { status: "noEffect" };
+    const plan = plansById.get(id);
+    if (plan !== undefined) return judgeByPlan(plan, file, listObjectChanges);
+    // Another shard has the plan.
+    return request.isShard
+      ? { status: "shown" }
+      : { status: "notChecked", cause: "internal-error", reason: `${unit.name} was not planned` };
+  }
+
+  /** Undefined if no unit has to do with the file. */
+  function judgeByUnits(file: string, { readers, removedUnit }: FileReaders, listObjectChanges: () => ObjectChanges): Verdict | undefined {
+    const verdicts = readers.map((unit) => judgeByUnit(unit, file, listObjectChanges));
+    const [verdict] = verdicts.sort((a, b) => statusOrder.indexOf(a.status) - statusOrder.indexOf(b.status));
+    if (removedUnit?.isShown) return verdict?.status === "notChecked" ? verdict : { status: "shown" };
+    // What the other units of a declaring file show says nothing about the one that it loses.
+    if (removedUnit !== undefined && (verdict === undefined || removedUnit.isDeclaredHere)) return describeRemovedUnit(removedUnit.unit);
+    const [gap] = gapsByFile.get(file) ?? [];
+    return verdict ?? (gap && toGapVerdict(gap));
+  }
+
+  /** Undefined if the file is no deployment input. */
+  async function accountForFile(file: string): Promise<FileWithText | undefined> {
+    const name = getRepositoryRelativeName(file, [revision.root]);
+    const fileReaders = findReaders(file);
+    const { readers, removedUnit, absentUnit } = fileReaders;
+    const hasInputName = hasDeploymentInputName(name) && !["savedLive", "rules"].includes(head.files.getRole(file).kind);
+    const mayBeInput = hasInputName && isInScope(file);
+    if (readers.length === 0 && removedUnit === undefined && !mayBeInput) return undefined;
+    const [before, after] = await Promise.all([readSide(base, toMountPath(revision, file)), readSide(head, file)]);
+    let objectChanges: ObjectChanges | undefined;
+    const listObjectChanges = (): ObjectChanges => (objectChanges ??= compareWrittenObjects(file, before?.text, after?.text));
+    function judgeWithoutUnit(): Verdict | undefined {
+      if (!mayBeInput || ![before, after].some((side) => side && couldBeDeploymentInput(name, side.text))) return undefined;
+      return absentUnit === undefined ? unread : describeAbsentUnit(absentUnit);
+    }
+    const verdict = judgeByUnits(file, fileReaders, listObjectChanges) ?? judgeWithoutUnit();
+    if (verdict === undefined) return undefined;
+
+    const change = before === undefined ? "added" : after === undefined ? "deleted" : "changed";
+    const [entry, text] = [{ file, change, ...verdict } as const, (after ?? before)?.text];
+    if (verdict.status !== "notChecked" && verdict.status !== "unread") return { entry, text };
+    const { deploymentInput, outOfScope = [] } = head.files.getRules(file) ?? {};
+    const isExcluded = deploymentInput === false || (readers.length === 0 && !hasInputName && !removedUnit?.isDeclaredHere);
+    if (isExcluded && !verdict.isCountedInPlan) return undefined;
+    const isAccepted = [...accepted, ...outOfScope].some((cause) => cause === verdict.cause);
+    return { entry: isAccepted ? { ...entry, status: "outOfScope" } : { ...entry, ...listObjectChanges() }, text };
+  }
+
+  const entries: FileWithText[] = [];
+  for (const file of revision.changedFiles) {
+    const entry = await accountForFile(file);
+    if (entry !== undefined) entries.push(entry);
+  }
+  return markRenamedFiles(entries);
+}
+
+/** What a plan shows and leaves open. Thousands of changed files may ask one plan. */
+const outlinePlan = memoize((plan: Plan) => {
+  const { objects, gaps, outOfScope, leftOut, unapplied = [] } = plan;
+  const isShown = ({ action, hook }: PlannedObject): boolean =>
+    !["unchanged", "notChecked", "outOfScope"].includes(action) && hook?.isCounted !== false;
+  const listReasons = (wantedAction: PlanAction) =>
+    objects.flatMap(({ action, notChecked, file }) => (action === wantedAction && notChecked ? { ...notChecked, file } : []));
+  const [reasons, acceptedReasons] = [[...gaps, ...listReasons("notChecked")], listReasons("outOfScope")];
+  return {
+    fails: willUnitFail(plan) || leftOut.some(({ broken }) => broken),
+    shownKeys: [...objects.filter(isShown), ...unapplied].map(({ object }) => object),
+    firstReason: reasons[0],
+    reasonsByFile: groupBy(reasons, ({ file }) => file),
+    undeployedReasonsByFile: new Map(
+      acceptedReasons.flatMap(({ cause, file, reason }) => (cause === "undeployed" ? [[file, reason]] : [])),
+    ),
+    hasAcceptedGap: outOfScope.length + acceptedReasons.length > 0,
+  };
+});
+
+function judgeByPlan(plan: Plan, file: string, listObjectChanges: () => ObjectChanges): Verdict {
+  const { fails, shownKeys, firstReason, reasonsByFile, undeployedReasonsByFile, hasAcceptedGap } = outlinePlan(plan);
+  if (fails) return { status: "shown" };
+  const undeployedReason = undeployedReasonsByFile.get(file);
+  if (undeployedReason !== undefined) return { ...unread, reason: undeployedReason };
+  const reason = reasonsByFile.get(file)?.[0] ?? firstReason;
+  if (reason === undefined) return { status: shownKeys.length > 0 ? "shown" : hasAcceptedGap ? "outOfScope" : "noEffect" };
+  // Beside a gap, the changes that the plan shows may all come from other files. A build can add to an object's name.
+  const isAmongShown = ({ kind, name }: ObjectKey): boolean => shownKeys.some((key) => key.kind === kind && key.name.includes(name));
+  return shownKeys.length > 0 && Object.values(listObjectChanges()).flat().every(isAmongShown) ? { status: "shown" } : toGapVerdict(reason);
+}
+
+function toGapVerdict({ cause, reason }: NotCheckedReason): Verdict {
+  return { status: "notChecked", cause, reason, isCountedInPlan: true };
+}
+
+function describeRemovedUnit({ name, source }: ApplyUnit): Verdict {
+  const subject = source.kind === "files" ? "its objects" : `the objects of ${name}`;
+  return { status: "notChecked", cause: "unknown-applier", reason: `whether ${subject} are deleted depends on what applied them` };
+}
+
+function describeAbsentUnit({ name }: ApplyUnit): Verdict {
+  return { status: "notChecked", cause: "other-target", reason: `it belongs to ${name}, which this run does not build from it` };
+}
+
+async function readSide({ inputTexts }: UnitTree, file: string): Promise<FileSide> {
+  const knownText = inputTexts.get(file);
+  if (knownText !== undefined) return { text: knownText };
+  if ((await findStats(file)) === undefined) return undefined;
+  const read = async (): Promise<string | undefined> =>
+    path.extname(file) === ".tgz" || (await findInputRefusal(file)) ? undefined : readTextFile(file, maxFileBytes);
+  return { text: await read().catch(() => undefined) };
+}
+
+function compareWrittenObjects(file: string, textBefore = "", textAfter = ""): ObjectChanges {
+  const read = (text: string) => (couldBeManifest(text) ? readWrittenObjects(text, file) : []);
+  const [gains, loses, edits]: [ObjectKey[], ObjectKey[], ObjectKey[]] = [[], [], []];
+  if ([textBefore, textAfter].some((text) => isLfsPointer(text) || isLockedByGitCrypt(text))) return { gains, loses, edits };
+  for (const [, { before, after }] of listDifferences(read(textBefore), read(textAfter))) {
+    const version = after[0] ?? before[0];
+    if (version !== undefined) (before.length === 0 ? gains : after.length === 0 ? loses : edits).push(version.key);
+  }
+  return { gains, loses, edits };
+}
+
+/** A deleted file counts as renamed if exactly one added file has its text. */
+function markRenamedFiles(entries: readonly FileWithText[]): readonly ChangedFile[] {
+  const addedByText = groupBy(
+    entries.filter(({ entry }) => entry.change === "added"),
+    ({ text }) => text,
+  );
+  return entries.map(({ entry, text }) => {
+    const [twin, otherTwin] = (entry.change === "deleted" && text ? addedByText.get(text) : undefined) ?? [];
+    return twin === undefined || otherTwin !== undefined ? entry : { ...entry, change: "renamed", renamedTo: twin.entry.file };
+  });
+}

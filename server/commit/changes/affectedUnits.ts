@@ -1,0 +1,281 @@
+/**
+ * Finds the units that a change affects, by building those that it can reach in base and head. A unit is affected if its deployer object
+ * or its rendering differs. If the rendering is only partly known, a changed input is enough.
+ */
+import path from "node:path";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
+import { createDeclaredUnit, getUnitEntryFile } from "../../repository/catalog/units.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { getSettingsObjectKeys } from "../../repository/deployers/registry.ts";
+import { isWithin } from "../../io/files/findFiles.ts";
+import { formatKindNamespaceName } from "../../io/files/index/indexedFile.ts";
+import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
+import { projectConfigName } from "../../io/files/projectConfig.ts";
+import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
+import { type BuildRecords, createBuildRecords } from "./buildRecords.ts";
+import { createFileClosure, createTextLoader, type FileClosure, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";
+import {
+  haveOtherComments,
+  haveOtherOutput,
+  isPartlyKnown,
+  listChangedReferences,
+  listChangedVariables,
+  usesVariable,
+} from "./compareBuilds.ts";
+import { findFormerRelease, matchMovedUnits } from "./movedUnits.ts";
+import { findReach, isReferenceable, listDifferingObjects, printDeclaration } from "./reach.ts";
+import { type BaseGap, createUnreadableInputFinder } from "./unreadableInputs.ts";
+import { findUnusedValues } from "./unusedValues.ts";
+
+export interface UnitChanges {
+  readonly affectedIds: ReadonlySet<string>;
+  /** The units of the base that their parent no longer applies. Their files may still be there, and look like an unaffected unit. */
+  readonly droppedIds: ReadonlySet<string>;
+  /** Returns the unit of the base that a unit of the head continues; undefined if the change adds it. */
+  findFormerUnit(unit: ApplyUnit): ApplyUnit | undefined;
+  /** Returns the unit of the head that continues one of the base; undefined if the change removes it. */
+  findSuccessor(former: ApplyUnit): ApplyUnit | undefined;
+  /** Returns the unit of the head that applies this one's deployer object, if the change reaches that. */
+  findParent(unit: ApplyUnit): ApplyUnit | undefined;
+  /** Whether a unit of the head continues one of kubectl whose files were at another path. */
+  isMoved(unit: ApplyUnit): boolean;
+  /** Whether the unit's deployer object or its `.field-ownership.yaml` differs from the base. */
+  findChangedSetting(unit: ApplyUnit): "declaration" | "configuration" | undefined;
+  readonly records: BuildRecords;
+  /** Finds an input of a unit, of the base or the head, that cannot be read in the base. */
+  findUnreadableInput(unit: ApplyUnit): Promise<BaseGap | undefined>;
+}
+
+interface UnitPair {
+  readonly unit: ApplyUnit;
+  readonly former: ApplyUnit | undefined;
+  /** False if the units hold their deployer objects as written, which a parent's build may change. */
+  readonly isAsBuilt: boolean;
+  /** Set if its parent did not apply its deployer object in the base. */
+  readonly isNewChild?: boolean;
+}
+
+interface Comparison {
+  readonly isAffected: boolean;
+  /** Such a unit fails whatever its project allows. */
+  readonly failsToBuild: boolean;
+  readonly children: readonly UnitPair[];
+  /** The changed objects that other units may refer to. */
+  readonly changedObjects: readonly Value[];
+  readonly changedVariables: readonly string[];
+}
+
+export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
+  const { head, base, revision } = sides;
+  await head.indexFiles(revision.changedFiles);
+  await base.indexFiles(revision.changedFiles.map((file) => toMountPath(revision, file)));
+  const loadTexts = createTextLoader(sides);
+  const changed = createFileClosure(sides, loadTexts);
+  await changed.add(revision.changedFiles);
+  const reach = await findReach(sides, changed, loadTexts);
+  await addUnitsWithoutInputs(sides);
+
+  const configFolders = revision.changedFiles.flatMap((file) => (path.basename(file) === projectConfigName ? path.dirname(file) : []));
+  const isReconfigured = (unit: ApplyUnit): boolean =>
+    configFolders.some((folder) => [unit.declaredAt.file, ...listUnitPaths(unit, revision.root)].some((file) => isWithin(file, folder)));
+  const pairsById = new Map<string, UnitPair>();
+  const parentIdsById = new Map<string, string>();
+  const droppedIds = new Set<string>();
+  const findUnreadableInput = createUnreadableInputFinder(sides, loadTexts);
+  const unreadableInputsById = new Map<string, BaseGap>();
+  const findFormerKubectlUnit = createKubectlUnitMatcher(sides);
+  const movedUnitsById = matchMovedUnits(sides, findFormerKubectlUnit);
+  const findFormerUnit = (unit: ApplyUnit): ApplyUnit | undefined =>
+    pairsById.get(unit.id)?.former ??
+    base.selections.get(unit.id)?.unit ??
+    findFormerKubectlUnit(unit) ??
+    movedUnitsById.get(unit.id) ??
+    findFormerRelease(sides, unit) ??
+    findFormerOfLiveUnit(base, unit);
+  const records = await createBuildRecords(sides);
+
+  /** A parent outside the run is not visited, although its patches change the unit. */
+  const hasReachedOuterParent = ({ parent }: ApplyUnit): boolean =>
+    listUnitAndAncestors(parent).some((ancestor) => !head.selections.has(ancestor.id) && reach.includes(ancestor));
+  const needsComparison = ({ unit, former }: UnitPair): boolean =>
+    former === undefined ||
+    isRedeclared(former, unit) ||
+    isReconfigured(unit) ||
+    reach.includes(unit) ||
+    reach.includes(former) ||
+    hasReachedOuterParent(unit) ||
+    hasChangedProject(unit);
+
+  /** A project decides what its Applications may sync, which no rendering shows. */
+  function hasChangedProject({ deployer }: ApplyUnit): boolean {
+    const project = deployer && getSettingsObjectKeys({ ...deployer, namespace: "" }).project;
+    return project !== undefined && reach.hasChanged(`${project.kind} ${project.name}`);
+  }
+
+  /** Helm values from a Secret are never read, so only its name tells. */
+  const hasChangedSecret = ({ declaration }: ApplyUnit): boolean =>
+    declaration?.references?.some((reference) => reference.startsWith("Secret ") && reach.hasChanged(reference)) === true;
+
+  function pairChildren(after: BuiltUnit, before: BuiltUnit | undefined): readonly UnitPair[] {
+    const formerChildren = new Map(before?.children.flatMap((child) => [child.id, getIdentity(child)].map((key) => [key, child] as const)));
+    return after.children.map((unit) => {
+      // A deployer object that moves to another file gets another ID.
+      const formerChild = formerChildren.get(unit.id) ?? formerChildren.get(getIdentity(unit));
+      const isNewChild = formerChild === undefined && before !== undefined && after.rendered !== undefined && before.rendered !== undefined;
+      const pair = { unit, former: formerChild ?? findFormerUnit(unit), isAsBuilt: true, isNewChild };
+      pairsById.set(unit.id, pair);
+      parentIdsById.set(unit.id, after.selection.unit.id);
+      return pair;
+    });
+  }
+
+  async function compare({ unit, former, isAsBuilt }: UnitPair): Promise<Comparison> {
+    const buildFormer = (): Promise<BuiltUnit> | undefined => former && buildUnit(base, getOrAddSelection(base, former));
+    const isKnownToDiffer =
+      isReconfigured(unit) || (former === undefined ? !standsForFiles(unit) : isAsBuilt && isRedeclared(former, unit));
+    const [after, builtFormer] = await Promise.all([
+      buildUnit(head, getOrAddSelection(head, unit)),
+      isKnownToDiffer ? undefined : buildFormer(),
+    ]);
+    // Other units take their values only from a parent, but their project from anywhere.
+    const listReferenceable = (built: BuiltUnit | undefined): readonly Value[] =>
+      (built?.rendered?.rendering.objects ?? [])
+        .map(({ value }) => value)
+        .filter((value) => (after.children.length > 0 ? isReferenceable(value) : stringAt(value, "kind") === "AppProject"));
+    // A unit that is known to differ is built in the base only to tell which other units do.
+    const before = builtFormer ?? (after.children.length + listReferenceable(after).length > 0 ? await buildFormer() : undefined);
+    const children = pairChildren(after, before);
+    const keptIds = new Set(children.map((child) => child.former?.id));
+    const droppedChildren = before?.children.filter(({ id }) => !keptIds.has(id)) ?? [];
+    if (after.rendered?.rendering.refusal === undefined) for (const { id } of droppedChildren) droppedIds.add(id);
+    const [was, is] = [before?.rendered, after.rendered];
+    const references = was && is ? listChangedReferences(was, is) : [];
+    const changedVariables = listChangedVariables(references);
+    const changedObjects = listDifferingObjects(listReferenceable(before), listReferenceable(after));
+
+    async function differs(formerUnit: ApplyUnit): Promise<boolean> {
+      if (droppedChildren.length > 0) return true;
+      if (was === undefined || is === undefined) return was !== is || hasChangedInput(sides, changed, unit, formerUnit);
+      if (!isAsBuilt && isRedeclared(was.unit, is.unit)) return true;
+      if (haveOtherOutput(was, is, revision) || haveOtherComments(was, is, revision)) return true;
+      if (is.rendering.objects.some(({ value }) => usesVariable(value, changedVariables))) return true;
+      if ((await findUnusedValues(is, was)).length > 0) return true;
+      // The controller may get the new files before an object that it looks up, although both together render as before.
+      if (!isPartlyKnown(is.rendering)) return references.length > 0 && hasChangedInput(sides, changed, is.unit, was.unit);
+      return references.length > 0 || hasChangedSecret(is.unit) || (!is.isPinned && hasChangedInput(sides, changed, is.unit, was.unit));
+    }
+    const unreadableInput = await findUnreadableInput(unit, former ?? unit, is?.rendering.files);
+    if (unreadableInput !== undefined) unreadableInputsById.set(unit.id, unreadableInput);
+    const isAffected = isKnownToDiffer || unreadableInput !== undefined || (await differs(former ?? unit));
+    records.add({ after, before, former, isAffected });
+    return { isAffected, failsToBuild: is?.rendering.refusal?.failure !== undefined, children, changedObjects, changedVariables };
+  }
+
+  const comparisonsById = new Map<string, Promise<Comparison>>();
+  const affectedIds = new Set<string>();
+  const changedObjects: Value[] = [];
+  async function visit(pair: UnitPair): Promise<readonly UnitPair[]> {
+    const { isAffected, children, changedVariables, ...comparison } = await getOrCompute(comparisonsById, pair.unit.id, () =>
+      compare(pair),
+    );
+    if (isAffected || (hasChangedProject(pair.unit) && !comparison.failsToBuild)) affectedIds.add(pair.unit.id);
+    for (const { unit, isNewChild } of children)
+      if (isNewChild || usesVariable(unit.declaration?.value ?? null, changedVariables)) affectedIds.add(unit.id);
+    changedObjects.push(...comparison.changedObjects);
+    return children.filter((child) => affectedIds.has(child.unit.id) || needsComparison(child));
+  }
+
+  const indexLevel = (level: readonly UnitPair[]): Promise<unknown> =>
+    Promise.all([head.index(level.map(({ unit }) => unit)), base.index(level.flatMap(({ former }) => former ?? []))]);
+  const roots = [...head.selections.values()].map(({ unit }) => ({
+    unit,
+    former: findFormerUnit(unit),
+    isAsBuilt: unit.parent === undefined,
+  }));
+  // A build can change an object that no changed file holds. The units that refer to it are then visited in another round.
+  do {
+    // Parents go first, so that their children are compared as built.
+    const reachedRoots = roots.filter((root) => needsComparison(root) && !isAbandoned(sides, changed, root));
+    await traverseUnits(
+      reachedRoots.filter(({ isAsBuilt }) => isAsBuilt),
+      indexLevel,
+      visit,
+    );
+    await traverseUnits(reachedRoots.map((pair) => pairsById.get(pair.unit.id) ?? pair).filter(needsComparison), indexLevel, visit);
+  } while (await reach.addChangedObjects(changedObjects.splice(0)));
+  const successorsById = new Map([...head.selections.values()].map(({ unit }) => [(findFormerUnit(unit) ?? unit).id, unit]));
+  return {
+    affectedIds,
+    droppedIds,
+    findFormerUnit,
+    findSuccessor: ({ id }) => successorsById.get(id),
+    findParent: ({ id }) => head.selections.get(parentIdsById.get(id) ?? "")?.unit,
+    isMoved: ({ id }) => movedUnitsById.has(id),
+    findChangedSetting(unit) {
+      const { unit: built = unit, former = findFormerUnit(unit) } = pairsById.get(unit.id) ?? {};
+      if (former !== undefined && isRedeclared(former, built)) return "declaration";
+      return isReconfigured(unit) ? "configuration" : undefined;
+    },
+    records,
+    findUnreadableInput: async (unit) => unreadableInputsById.get(unit.id) ?? findUnreadableInput(unit, unit),
+  };
+}
+
+/** Adds the units that are still declared, in a file or in the cluster, but that no input selects any more because the change deletes their last file. */
+async function addUnitsWithoutInputs({ head, base, revision }: Sides): Promise<void> {
+  const changedFiles = new Set(revision.changedFiles.map((file) => toMountPath(revision, file)));
+  for (const { unit, inputs } of base.selections.values()) {
+    if (head.selections.has(unit.id) || !inputs.some(({ path: file = "" }) => changedFiles.has(file))) continue;
+    const headUnit = head.catalog.findDeployedUnitsNamed(unit.name).find(({ id }) => id === unit.id);
+    const { declaration } = unit;
+    if (headUnit !== undefined) getOrAddSelection(head, headUnit);
+    else if (declaration?.isLive && ![...head.selections.values()].some((other) => other.unit.name === unit.name)) {
+      const { value, objectKey: key, range, file } = declaration;
+      for (const headDeclaration of await head.files.index.readDeclarations({ value, key, range }, toWorkingTreePath(revision, file)))
+        getOrAddSelection(head, createDeclaredUnit({ ...headDeclaration, isLive: true }, [revision.root]));
+    }
+  }
+}
+
+/** A unit of plain manifests is named after its files, and gets another ID when one is added or a kustomization is put beside them. */
+function createKubectlUnitMatcher({ head, base, revision }: Sides): (unit: ApplyUnit) => ApplyUnit | undefined {
+  const listPaths = ({ tool, source }: ApplyUnit): readonly string[] => {
+    if (tool !== "kubectl") return [];
+    if (source.kind === "files") return [...source.files, ...source.files.map((file) => path.dirname(file))];
+    return source.kind === "kustomization" ? [source.folder] : [];
+  };
+  const removedUnits = [...base.selections.values()].flatMap(({ unit }) => (head.selections.has(unit.id) ? [] : unit));
+  const unitsByPath = new Map(removedUnits.flatMap((unit) => listPaths(unit).map((file) => [toWorkingTreePath(revision, file), unit])));
+  return (unit) => listPaths(unit).flatMap((file) => unitsByPath.get(file) ?? [])[0];
+}
+
+/** An Application that the change removes from its parent is still found in the cluster, under another ID. */
+function findFormerOfLiveUnit({ selections }: UnitTree, { declaration, tool, name }: ApplyUnit): ApplyUnit | undefined {
+  if (declaration?.isLive !== true) return undefined;
+  return [...selections.values()].find(({ unit }) => unit.tool === tool && unit.name === name)?.unit;
+}
+
+/** A kustomization that has lost its deployer, or its last overlay, looks like a new one for kubectl, but nothing applies it. */
+function isAbandoned({ base, revision }: Sides, changed: FileClosure, { unit, former }: UnitPair): boolean {
+  if (former !== undefined || unit.tool !== "kubectl" || unit.source.kind !== "kustomization" || unit.deployer !== undefined) return false;
+  const entryFile = getUnitEntryFile(unit);
+  const formerUsers = base.catalog.findUnitsUsing(toMountPath(revision, entryFile));
+  return formerUsers.some(({ id, deployer }) => deployer !== undefined || (id !== unit.id && !changed.files.has(entryFile)));
+}
+
+/** Such a unit need not be new if the base lacks it: the change may only have removed what used its files. */
+function standsForFiles({ source, declaration }: ApplyUnit): boolean {
+  return source.kind === "files" || (source.kind === "unavailable" && declaration === undefined);
+}
+
+function isRedeclared({ declaration: before }: ApplyUnit, { declaration: after }: ApplyUnit): boolean {
+  // A deployer object that was read from the cluster is no part of the change.
+  if (after?.isLive) return false;
+  return (before && printDeclaration(before)) !== (after && printDeclaration(after));
+}
+
+function getIdentity({ tool, name, declaration }: ApplyUnit): string {
+  return [tool, name, formatKindNamespaceName(declaration?.value ?? null)].join(" ");
+}

@@ -1,0 +1,144 @@
+/** What only the base can tell about an affected unit: which of its values lost their effect, and which gaps and findings are old. */
+
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { withNote } from "../ordering/model.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { describeController } from "../../repository/deployers/deployer.ts";
+import { indexObjectKeys } from "../../repository/deployers/inventory.ts";
+import { projectConfigName } from "../../io/files/projectConfig.ts";
+import type { OwnershipService, Plan, PredictedUnit, UnitFinding } from "../../unit/types/plan.ts";
+import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
+import { markPreexisting, mayBePreexisting } from "../../unit/plan/preexisting.ts";
+import { runUnit } from "../../unit/plan/runUnit.ts";
+import { listFindings, willUnitFail } from "../../unit/plan/summary.ts";
+import { toPlan } from "../../unit/plan/toPlan.ts";
+import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
+import { flatMapUnits } from "../planner/concurrency.ts";
+import { planSelectedUnit } from "../planner/planSelection.ts";
+import { getOrAddSelection } from "../selection/unitTree.ts";
+import type { FindClusterView } from "../simulation/simulateBase.ts";
+import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
+import { settleUnchangedUnknowns } from "../simulation/unchangedUnknowns.ts";
+import { accountForFiles } from "./accountForFiles.ts";
+import type { UnitChanges } from "./affectedUnits.ts";
+import { checkApiVersions } from "./apiVersions.ts";
+import { applyBackstop, type BackstopContext } from "./backstop.ts";
+import type { Sides } from "./changedInputs.ts";
+import { listInputChanges } from "./inputChanges.ts";
+import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
+import { markUntouchedGaps } from "./untouchedGaps.ts";
+import { findUnusedValues } from "./unusedValues.ts";
+
+export interface BaseComparison {
+  /** Completes the prediction of a unit, before it is run. */
+  refine(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit>;
+  /** Applies the backstop, and sets `inputChanges` and `isPreexisting`. `hasStates` is `PlanOptions.states`. */
+  completePlan(plan: Plan, hasStates: boolean): Promise<Plan>;
+  accountForFiles: OwnershipService["accountForFiles"];
+}
+
+/** `findClusterView` is set if the base stands in for the cluster. A real cluster may differ from the base, so nothing is old there. */
+export function createBaseComparison(sides: Sides, changes: UnitChanges, findClusterView: FindClusterView | undefined): BaseComparison {
+  const { head, base, revision } = sides;
+  const { affectedIds, findFormerUnit, records } = changes;
+  const valueFindingsById = new Map<string, Promise<readonly UnitFinding[]>>();
+  const renderFormer = (unit: ApplyUnit) => {
+    const former = findFormerUnit(unit);
+    return former && former.source.kind !== "files" ? base.render(former, { trace: "objects" }) : undefined;
+  };
+
+  async function checkValues(unit: ApplyUnit): Promise<readonly UnitFinding[]> {
+    const rendered = await head.render(unit, { trace: "objects" });
+    const drafts = rendered.rendering.probeValues ? await findUnusedValues(rendered, await renderFormer(unit)) : [];
+    return drafts.flatMap(
+      (draft) => createUnitFinding(draft, head.getRuleConfig(draft.file), rendered.rendering.files.get(draft.file)) ?? [],
+    );
+  }
+
+  async function settleUnknowns(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit> {
+    const plan = prediction.gaps.length === 0 ? prediction : markUntouchedGaps(prediction, revision, findClusterView?.(unit).own);
+    const hasUnknowns = plan.gaps.some(({ cause }) => cause === "encrypted") || plan.objects.some(({ action }) => action === "notChecked");
+    const own = hasUnknowns ? findClusterView?.(unit).own : undefined;
+    // With a note, the cluster has an earlier commit than the base.
+    if (own?.outcome !== "built" || own.note !== undefined) return plan;
+    if (unit.source.kind === "files") return settleUnchangedUnknowns(plan, revision, undefined);
+    const [before, after] = await Promise.all([renderFormer(unit), head.render(unit, { trace: "objects" })]);
+    return before === undefined ? plan : settleUnchangedUnknowns(plan, revision, { before, after });
+  }
+
+  /** Lists the objects that differ in any affected unit. It may build units of the base, so it waits until a plan needs it. */
+  async function listAllDifferences(): Promise<readonly ObjectDifference[]> {
+    const units = [...affectedIds].flatMap((id) => head.selections.get(id)?.unit ?? []);
+    return flatMapUnits(units, async (unit) => [...((await records.findVersions(unit))?.differences.values() ?? [])]);
+  }
+  const summarizeChange = memoize(async (_: UnitChanges) => {
+    const differences = await listAllDifferences();
+    const versions = differences.flatMap(({ before, after }) => [...after, ...before]);
+    return {
+      gainedKeys: indexObjectKeys(differences.flatMap(({ before, after }) => (before.length === 0 ? after.map(({ key }) => key) : []))),
+      crd: versions.find(({ key }) => key.kind === "CustomResourceDefinition")?.key,
+    };
+  });
+
+  async function findOtherCause(unit: ApplyUnit, { hasChangedReferences }: ObjectVersions): Promise<string | undefined> {
+    const setting = changes.findChangedSetting(unit);
+    if (setting === "configuration") return `${projectConfigName} changes`;
+    if (setting === "declaration") return `${unit.deployer ? describeController(unit.deployer) : `release ${unit.name}`} changes`;
+    if (hasChangedReferences) return `an object that ${unit.name} refers to changes`;
+    const { crd } = await summarizeChange(changes);
+    return crd && `${formatObjectKey(crd)} changes`;
+  }
+
+  /** With a note, the simulated cluster has an earlier commit than the base. */
+  const standsForBase = (unit: ApplyUnit): boolean => findClusterView !== undefined && findClusterView(unit).own?.note === undefined;
+
+  async function holdAgainstRenderings(plan: Plan, hasStates: boolean, planBase: BackstopContext["planBase"]): Promise<Plan> {
+    const selection = head.selections.get(plan.unit.id);
+    if (selection === undefined || willUnitFail(plan) || isForOtherCluster(plan) || plan.leftOut.some(({ broken }) => broken)) return plan;
+    // A real cluster answers for all that a deployer applies but its hooks, so a further build would seldom add anything.
+    const isAnsweredByCluster =
+      findClusterView === undefined &&
+      plan.unit.tool !== "kubectl" &&
+      plan.objects.every(({ hook, unnamed }) => hook === undefined && unnamed === undefined);
+    if (isAnsweredByCluster && records.needsBaseBuild(plan.unit)) return plan;
+    const versions = await records.findVersions(selection.unit);
+    if (versions === undefined) return plan;
+    const checked = await applyBackstop(plan, versions, {
+      sides,
+      hasStates,
+      isSimulated: standsForBase(plan.unit),
+      isNewUnit: findFormerUnit(plan.unit) === undefined,
+      isWhole: selection.isWhole,
+      isMoved: async (key) => (await summarizeChange(changes)).gainedKeys.has(key),
+      findOtherCause: () => findOtherCause(plan.unit, versions),
+      planBase,
+    });
+    return [...new Set(checked.unapplied?.map(({ note }) => note))].reduce(withNote, checked);
+  }
+
+  return {
+    async refine(unit, prediction) {
+      if (!affectedIds.has(unit.id) || prediction.placement?.runsHere === false) return prediction;
+      const versions = findClusterView && prediction.objects.length > 0 ? await records.findVersions(unit) : undefined;
+      const settled = await settleUnknowns(unit, prediction);
+      const plan = versions === undefined ? settled : await checkApiVersions(settled, versions, head);
+      if (plan.unit.source.kind !== "chart" || plan.objects.length === 0) return plan;
+      return { ...plan, findings: [...plan.findings, ...(await getOrCompute(valueFindingsById, unit.id, () => checkValues(unit)))] };
+    },
+    async completePlan(ownPlan, hasStates) {
+      const former = findFormerUnit(ownPlan.unit);
+      const planBase = memoize(async ({ unit }: Plan): Promise<Plan | undefined> => {
+        if (findClusterView === undefined || former === undefined) return undefined;
+        const selection = getOrAddSelection(base, former);
+        return toPlan(runUnit((await planSelectedUnit(withSimulatedCluster(base, selection, findClusterView(unit)), selection, {})).plan));
+      });
+      const inputChanges = await listInputChanges(sides, ownPlan);
+      const withInputs = inputChanges.length === 0 ? ownPlan : { ...ownPlan, inputChanges };
+      const plan = await holdAgainstRenderings(withInputs, hasStates, () => planBase(ownPlan));
+      const basePlan = listFindings([plan]).some(mayBePreexisting) ? await planBase(ownPlan) : undefined;
+      return basePlan === undefined ? plan : markPreexisting(plan, basePlan);
+    },
+    accountForFiles: (request) => accountForFiles(sides, changes, request),
+  };
+}

@@ -1,0 +1,75 @@
+/** Judges a changed `apiVersion` without a cluster. The simulated one serves every version, and converts an object by renaming it. */
+import { asMap, withEntry } from "../../../shared/fieldpath/value.ts";
+import { bundledKubernetesVersion, isBuiltInKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
+import { getApiGroup } from "../../../shared/schema/kindNames.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import type { PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { createObjectFinding, withFinding } from "../../unit/plan/linkedObjects.ts";
+import { unknownKind } from "../../checks/rules/validity/unknownKind.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+import type { ObjectVersion, ObjectVersions } from "./objectVersions.ts";
+import { withRenderedDiff } from "./renderedDiff.ts";
+
+export async function checkApiVersions(plan: PredictedUnit, { differences }: ObjectVersions, head: UnitTree): Promise<PredictedUnit> {
+  const objects: PlannedObject[] = [];
+  for (const planned of plan.objects) {
+    const difference = planned.removal === undefined ? differences.get(getObjectId(planned.object)) : undefined;
+    const [before, after] = [difference?.before.at(-1), difference?.after.at(-1)];
+    const isSame = after === undefined || before?.key.apiVersion === after.key.apiVersion;
+    objects.push(isSame ? planned : await checkApiVersion(planned, before, after, head));
+  }
+  return { ...plan, objects };
+}
+
+async function checkApiVersion(
+  planned: PlannedObject,
+  before: ObjectVersion | undefined,
+  after: ObjectVersion,
+  { files, getRuleConfig }: UnitTree,
+): Promise<PlannedObject> {
+  const { apiVersion, kind } = after.key;
+  const { restartsPods: _, ...withoutRestart } = planned;
+  // A prediction for a version that is not served compares with the wrong schema.
+  const unpredicted = withRenderedDiff(withoutRestart, before, after, { hasStates: planned.states !== undefined });
+  const report = (statement: Parameters<typeof createObjectFinding>[2]) =>
+    createObjectFinding(planned, unknownKind, statement, getRuleConfig(planned.file));
+
+  const servedVersion = findBuiltInReplacement(after.key);
+  if (servedVersion !== undefined) {
+    // The cluster may be older or newer than the bundled schemas.
+    const detail = `Kubernetes ${bundledKubernetesVersion} has no kind ${kind} at ${apiVersion}`;
+    const advice = `Use ${servedVersion}`;
+    const notChecked = { cause: "no-schema", reason: detail, nextStep: advice } as const;
+    const unchecked: PlannedObject = { ...unpredicted, action: "notChecked", verdict: "undecided", notChecked, notJudged: [detail] };
+    return planned.action === "fail"
+      ? planned
+      : withFinding(unchecked, report({ severity: "warning", verdict: "possiblyFails", detail, advice }));
+  }
+  if (before === undefined) return planned;
+  const findKind = async (version: string) => files.findKindInExplicitCrds(version, kind) ?? (await files.findCustomKind(version, kind));
+  const [formerKind, currentKind] = isBuiltInKind(after.key) ? [] : [await findKind(before.key.apiVersion), await findKind(apiVersion)];
+  if (formerKind === undefined || formerKind.isExample || (currentKind !== undefined && !currentKind.isUnserved))
+    return withFormerVersion(planned, before.key.apiVersion);
+  const detail = `the CRD of ${kind} in this repository does not serve ${apiVersion}`;
+  const finding = report({ verdict: "fails", detail, advice: `Add that version to the CRD, or keep ${before.key.apiVersion}` });
+  return finding === undefined ? planned : withFinding(unpredicted, finding);
+}
+
+/** Returns the served version of a built-in kind, if the key has another. */
+function findBuiltInReplacement(key: ObjectKey): string | undefined {
+  if (isBuiltInKind(key)) return undefined;
+  const group = getApiGroup(key.apiVersion);
+  const isSameKind = ({ apiVersion, kind }: Pick<ObjectKey, "apiVersion" | "kind">): boolean =>
+    kind === key.kind && (group === "extensions" || getApiGroup(apiVersion) === group);
+  const versions = listBundledKinds().flatMap((candidate) => (isSameKind(candidate) ? candidate.apiVersion : []));
+  return versions.findLast((version) => /v\d+$/.test(version)) ?? versions.at(-1);
+}
+
+/** Makes the diff show the change of the version. */
+function withFormerVersion(planned: PlannedObject, apiVersion: string): PlannedObject {
+  const { states } = planned;
+  if (states?.before === undefined) return planned;
+  const before = { ...states.before, object: withEntry(asMap(states.before.object), "apiVersion", apiVersion) };
+  return { ...planned, states: { ...states, before } };
+}

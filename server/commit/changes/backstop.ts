@@ -1,0 +1,161 @@
+/**
+ * Holds a finished plan against the renderings of base and head, whatever the prediction has missed. Invariants: an object whose rendering
+ * differs is never silently unchanged or absent, and one whose rendering is equal changes only for a named cause.
+ */
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { readHookEvents } from "../../../shared/manifest/helmMetadata.ts";
+import { formatList, formatObjectKey, pluralize } from "../../../shared/ownership/words.ts";
+import { withNote } from "../ordering/model.ts";
+import { locateFileStart } from "../../repository/deployers/applyUnit.ts";
+import { startsNothing } from "../../repository/deployers/deployer.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import type { Plan, PlannedObject, UnappliedChange } from "../../unit/types/plan.ts";
+import { ignoredEdit } from "../../checks/rules/deployment/ignoredEdit.ts";
+import type { ObjectDifference, ObjectVersion, ObjectVersions } from "./objectVersions.ts";
+import { settleRedefinedObjects } from "./redefinedObjects.ts";
+import { type RemovalContext, reportRemovedObjects } from "./removedObjects.ts";
+import { isStoredAlike, toUnchanged, withRenderedDiff } from "./renderedDiff.ts";
+
+export interface BackstopContext extends RemovalContext {
+  /** Whether the base lacks the unit. */
+  readonly isNewUnit: boolean;
+  /** Names what else in the change can alter an object, as a clause. */
+  findOtherCause(): Promise<string | undefined>;
+  /** Plans the base against itself. What that changes is no effect of the change. */
+  planBase(): Promise<Plan | undefined>;
+}
+
+export async function applyBackstop(plan: Plan, versions: ObjectVersions, context: BackstopContext): Promise<Plan> {
+  const { isSimulated, sides } = context;
+  const withoutRedefinitions = isSimulated ? settleRedefinedObjects(plan, versions, sides.revision.root, context) : plan;
+  const withDifferences = await reportRemovedObjects(showDifferingObjects(withoutRedefinitions, versions, context), versions, context);
+  // A real cluster may differ from the base, so an equal rendering proves nothing there.
+  return isSimulated ? settleEqualObjects(withDifferences, versions, context) : withDifferences;
+}
+
+const unpredictedEdit = {
+  cause: "unsupported",
+  reason: "its manifest changed, but no effect on the object could be predicted",
+  nextStep: "Read its diff, or check it against the cluster",
+} as const;
+
+function showDifferingObjects(plan: Plan, { differences }: ObjectVersions, context: BackstopContext): Plan {
+  const sentObjects = plan.objects.filter(({ removal }) => removal === undefined);
+  const entriesById = groupBy(sentObjects, ({ object }) => getObjectId(object));
+  const replacements = new Map<PlannedObject, PlannedObject>();
+  const [missingObjects, unapplied] = [[] as PlannedObject[], [] as UnappliedChange[]];
+  const filesWithGaps = new Set([...plan.gaps, ...plan.outOfScope].map(({ file }) => file));
+
+  function showSentObject(entries: readonly PlannedObject[], difference: ObjectDifference): void {
+    const [planned, before, after] = [entries.at(-1), difference.before.at(-1), difference.after.at(-1)];
+    if (planned === undefined || after === undefined) return;
+    const show = (changes: Partial<PlannedObject>): void =>
+      void replacements.set(planned, withRenderedDiff({ ...planned, ...changes }, before, after, context));
+    if (planned.action === "notChecked" && planned.states?.after === undefined) show({});
+    if (before === undefined || entries.some(({ action }) => action !== "unchanged") || isStoredAlike(before, after)) return;
+    if (isKnownToBeLeftAlone(planned)) unapplied.push({ object: planned.object, file: planned.file, change: "edited" });
+    else if (before.key.apiVersion !== after.key.apiVersion && planned.schemaSource !== "deduced")
+      show({ action: "update", verdict: "changes" });
+    else show({ action: "notChecked", verdict: "undecided", notChecked: unpredictedEdit, notJudged: [unpredictedEdit.reason] });
+  }
+
+  function showMissingObject(before: ObjectVersion | undefined, after: ObjectVersion): void {
+    const { key: object, file = plan.unit.declaredAt.file } = after;
+    const isIdleHook = plan.unit.source.kind === "chart" && readHookEvents(after.value) !== undefined;
+    if (isIdleHook || after.extra === "crd") {
+      if (context.isNewUnit || (before === undefined ? !isIdleHook : isStoredAlike(before, after))) return;
+      const note = isIdleHook
+        ? `the hook ${formatObjectKey(object)} ${before ? "changed" : "is new"}, and this upgrade does not run it`
+        : `${formatObjectKey(object)} changed in the chart's crds folder, which this upgrade does not apply`;
+      unapplied.push({ object, file, change: "edited", note });
+    } else if (!filesWithGaps.has(file)) {
+      const planned: PlannedObject = { object, action: "notChecked", notChecked: unpredictedEdit, findings: [], ...locateFileStart(file) };
+      missingObjects.push(withRenderedDiff(planned, before, after, context));
+    }
+  }
+
+  for (const [id, difference] of differences) {
+    const [entries = [], after] = [entriesById.get(id), difference.after.at(-1)];
+    if (after === undefined) continue;
+    // A first install runs hooks that an upgrade does not, and shows them as new objects.
+    if (after.extra === "idleHook" && entries.length > 0) continue;
+    if (entries.some(isSentAnew)) {
+      for (const [index, planned] of entries.entries())
+        replacements.set(planned, showHook(plan, planned, difference.after[index] ?? after, difference.before, context));
+    } else if (context.isSimulated && entries.length > 0) showSentObject(entries, difference);
+    else if (context.isWhole && (context.isSimulated || after.extra === "idleHook")) showMissingObject(difference.before.at(-1), after);
+  }
+  const objects = [...plan.objects.map((planned) => replacements.get(planned) ?? planned), ...missingObjects];
+  return unapplied.length === 0 ? { ...plan, objects } : { ...plan, objects, unapplied };
+}
+
+/** Whether the object is a hook or has a generated name, so that it is not compared with a live one. */
+function isSentAnew({ hook, unnamed, action }: PlannedObject): boolean {
+  return hook !== undefined || (unnamed !== undefined && action === "create");
+}
+
+function isKnownToBeLeftAlone({ findings, applier }: PlannedObject): boolean {
+  return findings.some(({ code }) => code === ignoredEdit.code) || (applier?.decided === false && applier.isExempt === true);
+}
+
+/** Counts a new or edited hook, and gives it the diff against the base. */
+function showHook(
+  { decision }: Plan,
+  planned: PlannedObject,
+  after: ObjectVersion,
+  candidates: readonly ObjectVersion[],
+  context: BackstopContext,
+): PlannedObject {
+  const getPrefix = ({ value }: ObjectVersion): string | undefined => stringAt(value, "metadata", "generateName");
+  const before = candidates.findLast((candidate) => candidate.extra === undefined && getPrefix(candidate) === getPrefix(after));
+  if (before !== undefined && isStoredAlike(before, after)) return context.isSimulated ? settleHook(planned) : planned;
+  if (planned.hook?.isCounted || planned.action === "notChecked") return withRenderedDiff(planned, before, after, context);
+  const waits = startsNothing(decision) && planned.fate?.when !== "later";
+  const counted: PlannedObject = {
+    ...planned,
+    action: planned.action === "replace" ? "replace" : before === undefined ? "create" : "update",
+    ...(planned.hook && { hook: { isCounted: true } }),
+    ...(waits && { fate: { when: "later", cause: "in-sync" } }),
+  };
+  return withRenderedDiff(counted, before, after, context);
+}
+
+function settleHook(planned: PlannedObject): PlannedObject {
+  const { hook, action } = planned;
+  if (hook?.isCounted || action === "unchanged" || action === "notChecked") return planned;
+  return { ...toUnchanged(planned), ...(hook && { hook: { ...hook, runsAgain: true } }) };
+}
+
+const unexplainedChange = {
+  cause: "unknown-input",
+  reason: "it is predicted to change, although its manifest does not",
+  nextStep: "Check it against the cluster",
+} as const;
+
+/** A failure is left alone: its finding names the cause, and an error counts even if the base had it. */
+async function settleEqualObjects(plan: Plan, versions: ObjectVersions, context: BackstopContext): Promise<Plan> {
+  const replacements = new Map<PlannedObject, PlannedObject>();
+  const causedNames: string[] = [];
+  let baseActions: ReadonlySet<string> | undefined;
+  const describeAction = ({ action, object }: PlannedObject): string => `${action} ${getObjectId(object)}`;
+  for (const planned of plan.objects) {
+    const { action, object, file, removal, handover, findings } = planned;
+    const equality = removal === undefined && action !== "unchanged" ? versions.findEquality(object, file) : undefined;
+    if (equality === undefined) continue;
+    // An object with a generated name is really created by every apply, which is no effect of this change.
+    if (isSentAnew(planned)) replacements.set(planned, settleHook(planned));
+    else if (equality !== "certain" || handover !== undefined || !["create", "update", "replace"].includes(action)) continue;
+    else if ((await context.findOtherCause()) !== undefined) causedNames.push(...(findings.length === 0 ? [formatObjectKey(object)] : []));
+    else {
+      baseActions ??= new Set((await context.planBase())?.objects.map(describeAction));
+      if (baseActions.has(describeAction(planned))) replacements.set(planned, toUnchanged(planned));
+      else if (findings.length === 0)
+        replacements.set(planned, { ...planned, action: "notChecked", verdict: "undecided", notChecked: unexplainedChange });
+    }
+  }
+  const settled = { ...plan, objects: plan.objects.map((planned) => replacements.get(planned) ?? planned) };
+  if (causedNames.length === 0) return settled;
+  const verb = pluralize(causedNames.length, "changes", "change");
+  return withNote(settled, `${formatList(causedNames)} ${verb} only because ${await context.findOtherCause()}`);
+}

@@ -1,0 +1,113 @@
+/** Keeps what the comparison of each unit's two builds has shown, so that neither is needed again: its changed inputs and objects. */
+import path from "node:path";
+import { getOrCompute, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { listFolderAndAncestors, toSlashes } from "../../io/files/findFiles.ts";
+import { toWorkingTreePath } from "../../io/files/mounts.ts";
+import { type BuiltUnit, buildUnit, getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";
+import { indexLinks, type Sides } from "./changedInputs.ts";
+import { type ObjectVersions, pairObjects } from "./objectVersions.ts";
+
+interface ComparedBuilds {
+  readonly after: BuiltUnit;
+  /** Undefined if the unit is new, or is known to differ without a build of the base. */
+  readonly before: BuiltUnit | undefined;
+  readonly former: ApplyUnit | undefined;
+  readonly isAffected: boolean;
+}
+
+export interface BuildRecords {
+  add(builds: ComparedBuilds): void;
+  /** Lists a changed file's path, and those through which links lead to it. */
+  listPaths(changedFile: string): readonly string[];
+  /** Lists the units of the head whose build, on either side, has read a changed file. */
+  listReaders(changedFile: string): readonly ApplyUnit[];
+  /** Whether a unit's builds may not show all that it reads. Undefined if it was not built. */
+  mayReadMore(unit: ApplyUnit): boolean | undefined;
+  /** Whether a unit is built from a tag or commit, which the changed files are no part of. */
+  isPinned(unit: ApplyUnit): boolean;
+  /** Whether `findVersions` would have to build the unit in the base. */
+  needsBaseBuild(unit: ApplyUnit): boolean;
+  /** Pairs the objects of an affected unit. Undefined if a side has no rendering. */
+  findVersions(unit: ApplyUnit): Promise<ObjectVersions | undefined>;
+}
+
+export async function createBuildRecords(sides: Sides): Promise<BuildRecords> {
+  const { head, base, revision } = sides;
+  const linksByTarget = await indexLinks(revision);
+  const listPaths = (file: string): readonly string[] => [
+    file,
+    ...(linksByTarget.size === 0 ? [] : listFolderAndAncestors(file)).flatMap((target) =>
+      (linksByTarget.get(target) ?? []).map((link) => path.join(link, path.relative(target, file))),
+    ),
+  ];
+  const changedFilesByPath = groupByEachKey(revision.changedFiles, listPaths);
+  const readersByFile = new Map<string, Set<ApplyUnit>>();
+  const mayReadMoreById = new Map<string, boolean>();
+  const pinnedIds = new Set<string>();
+  const versionsById = new Map<string, Promise<ObjectVersions | undefined>>();
+  const unbuiltFormersById = new Map<string, ApplyUnit>();
+
+  function recordReads(tree: UnitTree, { selection, rendered }: BuiltUnit, reader: ApplyUnit): void {
+    const files = rendered ? rendered.rendering.files.keys() : selection.inputs.map(({ name, path = name }) => path);
+    for (const file of files) {
+      const changedFiles = changedFilesByPath.get(toWorkingTreePath(revision, file));
+      if (changedFiles === undefined) continue;
+      const isPlain = selection.unit.source.kind === "files";
+      if (rendered ? isRenderedFrom(rendered, file) : !isPlain || isManifest(tree, file))
+        for (const changedFile of changedFiles) getOrCompute(readersByFile, changedFile, () => new Set()).add(reader);
+    }
+  }
+
+  async function pairWithUnbuiltFormer(unit: ApplyUnit): Promise<ObjectVersions | undefined> {
+    const former = unbuiltFormersById.get(unit.id);
+    if (former === undefined) return undefined;
+    const [before, after] = await Promise.all([
+      buildUnit(base, getOrAddSelection(base, former)),
+      buildUnit(head, getOrAddSelection(head, unit)),
+    ]);
+    return pairObjects(sides, before, after);
+  }
+
+  return {
+    add({ after, before, former, isAffected }) {
+      const { unit } = after.selection;
+      const lacksFormer = former !== undefined && before === undefined;
+      if (after.rendered?.isPinned) pinnedIds.add(unit.id);
+      recordReads(head, after, unit);
+      if (before !== undefined) recordReads(base, before, unit);
+      mayReadMoreById.set(unit.id, lacksFormer || mayReadMore(after) || (before !== undefined && mayReadMore(before)));
+      if (lacksFormer) unbuiltFormersById.set(unit.id, former);
+      else if (isAffected) versionsById.set(unit.id, Promise.resolve(pairObjects(sides, before, after)));
+    },
+    listPaths,
+    listReaders: (file) => [...(readersByFile.get(file) ?? [])],
+    mayReadMore: ({ id }) => mayReadMoreById.get(id),
+    isPinned: ({ id }) => pinnedIds.has(id),
+    needsBaseBuild: ({ id }) => unbuiltFormersById.has(id),
+    findVersions: (unit) => getOrCompute(versionsById, unit.id, () => pairWithUnbuiltFormer(unit)),
+  };
+}
+
+function mayReadMore({ selection, rendered }: BuiltUnit): boolean {
+  if (rendered === undefined) return selection.unit.source.kind !== "files";
+  return rendered.rendering.refusal !== undefined || (rendered.rendering.leftOut ?? []).length > 0;
+}
+
+/** Whether an input of a unit of plain manifests holds objects. A recursive search also finds other YAML. */
+export function isManifest({ files, inputTexts }: UnitTree, file: string): boolean {
+  return files.getRole(file).kind === "manifest" && couldBeManifest(inputTexts.get(file) ?? "");
+}
+
+const chartPartPattern = /^(?:(?:templates|crds|charts)\/|(?:Chart|values|requirements)\.(?:yaml|lock|schema\.json)$|\.\.\/)/;
+
+/** Helm loads every file of a chart's folder, also the values that only another release takes. */
+function isRenderedFrom({ release, rendering }: RenderedUnit, file: string): boolean {
+  if (release === undefined || !path.isAbsolute(release.chart) || release.values.includes(file)) return true;
+  const name = toSlashes(path.relative(release.chart, file));
+  if (chartPartPattern.test(name)) return true;
+  const isTemplate = (other: string): boolean => other.split(path.sep).includes("templates");
+  return !/^values\b/.test(name) && [...rendering.files].some(([other, text]) => isTemplate(other) && text.includes(".Files"));
+}

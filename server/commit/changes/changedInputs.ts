@@ -1,0 +1,189 @@
+/** Follows changed files through the repository's indexes, in base and head, to the folders that they are part of. Nothing is rendered. */
+import path from "node:path";
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import { isList, isMap, listScalars, stringAt, stringsAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
+import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { hasKustomization } from "../../repository/deployers/sourceFolders.ts";
+import { isWithin, listFolderAndAncestors } from "../../io/files/findFiles.ts";
+import { joinWithin, pathExists } from "../../io/files/git/repository.ts";
+import type { Revision } from "../../io/files/git/revision.ts";
+import { kustomizationNames } from "../../io/files/index/kustomization.ts";
+import { listDeclaredPaths } from "../../io/files/index/repositoryIndex.ts";
+import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
+import { findStats, resolveRealPath } from "../../io/files/regularFile.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+
+/** The two sides of a change. Unless stated otherwise, paths are those of the working tree. */
+export interface Sides {
+  readonly head: UnitTree;
+  readonly base: UnitTree;
+  readonly revision: Revision;
+}
+
+/** A set of files that also holds each kustomization and chart that includes one of them. */
+export interface FileClosure {
+  readonly files: ReadonlySet<string>;
+  add(files: Iterable<string>): Promise<void>;
+  /** Whether the path is one of the files, or a folder around one. */
+  covers(target: string): boolean;
+  /** Set once a whole folder is among the files, such as a link to one or a submodule. The indexes do not tell what includes its files. */
+  hasFolder(): boolean;
+}
+
+/** Loads the texts of the working tree's YAML and JSON files, by path. */
+export type LoadTexts = () => Promise<ReadonlyMap<string, string>>;
+
+export function createTextLoader({ head, revision: { root } }: Sides): LoadTexts {
+  async function loadTexts(): Promise<ReadonlyMap<string, string>> {
+    const repository = await head.files.index.getRepository(path.join(root, ".git"));
+    const texts = new Map<string, string>();
+    for (const name of await repository.listFiles()) {
+      const file = path.join(root, name);
+      texts.set(file, head.inputTexts.get(file) ?? (await repository.readText(file)) ?? "");
+    }
+    return texts;
+  }
+  let texts: ReturnType<LoadTexts> | undefined;
+  return () => (texts ??= loadTexts());
+}
+
+/** Lists the folders of the kustomizations that include a file, in base or head. */
+export function listIncludingFolders({ head, base, revision }: Sides, file: string): readonly string[] {
+  const baseFolders = base.files.index.listIncludingFolders(toMountPath(revision, file));
+  return [...head.files.index.listIncludingFolders(file), ...baseFolders.map((folder) => toWorkingTreePath(revision, folder))];
+}
+
+/** `listDependents` names further files that belong to the closure if a path in it, or a folder around one, does. */
+export function createFileClosure(
+  sides: Sides,
+  loadTexts: LoadTexts,
+  listDependents: (target: string) => readonly string[] = () => [],
+): FileClosure {
+  const { revision } = sides;
+  const [files, coveredPaths] = [new Set<string>(), new Set<string>()];
+  let hasFolder = false;
+  const getLinks = memoize(indexLinks);
+  const getChartDependencies = memoize(indexChartDependencies);
+  const inBothSides = (file: string): readonly string[] => [file, toMountPath(revision, file)];
+  const isFolder = async (file: string): Promise<boolean> => (await findStats(file))?.isDirectory() === true;
+
+  async function listFilesAffectedThrough(target: string): Promise<readonly string[]> {
+    const chartFile = path.join(target, "Chart.yaml");
+    const isChart = !files.has(target) && (await Promise.all(inBothSides(chartFile).map(pathExists))).includes(true);
+    const dependentCharts = isChart ? getChartDependencies(await loadTexts()).get(target) : undefined;
+    const links = (await getLinks(revision)).get(target);
+    return [...(isChart ? [chartFile] : []), ...(dependentCharts ?? []), ...(links ?? []), ...listDependents(target)];
+  }
+
+  return {
+    files,
+    covers: (target) => coveredPaths.has(target),
+    hasFolder: () => hasFolder,
+    async add(newFiles) {
+      const pendingFiles = [...newFiles];
+      for (const file of pendingFiles) {
+        if (files.has(file)) continue;
+        files.add(file);
+        hasFolder ||= !/\.ya?ml$/.test(file) && (await Promise.all(inBothSides(file).map(isFolder))).includes(true);
+        for (const folder of listIncludingFolders(sides, file)) pendingFiles.push(path.join(folder, "kustomization.yaml"));
+        for (const target of listFolderAndAncestors(file)) {
+          if (coveredPaths.has(target) || !isWithin(target, revision.root)) break;
+          coveredPaths.add(target);
+          pendingFiles.push(...(await listFilesAffectedThrough(target)));
+        }
+      }
+    },
+  };
+}
+
+/** Git reports a change only under the file's real path, so the links to it are needed. A link that is new is itself a change. */
+export async function indexLinks(revision: Revision): Promise<ReadonlyMap<string, readonly string[]>> {
+  const linksByTarget = new Map<string, string[]>();
+  for (const link of revision.links)
+    for (const file of [link, toMountPath(revision, link)]) {
+      const target = await resolveRealPath(file).catch(() => undefined);
+      if (target !== undefined)
+        getOrCompute(linksByTarget, toWorkingTreePath(revision, toMountPath(revision, target)), () => []).push(link);
+    }
+  return linksByTarget;
+}
+
+function indexChartDependencies(texts: ReadonlyMap<string, string>): ReadonlyMap<string, readonly string[]> {
+  const chartsByDependency = new Map<string, string[]>();
+  for (const [file, text] of texts)
+    if (["Chart.yaml", "requirements.yaml"].includes(path.basename(file)))
+      for (const [, location = ""] of text.matchAll(/file:\/\/([^\s"',}]*)/g))
+        getOrCompute(chartsByDependency, path.resolve(path.dirname(file), location), () => []).push(file);
+  return chartsByDependency;
+}
+
+/** Lists the folders and files from which a unit is built. `root` is the root of the unit's own side. */
+export function listUnitPaths({ source, declaration, declaredAt }: ApplyUnit, root: string): readonly string[] {
+  if (declaration?.renderBlocker !== undefined) {
+    // What a template reads is unknown: a helmfile may read anything beside it, and a generator anything below its fixed paths.
+    if (!declaration.isManifest) return [path.dirname(declaration.file)];
+    return listFixedPathPrefixes(declaration.value).map((prefix) => joinWithin(root, prefix));
+  }
+  if (declaration !== undefined) return listDeclaredPaths(declaration);
+  if (source.kind === "kustomization") return [source.folder];
+  if (source.kind === "files") return source.files;
+  if (source.kind === "chart") return [source.release.chart, ...source.release.values.filter((values) => typeof values === "string")];
+  return [path.basename(declaredAt.file) === "Chart.yaml" ? path.dirname(declaredAt.file) : declaredAt.file];
+}
+
+/** Lists the folders with which the `path` values and the values files begin, up to their first template or wildcard. */
+function listFixedPathPrefixes(value: Value): readonly string[] {
+  if (!isMap(value) && !isList(value)) return [];
+  const sourcePath = stringAt(value, "path") ?? "";
+  // A values file is relative to the source's path, unless it starts at the root of a repository, as `$values/` does.
+  const valuesFiles = stringsAt(value, "helm", "valueFiles").map((file) =>
+    /^[$/]/.test(file) ? file.slice(file.indexOf("/") + 1) : path.posix.join(sourcePath, file),
+  );
+  const prefixes = [sourcePath, ...valuesFiles].flatMap((template) => {
+    const [prefix = "", variablePart] = template.split(/[{*]/, 2);
+    return (variablePart === undefined ? prefix : prefix.slice(0, prefix.lastIndexOf("/") + 1)) || [];
+  });
+  return [...prefixes, ...[...value.values()].flatMap(listFixedPathPrefixes)];
+}
+
+/** Whether a path from which a unit is built has changed. In a folder with a kustomization, only what that includes counts. */
+async function isPathChanged(changed: FileClosure, target: string): Promise<boolean> {
+  if (listFolderAndAncestors(target).some((ancestor) => changed.files.has(ancestor))) return true;
+  if (!changed.covers(target)) return false;
+  const isIncluded = [...kustomizationNames, "Chart.yaml"].some((name) => changed.files.has(path.join(target, name)));
+  return isIncluded || changed.hasFolder() || !(await hasKustomization(target));
+}
+
+/** Whether a file that a unit reads has changed, as far as that shows without rendering it. `former` is the unit in the base. */
+export async function hasChangedInput(sides: Sides, changed: FileClosure, unit: ApplyUnit, former: ApplyUnit): Promise<boolean> {
+  const { revision } = sides;
+  const { source, declaration } = unit;
+  const formerPaths = listUnitPaths(former, revision.folder).map((target) => toWorkingTreePath(revision, target));
+  const isReadByPlugin = declaration?.sources.some(({ readMode }) => readMode === "opaque") === true;
+  for (const target of new Set([...listUnitPaths(unit, revision.root), ...formerPaths])) {
+    if (!path.isAbsolute(target) || (source.kind === "files" && !holdsObjects(sides, target))) continue;
+    if (isReadByPlugin ? changed.covers(target) : await isPathChanged(changed, target)) return true;
+  }
+  if (declaration?.isManifest !== false) return false;
+  // A release of a helmfile also depends on the settings around it, and on the files that those and its own entry name.
+  const [settingsBefore, settings = ""] = getInputTexts(sides, declaration.file).map((text) => text?.replace(releasesPattern, ""));
+  const names = [...settings.split(/[^\w./-]+/), ...listScalars(declaration.value).map(String)];
+  return (settingsBefore ?? "") !== settings || names.some((name) => changed.files.has(path.resolve(declaration.file, "..", name)));
+}
+
+const releasesPattern = /^releases:.*(?:\n[ \t#-].*|\n(?=\n))*/gm;
+
+/** Returns an input's texts in base and head. */
+function getInputTexts({ head, base, revision }: Sides, file: string): readonly (string | undefined)[] {
+  return [base.inputTexts.get(toMountPath(revision, file)), head.inputTexts.get(file)];
+}
+
+/** A recursive search also finds workflows and other YAML that no apply sends. */
+function holdsObjects(sides: Sides, file: string): boolean {
+  return getInputTexts(sides, file).some(
+    (text) => text !== undefined && [couldBeManifest, isLockedByGitCrypt, isLfsPointer].some((test) => test(text)),
+  );
+}

@@ -1,0 +1,83 @@
+/** Compares one unit's renderings in base and head. */
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { randomInputName } from "../../../shared/ownership/renderFacts.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { Revision } from "../../io/files/git/revision.ts";
+import { toMountPath } from "../../io/files/mounts.ts";
+import type { RenderedObject, Rendering } from "../../repository/render/model.ts";
+
+/** Whether the two renderings would give different plans. */
+export function haveOtherOutput(before: RenderedUnit, after: RenderedUnit, revision: Revision): boolean {
+  if (describeOutcome(before, revision.folder) !== describeOutcome(after, revision.root)) return true;
+  const [objectsBefore, objectsAfter] = [before.rendering.objects.map(getStableValue), after.rendering.objects.map(getStableValue)];
+  if (objectsBefore.length !== objectsAfter.length) return true;
+  if (objectsBefore.every((value, index) => equalValues(value, objectsAfter[index] ?? null))) return false;
+  const printSorted = (objects: readonly Value[]): string => JSON.stringify(objects.map((value) => printJson(value)).sort());
+  return printSorted(objectsBefore) !== printSorted(objectsAfter);
+}
+
+/** An object with a generated value differs at every render, so only its kind is compared. Its inputs decide instead. */
+function getStableValue({ value, unknownInputs = [] }: RenderedObject): Value {
+  return unknownInputs.some(({ name }) => name === randomInputName) ? (stringAt(value, "kind") ?? "") : value;
+}
+
+/** Describes all of a rendering but its objects, without anything that depends on where the revision is. */
+function describeOutcome({ release, rendering, referencedObjects }: RenderedUnit, root: string): string {
+  const { refusal, leftOut = [], errors = [], crds, chart, hasKnownSource, oversizedRelease, hookOutlines = [] } = rendering;
+  const messages = [refusal ?? [], leftOut, errors].flat().map(({ message }) => message.replaceAll(root, ""));
+  const missingObjects = [...(referencedObjects ?? [])].flatMap(([key, object]) => (object === undefined ? key : [])).sort();
+  const releaseFacts = [release?.name, release?.namespace, release?.upgradeFlags, oversizedRelease?.isCertain];
+  return JSON.stringify([messages, missingObjects, crds, chart, hasKnownSource, releaseFacts, printJson(hookOutlines)]);
+}
+
+/** Whether the real tool may render something that this rendering does not show. */
+export function isPartlyKnown({ refusal, leftOut = [], objects }: Rendering): boolean {
+  return refusal !== undefined || leftOut.length > 0 || objects.some(({ unknownInputs = [] }) => unknownInputs.length > 0);
+}
+
+/** Pairs the objects that the unit's deployer looked up, such as its source or its variables, where they differ. */
+export function listChangedReferences(before: RenderedUnit, after: RenderedUnit): readonly (readonly [Value, Value])[] {
+  return [...(after.referencedObjects ?? [])].flatMap(([key, object = null]) => {
+    const formerObject = before.referencedObjects?.get(key) ?? null;
+    const isSame = ["spec", "data", "stringData"].every((field) =>
+      equalValues(valueAt(object, field) ?? null, valueAt(formerObject, field) ?? null),
+    );
+    return isSame ? [] : [[formerObject, object] as const];
+  });
+}
+
+/** Lists the keys whose values differ in ConfigMaps and Secrets. A rendering keeps `${KEY}` where the value is secret or uncertain. */
+export function listChangedVariables(references: readonly (readonly [Value, Value])[]): readonly string[] {
+  return references.flatMap((objects) =>
+    ["data", "stringData"].flatMap((field) => {
+      const [before, after] = objects.map((object) => valueAt(object, field));
+      const keys = [before, after].flatMap((data) => (isMap(data) ? [...data.keys()] : []));
+      return keys.filter((key) => !equalValues(valueAt(before, key) ?? null, valueAt(after, key) ?? null));
+    }),
+  );
+}
+
+export function usesVariable(value: Value, names: readonly string[]): boolean {
+  if (names.length === 0) return false;
+  const nameSet = new Set(names);
+  return [...printJson(value).matchAll(/\$\{#?(\w+)/g)].some(([, name = ""]) => nameSet.has(name));
+}
+
+const directivePattern = /field-ownership-ignore:|field-manager:|apply-with:|apply-partial:/;
+
+/**
+ * Whether a comment changed in the unit's files, which no rendering shows. In a file that the unit shares with its siblings or only takes
+ * values from, only comments that are addressed to this tool count.
+ */
+export function haveOtherComments(before: RenderedUnit, { unit, rendering }: RenderedUnit, revision: Revision): boolean {
+  return [...rendering.files].some(([file, text]) => {
+    const formerText = before.rendering.files.get(toMountPath(revision, file));
+    if (formerText === undefined || formerText === text) return false;
+    const isShared = rendering.outside?.has(file) === true || (unit.declaration !== undefined && file === unit.declaredAt.file);
+    const listComments = (content: string): string =>
+      (content.match(/(?<!\S)#.*/g) ?? []).filter((comment) => !isShared || directivePattern.test(comment)).join("\n");
+    return listComments(formerText) !== listComments(text);
+  });
+}

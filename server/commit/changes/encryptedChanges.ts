@@ -1,0 +1,54 @@
+/** Which keys a change touches in the files that SOPS has encrypted. SOPS leaves the keys readable, and keeps a value's ciphertext while the value stays. */
+
+import { isList, isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
+import { readTextWithin } from "../../io/files/git/repository.ts";
+import type { Revision } from "../../io/files/git/revision.ts";
+import { toMountPath } from "../../io/files/mounts.ts";
+import type { InputChange, Plan } from "../../unit/types/plan.ts";
+
+const [maxFiles, maxValues] = [50, 2_000];
+
+/** No value is shown, since one that SOPS has left readable may be a secret all the same. */
+export async function listEncryptedChanges(revision: Revision, { gaps }: Plan): Promise<readonly InputChange[]> {
+  const encryptedFiles = new Set(gaps.flatMap(({ cause, file }) => (cause === "encrypted" ? file : [])));
+  const changes: InputChange[] = [];
+  for (const file of revision.changedFiles.filter((changed) => encryptedFiles.has(changed)).slice(0, maxFiles)) {
+    const [before, after] = await Promise.all([
+      readEncryptedValues(toMountPath(revision, file), revision.folder),
+      readEncryptedValues(file, revision.root),
+    ]);
+    // A file that git-crypt has locked shows no keys.
+    if (after.size === 0) continue;
+    const describe = (value: Value): string => (String(value).startsWith("ENC[") ? "(encrypted)" : "(hidden)");
+    const describeNew = (value: Value, key: string): string =>
+      !before.has(key) || before.get(key) === value ? describe(value) : describe(value) === "(hidden)" ? "(hidden, changed)" : "(changed)";
+    const name = getRepositoryRelativeName(file, [revision.root]);
+    changes.push({ name, before: printKeys(before, describe), after: printKeys(after, describeNew) });
+  }
+  return changes;
+}
+
+function printKeys(values: ReadonlyMap<string, Value>, describe: (value: Value, key: string) => string): string {
+  return Array.from(values, ([key, value]) => `${key}: ${describe(value, key)}\n`)
+    .sort()
+    .join("");
+}
+
+/** Reads the scalars of a file's encrypted documents by their dotted paths, without SOPS's own metadata. A missing file has none. */
+async function readEncryptedValues(file: string, root: string): Promise<ReadonlyMap<string, Value>> {
+  const text = (await readTextWithin(file, root).catch(() => undefined)) ?? "";
+  const documents = readDocumentsAsKubectl(text).documents.filter((document) => isMap(valueAt(document, "sops")));
+  const values = new Map<string, Value>();
+  let visitCount = 0;
+  function visit(value: Value, path: string): void {
+    if (++visitCount > maxValues) return;
+    if (isMap(value)) for (const [key, child] of value) visit(child, `${path}.${key}`);
+    else if (isList(value)) for (const [index, item] of value.entries()) visit(item, `${path}[${index}]`);
+    else values.set(path, value);
+  }
+  for (const [index, document] of documents.entries())
+    for (const [key, value] of isMap(document) ? document : []) if (key !== "sops") visit(value, index === 0 ? key : `[${index}].${key}`);
+  return values;
+}

@@ -1,0 +1,108 @@
+/** Finds the units that read a changed file, in the base or the head. */
+import { groupBy, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { uniqueById } from "../../repository/catalog/units.ts";
+import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
+import { parseSlashMatchingGlob } from "../../repository/deployers/globs.ts";
+import { listFolderAndAncestors } from "../../io/files/findFiles.ts";
+import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
+import type { Plan } from "../../unit/types/plan.ts";
+import type { UnitChanges } from "./affectedUnits.ts";
+import { isManifest } from "./buildRecords.ts";
+import { listUnitPaths, type Sides } from "./changedInputs.ts";
+
+export interface FileReaders {
+  /** The units of the head that were compared with the base. */
+  readonly readers: readonly ApplyUnit[];
+  /** A unit that read or was declared in the file, and that the change removes. `isShown`: another unit's plan tells what that does. */
+  readonly removedUnit: { readonly unit: ApplyUnit; readonly isShown: boolean; readonly isDeclaredHere: boolean } | undefined;
+  /** A unit that has the file by the index, and that was not built from it. */
+  readonly absentUnit: ApplyUnit | undefined;
+}
+
+export function createFileReaderFinder(sides: Sides, changes: UnitChanges, plans: readonly Plan[]): (file: string) => FileReaders {
+  const { head, base, revision } = sides;
+  const { records, affectedIds, droppedIds, findSuccessor } = changes;
+  const headUnits = [...head.selections.values()].map(({ unit }) => unit);
+  const baseSelections = [...base.selections.values()].filter(({ isUnused }) => !isUnused);
+  const baseUnitsByFile = groupByEachKey(baseSelections, ({ unit, inputs }) =>
+    unit.source.kind === "files" || unit.source.kind === "unavailable"
+      ? [unit.declaredAt.file, ...inputs.flatMap((input) => input.path ?? [])]
+      : [unit.declaredAt.file],
+  );
+  const plannedRemovals = new Set(
+    plans.flatMap(({ objects }) => objects.flatMap(({ object, removal }) => (removal ? `${object.kind} ${object.name}` : []))),
+  );
+  const affectedUnits = headUnits.filter(({ id }) => affectedIds.has(id));
+  const newNames = new Set(affectedUnits.flatMap((unit) => (changes.findFormerUnit(unit) ? [] : `${unit.tool} ${unit.name}`)));
+  const unrenderedUnitsByPath = groupByEachKey(affectedUnits, (unit) =>
+    unit.source.kind === "unavailable" ? listUnitPaths(unit, revision.root) : [],
+  );
+  const generatedUnits = [...groupBy([...headUnits, ...baseSelections.map(({ unit }) => unit)], (unit) => unit.deployer?.generatedBy)];
+  const generatorReaders = generatedUnits.flatMap(([generator, units]) => {
+    const globs = listGeneratorFilePatterns(generator).flatMap((pattern) => parseSlashMatchingGlob(pattern) ?? []);
+    return globs.length === 0 ? [] : { globs, units };
+  });
+
+  /** A run may also drop a unit, for example one that another cluster runs. */
+  function isRemoved(unit: ApplyUnit): boolean {
+    const successor = findSuccessor(unit);
+    if (successor !== undefined) return changes.isMoved(successor);
+    if (unit.declaration !== undefined) return !head.catalog.findDeployedUnitsNamed(unit.name).some(({ id }) => id === unit.id);
+    return unit.source.kind !== "kustomization" || !head.files.index.existsIn(toWorkingTreePath(revision, unit.source.folder));
+  }
+
+  /** Whether a deployer that stays applied the object that declares the unit, or one above it. Its plan then has the removal. */
+  function isRemovalShown(unit: ApplyUnit, seenIds = new Set<string>()): boolean {
+    const { id, tool, name, declaration, deployer, parent } = unit;
+    if (declaration?.isManifest !== true || seenIds.has(id)) return false;
+    seenIds.add(id);
+    if (plannedRemovals.has(`${stringAt(declaration.value, "kind")} ${name}`) || newNames.has(`${tool} ${name}`)) return true;
+    if (deployer?.generatedBy !== undefined && droppedIds.has(id)) return true;
+    return (parent ? [parent] : base.catalog.findUnitsUsing(declaration.file)).some((applier) => {
+      const successor = findSuccessor(applier);
+      return applier.tool !== "kubectl" && (successor ? affectedIds.has(successor.id) : isRemovalShown(applier, seenIds));
+    });
+  }
+
+  return (file) => {
+    const paths = records.listPaths(file);
+    const name = getRepositoryRelativeName(file, [revision.root]);
+    const generated = generatorReaders.flatMap(({ globs, units }) => (globs.some((glob) => glob.test(name)) ? units : []));
+    const headUsers = paths.flatMap((one) => head.catalog.findUnitsUsing(one));
+    const baseFile = toMountPath(revision, file);
+    const baseUsers = [
+      ...paths.flatMap((one) => base.catalog.findUnitsUsing(toMountPath(revision, one))).filter(({ id }) => base.selections.has(id)),
+      ...(baseUnitsByFile.get(baseFile) ?? []).flatMap(({ unit }) =>
+        unit.source.kind !== "files" || isManifest(base, baseFile) ? unit : [],
+      ),
+    ];
+    const indexedReaders = [
+      ...headUsers,
+      ...baseUsers.flatMap((unit) => findSuccessor(unit) ?? []),
+      ...listFolderAndAncestors(file).flatMap((target) => unrenderedUnitsByPath.get(target) ?? []),
+    ];
+    const isGone = base.inputTexts.has(baseFile) && !head.inputTexts.has(file);
+    const readers = uniqueById([
+      ...records.listReaders(file),
+      ...indexedReaders.filter((unit) => records.mayReadMore(unit)),
+      ...generated.filter(({ id }) => head.selections.has(id)),
+    ]).filter((unit) => !(isGone && changes.isMoved(unit)));
+    const removedUnits = uniqueById([...baseUsers, ...generated.filter(({ id }) => base.selections.has(id))])
+      .filter(isRemoved)
+      .map((unit) => ({ unit, isShown: isRemovalShown(unit), isDeclaredHere: unit.declaration?.file === baseFile }));
+    const unshownUnits = removedUnits.filter(({ isShown }) => !isShown);
+    return {
+      readers,
+      removedUnit: unshownUnits.find(({ isDeclaredHere }) => isDeclaredHere) ?? unshownUnits[0] ?? removedUnits[0],
+      absentUnit: headUsers.find((unit) => !head.selections.has(unit.id) || records.isPinned(unit)),
+    };
+  };
+}
+
+/** Lists the patterns of an ApplicationSet's Git file generators, at any depth. */
+function listGeneratorFilePatterns(value: Value | undefined): readonly string[] {
+  if (!isMap(value) && !isList(value)) return [];
+  const patterns = listAt(value, "git", "files").flatMap((entry) => stringAt(entry, "path") ?? []);
+  return [...patterns, ...[...value.values()].flatMap(listGeneratorFilePatterns)];
+}

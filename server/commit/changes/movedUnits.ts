@@ -1,0 +1,57 @@
+/** Recognizes the units of kubectl and Helm whose folder was renamed, and which therefore have another ID. */
+import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+import type { Sides } from "./changedInputs.ts";
+
+/**
+ * Returns the former unit by the ID of each moved one. Two units match if a file that only the one has equals a file that only the other
+ * has, and neither matches a further unit. `findFormerByPath` finds the units that stayed in their place.
+ */
+export function matchMovedUnits(
+  { head, base, revision }: Sides,
+  findFormerByPath: (unit: ApplyUnit) => ApplyUnit | undefined,
+): ReadonlyMap<string, ApplyUnit> {
+  const listOwnSelections = (tree: UnitTree, other: UnitTree): readonly UnitSelection[] =>
+    [...tree.selections.values()].filter(({ unit, isUnused }) => unit.tool === "kubectl" && !isUnused && !other.selections.has(unit.id));
+  const newSelections = listOwnSelections(head, base);
+  const continuedIds = new Set(newSelections.map(({ unit }) => findFormerByPath(unit)?.id));
+  const removedSelections = listOwnSelections(base, head).filter(({ unit }) => !continuedIds.has(unit.id));
+
+  /** Unrelated applications often have the same kustomization, so that counts only for an overlay without a manifest of its own. */
+  function listOwnTexts({ inputs }: UnitSelection, isOnOtherSide: (file: string) => boolean): readonly string[] {
+    const texts = inputs.flatMap(({ path, text }) => (path === undefined || isOnOtherSide(path) ? [] : text));
+    return texts.some(couldBeManifest) ? texts.filter(couldBeManifest) : texts;
+  }
+  const removedByText = groupByEachKey(removedSelections, (selection) =>
+    listOwnTexts(selection, (file) => head.inputTexts.has(toWorkingTreePath(revision, file))),
+  );
+  const matches = newSelections.flatMap((selection) => {
+    if (removedByText.size === 0 || findFormerByPath(selection.unit) !== undefined) return [];
+    const texts = listOwnTexts(selection, (file) => base.inputTexts.has(toMountPath(revision, file)));
+    // The overlays of a moved folder share the texts of their base, which therefore tell nothing.
+    const [former, other] = new Set(
+      texts.map((text) => removedByText.get(text) ?? []).flatMap((group) => (group.length === 1 ? group : [])),
+    );
+    return former === undefined || other !== undefined ? [] : { id: selection.unit.id, former: former.unit };
+  });
+  const matchesByFormer = groupByEachKey(matches, ({ former }) => [former]);
+  return new Map(matches.flatMap(({ id, former }) => (matchesByFormer.get(former)?.length === 1 ? [[id, former] as const] : [])));
+}
+
+/** A release of the helm command stays the same one when its chart moves. */
+export function findFormerRelease({ head, base }: Sides, unit: ApplyUnit): ApplyUnit | undefined {
+  const identify = ({ tool, source }: ApplyUnit): string | undefined =>
+    tool === "helm" && source.kind === "chart"
+      ? JSON.stringify([source.release.rules?.context, source.release.namespace, source.release.name])
+      : undefined;
+  const identity = identify(unit);
+  if (identity === undefined) return undefined;
+  const [former, other] = [...base.selections.values()].filter(
+    (selection) => !head.selections.has(selection.unit.id) && identify(selection.unit) === identity,
+  );
+  return other === undefined ? former?.unit : undefined;
+}

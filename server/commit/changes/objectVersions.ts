@@ -1,0 +1,153 @@
+/** Pairs a unit's objects in base and head. Only renderings and texts are read, so the result does not depend on any prediction. */
+import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { isLocalToolConfig } from "../../../shared/manifest/couldBeManifest.ts";
+import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
+import { maskSecret } from "../../../shared/ownership/secrets.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
+import { toWorkingTreePath } from "../../io/files/mounts.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { readObjectKey } from "../../unit/liveState/liveStore.ts";
+import type { BuiltUnit, UnitTree } from "../selection/unitTree.ts";
+import type { Sides } from "./changedInputs.ts";
+import { listChangedReferences, listChangedVariables, usesVariable } from "./compareBuilds.ts";
+
+/** An object as one side has it. */
+export interface ObjectVersion {
+  readonly key: ObjectKey;
+  /** Secret values are masked. */
+  readonly value: Value;
+  /** The path in the working tree of the file in which the object begins. */
+  readonly file: string | undefined;
+  /** Set for what a chart has besides the objects of an upgrade: a CRD in `crds/`, or the outline of another operation's hook. */
+  readonly extra?: "crd" | "idleHook";
+}
+
+/** The definitions of one object. A side has several if it defines the object twice, or if the name is generated. */
+export interface ObjectDifference {
+  readonly before: readonly ObjectVersion[];
+  readonly after: readonly ObjectVersion[];
+}
+
+export interface ObjectVersions {
+  readonly differences: ReadonlyMap<ObjectId, ObjectDifference>;
+  /** `rendered`: both sides render the same, but the real apply fills in values. Undefined if the object differs or was not compared. */
+  findEquality(key: ObjectKey, file: string): "certain" | "rendered" | undefined;
+  /** Set if the head's rendering may lack objects of these kinds, or of any. */
+  readonly missingKinds: readonly string[] | "any";
+  /** Whether an object that the deployer looks up, such as its source, differs. */
+  readonly hasChangedReferences: boolean;
+}
+
+/** Undefined if a side has no rendering. `before` is undefined for a new unit. */
+export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: BuiltUnit): ObjectVersions | undefined {
+  if (!hasObjectList(after) || (before !== undefined && !hasObjectList(before))) return undefined;
+  const [was, is] = [before?.rendered, after.rendered];
+  const sameFiles = before === undefined || was !== undefined || is !== undefined ? new Set<string>() : listSameFiles(sides, before, after);
+  const hasSameCrds = String(was?.rendering.crds) === String(is?.rendering.crds);
+
+  function listVersions(tree: UnitTree, { selection, rendered }: BuiltUnit): readonly ObjectVersion[] {
+    if (rendered !== undefined)
+      return [...listRenderedObjects(sides, rendered), ...listIdleHooks(rendered), ...(hasSameCrds ? [] : listChartCrds(rendered))];
+    return selection.inputs.flatMap(({ name, path = name, text }) => {
+      const file = toWorkingTreePath(sides.revision, path);
+      return sameFiles.has(file) || tree.files.getRole(path).kind !== "manifest" ? [] : readWrittenObjects(text, file);
+    });
+  }
+
+  const references = was && is ? listChangedReferences(was, is) : [];
+  const changedVariables = listChangedVariables(references);
+  const versionsAfter = listVersions(sides.head, after);
+  const differences = new Map(listDifferences(before ? listVersions(sides.base, before) : [], versionsAfter));
+  const equalities = new Map<ObjectId, "certain" | "rendered">();
+  for (const [index, { key, value }] of versionsAfter.entries())
+    if (!usesVariable(value, changedVariables))
+      getOrCompute(equalities, getObjectId(key), () => (is?.rendering.objects[index]?.unknownInputs?.length ? "rendered" : "certain"));
+  const leftOut = is?.rendering.leftOut ?? [];
+  return {
+    differences,
+    findEquality: createEqualityLookup(differences, equalities, sameFiles),
+    missingKinds: leftOut.some(({ kinds }) => kinds === undefined) ? "any" : leftOut.flatMap(({ kinds = [] }) => kinds),
+    hasChangedReferences: references.length > 0,
+  };
+}
+
+/** A function of its own, so that the result does not keep both renderings in memory. */
+function createEqualityLookup(
+  differences: ObjectVersions["differences"],
+  equalities: ReadonlyMap<ObjectId, "certain" | "rendered">,
+  sameFiles: ReadonlySet<string>,
+): ObjectVersions["findEquality"] {
+  return (key, file) => {
+    const id = getObjectId(key);
+    if (differences.has(id)) return undefined;
+    return sameFiles.has(file) ? "certain" : equalities.get(id);
+  };
+}
+
+/** Lists the objects whose definitions differ. */
+export function listDifferences(
+  before: readonly ObjectVersion[],
+  after: readonly ObjectVersion[],
+): readonly (readonly [ObjectId, ObjectDifference])[] {
+  const groupById = (versions: readonly ObjectVersion[]) => groupBy(versions, ({ key }) => getObjectId(key));
+  const [beforeById, afterById] = [groupById(before), groupById(after)];
+  const toValues = (versions: readonly ObjectVersion[]): Value => versions.map(({ value }) => value);
+  return [...new Set([...afterById.keys(), ...beforeById.keys()])].flatMap((id) => {
+    const difference = { before: beforeById.get(id) ?? [], after: afterById.get(id) ?? [] };
+    return equalValues(toValues(difference.before), toValues(difference.after)) ? [] : [[id, difference] as const];
+  });
+}
+
+/** Reads the objects of a manifest as they are written. */
+export function readWrittenObjects(text: string, file: string): readonly ObjectVersion[] {
+  const documentTexts = /^\s*[{[]/.test(text) ? [text] : splitDocuments(text).map((document) => document.text);
+  return documentTexts.flatMap((documentText) => {
+    if (documentText.length > maxDocumentLength) return [];
+    // A document with two `kind` keys is masked if either says Secret.
+    const isSecret = /^["']?kind["']?[ \t]*:[ \t]*["']?secrets?\b/im.test(documentText);
+    return readDocumentsAsKubectl(documentText)
+      .documents.map((value) => toVersion(value, file, isSecret))
+      .filter(({ key: { apiVersion, kind } }) => apiVersion !== "" && kind !== "" && !isLocalToolConfig(apiVersion, kind));
+  });
+}
+
+function hasObjectList({ selection, rendered }: BuiltUnit): boolean {
+  if (rendered === undefined) return selection.unit.source.kind === "files" && !selection.isUnused;
+  return rendered.rendering.refusal === undefined && !rendered.rendering.mayBeIncomplete;
+}
+
+/** Lists the plain manifests that need not be parsed, because both sides have the same text. */
+function listSameFiles({ revision }: Sides, before: BuiltUnit, after: BuiltUnit): ReadonlySet<string> {
+  const formerTexts = new Map(before.selection.inputs.map(({ name, path = name, text }) => [toWorkingTreePath(revision, path), text]));
+  return new Set(after.selection.inputs.flatMap(({ name, path = name, text }) => (formerTexts.get(path) === text ? path : [])));
+}
+
+function listRenderedObjects({ revision }: Sides, { rendering }: RenderedUnit): readonly ObjectVersion[] {
+  return rendering.objects.map(({ value, sources }) => {
+    const file = sources.get("")?.file;
+    return toVersion(value, file && toWorkingTreePath(revision, file));
+  });
+}
+
+function listIdleHooks({ rendering: { hookOutlines = [] } }: RenderedUnit): readonly ObjectVersion[] {
+  return hookOutlines.map((value) => ({ ...toVersion(value, undefined), extra: "idleHook" }));
+}
+
+function listChartCrds({ rendering: { crds = [] } }: RenderedUnit): readonly ObjectVersion[] {
+  const values = crds.flatMap((text) => readDocumentsAsKubectl(text).documents);
+  return values.map((value) => ({ ...toVersion(value, undefined), extra: "crd" }));
+}
+
+function toVersion(unmaskedValue: Value, file: string | undefined, isSecret = false): ObjectVersion {
+  const value = maskSecret(unmaskedValue, hashWithProcessKey, isSecret);
+  const key = readObjectKey(value);
+  const isClusterScoped = findBundledKind(key.apiVersion, key.kind)?.namespaced === false;
+  return { key: isClusterScoped ? { ...key, namespace: undefined } : key, value, file };
+}

@@ -1,0 +1,151 @@
+/**
+ * Decides which units a change can reach, so that no other is built. Invariant: it errs only towards "reached", which costs time and
+ * nothing else, since the reached units are then compared.
+ */
+import path from "node:path";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { haveOtherSettings } from "../../repository/catalog/keptParents.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { isApplicationSet } from "../../repository/deployers/registry.ts";
+import { isWithin, listFolderAndAncestors } from "../../io/files/findFiles.ts";
+import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
+import { readTextFile } from "../../io/files/regularFile.ts";
+import { createFileClosure, type FileClosure, type LoadTexts, listIncludingFolders, listUnitPaths, type Sides } from "./changedInputs.ts";
+
+export interface Reach {
+  /** Whether the change can reach a unit, of the base or the head. */
+  includes(unit: ApplyUnit): boolean;
+  /** Extends the reach to whatever refers to these changed objects. Resolves to true if that is news. */
+  addChangedObjects(objects: readonly Value[]): Promise<boolean>;
+  /** Whether a reference such as "Secret db" names an object that has changed. */
+  hasChanged(reference: string): boolean;
+}
+
+/** The kinds from which deployers take variables, values, sources and permissions, by name. */
+const referencedKindPattern = /^(?:ConfigMap|Secret|HelmChart|Bucket|ExternalArtifact|AppProject)$|Repository$/;
+const referencedKindTextPattern = /ConfigMap|Secret|HelmChart|Bucket|Artifact|Repository|AppProject/;
+const wordSeparator = /[^\w.-]+/;
+const maxFileBytes = 32 * 1024 * 1024;
+
+export function isReferenceable(object: Value): boolean {
+  return referencedKindPattern.test(stringAt(object, "kind") ?? "");
+}
+
+/** Lists the objects that only one of two lists has. */
+export function listDifferingObjects(before: readonly Value[], after: readonly Value[]): readonly Value[] {
+  const index = (objects: readonly Value[]): Map<string, Value> => new Map(objects.map((object) => [printJson(object), object]));
+  const [was, is] = [index(before), index(after)];
+  return [...was, ...is].flatMap(([text, object]) => (was.has(text) && is.has(text) ? [] : [object]));
+}
+
+export async function findReach(sides: Sides, changed: FileClosure, loadTexts: LoadTexts): Promise<Reach> {
+  const { head, base, revision } = sides;
+  const hasDeployers = [head, base].some(({ files }) => files.index.listUnrenderedObjects().length > 0);
+  const listDeclaringFiles = (target: string): readonly string[] =>
+    [...head.files.index.findNaming(target), ...base.files.index.findNaming(toMountPath(revision, target))].map(({ file }) =>
+      toWorkingTreePath(revision, file),
+    );
+  // A reached unit is found through its parent, so the file that declares it counts as reached too.
+  const reached = createFileClosure(sides, loadTexts, listDeclaringFiles);
+  const [objectNames, references, fileNames] = [new Set<string>(), new Set<string>(), new Set<string>()];
+
+  /** A reference is found by its text alone, because patches, templates and variables can add one anywhere. */
+  const mentionsChange = (text: string): boolean =>
+    text
+      .split(wordSeparator)
+      .some(
+        (word, index, words) => fileNames.has(word) || (objectNames.has(word) && /^(?:name|value|project)$/.test(words[index - 1] ?? "")),
+      );
+
+  async function addMentioningFiles(): Promise<void> {
+    // A HelmChart passes a change of its repository on to the releases that refer to it.
+    for (const { value } of head.files.index.listUnrenderedObjects())
+      if (isReferenceable(value) && mentionsChange(printJson(value))) objectNames.add(stringAt(value, "metadata", "name") ?? "");
+    const names = [...objectNames, ...fileNames];
+    const mayMention = (text: string): boolean => names.length > 50 || names.some((name) => text.includes(name));
+    await reached.add([...(await loadTexts())].flatMap(([file, text]) => (mayMention(text) && mentionsChange(text) ? file : [])));
+  }
+
+  function addObjectNames(objects: readonly Value[]): boolean {
+    const countBefore = references.size;
+    for (const object of hasDeployers ? objects.filter(isReferenceable) : []) {
+      const name = stringAt(object, "metadata", "name") ?? "";
+      objectNames.add(name);
+      references.add(`${stringAt(object, "kind")} ${name}`);
+    }
+    return references.size > countBefore;
+  }
+
+  let reachesEverything = [head, base].some(({ files }) => files.findFirstUnindexedPath() !== undefined);
+  for (const file of hasDeployers ? changed.files : []) {
+    if (!/\.(?:ya?ml|json)$/.test(file)) continue;
+    const [before = "", after = ""] = await Promise.all([
+      readText(toMountPath(revision, file)),
+      head.inputTexts.get(file) ?? readText(file),
+    ]);
+    if (before === after) continue;
+    const [objectsBefore = [], objectsAfter = []] = [before, after].map((text) =>
+      referencedKindTextPattern.test(text) ? readDocumentsAsKubectl(text).documents : [],
+    );
+    const objects = listDifferingObjects(objectsBefore, objectsAfter);
+    addObjectNames(objects);
+    reachesEverything ||= haveOtherSettings(before, after) || objects.some((object) => stringAt(object, "kind") === "ArtifactGenerator");
+  }
+  await reached.add(changed.files);
+  for (const file of revision.changedFiles) {
+    const includingFolders = listIncludingFolders(sides, file);
+    if ([file, ...includingFolders].flatMap(listFolderAndAncestors).some((target) => listDeclaringFiles(target).length > 0)) continue;
+    // The indexes lack rare kinds of references, such as a kustomization's `openapi` or an Application's `fileParameters`.
+    if (includingFolders.length === 0) fileNames.add(getLastWord(file));
+    const isApplicable =
+      includingFolders.length > 0 ||
+      (/\.(?:ya?ml|json)$/.test(file) && couldBeManifest(head.inputTexts.get(file) ?? (await readText(file))));
+    if (!hasDeployers || !isApplicable) continue;
+    // A patch can point a deployer at a folder that no object names as written.
+    for (const folder of includingFolders.length > 0 ? includingFolders : [path.dirname(file)]) fileNames.add(getLastWord(folder));
+    // If the file is no input, it would not even be checked by itself, so nothing is ruled out.
+    reachesEverything ||= !head.inputTexts.has(file) && !base.inputTexts.has(toMountPath(revision, file));
+  }
+  if (objectNames.size + fileNames.size > 0) await addMentioningFiles();
+  // What templates and generators declare is known only from their output, so that is always compared.
+  const generatorFiles = head.files.index.listUnrenderedObjects().flatMap(({ value, file }) => (isApplicationSet(value) ? file : []));
+  await reached.add([...head.files.index.listFilesNeedingRendering(), ...generatorFiles]);
+
+  const isSettingsFile = (name: string): boolean => name === ".sourceignore" || (name.startsWith("helmfile") && name.endsWith(".lock"));
+  const settingFolders = revision.changedFiles.flatMap((file) => (isSettingsFile(path.basename(file)) ? path.dirname(file) : []));
+  return {
+    includes(unit) {
+      const { declaration, declaredAt } = unit;
+      const declaringFile = toWorkingTreePath(revision, declaredAt.file);
+      const paths = listUnitPaths(unit, revision.root).map((target) => toWorkingTreePath(revision, target));
+      return (
+        reachesEverything ||
+        reached.hasFolder() ||
+        (declaration?.isManifest === false ? reached : changed).files.has(declaringFile) ||
+        paths.some(reached.covers) ||
+        settingFolders.some((folder) => [declaringFile, ...paths].some((unitPath) => isWithin(unitPath, folder))) ||
+        (declaration !== undefined && objectNames.size + fileNames.size > 0 && mentionsChange(printDeclaration(declaration)))
+      );
+    },
+    async addChangedObjects(objects) {
+      if (!addObjectNames(objects)) return false;
+      await addMentioningFiles();
+      return true;
+    },
+    hasChanged: (reference) => references.has(reference),
+  };
+}
+
+export const printDeclaration: (declaration: { readonly value: Value }) => string = memoize(({ value }) => printJson(value));
+
+function getLastWord(file: string): string {
+  return path.basename(file).split(wordSeparator).at(-1) ?? "";
+}
+
+function readText(file: string): Promise<string> {
+  return readTextFile(file, maxFileBytes).catch(() => "");
+}

@@ -1,0 +1,53 @@
+/**
+ * The backstop for an object that several documents define. The simulated cluster has only the last definition, so each earlier one would
+ * look like an update, and its edit would be compared with another file.
+ */
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { withNote } from "../ordering/model.ts";
+import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { sameObjectTwice } from "../../checks/rules/deployment/sameObjectTwice.ts";
+import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
+import { type DiffRequest, isStoredAlike, toUnchanged, withRenderedDiff } from "./renderedDiff.ts";
+
+/** Further definitions keep their predictions. */
+const maxDefinitions = 100;
+
+export function settleRedefinedObjects(plan: Plan, { differences }: ObjectVersions, root: string, request: DiffRequest): Plan {
+  const namedObjects = plan.objects.filter(({ removal, unnamed }) => removal === undefined && unnamed === undefined);
+  const groups = [...groupBy(namedObjects, ({ object }) => getObjectId(object))].filter(([, entries]) => entries.length > 1);
+  if (groups.length === 0) return plan;
+  const replacements = new Map(
+    groups.flatMap(([id, entries]) =>
+      entries.slice(0, Math.min(entries.length - 1, maxDefinitions)).map((planned, index) => {
+        const position = entries.slice(0, index).filter(({ file }) => file === planned.file).length;
+        return [planned, compareWithOwnFormer(planned, position, differences.get(id), request)] as const;
+      }),
+    ),
+  );
+  const notes = groups.flatMap(([, entries]) => {
+    const names = [...new Set(entries.map(({ file }) => getRepositoryRelativeName(file, [root])))];
+    const isReported = entries.some(({ findings }) => findings.some(({ code }) => code === sameObjectTwice.code));
+    return isReported || names.length === 1
+      ? []
+      : `${formatList(names)} define ${formatObjectKey(entries[0].object)}. If they are applied together, the last one wins`;
+  });
+  return notes.reduce(withNote, { ...plan, objects: plan.objects.map((planned) => replacements.get(planned) ?? planned) });
+}
+
+/** `position` counts the definitions above this one in its file. */
+function compareWithOwnFormer(
+  planned: PlannedObject,
+  position: number,
+  difference: ObjectDifference | undefined,
+  request: DiffRequest,
+): PlannedObject {
+  if (planned.action !== "update" && planned.action !== "unchanged") return planned;
+  const [before, after] = [difference?.before, difference?.after].map(
+    (side) => side?.filter(({ file }) => file === planned.file)[position],
+  );
+  if (after === undefined || (before !== undefined && isStoredAlike(before, after))) return toUnchanged(planned);
+  return before === undefined ? planned : withRenderedDiff({ ...planned, action: "update", verdict: "changes" }, before, after, request);
+}

@@ -1,0 +1,137 @@
+/** The backstop for objects that only the base renders: each is deleted, possibly deleted, named as left behind, or a gap. */
+import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
+import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
+import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
+import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
+import { getIdentityWithoutHash, indexObjectKeys } from "../../repository/deployers/inventory.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { resolvePrunedObjects } from "../../repository/deployers/policy.ts";
+import type { Gap, Plan, PlannedObject, UnappliedChange } from "../../unit/types/plan.ts";
+import { createObjectFinding, withFinding } from "../../unit/plan/linkedObjects.ts";
+import { describePrunedObjects, removesObject } from "../../checks/rules/removals/removesObject.ts";
+import type { Sides } from "./changedInputs.ts";
+import { type ObjectVersion, type ObjectVersions, readWrittenObjects } from "./objectVersions.ts";
+import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
+
+export interface RemovalContext extends DiffRequest {
+  readonly sides: Sides;
+  /** Whether the base stands in for the cluster. */
+  readonly isSimulated: boolean;
+  /** Whether the plan is to have every object of its unit. */
+  readonly isWhole: boolean;
+  /** Whether another unit gains the object. */
+  isMoved(key: ObjectKey): Promise<boolean>;
+}
+
+export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions, context: RemovalContext): Promise<Plan> {
+  const { unit } = plan;
+  const removed = context.isWhole ? listRemovedObjects(plan, versions) : [];
+  if (removed.length === 0) return plan;
+  const indexRemovals = (isKept: boolean) =>
+    indexObjectKeys(plan.objects.flatMap(({ object, removal, action }) => (removal && isKept === (action === "unchanged") ? object : [])));
+  const [deletedKeys, keptKeys] = [indexRemovals(false), indexRemovals(true)];
+  const [objects, gaps, unapplied] = [[...plan.objects], [...plan.gaps], [...(plan.unapplied ?? [])]];
+  const leftByKubectl: ObjectVersion[] = [];
+  const isStillWritten = createStillWrittenTest(context.sides);
+  const filesWithGaps = new Set([...plan.gaps, ...plan.outOfScope].map(({ file }) => file));
+  /** A file that the head cannot read has a gap of its own, and may still hold its objects. */
+  function isUnreadable(file = ""): boolean {
+    const text = context.sides.head.inputTexts.get(file) ?? "";
+    return isLfsPointer(text) || isLockedByGitCrypt(text) || (filesWithGaps.has(file) && !couldBeManifest(text));
+  }
+  for (const version of removed) {
+    const { key, value, extra } = version;
+    const isChartCrd = extra === "crd";
+    const mayBeLeftOut = versions.missingKinds === "any" || versions.missingKinds.includes(key.kind);
+    if (deletedKeys.has(key) || isUnreadable(version.file) || (mayBeLeftOut && isStillWritten(version))) continue;
+    const change = toUnappliedRemoval(plan, version);
+    if (keptKeys.has(key)) unapplied.push(change);
+    else if (unit.tool === "kubectl") leftByKubectl.push(version);
+    else if (isChartCrd || (describeHelmOrArgoHook(value) !== undefined && (unit.tool === "argo" || unit.source.kind === "chart")))
+      unapplied.push({ ...change, note: `${unit.name} no longer has ${isChartCrd ? "" : "the hook "}${formatObjectKey(key)}` });
+    else if ((!context.isSimulated && !mayBeLeftOut) || (await context.isMoved(key))) continue;
+    else {
+      const deletion = context.isSimulated && mayBeLeftOut ? planPossibleDeletion(plan, version, context) : undefined;
+      if (deletion === "kept") unapplied.push(change);
+      else if (deletion !== undefined) objects.push(deletion);
+      else if (!nameContainsPlaceholder(key.name) || plan.gaps.length === 0) gaps.push(describeUnpredictedRemoval(plan, key));
+    }
+  }
+  unapplied.push(...noteLeftByKubectl(plan, leftByKubectl, context.sides));
+  return { ...plan, objects, gaps, ...(unapplied.length > 0 && { unapplied }) };
+}
+
+/** Leaves out an object that only gets another hash, or whose namespace is only spelled out or left to the default. */
+function listRemovedObjects({ objects }: Plan, { differences }: ObjectVersions): readonly ObjectVersion[] {
+  const sentObjects = objects.filter(({ removal }) => removal === undefined);
+  const sentIds = new Set(sentObjects.map(({ object }) => getObjectId(object)));
+  const existingKeys = indexObjectKeys(sentObjects.flatMap(({ object, action }) => (action === "create" ? [] : object)));
+  const getUnhashedId = (key: ObjectKey): string => `${key.namespace} ${getIdentityWithoutHash(key)}`;
+  const unhashedIds = new Set([...differences.values()].flatMap(({ after }) => after.map(({ key }) => getUnhashedId(key))));
+  return [...differences].flatMap(([id, { before, after }]) => {
+    const version = before.at(-1);
+    if (version === undefined || after.length > 0 || sentIds.has(id)) return [];
+    return existingKeys.has(version.key) || unhashedIds.has(getUnhashedId(version.key)) ? [] : version;
+  });
+}
+
+/** Returns a test for an object that a partial rendering only leaves out. It has a gap of its own, and is not removed. */
+function createStillWrittenTest({ head }: Sides): (version: ObjectVersion) => boolean {
+  const namesByFile = new Map<string, ReadonlySet<string>>();
+  function listNames(file: string): ReadonlySet<string> {
+    const text = head.catalog.findUnitsUsing(file).length === 0 ? undefined : head.inputTexts.get(file);
+    return new Set(readWrittenObjects(text ?? "", file).map(({ key }) => `${key.kind} ${key.name}`));
+  }
+  return ({ key, file }) => file !== undefined && getOrCompute(namesByFile, file, () => listNames(file)).has(`${key.kind} ${key.name}`);
+}
+
+function toUnappliedRemoval({ unit }: Plan, { key, file = unit.declaredAt.file }: ObjectVersion): UnappliedChange {
+  return { object: key, file, change: "removed" };
+}
+
+/** The part that was not rendered, such as a remote base, could define the object too. Undefined if the deployer is not known. */
+function planPossibleDeletion({ unit }: Plan, version: ObjectVersion, context: RemovalContext): PlannedObject | "kept" | undefined {
+  const [pruned] = resolvePrunedObjects({ controller: unit.deployer }, [version.value]);
+  if (pruned === undefined) return undefined;
+  if (pruned.notPrunedReason !== undefined) return "kept";
+  const planned: PlannedObject = {
+    object: version.key,
+    action: "delete",
+    fate: { when: "maybe", cause: "race" },
+    removal: { owner: undefined, sparedBy: undefined, successor: undefined, cascades: pruned.cascades === true },
+    findings: [],
+    ...unit.declaredAt,
+  };
+  const statement = describePrunedObjects(
+    [{ ...pruned, race: "It stays only if the part that was not rendered defines it too" }],
+    undefined,
+  );
+  const finding = createObjectFinding(planned, removesObject, statement, context.sides.head.getRuleConfig(planned.file));
+  return withRenderedDiff(withFinding(planned, finding), version, undefined, context);
+}
+
+function describeUnpredictedRemoval({ unit }: Plan, key: ObjectKey): Gap {
+  return {
+    cause: "unknown-input",
+    kinds: [key.kind],
+    reason: `${formatObjectKey(key)} is no longer in the files, and whether it is deleted could not be predicted`,
+    nextStep: "Compare with the deployer's own diff",
+    ...unit.declaredAt,
+  };
+}
+
+/** kubectl prunes nothing. A unit of plain manifests has no name of its own, so the note names the file that had the objects. */
+function noteLeftByKubectl(plan: Plan, versions: readonly ObjectVersion[], { revision }: Sides): readonly UnappliedChange[] {
+  const { source, name } = plan.unit;
+  const getSubject = ({ file }: ObjectVersion): string =>
+    source.kind === "files" && file !== undefined ? getRepositoryRelativeName(file, [revision.root]) : name;
+  return [...groupBy(versions, getSubject)].flatMap(([subject, group]) => {
+    const note = `${subject} no longer has ${formatList(group.map(({ key }) => formatObjectKey(key)))}, which kubectl apply does not delete`;
+    return group.map((version) => ({ ...toUnappliedRemoval(plan, version), note }));
+  });
+}

@@ -1,0 +1,42 @@
+/** Compares an object's two renderings where no prediction shows how it changes. */
+import { normalizeAsServerStores } from "../../../shared/apply/asStored.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { asMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
+import { convertMaskedStringData } from "../../../shared/ownership/secrets.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import { deducedType } from "../../../shared/schema/deduced.ts";
+import type { ObjectState, PlannedObject } from "../../unit/types/plan.ts";
+import type { ObjectVersion } from "./objectVersions.ts";
+
+export interface DiffRequest {
+  /** See `PlanOptions.states`. */
+  readonly hasStates: boolean;
+}
+
+/** Replaces the object's states with its two renderings. */
+export function withRenderedDiff(
+  planned: PlannedObject,
+  before: ObjectVersion | undefined,
+  after: ObjectVersion | undefined,
+  { hasStates }: DiffRequest,
+): PlannedObject {
+  if (!hasStates) return planned;
+  const toState = (version: ObjectVersion | undefined): ObjectState | undefined => version && { object: version.value, managedFields: [] };
+  const { type = deducedType, names = { aliases: {}, us: [] }, locate = () => undefined } = planned.states ?? {};
+  return { ...planned, states: { before: toState(before), after: toState(after), type, names, isUnknown: () => false, locate } };
+}
+
+export function toUnchanged({ states: _, restartsPods: __, ...planned }: PlannedObject): PlannedObject {
+  return { ...planned, action: "unchanged", verdict: "unchanged", extent: { conflicts: 0, errors: 0, fields: 0 } };
+}
+
+/** Whether two renderings differ only in a spelling that the API server does not keep, such as `1000m` for `1`. */
+export function isStoredAlike(before: ObjectVersion, after: ObjectVersion): boolean {
+  return equalValues(normalize(before), normalize(after));
+}
+
+function normalize({ key, value }: ObjectVersion): Value {
+  const kind = findBundledKind(key.apiVersion, key.kind);
+  if (kind === undefined) return value;
+  return normalizeAsServerStores(convertMaskedStringData(withEntry(asMap(value), "status", undefined)), null, kind.type);
+}

@@ -1,0 +1,34 @@
+/** Advises on a field conflict from the error text alone, by the role of the manager that owns the field. */
+import type { ManagerIdentity } from "../../../shared/apply/model.ts";
+import { classifyManager } from "../../../shared/ownership/roles.ts";
+import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { isPlatformManager } from "../../checks/rules/advice/platforms.ts";
+import type { FailedCommand } from "./failedCommand.ts";
+
+export function adviseOnConflict(owner: ManagerIdentity, { options, isHelm }: FailedCommand, isSecret: boolean): string {
+  const { role, kind } = classifyManager({ names: { aliases: {}, us: [] } }, owner);
+  const force = options.forceConflicts ?? "a forced apply";
+  if (kind === "autoscaler") return "Remove the field from the manifest and let the autoscaler set it";
+  if (role === "controller" || isPlatformManager(owner.manager))
+    return "Leave the field to that controller: remove it from the manifest. After a forced apply it would be written again";
+  if (kind === "clientSide" || (isHelm && owner.manager === "helm"))
+    return `An earlier client-side apply left this entry. Preview the takeover with kubectl ownership migrate, or use ${force}`;
+  if (role !== "deployer") return `${isSecret ? "Leave the field out" : "Use the live value"}, or overwrite it with ${force}`;
+  const manager = owner.manager.startsWith("-") ? undefined : composeCommandLine([owner.manager]);
+  return `Deploy this field from one place only. If that deployer is no longer used, retire it with kubectl ownership migrate --retire ${manager ?? "MANAGER"}. Overwriting it with ${force} leaves its other fields behind`;
+}
+
+/** The kinds whose deletion may destroy data, as errors name them. */
+const dataKindPattern = /^(?:persistentvolume(?:claim)?|namespace|customresourcedefinition|secret|statefulset)s?$/i;
+
+/** Advises on a hook whose object exists already. Only an install or upgrade takes its hooks from the chart, and not from the stored release. */
+export function adviseOnExistingHook({ options, hookEvent = "" }: FailedCommand, kind = ""): string {
+  const mayHoldData = dataKindPattern.test(kind);
+  const chartCure = mayHoldData ? "give the hook another name" : "add before-hook-creation to the hook's helm.sh/hook-delete-policy";
+  const cures = [
+    mayHoldData ? [] : "delete the live object if nothing else needs it",
+    /install|upgrade/.test(hookEvent) ? chartCure : [],
+    options.skipHooks === undefined ? [] : `skip all hooks with ${options.skipHooks}`,
+  ].flat();
+  return `Helm never forces this ${hookEvent} hook: ${cures.length === 0 ? `${chartCure}, and upgrade first` : cures.join(", or ")}`;
+}

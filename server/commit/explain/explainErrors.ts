@@ -1,0 +1,77 @@
+/**
+ * Explains the apply errors in a tool's output: the conflicting field manager, what to do, and the source lines that each error refers to.
+ */
+import type { ManagerIdentity } from "../../../shared/apply/model.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import type { ExplainedError } from "../../../shared/protocol/explain.ts";
+import type { Plan, PlanOptions } from "../../unit/types/plan.ts";
+import { existingHook } from "../../checks/rules/deployment/helmRelease.ts";
+import { adviseOnConflict, adviseOnExistingHook } from "./conflictAdvice.ts";
+import { acceptsOptionsIn } from "./failedCommand.ts";
+import { chooseSources, type ErrorSourceMatch, findSuspects, matchesPartialIdentity, type Suspect } from "./matchSources.ts";
+import { type ApplyError, parseApplyFailures } from "./parseErrors.ts";
+
+export const noErrorRecognizedMessage =
+  "No apply error was recognized in this text. Use the whole error from kubectl, Helm, Flux, Argo CD, Terraform or Pulumi";
+
+export interface ErrorExplainer {
+  /** The options with which a plan must be built before it is passed to `addPlan`. */
+  readonly planOptions: PlanOptions;
+  addPlan(plan: Plan): void;
+  explain(): readonly ExplainedError[];
+}
+
+const maxSourcesPerError = 10;
+
+/** Creates an explainer for a tool's output; undefined if no error in it is recognized. */
+export function createErrorExplainer(text: string): ErrorExplainer | undefined {
+  const failures = parseApplyFailures(text).map((failure) => ({ ...failure, suspects: [] as Suspect[] }));
+  if (failures.length === 0) return undefined;
+  return {
+    planOptions: {
+      states: true,
+      snapshots: true,
+      locations: true,
+      detailsFor: ({ object }) => failures.some(({ errors }) => errors.every((error) => matchesPartialIdentity(error.object, object))),
+    },
+    addPlan(plan) {
+      for (const failure of failures) failure.suspects.push(...findSuspects(failure, plan));
+    },
+    explain() {
+      const explanations = failures.flatMap((failure) => {
+        const matchesByError = chooseSources(failure, failure.suspects);
+        return failure.errors.map((error, index) => explainError(error, matchesByError[index] ?? []));
+      });
+      return [...new Map(explanations.map((explanation) => [JSON.stringify(explanation), explanation])).values()];
+    },
+  };
+}
+
+function explainError(error: ApplyError, matches: readonly ErrorSourceMatch[]): ExplainedError {
+  const { object, path, cause, command } = error;
+  const objectName = [object.kind ?? [], [object.namespace ?? [], object.name ?? []].flat().join("/")].flat().join(" ");
+  const subject = "isSentence" in cause ? "" : [objectName, path ?? ""].filter((part) => part !== "").join(": ") || "An object";
+  // The advice of a single matching finding was checked against the live object. It is meant for the file's deployer, which may be another.
+  const findingAdvice = matches.length === 1 ? matches[0]?.advice : undefined;
+  const isFindingUsable = findingAdvice !== undefined && acceptsOptionsIn(findingAdvice, command);
+  return {
+    summary: toSanitizedLine(`${subject} ${"manager" in cause ? describeOwner(cause) : cause.reason}`.trim()),
+    advice: toSanitizedLine(isFindingUsable ? findingAdvice : adviseFromText(error)),
+    ...(path !== undefined && { path: toSanitizedLine(path) }),
+    ...("manager" in cause && { manager: toSanitizedLine(getManagerDisplayName(cause, { aliases: {} })) }),
+    sources: matches.slice(0, maxSourcesPerError).map(({ source }) => source),
+  };
+}
+
+function describeOwner(owner: ManagerIdentity): string {
+  const name = getManagerDisplayName(owner, { aliases: {} });
+  return `is owned by ${name}${name.includes(`"${owner.manager}"`) ? "" : ` (field manager "${owner.manager}")`}`;
+}
+
+function adviseFromText({ object, cause, command }: ApplyError): string {
+  const isAboutExistingObject = "manager" in cause || cause.ruleCodes?.includes(existingHook.code) === true;
+  if (command.hookEvent !== undefined && isAboutExistingObject) return adviseOnExistingHook(command, object.kind);
+  if ("manager" in cause) return adviseOnConflict(cause, command, object.kind === "Secret");
+  return typeof cause.advice === "string" ? cause.advice : cause.advice(command.options);
+}

@@ -1,0 +1,269 @@
+/**
+ * Plans the migration of many objects to server-side apply: its effects, its commands, and the commands that restore field
+ * ownership. Nothing is run.
+ */
+
+import path from "node:path";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import {
+  conflictsOnlyWithMigratedEntries,
+  type MigrationProblem,
+  predictMigration,
+  type ServerSideMigration,
+} from "../../../shared/ownership/migration.ts";
+import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { composeCommandLine } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { formatCount, formatObjectKey, pluralize, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { describeMigrationEffects } from "../../checks/printers/migration.ts";
+import type { Plan } from "../../unit/types/plan.ts";
+import { listSentObjects, type SentObject } from "../../unit/plan/summary.ts";
+import { isSecretData, separateSecretInstruction } from "../../checks/rules/advice/secrets.ts";
+import { findMigrationHarm } from "../../checks/rules/commands/harm.ts";
+import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
+import { composeMigrationCommands, composeUndoCommand, describeRollbackSteps, type MigrationSource, toChartSource } from "./commands.ts";
+
+/** The effects and commands of a migration to server-side apply. Holds no live objects, since there may be thousands. */
+export interface MigrationPlan {
+  /** The objects that were applied client-side. */
+  readonly objects: readonly MigratedObject[];
+  /** The number of objects whose live state could not be read. */
+  readonly unread: number;
+  /** One sentence for each input whose objects are not all known, such as an overlay with a base that was not fetched. */
+  readonly gaps: readonly string[];
+  /** `absent` and `live` count the objects that are missing from the cluster and those that exist in it. */
+  readonly absent: number;
+  readonly live: number;
+  /** Shell commands in execution order. */
+  readonly commands: readonly string[];
+  /** The commands that restore managedFields. */
+  readonly undo: readonly string[];
+}
+
+export interface MigratedObject {
+  readonly file: string;
+  readonly object: ObjectKey;
+  /** The field manager after the migration. */
+  readonly as?: string;
+  /** The migration's effects, as sentences. */
+  readonly summary: readonly string[];
+  /** Why the effects could not be predicted. */
+  readonly notPredicted?: string;
+  /** Why the API server refuses the object, with or without conflicts. */
+  readonly refused?: string;
+  /** What the migration would destroy. Its apply then gets no command. */
+  readonly harm?: string;
+  /** The conflicts that will fail the apply; empty if it is forced. */
+  readonly conflicts: readonly string[];
+  /** The managers whose fields are transferred to the new manager. */
+  readonly takenOver: readonly string[];
+  readonly removed: readonly string[];
+  readonly changed: readonly string[];
+}
+
+export interface MigrationOptions {
+  /** Where the commands are to be run. */
+  readonly folder: string;
+  /** Whether the user chose to force conflicts. */
+  readonly isForced: boolean;
+  /** A file's name in messages and commands. */
+  readonly getFileName: (file: string) => string;
+}
+
+/**
+ * Plans the migration of a unit whose `plan` includes snapshots. A kustomization or Helm release migrates in one apply; plain files migrate
+ * one by one.
+ */
+export function planMigration(plan: Plan, { folder, isForced, getFileName }: MigrationOptions): MigrationPlan {
+  const { unit, release } = plan;
+  const objects = listSentObjects([plan]);
+  const listSnapshots = (sentObjects: readonly SentObject[]): readonly Snapshot[] => sentObjects.flatMap(({ snapshot }) => snapshot ?? []);
+  const sourceFolder = release?.chart ?? (unit.source.kind === "kustomization" ? unit.source.folder : undefined);
+  const isRendered = unit.deployer === undefined || objects.some(({ snapshot }) => snapshot?.rendered !== undefined);
+  const buildFailures = plan.findings.flatMap(({ code, severity, file, detail }) =>
+    code === buildFails.code && severity === "error" ? { file, reason: detail } : [],
+  );
+  const gaps = [...buildFailures, ...plan.gaps, ...plan.leftOut.filter(({ broken }) => broken)];
+  const applyMigrations: MigrationPlan[] = [];
+  if (sourceFolder !== undefined && isRendered) {
+    const name = path.relative(folder, sourceFolder) || ".";
+    const source: MigrationSource = release ? toChartSource(release, folder) : ["-k", name];
+    // A chart renders as a whole or not at all, so its gaps hide no object.
+    const hasUnknownObjects = release === undefined && gaps.length > 0;
+    applyMigrations.push(planSingleApplyMigration(name, source, listSnapshots(objects), { isForced, hasUnknownObjects }));
+  } else {
+    for (const [name, fileObjects] of groupBy(objects, ({ file }) => getFileName(file))) {
+      const source: MigrationSource = ["-f", name === "<stdin>" ? "-" : name];
+      const hasUnknownObjects = gaps.some(({ file }) => getFileName(file) === name);
+      applyMigrations.push(planSingleApplyMigration(name, source, listSnapshots(fileObjects), { isForced, hasUnknownObjects }));
+    }
+  }
+  return {
+    ...mergeMigrationPlans(applyMigrations),
+    gaps: gaps.map(({ file, reason }) => `${getFileName(file)} was not fully checked: ${toSanitizedLine(reason)}`),
+  };
+}
+
+function planSingleApplyMigration(
+  name: string,
+  source: MigrationSource,
+  snapshots: readonly Snapshot[],
+  { isForced, hasUnknownObjects }: { readonly isForced: boolean; readonly hasUnknownObjects: boolean },
+): MigrationPlan {
+  const predictions = snapshots.flatMap((snapshot) => {
+    const migration = predictMigration(snapshot);
+    return migration === undefined ? [] : { snapshot, migration: isForced ? forceMigration(migration) : migration };
+  });
+  const migrations = predictions.flatMap(({ migration }) => ("problem" in migration ? [] : [migration]));
+  // The same command also applies the objects that don't migrate, so forcing must not take any of their fields.
+  const areOthersConflictFree =
+    !hasUnknownObjects &&
+    snapshots.every((snapshot) => predictions.some((candidate) => candidate.snapshot === snapshot) || isWithoutConflict(snapshot));
+  const undoCommands = predictions.flatMap(({ snapshot }) => composeUndoCommand(snapshot) ?? []);
+  const migratedObjects = predictions.map(({ snapshot, migration }) => toMigratedObject(name, snapshot, migration));
+  // Offer no commands unless every object has an undo command, and none is harmed: one command applies them all.
+  const commands =
+    undoCommands.length < predictions.length || migratedObjects.some(({ harm }) => harm !== undefined)
+      ? []
+      : [...groupBy(migrations, ({ applier }) => applier.manager)].flatMap(([manager, managerMigrations]) => {
+          const force =
+            managerMigrations.some(({ applier }) => applier.force) || (areOthersConflictFree && hasOnlySelfConflicts(managerMigrations));
+          return composeMigrationCommands(source, snapshots, { manager, force });
+        });
+  return {
+    objects: migratedObjects,
+    unread: snapshots.filter(({ live }) => live.state !== "live" && live.state !== "absent").length,
+    gaps: [],
+    absent: snapshots.filter(({ live }) => live.state === "absent").length,
+    live: snapshots.filter(({ live }) => live.state === "live").length,
+    commands,
+    undo: commands.length === 0 ? [] : undoCommands,
+  };
+}
+
+/**
+ * Whether there are conflicts, and all are with the managedFields entries being migrated, so that forcing takes nothing from other field
+ * managers.
+ */
+function hasOnlySelfConflicts(migrations: readonly ServerSideMigration[]): boolean {
+  const conflictingMigrations = migrations.filter(({ conflicts }) => conflicts.length > 0);
+  return conflictingMigrations.length > 0 && conflictingMigrations.every(conflictsOnlyWithMigratedEntries);
+}
+
+function isWithoutConflict(snapshot: Snapshot): boolean {
+  return ["creates", "changes", "unchanged"].includes(getFinalApplyOutcome(snapshot).verdict ?? "");
+}
+
+export function mergeMigrationPlans(plans: readonly MigrationPlan[]): MigrationPlan {
+  const sumCounts = (count: "unread" | "absent" | "live"): number => plans.reduce((sum, plan) => sum + plan[count], 0);
+  return {
+    objects: plans.flatMap(({ objects }) => objects),
+    unread: sumCounts("unread"),
+    gaps: [...new Set(plans.flatMap(({ gaps }) => gaps))],
+    absent: sumCounts("absent"),
+    live: sumCounts("live"),
+    commands: [...new Set(plans.flatMap(({ commands }) => commands))],
+    undo: plans.flatMap(({ undo }) => undo),
+  };
+}
+
+function forceMigration(migration: ServerSideMigration | MigrationProblem): ServerSideMigration | MigrationProblem {
+  return "problem" in migration ? migration : { ...migration, applier: { ...migration.applier, force: true } };
+}
+
+function toMigratedObject(file: string, snapshot: Snapshot, migration: ServerSideMigration | MigrationProblem): MigratedObject {
+  const { apiVersion, kind, namespace, name = "" } = snapshot.object;
+  const object = { apiVersion, kind, namespace, name };
+  if ("problem" in migration) {
+    const reason = toSanitizedLine(migration.problem);
+    const outcome = migration.isRefused
+      ? { summary: [reason], refused: reason }
+      : { summary: [`not checked: ${reason}`], notPredicted: reason };
+    return { file, object, ...outcome, conflicts: [], takenOver: [], removed: [], changed: [] };
+  }
+  const { applier, conflicts, migratedEntries, removedFields, changedPaths } = migration;
+  const harm = findMigrationHarm(snapshot, applier, migration.after.object);
+  const removesSecretData = removedFields.some(({ path }) => isSecretData(snapshot, path));
+  const harmCure = removesSecretData ? `${separateSecretInstruction}, or delete the key yourself` : "write the live value into the file";
+  return {
+    file,
+    object,
+    as: applier.manager,
+    summary: [
+      ...describeMigrationEffects(snapshot, migration),
+      ...(harm === undefined ? [] : [`no command is given, because it would ${harm}: first ${harmCure}`]),
+    ],
+    ...(harm !== undefined && { harm }),
+    conflicts: applier.force === true || conflictsOnlyWithMigratedEntries(migration) ? [] : conflicts.map(({ path }) => printPath(path)),
+    takenOver: migratedEntries.map(({ manager }) => manager),
+    removed: removedFields.map(({ path }) => printPath(path)),
+    changed: changedPaths.map(printPath),
+  };
+}
+
+/** Whether the migration would conflict, remove fields or be rejected. */
+export function hasMigrationProblem({ conflicts, removed, refused }: MigratedObject): boolean {
+  return conflicts.length + removed.length > 0 || refused !== undefined;
+}
+
+/** Formats the plan: the verdict first, then the affected objects. */
+export function formatMigrationPlan(plan: MigrationPlan): string {
+  const { objects, absent, live } = plan;
+  const omissions = describeUncheckedInputs(plan);
+  if (absent > 0 && live + omissions.length === 0)
+    return "Nothing to migrate: none of this is in the cluster. If it should be, check the context, the namespace and the name of a Helm release";
+  if (objects.length === 0)
+    return omissions.length === 0
+      ? "Nothing to migrate: no object was applied client-side"
+      : `The result of the migration is not known: ${omissions.join("; ")}`;
+  const listedObjects = objects.filter((object) => hasMigrationProblem(object) || object.notPredicted !== undefined);
+  const unaffectedCount = objects.length - listedObjects.length;
+  return [
+    describeMigrationVerdict(objects),
+    ...listedObjects.map(({ file, object, summary }) =>
+      [`${file}: ${formatObjectKey(object)}`, ...summary.map((text) => `  ${text}`)].join("\n"),
+    ),
+    ...(listedObjects.length > 0 && unaffectedCount > 0
+      ? [`${formatCount(unaffectedCount, "other object")} ${pluralize(unaffectedCount, "keeps", "keep")} all fields`]
+      : []),
+    ...omissions,
+  ].join("\n\n");
+}
+
+/** Describes what the plan does not cover, in at most two sentences. */
+export function describeUncheckedInputs({ unread, gaps: [firstGap, ...otherGaps] }: MigrationPlan): readonly string[] {
+  return [
+    ...(unread > 0 ? [`${formatCount(unread, "object")} could not be read`] : []),
+    ...(firstGap === undefined ? [] : [otherGaps.length > 0 ? `${firstGap} (and ${otherGaps.length} more)` : firstGap]),
+  ];
+}
+
+/** Formats the verdict, such as "The migration to server-side apply will remove fields from 3 of 12 objects". */
+export function describeMigrationVerdict(objects: readonly MigratedObject[]): string {
+  const countObjects = (matches: (object: MigratedObject) => boolean): number => objects.filter(matches).length;
+  const totalText = formatCount(objects.length, "object");
+  const formatAffectedCount = (preposition: string, affectedCount: number): string =>
+    objects.length === 1 ? "" : ` ${preposition} ${affectedCount} of ${totalText}`;
+  const losingFieldsCount = countObjects(({ removed }) => removed.length > 0);
+  const conflictingCount = countObjects(({ conflicts }) => conflicts.length > 0);
+  const refusedCount = countObjects((object) => object.refused !== undefined);
+  const notPredictedCount = countObjects(({ notPredicted }) => notPredicted !== undefined);
+  const verdicts = [
+    ...(losingFieldsCount > 0 ? [`remove fields${formatAffectedCount("from", losingFieldsCount)}`] : []),
+    ...(conflictingCount > 0 ? [`fail${formatAffectedCount("for", conflictingCount)} unless forced`] : []),
+    ...(refusedCount > 0 ? [`fail${formatAffectedCount("for", refusedCount)} whatever you do`] : []),
+  ];
+  const notCheckedSuffix = notPredictedCount === 0 ? "" : ` (${notPredictedCount} not checked)`;
+  return `The migration to server-side apply will ${verdicts.join(", and ") || `remove no field${objects.length === 1 ? "" : ` from ${totalText}`}`}${notCheckedSuffix}`;
+}
+
+/** Explains how to undo the migration with the written script. */
+export function describeUndo({ objects }: MigrationPlan, file: string): string {
+  return [
+    `To undo it afterwards, run: ${composeCommandLine(["sh", file]) ?? `sh ${file}`}`,
+    "That restores managedFields, but not removed values.",
+    ...describeRollbackSteps(objects),
+  ].join("\n");
+}

@@ -1,0 +1,132 @@
+/** Plans the retirement of former deployers for many objects: what it does to each, its commands, and those that undo it. Nothing is run. */
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { getManagerRole } from "../../../shared/ownership/roles.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { buildPatchCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { describeUnknownApplier, formatCount, formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { findCommandHarm } from "../../checks/rules/commands/harm.ts";
+import { isAnonymous, isRetirable, planRetirement } from "../../checks/rules/retirement/planRetirement.ts";
+import { describeRetirement, maxCommandLength } from "../../checks/rules/retirement/retirementText.ts";
+import { composePatchFromStdin } from "./scripts.ts";
+
+/** What a retirement does to one object. Holds no live object, since there may be thousands. */
+export interface RetiredObject {
+  readonly file: string;
+  readonly object: ObjectKey;
+  /** The field managers that are retired. */
+  readonly managers: readonly string[];
+  /** The preview, as sentences. */
+  readonly summary: readonly string[];
+  /** The fields that pass to the current deployer, those that are then deleted or reset, and those that stay with the old manager. */
+  readonly passed: readonly string[];
+  readonly removed: readonly string[];
+  readonly withheld: readonly string[];
+  /** Why there is no command, although something is left to retire. */
+  readonly problem?: string;
+  readonly command?: string;
+  readonly undoCommand?: string;
+}
+
+/** The value of `--retire` that selects every former deployer. */
+export const allManagers = "all";
+
+/** Undefined if the object has no entry of that manager which can be retired. */
+export function planObjectRetirement(file: string, givenSnapshot: Snapshot, managerName: string): RetiredObject | undefined {
+  const snapshot = withDeployerRole(givenSnapshot, managerName);
+  const { applier, live } = snapshot;
+  if (live.state !== "live") return undefined;
+  const { apiVersion, kind, namespace, name = "" } = snapshot.object;
+  const namedEntries = live.live.managedFields.filter((entry) => entry.subresource === "" && isNamed(entry, managerName));
+  const withoutCommand = (entries: readonly ManagedFieldsEntry[], problem: string): RetiredObject => ({
+    file,
+    object: { apiVersion, kind, namespace, name },
+    managers: listManagerNames(entries),
+    summary: [],
+    passed: [],
+    removed: [],
+    withheld: [],
+    problem: toSanitizedLine(problem),
+  });
+  if (live.live.problems.length > 0) return withoutCommand([], `its managedFields cannot be read (${live.live.problems[0]})`);
+  if (!applier.decided)
+    return namedEntries.length === 0 || applier.isExempt
+      ? undefined
+      : withoutCommand(namedEntries, `${describeUnknownApplier(applier)}. Name it with --field-manager`);
+  const entries = namedEntries.filter((entry) => isRetirable(snapshot, entry));
+  if (entries.length === 0) {
+    const isTakenForApplier =
+      managerName !== allManagers && applier.inferred && namedEntries.some(({ manager }) => manager === applier.manager);
+    return isTakenForApplier
+      ? withoutCommand(namedEntries, `"${applier.manager}" still seems to apply it. Name the new deployer with --field-manager`)
+      : undefined;
+  }
+  const retirement = planRetirement(snapshot, entries);
+  const { step, withheld, obstacle } = retirement;
+  if (step === undefined && withheld.length === 0 && obstacle === undefined) return undefined;
+  const planned: RetiredObject = {
+    file,
+    object: { apiVersion, kind, namespace, name },
+    managers: listManagerNames(entries),
+    summary: describeRetirement(snapshot, retirement).map(toSanitizedLine),
+    passed: (step?.passedPaths ?? []).map((path) => printPath(path)),
+    removed: (step?.removed ?? []).map(({ path }) => printPath(path)),
+    withheld: withheld.map(({ path }) => printPath(path)),
+  };
+  if (step === undefined) return { ...planned, ...(obstacle !== undefined && { problem: obstacle }) };
+  const harm = findCommandHarm({ kind: "jsonPatch", operations: step.operations }, snapshot);
+  if (harm !== undefined) return withoutCommand(entries, `retiring it would ${harm}`);
+  const line = buildPatchCommand(step.target, "retire it", step.operations)?.line;
+  const command = line !== undefined && line.length <= maxCommandLength ? line : composePatchFromStdin(step.target, step.operations);
+  const undoCommand = composePatchFromStdin(step.target, step.undoOperations);
+  if (command === undefined || undoCommand === undefined) return withoutCommand(entries, "its name is not safe on a command line");
+  return { ...planned, command, undoCommand };
+}
+
+/**
+ * Naming a manager says that it deployed the object, even if its entry has little in common with the file. A controller or an edit by hand
+ * needs a role in `.field-ownership.yaml` first.
+ */
+function withDeployerRole(snapshot: Snapshot, managerName: string): Snapshot {
+  const { live, names } = snapshot;
+  if (managerName === allManagers || live.state !== "live") return snapshot;
+  const namedEntries = live.live.managedFields.filter(
+    (entry) =>
+      isNamed(entry, managerName) && ["deployer", "unknown"].includes(getManagerRole(snapshot, entry)) && !isAnonymous(snapshot, entry),
+  );
+  const roles = Object.fromEntries(namedEntries.map(({ manager }) => [manager, "deployer" as const]));
+  return { ...snapshot, names: { ...names, roles: { ...names.roles, ...roles } } };
+}
+
+/** A tool's name, such as "flux" or "argocd", stands for all of its field managers. */
+function isNamed(entry: ManagedFieldsEntry, managerName: string): boolean {
+  const normalize = (name: string): string => name.toLowerCase().replace(/[ -]/g, "");
+  const toolName = getManagerDisplayName(entry, { aliases: {} }).replace(/^kubectl (?:apply|create)$/, "kubectl");
+  return managerName === allManagers || entry.manager === managerName || normalize(toolName) === normalize(managerName);
+}
+
+function listManagerNames(entries: readonly ManagedFieldsEntry[]): readonly string[] {
+  return [...new Set(entries.map(({ manager }) => manager))];
+}
+
+/** Formats the plan: the verdict first, then each object with its preview. */
+export function formatRetirements(objects: readonly RetiredObject[]): string {
+  const count = (matches: (object: RetiredObject) => boolean): number => objects.filter(matches).length;
+  const [readyCount, problemCount] = [count(({ command }) => command !== undefined), count(({ problem }) => problem !== undefined)];
+  const removedCount = objects.reduce((sum, { removed }) => sum + removed.length, 0);
+  const verdicts = [
+    readyCount === 0
+      ? "Nothing can be retired"
+      : `The retirement changes ${formatCount(readyCount, "object")}, and deletes or resets ${formatCount(removedCount, "field")}`,
+    ...(problemCount === 0 ? [] : [`no command for ${formatCount(problemCount, "object")}`]),
+  ];
+  const sections = objects.map(({ file, object, summary, problem }) =>
+    [
+      `${file}: ${formatObjectKey(object)}`,
+      ...[...summary, ...(problem === undefined ? [] : [`No command: ${problem}`])].map((text) => `  ${text}`),
+    ].join("\n"),
+  );
+  return [verdicts.join("; "), ...sections].join("\n\n");
+}

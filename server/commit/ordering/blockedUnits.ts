@@ -1,0 +1,100 @@
+/** Finds the units that never start, because one that they wait for fails, is suspended or is deleted. */
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { startsNothing, type UnitDecision } from "../../repository/deployers/deployer.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import type { Plan } from "../../unit/types/plan.ts";
+import { isCertainFailure, isDeferred } from "../../unit/plan/fate.ts";
+import { willUnitFail } from "../../unit/plan/summary.ts";
+import { findDeletingUnit, findStrandedObject, listContainerDeletions } from "./deletedPrerequisites.ts";
+import type { CommitContext } from "./model.ts";
+import { describeUnit, getControllerId, getRevisionSource, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
+
+/**
+ * `missingDependencies` holds a dependency that is neither in the commit nor in the cluster, for each unit that has one. The units of
+ * `liveSpecUnitIds` were planned with their spec in the cluster, so they do not wait for their parent.
+ */
+export function findBlockedUnits(
+  plans: readonly Plan[],
+  order: UnitOrder,
+  missingDependencies: ReadonlyMap<string, ObjectKey>,
+  liveSpecUnitIds: ReadonlySet<string>,
+): ReadonlyMap<Plan, UnitDecision> {
+  const decisions = new Map<Plan, UnitDecision>();
+  /** A unit that only waits for its parent keeps its old object, which stays ready. */
+  const unreadyPlans = new Set<Plan>();
+  const containerDeletions = listContainerDeletions(plans);
+
+  function isDeleted(key: ObjectKey, user: Plan): boolean {
+    const origin = findDeletingUnit(key, user, order);
+    return origin !== undefined && origin !== user && !decisions.has(origin);
+  }
+
+  /** Without that order, the unit may become ready before its Namespace or CRD goes. */
+  const losesPrerequisite = (plan: Plan): boolean =>
+    containerDeletions.some(
+      ({ origin, deleted }) => order.isAfterPruning(plan, origin) && isDeleted(deleted.object, plan) && findStrandedObject(plan, deleted),
+    );
+
+  function describeUnreadiness(dependency: Plan, dependent: Plan): string | undefined {
+    if (dependency.decision?.cause === "suspended") {
+      const [source, dependentSource] = [dependency, dependent].map(getRevisionSource);
+      return source !== undefined && source === dependentSource ? "is suspended" : undefined;
+    }
+    if (unreadyPlans.has(dependency) || dependency.decision?.action === "blocked") return "is blocked";
+    const isStarted = !decisions.has(dependency) && !startsNothing(dependency.decision);
+    const fails = willUnitFail(dependency) || dependency.objects.some(isCertainFailure) || losesPrerequisite(dependency);
+    return isStarted && fails ? "will fail" : undefined;
+  }
+
+  function decide(plan: Plan, countsDeletions: boolean): UnitDecision | undefined {
+    const block = (reason: string, isReady = false): UnitDecision => {
+      if (!isReady) unreadyPlans.add(plan);
+      return { action: "blocked", cause: "waiting", reason };
+    };
+    const trigger = liveSpecUnitIds.has(plan.unit.id) ? undefined : order.findTrigger(plan);
+    if (trigger && (isDeferred(trigger.object) || isCertainFailure(trigger.object) || decisions.has(trigger.parent))) {
+      const reason = `${describeUnit(trigger.parent)} does not apply ${describeUnit(plan)} now`;
+      const exists = trigger.object.live?.state !== "absent";
+      // A release rests with its suspended parent. A Kustomization would still apply the new revision of its folder.
+      const rests = exists && plan.unit.source.kind === "chart" && trigger.parent.decision?.cause === "suspended";
+      return rests ? { action: "nothing", cause: "suspended", reason } : block(reason, exists);
+    }
+    const missing = missingDependencies.get(plan.unit.id);
+    const unsatisfiable = { cause: "missing-dependency", nextStep: "Correct dependsOn" } as const;
+    if (missing !== undefined) return { ...block(`it depends on ${formatObjectKey(missing)}, which does not exist`), ...unsatisfiable };
+    const deleted = getUnitOrdering(plan.unit)?.dependencies.find((key) => countsDeletions && isDeleted(key, plan));
+    if (deleted) return { ...block(`it depends on ${formatObjectKey(deleted)}, which this change removes`), ...unsatisfiable };
+    if (order.isAfterPruning(plan, plan)) return { ...block("its dependencies form a cycle"), ...unsatisfiable };
+    for (const dependency of order.listDependencies(plan)) {
+      const problem = describeUnreadiness(dependency, plan);
+      if (problem !== undefined) return block(`it waits for ${describeUnit(dependency)}, which ${problem}`);
+    }
+    return undefined;
+  }
+
+  // A unit has more predecessors than any of them, so this order decides them first.
+  const orderedPlans = plans.toSorted((a, b) => order.countPredecessors(a) - order.countPredecessors(b));
+  // The unit that deletes a dependency may come anywhere in it, so a first round finds out whether that unit starts.
+  for (const countsDeletions of [false, true])
+    for (const plan of orderedPlans) {
+      const decision = plan.decision?.cause === "suspended" ? undefined : decide(plan, countsDeletions);
+      const uninstall = plan.decision?.uninstall;
+      if (decision !== undefined) decisions.set(plan, { ...decision, ...(uninstall && { uninstall }) });
+    }
+  return decisions;
+}
+
+/** Finds, by unit ID, a dependency that will never exist. */
+export async function findMissingDependencies(
+  plans: readonly Plan[],
+  isMissing: CommitContext["isMissing"],
+): Promise<ReadonlyMap<string, ObjectKey>> {
+  const plannedIds = new Set(plans.map(getControllerId));
+  const missingByUnitId = new Map<string, ObjectKey>();
+  for (const plan of plans) {
+    for (const key of getUnitOrdering(plan.unit)?.dependencies ?? [])
+      if (!plannedIds.has(getObjectId(key)) && (await isMissing(plan.unit.declaredAt.file, key))) missingByUnitId.set(plan.unit.id, key);
+  }
+  return missingByUnitId;
+}

@@ -1,0 +1,48 @@
+/** Collects the units of a commit as they are predicted, and holds back those whose result depends on others. */
+import type { PredictedUnit } from "../../unit/types/plan.ts";
+import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
+import { runUnit } from "../../unit/plan/runUnit.ts";
+import { hasOpenReferences, type ReferenceContext, reportBrokenReferences, toLinkedRun } from "./brokenReferences.ts";
+import type { CommitContext, CommitUnit } from "./model.ts";
+import { runCommit } from "./runCommit.ts";
+import { getUnitOrdering } from "./unitOrder.ts";
+
+export interface Commit {
+  /** Returns the unit's run if no other unit can change it. `deletions` are the plans of what its generators delete. */
+  add(unit: CommitUnit, deletions: readonly PredictedUnit[]): PredictedUnit | undefined;
+  /** Returns the run of a unit that the commit leaves as it is. Others may still refer to its objects. */
+  addUnaffected(prediction: PredictedUnit): PredictedUnit;
+  /** Returns the runs that were held back. Call it once all units are added. */
+  finish(context: CommitContext, references: ReferenceContext): Promise<readonly PredictedUnit[]>;
+}
+
+/** `concurrency` limits how many units are predicted again at once. */
+export function createCommit(concurrency: number): Commit {
+  const orderedUnits: CommitUnit[] = [];
+  /** The other units: those that wait for what the rest offers and needs, and those that do not. */
+  const [openRuns, finishedRuns]: [PredictedUnit[], PredictedUnit[]] = [[], []];
+
+  function settle(run: PredictedUnit): PredictedUnit {
+    finishedRuns.push(toLinkedRun(run));
+    return run;
+  }
+
+  return {
+    add(unit, deletions) {
+      const run = runUnit(unit.prediction);
+      const isOrdered = getUnitOrdering(unit.prediction.unit) !== undefined && !isForOtherCluster(unit.prediction);
+      if (isOrdered) orderedUnits.push(unit);
+      // A generated unit of another name may take over what these delete.
+      for (const prediction of deletions) orderedUnits.push({ prediction, prerequisites: [], predictAgain: async () => prediction });
+      if (isOrdered) return undefined;
+      return hasOpenReferences(run) ? void openRuns.push(run) : settle(run);
+    },
+    addUnaffected: (prediction) => settle({ ...runUnit(prediction), isUnaffected: true }),
+    async finish(context, references) {
+      // An unaffected unit is planned as a first install, which says nothing of what the cluster holds.
+      const unorderedRuns = [...openRuns, ...finishedRuns].filter(({ isUnaffected }) => !isUnaffected);
+      const runs = await runCommit(orderedUnits, unorderedRuns, context, concurrency);
+      return reportBrokenReferences([...openRuns, ...runs], finishedRuns, references);
+    },
+  };
+}

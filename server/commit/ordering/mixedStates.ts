@@ -1,0 +1,210 @@
+/**
+ * A unit's spec and its files reach its controller separately, so it may first deploy the new one of them with the old other, and delete
+ * what that mix lacks. Only the data that this loses is reported, since the next run restores the rest.
+ *
+ * Every controller can get the files first. Only Flux can get the spec first: Argo CD resolves the revision again when a source changes.
+ */
+
+import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { joinSourcePaths } from "../../repository/deployers/deployedBy.ts";
+import { type ControllerObject, startsNothing } from "../../repository/deployers/deployer.ts";
+import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
+import { findArtifactSource, listValueSources, mayKeepPackagedChart, readArtifactCommit } from "../../repository/deployers/registry.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { isDeferred } from "../../unit/plan/fate.ts";
+import { withFinding } from "../../unit/plan/linkedObjects.ts";
+import { runUnit } from "../../unit/plan/runUnit.ts";
+import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
+import { isSameSpec } from "./commitView.ts";
+import { type CommitContext, type PredictAgain, withNote } from "./model.ts";
+import { createUnitOrder, describeUnit, getObjectIdInPlan, getRevisionSource, isRelease, type UnitOrder } from "./unitOrder.ts";
+
+interface CommitRuns extends CommitContext {
+  readonly runs: readonly PredictedUnit[];
+  readonly order: UnitOrder;
+  readonly predictAgain: PredictAgain;
+}
+
+/** A unit whose spec, values or variables the commit changes. `values` are the ConfigMaps that its live spec names. */
+interface ChangedUnit {
+  readonly run: PredictedUnit;
+  readonly controller: ControllerObject;
+  readonly liveSpec: Value;
+  readonly keepsSpec: boolean;
+  readonly values: readonly ObjectKey[];
+  readonly source: ObjectKey | undefined;
+  readonly parent: Plan | undefined;
+  /** The unit that changes the source object, as for a new tag. */
+  readonly sourceUpdater: Plan | undefined;
+  readonly isInRepository: boolean;
+}
+
+type Losses = ReadonlyMap<ObjectId, PlannedObject>;
+
+export async function addLossesOfMixedStates(run: PredictedUnit, commit: CommitRuns): Promise<PredictedUnit> {
+  const unit = findChangedUnit(run, commit);
+  if (unit === undefined) return run;
+  const specFirst = mayGetSpecFirst(unit) ? await runWithOldFiles(unit, commit) : run;
+  const specFirstLosses = listFurtherLosses(specFirst, run, commit);
+  // A parent applies a release before its source. That mix is then predicted only to see whether it is safe to advise.
+  const mayGetFilesFirst = unit.isInRepository || unit.sourceUpdater !== unit.parent;
+  const filesFirst = mayGetFilesFirst || specFirstLosses.size > 0 ? await runWithOldSpec(unit, commit) : run;
+  const filesFirstLosses = listFurtherLosses(filesFirst, run, commit);
+
+  const isSpecFirstSafe = specFirst !== undefined && specFirstLosses.size === 0;
+  const { advice, oldSpec, oldFiles } = describeRace(unit, filesFirstLosses.size === 0 ? "files" : isSpecFirstSafe ? "spec" : "neither");
+  if (filesFirstLosses.size > 0 && mayGetFilesFirst && !waitsForParent(filesFirst, run, commit)) {
+    const otherLosses = new Map([...specFirstLosses].filter(([id]) => !filesFirstLosses.has(id)));
+    return addLosses(addLosses(run, filesFirstLosses, oldSpec, advice, commit), otherLosses, oldFiles, advice, commit);
+  }
+  return specFirst === undefined ? noteUnknownFiles(run) : addLosses(run, specFirstLosses, oldFiles, advice, commit);
+}
+
+/** Undefined also if the unit's files cannot change apart from its spec. */
+function findChangedUnit(run: PredictedUnit, { order }: CommitRuns): ChangedUnit | undefined {
+  const { deployer: controller, source: files } = run.unit;
+  const [spec, liveSpec] = [valueAt(controller?.value, "spec"), run.deployment?.liveSpec];
+  if (controller === undefined || spec === undefined || liveSpec === undefined || run.decision?.cause === "waiting") return undefined;
+  const findUpdater = (key: ObjectKey): Plan | undefined =>
+    order.listEntries(getObjectId(key), run).find(({ planned }) => planned.action === "update" && !isDeferred(planned))?.unit;
+  const { parent, object } = order.findDeclaration(run) ?? {};
+  const values = listValueSources(liveSpec, controller.namespace).filter(({ kind }) => kind === "ConfigMap");
+  const keepsSpec = object?.action === "unchanged" || isSameSpec(spec, liveSpec);
+  if (keepsSpec && !values.some(findUpdater)) return undefined;
+  const source = findArtifactSource(controller);
+  const sourceUpdater = source && findUpdater(source);
+  // An Application may have the values of a remote chart in another source.
+  const isInRepository = files.kind !== "chart" || files.release.remote === undefined || valueAt(liveSpec, "sources") !== undefined;
+  if (!isInRepository && !sourceUpdater) return undefined;
+  return { run, controller, liveSpec, keepsSpec, values, source, parent, sourceUpdater, isInRepository };
+}
+
+/** The source from which the parent has read the new spec has the new files too. */
+function mayGetSpecFirst({ run, controller, liveSpec, source, parent, sourceUpdater }: ChangedUnit): boolean {
+  if (source === undefined || run.decision?.cause === "suspended") return false;
+  if (sourceUpdater !== undefined || mayKeepPackagedChart(controller, liveSpec)) return true;
+  const parentSource = parent?.unit.deployer && findArtifactSource(parent.unit.deployer);
+  return parentSource !== undefined && getObjectId(parentSource) !== getObjectId(source);
+}
+
+async function runWithOldSpec({ run, liveSpec, values }: ChangedUnit, commit: CommitRuns): Promise<Plan> {
+  const liveInputs = await commit.fetchLiveObjects(run.unit, values);
+  return runUnit(await commit.predictAgain(run, { isProbe: true, spec: liveSpec, ...(liveInputs.length > 0 && { liveInputs }) }));
+}
+
+/** Undefined if the old files are not at hand. */
+async function runWithOldFiles({ run, source, sourceUpdater }: ChangedUnit, commit: CommitRuns): Promise<Plan | undefined> {
+  const liveSources = await commit.fetchLiveObjects(run.unit, source ? [source] : []);
+  const sourceCommit = await commit.findFormerCommit(run, readArtifactCommit(liveSources[0]));
+  const liveInputs = sourceUpdater ? liveSources : [];
+  if (sourceCommit === undefined && liveInputs.length === 0) return undefined;
+  const prediction = await commit.predictAgain(run, { ...run.unit.deployer?.commit, isProbe: true, sourceCommit, liveInputs });
+  return prediction.objects.length === 0 && prediction.gaps.length > 0 ? undefined : runUnit(prediction);
+}
+
+/** The data that a mix loses, and that the unit's own run keeps. */
+function listFurtherLosses(mix: Plan | undefined, run: Plan, { order }: CommitRuns): Losses {
+  // A manual sync is started by a person, who sees the new spec.
+  if (mix === undefined || mix === run || mix.decision?.isManual) return new Map();
+  const objectsById = new Map(run.objects.map((object) => [getObjectIdInPlan(run, object), object]));
+  // The order of the two units has decided on such an object.
+  const isHandedOver = ({ object }: PlannedObject): boolean =>
+    order.listEntries(getObjectId(object), run).some(({ planned }) => planned.handover?.role === "arrives");
+  const losses = listLosses(mix).filter((loss) => {
+    const planned = objectsById.get(getObjectIdInPlan(mix, loss));
+    return planned === undefined ? loss.removal?.owner !== undefined || !isHandedOver(loss) : !isDestroyedNow(planned);
+  });
+  return new Map(losses.map((loss) => [getObjectIdInPlan(mix, loss), loss]));
+}
+
+/** Says how each mix comes about, and how to split the commit. `safeFirst` is the part that can be pushed before the other. */
+function describeRace(
+  { run, controller, liveSpec, keepsSpec }: ChangedUnit,
+  safeFirst: "files" | "spec" | "neither",
+): Record<"oldSpec" | "oldFiles" | "advice", string> {
+  const name = describeUnit(run);
+  const keepsFolder = joinSourcePaths(controller.value) === joinSourcePaths(new Map([["spec", liveSpec]]));
+  const isChart = run.unit.source.kind === "chart";
+  const [files, values, leave] = isChart ? ["chart", "values", "leaves"] : ["files", "variables", "leave"];
+  const addValuesFirst = `Use two commits: first add the new ${values} beside the old ones, then change the ${files}`;
+  if (isChart ? keepsFolder : keepsSpec)
+    return {
+      oldSpec: `${name} can get the new ${files} before its new ${values}, and the old ${values} then leave it out`,
+      oldFiles: `${name} can get its new ${values} before the new ${files}, and the old ${files} then ${leave} it out`,
+      advice: {
+        files: `Use two commits: first change the ${files}, then the ${values}`,
+        spec: addValuesFirst,
+        neither: `${addValuesFirst}. Remove old ${values} only after that`,
+      }[safeFirst],
+    };
+  return {
+    oldSpec: `${name} can get the new files before its new spec, and the old spec then leaves it out`,
+    oldFiles: `${name} can get its new spec before the new files, and the old files then leave it out`,
+    advice: {
+      files: `Use two commits: first change the files or their source, then ${name}`,
+      spec: `Use two commits: first change ${name} and add the new files, then change or remove the old ones`,
+      neither: `Use three commits: first add the new files, then change ${name}, then remove the old files`,
+    }[safeFirst],
+  };
+}
+
+function addLosses(run: PredictedUnit, losses: Losses, reason: string, advice: string, { getSettings }: CommitRuns): PredictedUnit {
+  if (losses.size === 0) return run;
+  const { declaredAt, name: unitName } = run.unit;
+  function markLost(planned: PlannedObject, { object }: PlannedObject): PlannedObject {
+    const detail = `delete ${formatObjectKey(object)}: ${reason}`;
+    const finding = createUnitFinding(
+      { rule: removesObject, ...declaredAt, unitName, verdict: "mayLoseData", dataLoss: true, detail, advice },
+      getSettings(declaredAt.file),
+    );
+    const warned = withFinding(planned, finding && { ...finding, object });
+    if (planned.action === "fail" || planned.action === "notChecked") return warned;
+    return { ...warned, action: planned.removal === undefined ? "replace" : "delete", fate: { when: "maybe", cause: "race" } };
+  }
+  const unplanned = new Map(losses);
+  const objects = run.objects.map((planned) => {
+    const id = getObjectIdInPlan(run, planned);
+    const loss = unplanned.get(id);
+    unplanned.delete(id);
+    return loss === undefined ? planned : markLost(planned, loss);
+  });
+  for (const loss of unplanned.values()) objects.push(markLost({ ...loss, ...declaredAt, findings: [] }, loss));
+  if (run.decision?.verdict !== "no-sync") return { ...run, objects };
+  // Like the objects' actions, the verdict is that of the worse order.
+  return {
+    ...run,
+    objects,
+    decision: { action: "sync", verdict: "syncs", cause: "changed", reason: "it may sync with its old spec first" },
+  };
+}
+
+function noteUnknownFiles(run: PredictedUnit): PredictedUnit {
+  const hasClaim = run.objects.some(({ object, live }) => object.kind === "PersistentVolumeClaim" && live?.state === "live");
+  if (!hasClaim || run.decision?.reusesChart || startsNothing(run.decision)) return run;
+  const note = `${describeUnit(run)} can get its new spec before its new ${isRelease(run) ? "chart" : "files"}. That was not checked, since the deployed revision is not at hand. Run git fetch, or use --fetch`;
+  return withNote(run, note);
+}
+
+function isDestroyedNow(object: PlannedObject): boolean {
+  return (object.action === "delete" || object.action === "replace") && !isDeferred(object);
+}
+
+/** The objects that a run destroys together with their data. A deletion is reported at the object that takes its place, if there is one. */
+function listLosses({ objects }: Plan): readonly PlannedObject[] {
+  const losesData = (object: PlannedObject | undefined): boolean => object?.findings.some(({ dataLoss }) => dataLoss) === true;
+  const findSuccessor = ({ removal }: PlannedObject): PlannedObject | undefined =>
+    objects.find(({ object: { kind, name } }) => kind === removal?.successor?.kind && name === removal.successor.name);
+  return objects.filter((object) => isDestroyedNow(object) && (losesData(object) || losesData(findSuccessor(object))));
+}
+
+/** Whether the old spec depends on the parent, which must then have applied the same revision first. */
+function waitsForParent(oldRun: Plan, run: Plan, { runs, order }: CommitRuns): boolean {
+  const parent = order.findDeclaration(run)?.parent;
+  if (parent === undefined) return false;
+  const oldOrder = createUnitOrder(runs.map((other) => (other === run ? oldRun : other)));
+  const binding = oldOrder.listDependencies(oldRun).filter((other) => getRevisionSource(other) === getRevisionSource(oldRun));
+  return binding.some((other) => other === parent || oldOrder.isCertainlyAfter(other, parent));
+}

@@ -1,0 +1,117 @@
+/** Decides what happens to an object that one unit no longer has and another now applies. The order of the two decides. */
+
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { startsNothing } from "../../repository/deployers/deployer.ts";
+import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
+import { findDeployer } from "../../repository/deployers/registry.ts";
+import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { isCertainFailure, isDeferred } from "../../unit/plan/fate.ts";
+import { willUnitFail } from "../../unit/plan/summary.ts";
+import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
+
+interface Move {
+  /** `kept`: the old unit leaves the object alone. `recreated`: it deletes it before the new unit creates it. */
+  readonly outcome: "kept" | "recreated" | "deleted" | "raced";
+  readonly destination: Plan;
+}
+
+/** The entries of the other units that apply a live object which `origin` no longer has. */
+function listArrivals(key: ObjectKey, origin: Plan, order: UnitOrder): ReturnType<UnitOrder["listEntries"]> {
+  return order.listEntries(getObjectId(key), origin).filter(({ unit, planned }) => unit !== origin && planned.live?.state === "live");
+}
+
+/** The objects that a unit with a verdict leaves behind, and that stop counting against it once another unit has synced them. */
+export function listAdoptedObjects(origin: Plan, order: UnitOrder): readonly ObjectKey[] {
+  if (origin.decision?.verdict === undefined) return [];
+  const isAdopted = (key: ObjectKey): boolean =>
+    listArrivals(key, origin, order).some(({ planned }) => planned.fate?.cause === "sync" && planned.action !== "fail");
+  return origin.objects.flatMap(({ object, removal, action }) => (removal && action !== "delete" && isAdopted(object) ? object : []));
+}
+
+export function resolveMovedObjects(plans: readonly PredictedUnit[], order: UnitOrder): readonly PredictedUnit[] {
+  /** The new entry of each changed object; undefined if it leaves its plan. */
+  const replacements = new Map<PlannedObject, PlannedObject | undefined>();
+
+  for (const origin of plans) {
+    const movesById = new Map<ObjectId, Move>();
+    const removals = origin.objects.filter((object) => object.removal !== undefined && !isDeferred(object));
+    const removalsById = new Map(removals.map((removed) => [getObjectId(removed.object), removed]));
+    /** An object that goes with its owner shares the owner's fate, unless the owner is deleted for good. */
+    const findMove = (removed: PlannedObject): Move | undefined => {
+      const owner = removed.removal?.owner && removalsById.get(getObjectId(removed.removal.owner));
+      const ownerMove = owner && findMove(owner);
+      if (ownerMove?.outcome === "kept" || ownerMove?.outcome === "raced") return ownerMove;
+      const id = getObjectId(removed.object);
+      const [arrival] = listArrivals(removed.object, origin, order);
+      if (movesById.has(id) || arrival === undefined) return movesById.get(id);
+      const move = { outcome: decideOutcome(order, origin, removed, arrival.unit, arrival.planned), destination: arrival.unit };
+      replacements.set(arrival.planned, planArrival(arrival.planned, move));
+      movesById.set(id, move);
+      return move;
+    };
+    for (const removed of removals) {
+      const move = findMove(removed);
+      if (move !== undefined) replacements.set(removed, planDeparture(removed, move));
+    }
+  }
+  const isRacedArrival = (object: PlannedObject): boolean => !object.removal && replacements.get(object)?.fate?.when === "maybe";
+  return plans.map((plan) => ({
+    ...(plan.objects.some(isRacedArrival) ? doubtSettling(plan) : plan),
+    objects: plan.objects.flatMap((object) => (replacements.has(object) ? (replacements.get(object) ?? []) : object)),
+    gaps: [...plan.gaps, ...plan.objects.flatMap((object) => findTerminationGap(plan, replacements.get(object)) ?? [])],
+  }));
+}
+
+/** The old unit may delete the object just after this one has applied it, and then it is missing. */
+function doubtSettling(plan: PredictedUnit): PredictedUnit {
+  if (plan.decision?.verdict !== "syncs") return plan;
+  const reason = "another unit may delete an object that this one takes over";
+  return { ...plan, decision: { ...plan.decision, verdict: "may-stay-out-of-sync", reason } };
+}
+
+/** A Namespace or CRD takes a while to go. A deployer that applies it meanwhile waits for it to become ready, and times out. */
+function findTerminationGap(plan: Plan, arrival: PlannedObject | undefined): Gap | undefined {
+  if (arrival?.action !== "replace" || !["Namespace", "CustomResourceDefinition"].includes(arrival.object.kind)) return undefined;
+  const { object, file, range } = arrival;
+  return {
+    cause: "unknown-input",
+    reason: `${describeUnit(plan)} fails until its next retry if ${formatObjectKey(object)} is still terminating`,
+    nextStep: "Protect it from pruning first, and move it in a second commit",
+    file,
+    range,
+  };
+}
+
+function decideOutcome(
+  order: UnitOrder,
+  origin: Plan,
+  { action, removal }: PlannedObject,
+  destination: Plan,
+  arrival: PlannedObject,
+): Move["outcome"] {
+  if (action !== "delete") return "kept";
+  if (startsNothing(destination.decision) || willUnitFail(destination) || destination.objects.some(isCertainFailure)) return "deleted";
+  // A unit cannot take over an object that it fails to apply.
+  if (order.isAfterPruning(destination, origin) || arrival.failsOnlyWhileLive) return "recreated";
+  const isSpared = removal?.sparedBy !== undefined && removal.sparedBy === findDeployer({ controller: destination.unit.deployer })?.kind;
+  if (!isSpared) return order.isAfter(destination, origin) ? "recreated" : "deleted";
+  return order.isCertainlyAfter(origin, destination) ? "kept" : "raced";
+}
+
+function planDeparture(removed: PlannedObject, { outcome, destination }: Move): PlannedObject | undefined {
+  const name = describeUnit(destination);
+  if (outcome === "kept") return undefined;
+  const guarantee = getUnitOrdering(destination.unit)?.isIndependent ? "nothing" : "no dependsOn in the cluster";
+  const condition = `It stays only if ${name} is applied first, which ${guarantee} ensures`;
+  if (outcome === "raced") return { ...removed, fate: { when: "maybe", cause: "race", condition } };
+  return { ...removed, handover: { role: "leaves", unit: name, isRecreated: outcome === "recreated" } };
+}
+
+function planArrival(object: PlannedObject, { outcome }: Move): PlannedObject {
+  const arrival = { ...object, handover: { role: "arrives" } } as const;
+  if (outcome === "deleted" || (object.action !== "update" && object.action !== "unchanged")) return arrival;
+  const isRaced = outcome === "raced" && !isDeferred(object);
+  // Even an object that is kept changes, since its tracking labels do.
+  return { ...arrival, action: outcome === "kept" ? "update" : "replace", ...(isRaced && { fate: { when: "maybe", cause: "race" } }) };
+}

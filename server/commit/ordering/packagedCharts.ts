@@ -1,0 +1,43 @@
+/**
+ * Flux packages a chart from Git only when its version changes. An upgrade for other values therefore uses the old templates, while the
+ * prediction shows those of the working tree. Whether the two differ is found by predicting the release with its spec in the cluster.
+ */
+import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import type { PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
+import { markUnknown } from "../../unit/plan/fate.ts";
+import { runUnit } from "../../unit/plan/runUnit.ts";
+import { deferredApply } from "../../checks/rules/deployment/deferredApply.ts";
+import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
+import type { PredictWithLiveSpec } from "./model.ts";
+
+/** Adds a warning if the unit's upgrade leaves out edits of its chart, and withdraws the predictions of the edited objects. */
+export async function markUnpackagedEdits(
+  unit: PredictedUnit,
+  predictWithLiveSpec: PredictWithLiveSpec,
+  getSettings: (file: string) => RuleSettings,
+): Promise<PredictedUnit> {
+  const withLiveSpec = unit.decision?.reusesChart ? await predictWithLiveSpec(unit, { isProbe: true }) : undefined;
+  // A missing object may as well have been deleted by hand.
+  const edits = (withLiveSpec ? runUnit(withLiveSpec).objects : []).filter(
+    ({ fate, action }) => fate?.cause === "unreleased" && action !== "create",
+  );
+  if (edits.length === 0) return unit;
+  const { name, declaredAt } = unit.unit;
+  const editedNames = edits.map(({ object }) => formatObjectKey(object));
+  const nextStep = "Raise the version in Chart.yaml, or set reconcileStrategy: Revision";
+  const detail = `The chart's edits of ${formatList(editedNames)} are not released: its version is unchanged, so Flux keeps the old templates`;
+  const finding = createUnitFinding(
+    { rule: deferredApply, ...declaredAt, verdict: "note", severity: "warning", detail, advice: nextStep },
+    getSettings(declaredAt.file),
+  );
+  const reason = `${name} is upgraded with the templates of its last release, which differ from these`;
+  const editedIds = new Set(edits.map(({ object }) => getObjectId(object)));
+  const objects = unit.objects.map((object) =>
+    // A deletion stays, since the values alone may cause it.
+    editedIds.has(getObjectId(object.object)) && object.action !== "delete" && object.action !== "replace"
+      ? markUnknown(object, { when: "unknown", cause: "unpackaged" }, reason, nextStep)
+      : object,
+  );
+  return { ...unit, objects, findings: finding === undefined ? unit.findings : [...unit.findings, finding] };
+}

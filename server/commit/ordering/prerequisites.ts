@@ -1,0 +1,163 @@
+/** The CRDs and Namespaces that one unit of a commit creates or changes, and that the objects of another need. */
+
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import {
+  findTemplateKeys,
+  isChargedToQuota,
+  isPodPolicy,
+  type PodPolicyChange,
+  toPodPolicyChange,
+} from "../../../shared/ownership/admission/model.ts";
+import { enforceLabel } from "../../../shared/ownership/admission/podSecurity.ts";
+import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { CommitView } from "../../io/files/index/gitOps.ts";
+import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
+import type { Plan, PlannedObject, PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
+import { createObjectFinding, markRefused, withFinding } from "../../unit/plan/linkedObjects.ts";
+import { runUnit } from "../../unit/plan/runUnit.ts";
+import { getStoredKey } from "../../unit/plan/summary.ts";
+import { namespaceMissing } from "../../checks/rules/validity/namespaces.ts";
+import { unknownKind } from "../../checks/rules/validity/unknownKind.ts";
+import { parseChartCrds } from "../../unit/builds/chartCrds.ts";
+import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
+
+export interface Prerequisite {
+  /** The CRD; undefined for a Namespace. */
+  readonly crd: Value | undefined;
+  readonly name: string;
+  /** Set instead for a policy that restricts pods. Their controllers try again until it admits them, so its timing does not count. */
+  readonly podPolicy?: PodPolicyChange;
+  /** Whether the cluster is known to lack it. */
+  readonly isNew: boolean;
+  readonly isDeferred: boolean;
+  /** Whether the objects of its own unit can use it. Helm cannot map a kind whose new CRD is a template of the same release. */
+  readonly servesOwnUnit: boolean;
+}
+
+export interface ProvidedPrerequisite extends Prerequisite {
+  readonly provider: Plan;
+}
+
+/** Lists the CRDs and Namespaces that a unit creates or changes. */
+export function listPrerequisites(plan: PredictedUnit, { rendering, release }: RenderedUnit): readonly Prerequisite[] {
+  const createdNamespace = getUnitOrdering(plan.unit)?.createdNamespace;
+  const isInstalledByHelm = release !== undefined && release.operation !== "template";
+  const planned = runUnit(plan).objects.flatMap(({ object: { kind, name }, action, fate }): Prerequisite | readonly never[] => {
+    const isDeferred = fate?.when === "later";
+    const [isNew, isChanged] = [action === "create", action === "update" || action === "replace"];
+    if (kind === "Namespace" && isNew) return { crd: undefined, name, isNew, isDeferred, servesOwnUnit: true };
+    if (kind !== "CustomResourceDefinition" || !(isNew || isChanged)) return [];
+    const isCrd = ({ value }: { readonly value: Value }): boolean => formatKindAndName(value) === `${kind} ${name}`;
+    const template = rendering.objects.find(isCrd);
+    const crd = (template ?? (rendering.crds && parseChartCrds(rendering.crds).find(isCrd)))?.value;
+    return crd === undefined
+      ? []
+      : { crd, name, isNew, isDeferred, servesOwnUnit: !isInstalledByHelm || template === undefined || isChanged };
+  });
+  planned.push(...listPodPolicies(plan, rendering));
+  if (createdNamespace === undefined) return planned;
+  return [...planned, { crd: undefined, name: createdNamespace, isNew: false, isDeferred: false, servesOwnUnit: true }];
+}
+
+function listPodPolicies({ objects }: PredictedUnit, rendering: RenderedUnit["rendering"]): readonly Prerequisite[] {
+  return objects.flatMap((planned) => {
+    const { object, action } = planned;
+    if (!isPodPolicy(object) || !["create", "update", "delete"].includes(action)) return [];
+    const isSame = ({ value }: { readonly value: Value }): boolean =>
+      formatKindAndName(value) === `${object.kind} ${object.name}` && stringAt(value, "metadata", "namespace") === object.namespace;
+    const podPolicy = toPodPolicyChange(object, getStoredKey(planned).namespace, rendering.objects.find(isSame)?.value);
+    if (object.kind === "Namespace" && action === "create" && !stringAt(podPolicy.value, "metadata", "labels", enforceLabel)) return [];
+    const name = `${object.kind} ${podPolicy.namespace}/${object.name}`;
+    return { crd: undefined, name, podPolicy, isNew: false, isDeferred: false, servesOwnUnit: true };
+  });
+}
+
+type Timing = "before" | "racing" | "after";
+
+/** A prerequisite that some objects of a unit need. */
+export interface Need extends ProvidedPrerequisite {
+  readonly timing: Timing;
+  isNeededBy(object: PlannedObject): boolean;
+}
+
+/** Lists what a unit needs from the commit. Of several units that provide the same, the earliest counts. */
+export function listNeeds(plan: Plan, prerequisites: readonly ProvidedPrerequisite[], order: UnitOrder): readonly Need[] {
+  const getTiming = ({ provider, servesOwnUnit }: ProvidedPrerequisite): Timing => {
+    if (provider === plan) return servesOwnUnit ? "before" : "after";
+    if (order.isAfter(plan, provider)) return "before";
+    // An independent unit may apply the provider's object in an earlier wave, and try again.
+    return order.isAfter(provider, plan) && !getUnitOrdering(plan.unit)?.isIndependent ? "after" : "racing";
+  };
+  const sharesCluster = memoize((provider: Plan) => order.sharesCluster(plan, provider));
+  const needs = prerequisites
+    .filter(({ provider }) => sharesCluster(provider))
+    .map((prerequisite) => ({ ...prerequisite, timing: getTiming(prerequisite), isNeededBy: createNeedTest(prerequisite) }))
+    .filter(({ isDeferred, timing, isNeededBy }) => !(isDeferred && timing === "racing") && plan.objects.some(isNeededBy));
+  const latestFirst = (["after", "racing", "before"] as const).flatMap((timing) => needs.filter((need) => need.timing === timing));
+  return [...new Map(latestFirst.map((need) => [`${need.crd === undefined} ${need.name}`, need])).values()];
+}
+
+function createNeedTest({ crd, name, podPolicy }: Prerequisite): Need["isNeededBy"] {
+  const isJudged = ({ object }: PlannedObject): boolean =>
+    findTemplateKeys(object) !== undefined || (podPolicy?.kind !== "Namespace" && isChargedToQuota(object));
+  if (podPolicy !== undefined)
+    return (planned) => planned.action !== "unchanged" && isJudged(planned) && getStoredKey(planned).namespace === podPolicy.namespace;
+  if (crd === undefined) return ({ live }) => live?.state === "absent" && live.source.from === "cluster" && live.source.namespace === name;
+  const kinds = readCrdKindNames(crd);
+  return ({ object, live }) =>
+    live !== undefined && kinds.some(({ apiVersion, kind }) => object.apiVersion === apiVersion && object.kind === kind);
+}
+
+/** What the unit must be planned with again; undefined if that would change nothing. */
+export function collectEarlierResults(plan: Plan, needs: readonly Need[]): CommitView | undefined {
+  const earlier = needs.filter(({ timing }) => timing !== "after");
+  const crds = earlier.flatMap(({ crd, isNew, provider }) => (crd === undefined ? [] : { crd, isNew, isOwn: provider === plan }));
+  const namespaces = earlier.flatMap(({ crd, name, podPolicy }) => (crd === undefined && podPolicy === undefined ? name : []));
+  const podPolicies = needs.flatMap(({ podPolicy, provider }) => (provider === plan ? [] : (podPolicy ?? [])));
+  const hasFailure = plan.objects.some(({ action }) => action === "fail");
+  return crds.length + podPolicies.length > 0 || (namespaces.length > 0 && hasFailure) ? { crds, namespaces, podPolicies } : undefined;
+}
+
+/** Reports the objects that are sent before their new CRD or Namespace exists, or may be. */
+export function reportLatePrerequisites(
+  plan: PredictedUnit,
+  needs: readonly Need[],
+  getSettings: (file: string) => RuleSettings,
+): PredictedUnit {
+  const lateNeeds = needs.filter(({ timing, isNew }) => timing !== "before" && isNew);
+  if (lateNeeds.length === 0) return plan;
+  const objects = plan.objects.map((plannedObject): PlannedObject => {
+    const ownNeeds = plannedObject.action === "fail" ? [] : lateNeeds.filter(({ isNeededBy }) => isNeededBy(plannedObject));
+    const need = ownNeeds.find(({ timing }) => timing === "after") ?? ownNeeds[0];
+    if (need === undefined) return plannedObject;
+    const rule = need.crd === undefined ? namespaceMissing : unknownKind;
+    const statement = { ...describeLateNeed(plan, need), unitName: plan.unit.name };
+    const finding = createObjectFinding(plannedObject, rule, statement, getSettings(plannedObject.file));
+    // The object fails even if the user has switched the rule off.
+    return finding === undefined && need.timing === "after" ? markRefused(plannedObject) : withFinding(plannedObject, finding);
+  });
+  return { ...plan, objects };
+}
+
+function describeLateNeed(plan: Plan, { crd, name, provider, timing }: Need) {
+  const subject = crd === undefined ? `namespace ${name}` : "its CRD";
+  if (timing === "racing")
+    return {
+      verdict: "possiblyFails",
+      severity: "warning",
+      detail: `${describeUnit(provider)} creates ${subject}, and nothing makes that happen first`,
+      advice: getUnitOrdering(plan.unit)?.isIndependent
+        ? "Push that change first"
+        : "Order the two with dependsOn, or push that change first",
+    } as const;
+  const isOwn = provider.unit.id === plan.unit.id;
+  return {
+    verdict: "fails",
+    detail: isOwn
+      ? "its CRD is a template of the same release"
+      : `${subject} comes from ${describeUnit(provider)}, which starts only after this apply`,
+    advice: isOwn ? "Move the CRD to the chart's crds/" : "Move the object to a Kustomization that is applied later",
+  } as const;
+}

@@ -1,0 +1,27 @@
+/** A unit that is deleted without its objects, while another one takes them over, is only renamed. Neither step needs a finding. */
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { isDeferred } from "../../unit/plan/fate.ts";
+import { describeUnit } from "./unitOrder.ts";
+
+export function markRenamedUnits(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {
+  const getName = ({ kind, name }: ObjectKey): string => `${kind} ${name}`;
+  const deletions = plans.flatMap(({ objects }) => objects.filter((object) => object.action === "delete" && !isDeferred(object)));
+  const orphaningNames = new Set(deletions.flatMap(({ object, removal }) => (removal?.cascades === false ? getName(object) : [])));
+  const isAdopted = ({ sharedWith }: PlannedObject): boolean => orphaningNames.has(sharedWith ?? "");
+  const adoptingPlans = plans.filter(({ objects }) => objects.some(isAdopted));
+  if (adoptingPlans.length === 0) return plans;
+  const formerNames = new Set(adoptingPlans.flatMap(({ objects }) => objects.filter(isAdopted).map(({ sharedWith }) => sharedWith)));
+  const newNames = new Set(adoptingPlans.map(describeUnit));
+  // The deletion is reported at the object that takes its place, which may also take the place of others.
+  const blamedNames = new Set(
+    deletions.flatMap(({ object, removal }) => (removal?.successor && !formerNames.has(getName(object)) ? getName(removal.successor) : [])),
+  );
+  const mark = (object: PlannedObject): PlannedObject => {
+    const name = getName(object.object);
+    const isRenamed = object.removal === undefined ? newNames.has(name) && !blamedNames.has(name) : formerNames.has(name);
+    const role = isAdopted(object) ? "arrives" : isRenamed ? "renamed" : undefined;
+    return role === undefined ? object : { ...object, handover: { role } };
+  };
+  return plans.map((plan) => ({ ...plan, objects: plan.objects.map(mark) }));
+}

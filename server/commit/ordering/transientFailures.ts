@@ -1,0 +1,40 @@
+/** A failure that only the live object causes does not happen if another unit of the commit deletes that object first. */
+
+import { startsNothing } from "../../repository/deployers/deployer.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { isCertainFailure, isDeferred, markUnknown } from "../../unit/plan/fate.ts";
+import { deferredApply } from "../../checks/rules/deployment/deferredApply.ts";
+import { createUnitOrder, describeUnit, getObjectIdInPlan } from "./unitOrder.ts";
+
+/** Withdraws the predictions of such failures. `runs` hold the deletions that really happen. Undefined if there is no such failure. */
+export function markTransientFailures(predictions: readonly PredictedUnit[], runs: readonly Plan[]): readonly PredictedUnit[] | undefined {
+  const isCandidate = (object: PlannedObject): boolean => isCertainFailure(object) && object.failsOnlyWhileLive === true;
+  if (!runs.some(({ objects }) => objects.some(isCandidate))) return undefined;
+  const order = createUnitOrder(runs);
+  const marked = predictions.map((prediction, index) => {
+    const run = runs[index];
+    if (run === undefined || startsNothing(run.decision)) return prediction;
+    const objects = prediction.objects.map((object) => {
+      const entries = isCandidate(object) ? order.listEntries(getObjectIdInPlan(run, object), run) : [];
+      const origin = entries.find(({ unit, planned }) => unit !== run && planned.action === "delete" && !isDeferred(planned))?.unit;
+      if (origin === undefined) return object;
+      const by = describeUnit(origin);
+      const reason = `it fails unless ${by} has deleted the old object by then`;
+      const nextStep = "Move it and correct the failure in separate commits";
+      return markUnknown(object, { when: "unknown", cause: "fails-while-live", by }, reason, nextStep);
+    });
+    if (objects.every((object, position) => object === prediction.objects[position])) return prediction;
+    const isUnblocked = prediction.decision?.cause === "apply-error" && !objects.some(isCertainFailure);
+    return isUnblocked ? withoutStop({ ...prediction, objects }) : { ...prediction, objects };
+  });
+  return marked.some((prediction, index) => prediction !== predictions[index]) ? marked : undefined;
+}
+
+/** Whether the sync gets past the object is not known, so the unit has no verdict. */
+function withoutStop({ decision: _, ...unit }: PredictedUnit): PredictedUnit {
+  return {
+    ...unit,
+    objects: unit.objects.map((object) => (object.fate?.cause === "sync-stopped" ? { ...object, fate: undefined } : object)),
+    findings: unit.findings.filter(({ code }) => code !== deferredApply.code),
+  };
+}

@@ -1,0 +1,26 @@
+/**
+ * A release whose own object is not applied now still follows its chart. If the commit changes that chart, the release is upgraded or
+ * reinstalled with the spec that the cluster has.
+ */
+import type { PredictedUnit } from "../../unit/types/plan.ts";
+import { isCertainFailure, isDeferred } from "../../unit/plan/fate.ts";
+import { willUnitFail } from "../../unit/plan/summary.ts";
+import { type PredictWithLiveSpec, withNote } from "./model.ts";
+import { describeUnit, type UnitOrder } from "./unitOrder.ts";
+
+/** Returns the prediction of such a release with that spec; undefined for any other unit. */
+export async function predictUnappliedRelease(
+  run: PredictedUnit,
+  order: UnitOrder,
+  predictWithLiveSpec: PredictWithLiveSpec,
+): Promise<PredictedUnit | undefined> {
+  const { unit, decision } = run;
+  const isHeld = decision?.cause === "waiting" || decision?.cause === "suspended";
+  const trigger = isHeld && unit.source.kind === "chart" && unit.source.release.identity?.isLocal ? order.findTrigger(run) : undefined;
+  if (trigger?.object.live?.state !== "live" || !(isDeferred(trigger.object) || isCertainFailure(trigger.object))) return undefined;
+  const prediction = await predictWithLiveSpec(run);
+  if (prediction === undefined || !(["upgrade", "reinstall"].includes(prediction.decision?.action ?? "") || willUnitFail(prediction)))
+    return undefined;
+  const note = `${describeUnit(run)} is planned with its spec in the cluster, since ${describeUnit(trigger.parent)} does not apply it now`;
+  return withNote(prediction, note);
+}

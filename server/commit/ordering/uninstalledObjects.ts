@@ -1,0 +1,15 @@
+/** Lists what a reinstall deletes where the release has no plan that shows it, as when its chart is not fetched or does not render. */
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import type { PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { getControllerId } from "./unitOrder.ts";
+
+/** Adds the deletions to the plan that changes the release's own object. That object has the finding. */
+export function addUninstalledObjects(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {
+  const reinstalledIds = new Set(plans.filter(({ decision }) => decision?.uninstall).map(getControllerId));
+  const listDeletions = ({ object, action, fate, uninstalledKeys = [], file, range }: PlannedObject): readonly PlannedObject[] => {
+    if (action !== "update" || reinstalledIds.has(getObjectId(object))) return [];
+    const timing = fate?.when === "later" && { fate };
+    return uninstalledKeys.map((key) => ({ object: key, action: "delete", findings: [], file, range, ...timing }));
+  };
+  return plans.map((plan) => ({ ...plan, objects: [...plan.objects, ...plan.objects.flatMap(listDeletions)] }));
+}

@@ -1,0 +1,145 @@
+/** The order in which controllers apply the units of one commit, as far as their objects guarantee it. */
+
+import path from "node:path";
+import { collectReachable, groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { describeController, type UnitOrdering } from "../../repository/deployers/deployer.ts";
+import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
+import { findDeployer } from "../../repository/deployers/registry.ts";
+import { isWithin } from "../../io/files/findFiles.ts";
+import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { getStoredKey } from "../../unit/plan/summary.ts";
+
+/** Units are passed as the plans from which the order was created. */
+export interface UnitOrder {
+  /** The units that must be ready before this one starts. */
+  listDependencies(plan: Plan): readonly Plan[];
+  /** The unit's own object in the plan of the unit that applies it. */
+  findDeclaration(plan: Plan): { readonly parent: Plan; readonly object: PlannedObject } | undefined;
+  /** Like `findDeclaration`, but only if the unit cannot act before its parent has changed that object. */
+  findTrigger: UnitOrder["findDeclaration"];
+  /** Whether `plan` starts only after `other` has applied its objects. */
+  isAfter(plan: Plan, other: Plan): boolean;
+  /** Whether `plan` starts only after `other` has also pruned. */
+  isAfterPruning(plan: Plan, other: Plan): boolean;
+  /** Like `isAfter`, but only by dependencies that are already in force, on units that read the same source. */
+  isCertainlyAfter(plan: Plan, other: Plan): boolean;
+  countPredecessors(plan: Plan): number;
+  /** The plan entries of an object, in all units that share the cluster of `plan`. */
+  listEntries(id: ObjectId, plan: Plan): readonly { readonly unit: Plan; readonly planned: PlannedObject }[];
+  /** Whether both deploy to one cluster. A repository may hold the units of several. */
+  sharesCluster(plan: Plan, other: Plan): boolean;
+}
+
+export function getUnitOrdering({ deployer: controller }: ApplyUnit): UnitOrdering | undefined {
+  return controller && findDeployer({ controller })?.getOrdering?.(controller);
+}
+
+export const getRevisionSource = ({ unit }: Plan): string | undefined => getUnitOrdering(unit)?.revisionSource;
+
+/** Whether the unit is a HelmRelease. An Application only renders its chart. */
+export function isRelease({ unit }: Plan): boolean {
+  return unit.source.kind === "chart" && !getUnitOrdering(unit)?.isIndependent;
+}
+
+/** Names a plan's unit, such as "Kustomization apps". */
+export function describeUnit({ unit }: Plan): string {
+  return describeController(unit.deployer);
+}
+
+export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
+  const plansById = groupBy(plans, getControllerId);
+  const declarationsById = groupBy(
+    plans.flatMap((parent) =>
+      parent.objects.flatMap((object) => (object.live && plansById.has(getObjectId(object.object)) ? { parent, object } : [])),
+    ),
+    ({ object }) => getObjectId(object.object),
+  );
+  // `ApplyUnit.parent` is not enough: it is set only where that parent changes the object.
+  const findDeclaration = memoize((plan: Plan) => {
+    const candidates = declarationsById.get(getControllerId(plan))?.filter(({ parent }) => parent !== plan) ?? [];
+    const sameFile = candidates.filter(({ object }) => object.file === plan.unit.declaredAt.file);
+    return candidates.find(({ parent }) => parent.unit.id === plan.unit.parent?.id) ?? (sameFile.length === 1 ? sameFile[0] : undefined);
+  });
+  const childrenByParentId = groupBy(plans, (plan) => findDeclaration(plan)?.parent.unit.id ?? "");
+  const getRootFolder = memoize((plan: Plan) => {
+    const { unit } = [...collectReachable([plan], (child) => [findDeclaration(child)?.parent ?? []].flat())].at(-1) ?? plan;
+    return path.dirname((listUnitAndAncestors(unit).at(-1) ?? unit).declaredAt.file);
+  });
+  // A bootstrap object lies one folder below the other objects of its cluster.
+  const haveSameRoot = (a: Plan, b: Plan): boolean =>
+    isWithin(getRootFolder(a), getRootFolder(b)) || isWithin(getRootFolder(b), getRootFolder(a));
+
+  function findPlan(key: ObjectKey, dependent: Plan): Plan | undefined {
+    const candidates = plansById.get(getObjectId(key)) ?? [];
+    return candidates.length === 1 ? candidates[0] : candidates.find((candidate) => haveSameRoot(candidate, dependent));
+  }
+
+  const listAwaitedChildren = (plan: Plan): readonly Plan[] => {
+    const awaited = getUnitOrdering(plan.unit)?.awaitedObjects ?? [];
+    return (childrenByParentId.get(plan.unit.id) ?? []).filter(
+      // A child whose object does not change is still ready from the last commit, so nothing waits for it.
+      (child) =>
+        findTrigger(child) !== undefined && (awaited === "all" || awaited.some((key) => getObjectId(key) === getControllerId(child))),
+    );
+  };
+  const listDependencies = memoize((plan: Plan): readonly Plan[] => {
+    const direct = getUnitOrdering(plan.unit)?.dependencies.flatMap((key) => findPlan(key, plan) ?? []) ?? [];
+    return [...collectReachable(direct, listAwaitedChildren)];
+  });
+  const findTrigger = memoize((plan: Plan): ReturnType<UnitOrder["findTrigger"]> => {
+    const { parent, object } = findDeclaration(plan) ?? {};
+    if (parent === undefined || object === undefined) return undefined;
+    // A Kustomization or Application that exists follows its source by itself. A release changes only with its own object.
+    const isChanged = object.live?.state === "absent" || (isRelease(plan) && ["update", "fail"].includes(object.action));
+    return isChanged ? { parent, object } : undefined;
+  });
+  const listPredecessors = (plan: Plan): readonly Plan[] => [...listDependencies(plan), ...[findTrigger(plan)?.parent ?? []].flat()];
+  const getAllPredecessors = memoize((plan: Plan) => collectReachable(listPredecessors(plan), listPredecessors));
+  const isAfter = (plan: Plan, other: Plan): boolean => getAllPredecessors(plan).has(other);
+  const sharesCluster = (a: Plan, b: Plan): boolean => haveSameRoot(a, b) || isAfter(a, b) || isAfter(b, a);
+
+  return {
+    listDependencies,
+    findDeclaration,
+    findTrigger,
+    isAfter,
+    isCertainlyAfter(plan, other) {
+      // A unit may act on the commit before its parent has updated its spec.
+      const listBinding = (step: Plan): readonly Plan[] =>
+        findDeclaration(step)?.object.action === "update"
+          ? []
+          : listDependencies(step).filter((next) => getRevisionSource(next) === getRevisionSource(step));
+      return collectReachable(listBinding(plan), listBinding).has(other);
+    },
+    countPredecessors: (plan) => getAllPredecessors(plan).size,
+    isAfterPruning: (plan, other) => [plan, ...getAllPredecessors(plan)].some((step) => listDependencies(step).includes(other)),
+    sharesCluster,
+    listEntries: (id, plan) =>
+      indexEntries(plans)
+        .get(id)
+        ?.filter(({ unit }) => sharesCluster(unit, plan)) ?? [],
+  };
+}
+
+const indexEntries = memoize((plans: readonly Plan[]) =>
+  groupBy(
+    plans.flatMap((unit) => unit.objects.map((planned) => ({ unit, planned }))),
+    ({ unit, planned }) => (planned.removal ? getObjectId(planned.object) : getObjectIdInPlan(unit, planned)),
+  ),
+);
+
+/** A chart's object may lack the namespace that an inventory names. */
+export function getObjectIdInPlan({ unit: { source } }: Plan, planned: PlannedObject): ObjectId {
+  const namespace = planned.object.namespace ?? (source.kind === "chart" ? source.release.namespace : undefined);
+  return getObjectId(getStoredKey({ ...planned, object: { ...planned.object, namespace } }));
+}
+
+/** The ID of the object that declares the unit. */
+export function getControllerId({ unit: { deployer } }: Plan): ObjectId {
+  const [apiVersion = "", kind = ""] = ["apiVersion", "kind"].map((key) => stringAt(deployer?.value, key));
+  return getObjectId({ apiVersion, kind, namespace: deployer?.namespace, name: deployer?.name ?? "" });
+}

@@ -1,0 +1,67 @@
+/** Tells which cluster or environment of a repository a unit belongs to. */
+import path from "node:path";
+import { getOrCompute, groupBy } from "../../../shared/fieldpath/collections.ts";
+import type { UnitCatalog, Workspace } from "../../repository/catalog/model.ts";
+import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
+import { findDestination } from "../../repository/deployers/registry.ts";
+import { formatKindNamespaceName } from "../../io/files/index/indexedFile.ts";
+
+/** Returns a function that lists the folders of a unit's outermost ancestors. Each such folder stands for one cluster. */
+export function createRootFinder({ catalog }: { readonly catalog: UnitCatalog }): (unit: ApplyUnit) => readonly string[] {
+  const rootsById = new Map<string, readonly string[]>();
+  function findRoots(unit: ApplyUnit): readonly string[] {
+    return getOrCompute(rootsById, unit.id, () => {
+      // Cache an empty result first, to end the recursion where deployer objects apply each other.
+      rootsById.set(unit.id, []);
+      const parents = unit.parent ? [unit.parent] : unit.deployer ? catalog.findUnitsUsing(unit.declaredAt.file) : [];
+      const roots = [...new Set(parents.flatMap(findRoots))];
+      return roots.length > 0 ? roots : [path.dirname(unit.declaredAt.file)];
+    });
+  }
+  return findRoots;
+}
+
+const clusterFolderPattern = /^(?:[^/]+\/){0,5}(?:clusters|envs?|environments)\/[^/]+/;
+
+/**
+ * Returns a function that names the cluster to which a Flux or Argo CD unit deploys: its destination, or else its root folder if the
+ * repository has several clusters. The name of any other unit is a path already.
+ */
+export function createEnvironmentNamer(workspace: Workspace): (unit: ApplyUnit) => string | undefined {
+  const findRoots = createRootFinder(workspace);
+  function nameRoots(unit: ApplyUnit): readonly string[] {
+    const roots = findRoots(unit).map((root) => getRepositoryRelativeName(root, workspace.files.getWorkspaceScope().repositoryRoots));
+    return [...new Set(roots.map((root) => clusterFolderPattern.exec(root)?.[0] ?? root.replace(/\/flux-system$/, "")))].sort();
+  }
+  function detectSeveralClusters(): boolean {
+    const units = workspace.catalog.listDeployedUnits();
+    const namesakes = [...groupBy(units, ({ deployer }) => formatKindNamespaceName(deployer?.value ?? null)).values()];
+    const clusterFolders = new Set(units.flatMap(nameRoots).filter((root) => clusterFolderPattern.test(root)));
+    return clusterFolders.size > 1 || namesakes.some((group) => new Set(group.map((unit) => nameRoots(unit).join())).size > 1);
+  }
+  let hasSeveralClusters: boolean | undefined;
+  return (unit) => {
+    if (unit.deployer === undefined) return undefined;
+    const { name, server } = findDestination(unit.deployer.value) ?? {};
+    // An address may hold credentials.
+    const destination = name || (server && URL.canParse(server) ? new URL(server).host : undefined);
+    if (destination && !destination.includes("{")) return destination;
+    hasSeveralClusters ??= detectSeveralClusters();
+    return hasSeveralClusters ? nameRoots(unit).join(", ") : undefined;
+  };
+}
+
+/** Returns a test whether a file is deployed, but only to other clusters than the unit's. */
+export function createOtherClusterTest(workspace: Workspace): (file: string, unit: ApplyUnit) => boolean {
+  const nameEnvironment = createEnvironmentNamer(workspace);
+  const listNames = (unit: ApplyUnit): readonly string[] => (nameEnvironment(unit) ?? "").split(", ");
+  return (file, unit) => {
+    const users = workspace.catalog.findUnitsUsing(file).filter(({ deployer }) => deployer !== undefined);
+    if (users.length === 0 || users.some(({ id }) => id === unit.id)) return false;
+    return !users.flatMap(listNames).some((name) => listNames(unit).includes(name));
+  };
+}
+
+export function getDestinationId({ deployer }: ApplyUnit): string | undefined {
+  return deployer && findDestination(deployer.value)?.id;
+}

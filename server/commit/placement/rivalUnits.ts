@@ -1,0 +1,40 @@
+/** Finds the units that may be another environment's variant of a planned unit. Reads only the index and the input texts. */
+
+import { groupBy, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
+import type { Workspace } from "../../repository/catalog/model.ts";
+import { uniqueById } from "../../repository/catalog/units.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { searchObjectNames } from "../../io/files/index/indexedFile.ts";
+import type { PlannedObject } from "../../unit/types/plan.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
+
+/** Each rival is planned, so only those with the most objects in common are compared. */
+const maxRivals = 10;
+/** A file or an object's name that more units share, such as a common component, tells nothing about environments. */
+const maxUnitsPerObject = 100;
+
+/** Returns a function that lists a unit's rivals: they use the files of its objects, declare objects of those names, or track them. */
+export function createRivalFinder(
+  { catalog }: Workspace,
+  selections: readonly UnitSelection[],
+): (unit: ApplyUnit, objects: readonly Pick<PlannedObject, "object" | "file">[], trackers: readonly string[]) => readonly ApplyUnit[] {
+  const indexByObjectName = memoize((all: readonly UnitSelection[]) =>
+    groupByEachKey(all, ({ inputs }) => [...new Set(inputs.flatMap(listObjectNames))]),
+  );
+  return (unit, objects, trackers) => {
+    const ownObjects = objects.filter(({ object }) => object.kind !== "Namespace");
+    const hits = ownObjects.flatMap(({ object, file }) => {
+      const namesakes = (indexByObjectName(selections).get(`${object.kind} ${object.name}`) ?? []).map((selection) => selection.unit);
+      return uniqueById([catalog.findAllUnitsUsing(file), namesakes].filter(({ length }) => length <= maxUnitsPerObject).flat());
+    });
+    const byCommonObjects = [...groupBy(hits, ({ id }) => id).values()]
+      .filter(({ length }) => 4 * length > ownObjects.length)
+      .sort((a, b) => b.length - a.length)
+      .map(([other]) => other);
+    const rivals = [...trackers.flatMap(catalog.findDeployedUnitsNamed), ...byCommonObjects].filter(({ id }) => id !== unit.id);
+    return uniqueById(rivals).slice(0, maxRivals);
+  };
+}
+
+/** Parsing every input again would double the time. */
+const listObjectNames = memoize(({ text }: { readonly text: string }) => searchObjectNames(text, /^kind:[ \t]*["']?(\w+)/m));

@@ -1,0 +1,87 @@
+/**
+ * Reads what a cluster has of a unit. The cluster runs the files as they were before the change under review, so those are compared with
+ * it: otherwise an edit would make the cluster's own overlay look like another environment's.
+ */
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { openRevision, type Revision } from "../../io/files/git/revision.ts";
+import { toMountPath } from "../../io/files/mounts.ts";
+import { readTextFile } from "../../io/files/regularFile.ts";
+import type { Plan } from "../../unit/types/plan.ts";
+import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
+import type { UnitEvidence } from "../../unit/builds/clusterEvidence.ts";
+import { type Planner, planSelectedUnit } from "../planner/planSelection.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
+
+/** The earlier text of each changed file; undefined for a new file. */
+export type FormerTexts = ReadonlyMap<string, string | undefined>;
+
+export interface EvidenceReading extends UnitEvidence {
+  /** The same with the files as they were before the change. */
+  readBeforeChange(): Promise<UnitEvidence>;
+}
+
+export async function readEvidence(
+  planner: Planner,
+  selection: UnitSelection,
+  loadFormerTexts: () => Promise<FormerTexts>,
+): Promise<EvidenceReading> {
+  const { plan } = await planSelectedUnit(planner, selection, probeOptions);
+  const [evidence, files] = [toEvidence(plan), plan.texts.files];
+  let formerEvidence: Promise<UnitEvidence> | undefined;
+
+  async function readFormerEvidence(): Promise<UnitEvidence> {
+    const formerTexts = await loadFormerTexts();
+    if (!files.some((file) => formerTexts.get(file) !== undefined)) return evidence;
+    const open = selectExistingTexts(formerTexts);
+    const inputs = selection.inputs.map((input) => ({ ...input, text: open.get(input.path ?? "") ?? input.text }));
+    const formerPlanner: Planner = { ...planner, render: (unit, context) => planner.catalog.render(unit, { ...context, open }) };
+    const former = toEvidence((await planSelectedUnit(formerPlanner, { ...selection, inputs }, probeOptions)).plan);
+    return former.objects.length > 0 ? former : evidence;
+  }
+  return { ...evidence, readBeforeChange: () => (formerEvidence ??= readFormerEvidence()) };
+}
+
+const probeOptions = { snapshots: true, objectFindings: false } as const;
+
+/** Memoized, because renders that get the same map share their parents' renderings. */
+const selectExistingTexts = memoize(
+  (texts: FormerTexts) => new Map([...texts].flatMap(([file, text]) => (text === undefined ? [] : [[file, text] as const]))),
+);
+
+export function toEvidence(plan: Plan): UnitEvidence {
+  return {
+    deployer: plan.unit.deployer,
+    isOtherCluster: isForOtherCluster(plan),
+    isUpToDate: plan.objects.every(({ action }) => action === "unchanged"),
+    objects: plan.objects.flatMap(({ snapshot }) => (snapshot ? { value: snapshot.object.value, live: snapshot.live } : [])),
+  };
+}
+
+/** Whether the change under review adds the unit. */
+export function isNewUnit({ declaredAt, deployer }: ApplyUnit, formerTexts: FormerTexts): boolean {
+  const formerText = formerTexts.get(declaredAt.file);
+  if (formerText === undefined) return formerTexts.has(declaredAt.file);
+  return deployer !== undefined && deployer.generatedBy === undefined && !formerText.includes(deployer.name);
+}
+
+const [maxChangedFiles, maxFileBytes] = [2_000, 1024 * 1024];
+
+/** Reads the committed texts of the files that have uncommitted changes. Empty outside a Git repository. */
+export async function readCommittedVersions(roots: readonly string[]): Promise<FormerTexts> {
+  const textsByFile = new Map<string, string | undefined>();
+  for (const root of roots) {
+    const revision = await openRevision(root, "HEAD", { roots, env: process.env });
+    if ("problem" in revision) continue;
+    for (const [file, text] of await readFormerTexts(revision)) textsByFile.set(file, text);
+    revision.close();
+  }
+  return textsByFile;
+}
+
+export async function readFormerTexts(revision: Revision): Promise<FormerTexts> {
+  const textsByFile = new Map<string, string | undefined>();
+  for (const file of revision.changedFiles.slice(0, maxChangedFiles))
+    textsByFile.set(file, await readTextFile(toMountPath(revision, file), maxFileBytes).catch(() => undefined));
+  return textsByFile;
+}

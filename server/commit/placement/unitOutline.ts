@@ -1,0 +1,48 @@
+/** The little that is kept of each plan to decide which cluster its unit is for. */
+
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { Placement } from "../../repository/deployers/destination.ts";
+import type { PlannedObject } from "../../unit/types/plan.ts";
+import { runUnit } from "../../unit/plan/runUnit.ts";
+import { listFindings } from "../../unit/plan/summary.ts";
+import { toPlan } from "../../unit/plan/toPlan.ts";
+import type { PlannedSelection } from "../planner/planSelection.ts";
+
+export interface UnitOutline {
+  /** The unit, with its deployer object as built. */
+  readonly unit: ApplyUnit;
+  readonly placement: Placement | undefined;
+  /** The objects that the unit sends, except Namespaces, which many units share. */
+  readonly objects: readonly (Pick<PlannedObject, "object" | "file"> & { readonly isLive: boolean })[];
+  readonly errorCodes: ReadonlySet<string>;
+  /** Whether the cluster was asked, and lacks something of the unit or has it differently. */
+  readonly differs: boolean;
+  readonly childUnits: readonly ApplyUnit[];
+}
+
+export function outlineUnit({ plan, childUnits }: PlannedSelection): UnitOutline {
+  const sentObjects = plan.objects.filter(({ live }) => live !== undefined);
+  return {
+    unit: plan.unit,
+    placement: plan.placement,
+    objects: sentObjects
+      .filter(({ object }) => object.kind !== "Namespace")
+      .map(({ object, file, live }) => ({ object, file, isLive: live?.state === "live" || live?.state === "ownersUnknown" })),
+    errorCodes: new Set(listFindings([toPlan(runUnit(plan))]).flatMap(({ severity, code }) => (severity === "error" ? code : []))),
+    differs: sentObjects.some(({ action, live }) => action !== "unchanged" && ["live", "absent", "noSuchKind"].includes(live?.state ?? "")),
+    childUnits,
+  };
+}
+
+/** Whether the cluster has one of the unit's objects. Environments share cluster-wide ones, so the usual kinds of those do not count. */
+export function hasOwnLiveObject({ objects }: UnitOutline): boolean {
+  return objects.some(({ object, isLive }) => isLive && !/^Cluster|Class$|^CustomResourceDefinition$/.test(object.kind));
+}
+
+/** Whether most of a unit's objects come from the same files as another's, or have the same names. */
+export function isVariantOf({ objects }: UnitOutline, other: UnitOutline): boolean {
+  const getName = ({ object }: Pick<PlannedObject, "object">): string => `${object.kind} ${object.name}`;
+  const [files, names] = [new Set(other.objects.map(({ file }) => file)), new Set(other.objects.map(getName))];
+  const commonCount = objects.filter((object) => files.has(object.file) || names.has(getName(object))).length;
+  return 2 * commonCount > Math.min(objects.length, other.objects.length);
+}

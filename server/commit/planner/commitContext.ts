@@ -1,0 +1,44 @@
+/** Answers what running a commit asks of the cluster and the repository. */
+import { valueAt } from "../../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import type { CommitContext } from "../ordering/model.ts";
+import { readObjectKey } from "../../unit/liveState/liveStore.ts";
+import type { PlanningSession } from "../../unit/types/session.ts";
+import { findLiveController } from "./liveController.ts";
+import type { Planner } from "./planSelection.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
+import { createUnitHistories } from "./unitHistories.ts";
+
+/** `getSession` returns a session that all units share, so that each kind is listed only once. `getPlanner` has the cluster as one unit sees it. */
+export function createCommitContext(
+  { files, getRuleConfig }: Planner,
+  getSession: () => PlanningSession,
+  getPlanner: (selection: UnitSelection) => Planner,
+  baseCommit: string | undefined,
+): CommitContext {
+  const getHistory = createUnitHistories(files, getSession);
+  return {
+    getSettings: getRuleConfig,
+    getHistory,
+    async findFormerCommit(plan, deployed) {
+      const { listChangedFiles } = await getHistory(plan);
+      return deployed !== undefined && (await listChangedFiles(deployed)) !== undefined ? deployed : baseCommit;
+    },
+    async fetchLiveObjects(unit, keys) {
+      if (keys.length === 0) return [];
+      const session = getPlanner({ unit, inputs: [], isWhole: true }).openSession(undefined);
+      const answers = await Promise.all(keys.map((key) => session.fetchLiveObject(unit.declaredAt.file, key))).finally(session.dispose);
+      return answers.map(getUpToDateLiveObject).filter((object) => object !== undefined);
+    },
+    // A unit that does not render has had no session to read its object.
+    fetchLiveSpec: async ({ deployment, unit: { deployer, declaredAt } }) =>
+      deployment?.liveSpec ?? valueAt(deployer && (await findLiveController(getSession(), deployer, declaredAt.file)), "spec"),
+    async isMissing(file, { apiVersion, kind, namespace = "", name }) {
+      // The commit may add it through a unit that is not part of this run.
+      if ((await files.index.getRepository(file)).findObjects(kind, name).length > 0) return false;
+      const resource = { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace };
+      const keys = (await getSession().listLiveObjects(file, resource)).map(readObjectKey).filter((key) => key.namespace === namespace);
+      return keys.length > 0 && !keys.some((key) => key.name === name);
+    },
+  };
+}

@@ -1,0 +1,20 @@
+/** Reads a deployer's live object for a unit that has no rendering, and therefore no session that reads it. */
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { getControllerKey } from "../../repository/deployers/deployedBy.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { PlanningSession } from "../../unit/types/session.ts";
+
+/** Undefined if the cluster of `file` does not have the object, or it cannot be listed. The session keeps the list for other calls. */
+export async function findLiveController(session: PlanningSession, controller: DeployerObject, file: string): Promise<Value | undefined> {
+  const { apiVersion, kind, namespace, name } = getControllerKey(controller) ?? {};
+  if (apiVersion === undefined || kind === undefined || namespace === undefined) return undefined;
+  // The deployer decides by its status, which only whole objects have.
+  const resource = { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace, isWhole: true } as const;
+  const objects = await session.listLiveObjects(file, resource);
+  return objects.find((object) => stringAt(object, "metadata", "name") === name && stringAt(object, "metadata", "namespace") === namespace);
+}
+
+/** The same with a session for this one call, which it disposes of. */
+export function fetchLiveController(session: PlanningSession, controller: DeployerObject, file: string): Promise<Value | undefined> {
+  return findLiveController(session, controller, file).finally(() => session.dispose());
+}

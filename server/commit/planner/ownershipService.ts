@@ -1,0 +1,241 @@
+import { setMaxListeners } from "node:events";
+import path from "node:path";
+import type { Workspace } from "../../repository/catalog/model.ts";
+import type { Cluster } from "../../io/cluster/ports.ts";
+import { createCommit } from "../ordering/commit.ts";
+import type { CommitUnit } from "../ordering/model.ts";
+import { mapConcurrently } from "../../io/async/mapConcurrently.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { CommitView } from "../../io/files/index/gitOps.ts";
+import type { BaseOfChange, OwnershipService, Plan, PlanOptions, PredictedUnit } from "../../unit/types/plan.ts";
+import type { PlanningSession } from "../../unit/types/session.ts";
+import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
+import { applyScope } from "../../unit/plan/scope.ts";
+import { createDuplicateCreationCheck } from "../../unit/plan/sharedCreations.ts";
+import { toPlan } from "../../unit/plan/toPlan.ts";
+import type { ChangeSinceBase } from "../causes/findCause.ts";
+import { createCauseLocator } from "../causes/locateCauses.ts";
+import { findAffectedUnits } from "../changes/affectedUnits.ts";
+import { type BaseComparison, createBaseComparison } from "../changes/againstBase.ts";
+import { createCommitContext } from "./commitContext.ts";
+import { maxUnitsAtOnce } from "./concurrency.ts";
+import { createEnvironmentNamer } from "../placement/environments.ts";
+import { narrowByCluster } from "../placement/narrowByCluster.ts";
+import { createUnitPlacer, type PlanInCluster } from "../placement/placeUnits.ts";
+import { type FormerTexts, readCommittedVersions, readFormerTexts } from "../placement/unitEvidence.ts";
+import { planGeneratorDeletions } from "./planGenerators.ts";
+import { type Planner, planSelectedUnit } from "./planSelection.ts";
+import { createReferenceContext } from "./referenceContext.ts";
+import { confirmInnerOverlays } from "../selection/confirmInnerOverlays.ts";
+import { listEntryFiles, openUnitTree, type ServiceOptions } from "../selection/openUnitTree.ts";
+import { selectReleasesUsingInputs } from "../selection/selectConfigured.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
+import { discoverChildUnits, isInShard, listShardContext } from "../selection/shards.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+import { areAllInputsEmpty, createCrashPlan, withEmptyInputGap } from "../selection/unplannedInputs.ts";
+import { sharePodPolicyReads } from "../../unit/session/podPolicyReads.ts";
+import { type FindClusterView, simulateBase } from "../simulation/simulateBase.ts";
+import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
+
+/** The view of a unit that is predicted only for what it offers and needs. */
+const otherUnitView: CommitView = { isProbe: true };
+
+export function createOwnershipService(workspace: Workspace, serviceOptions: ServiceOptions): OwnershipService {
+  const { files } = workspace;
+  const { cluster: loadCluster, trusted, flags = false } = serviceOptions;
+  let clusterPromise: Promise<Cluster> | undefined;
+  let generatorSession: PlanningSession | undefined;
+  let formerTexts: Promise<FormerTexts> | undefined;
+  let planInCluster: PlanInCluster | undefined;
+  /** The units that the change affects, if there is a base to compare with. */
+  let affectedIds: ReadonlySet<string> | undefined;
+  /** The units that are predicted only because those of the run may depend on them. */
+  let contextUnits: readonly ApplyUnit[] = [];
+  let findClusterView: FindClusterView | undefined;
+  let baseComparison: BaseComparison | undefined;
+  const nameEnvironment = createEnvironmentNamer(workspace);
+  let change: ChangeSinceBase | undefined;
+
+  const loadSharedCluster =
+    loadCluster &&
+    (async (): Promise<Cluster> => {
+      clusterPromise ??= loadCluster().then(sharePodPolicyReads);
+      return { ...(await clusterPromise), dispose: () => undefined };
+    });
+  const options = { ...serviceOptions, ...(loadSharedCluster && { cluster: loadSharedCluster }) };
+  const planner = openUnitTree(workspace, options, (unit) => findClusterView?.(unit).hasRelease);
+  const { selections: selectionsByUnitId, inputs } = planner;
+  const getPlanner = (selection: UnitSelection): Planner =>
+    findClusterView === undefined ? planner : withSimulatedCluster(planner, selection, findClusterView(selection.unit));
+
+  const getSession = (): PlanningSession => (generatorSession ??= planner.openSession(undefined));
+
+  /** Renders and predicts a unit again, for what the rest of the commit does. */
+  async function predictInCommit(selection: UnitSelection, commit: CommitView, { onDryRun, ...planOptions }: PlanOptions) {
+    const { deployer } = selection.unit;
+    const unit = deployer ? { ...selection.unit, deployer: { ...deployer, commit } } : selection.unit;
+    const viewOptions = { commit, ...(onDryRun && !commit.isProbe && { onDryRun }) };
+    return planSelectedUnit(getPlanner(selection), { ...selection, unit }, { ...planOptions, ...viewOptions });
+  }
+
+  const loadFormerTexts = (): Promise<FormerTexts> =>
+    (formerTexts ??= readCommittedVersions(trusted ? files.getWorkspaceScope().repositoryRoots : []));
+
+  async function planWithGenerators(requestedSelection: UnitSelection, planOptions: PlanOptions) {
+    const unitPlanner = getPlanner(requestedSelection);
+    const isSimulated = unitPlanner !== planner;
+    planInCluster ??= createUnitPlacer(planner, [], { loadFormerTexts, hasBase: false });
+    const { selection, ...plannedSelection } = isSimulated
+      ? { ...(await planSelectedUnit(unitPlanner, requestedSelection, planOptions)), selection: requestedSelection }
+      : await planInCluster(requestedSelection, planOptions);
+    if (isForOtherCluster(plannedSelection.plan)) return { ...plannedSelection, selection, generated: [] };
+    let ownSession: PlanningSession | undefined;
+    const getUnitSession = isSimulated ? (): PlanningSession => (ownSession ??= unitPlanner.openSession(undefined)) : getSession;
+    const generatorPlans = await planGeneratorDeletions(planner, getUnitSession, selection, plannedSelection.plan, planOptions)
+      .catch((error: unknown) => [createCrashPlan(selection, error)])
+      .finally(() => ownSession?.dispose());
+    return { ...plannedSelection, selection, generated: generatorPlans };
+  }
+
+  async function openBaseTree({ revision, inputs: baseInputs, only, isSimulated }: BaseOfChange, whole: boolean): Promise<UnitTree> {
+    const tree = planner.openRevision(revision);
+    await addSelections(tree, await tree.selectUnits(baseInputs, only, isSimulated), whole);
+    return tree;
+  }
+
+  return {
+    async findUnits(namedInputs, { only, whole = false, base, shard } = {}) {
+      if (base !== undefined) formerTexts = readFormerTexts(base.revision);
+      const inputSelections = await planner.selectUnits(namedInputs, only, base?.isSimulated);
+      if (base !== undefined) prefetchChangedUnit(planner, inputSelections, new Set(base.revision.changedFiles));
+      const baseTree = base && (await openBaseTree(base, whole));
+      const narrowedSelections = base?.isSimulated
+        ? await confirmInnerOverlays(planner, inputSelections, false)
+        : await narrowByCluster(planner, inputSelections, loadFormerTexts);
+      await addSelections(planner, narrowedSelections, whole);
+      planInCluster = createUnitPlacer(planner, [...selectionsByUnitId.values()], { loadFormerTexts, hasBase: base !== undefined });
+      if (base !== undefined && baseTree !== undefined) {
+        const sides = { head: planner, base: baseTree, revision: base.revision };
+        const changes = await findAffectedUnits(sides);
+        affectedIds = changes.affectedIds;
+        change = { ...sides, findFormerUnit: changes.findFormerUnit, formerTexts: await loadFormerTexts() };
+        if (base.isSimulated) findClusterView = await simulateBase(sides, changes);
+        baseComparison = createBaseComparison(sides, changes, findClusterView);
+      }
+      const keptIds = base?.keepsUnaffected ? undefined : affectedIds;
+      if (shard !== undefined && keptIds === undefined) await discoverChildUnits(planner);
+      const keptSelections = [...selectionsByUnitId.values()].filter(({ unit }) => keptIds?.has(unit.id) ?? true);
+      const units = keptSelections.flatMap(({ unit }) => (isInShard(unit, shard) ? unit : []));
+      contextUnits = listShardContext(keptSelections, units).filter(({ id }) => affectedIds?.has(id) ?? true);
+      return units;
+    },
+    async *analyze(units, planOptions = {}, { cache, onlyUnitId } = {}) {
+      const { signal, onProgress } = planOptions;
+      if (signal !== undefined) setMaxListeners(0, signal);
+      // Mark all discovered units as seen: one that was not passed in `units` belongs to another shard, even if a unit of this shard
+      // declares it.
+      const seenUnitIds = new Set([...selectionsByUnitId.keys(), ...units.map(({ id }) => id)]);
+      const contextIds = new Set(contextUnits.map(({ id }) => id));
+      const isReported = (unitId: string): boolean => !contextIds.has(unitId);
+      const checkSharedCreations = createDuplicateCreationCheck(planner.getRuleConfig);
+      const hasOnlyEmptyInputs = flags && areAllInputsEmpty(inputs);
+      const locateCauses = createCauseLocator(planner, change);
+      async function* finish(run: PredictedUnit): AsyncIterable<Plan> {
+        const environment = nameEnvironment(run.unit);
+        const plan = checkSharedCreations({ ...toPlan(await locateCauses(run)), ...(environment && { environment }) });
+        if (!isReported(plan.unit.id) || (onlyUnitId ?? plan.unit.id) !== plan.unit.id) return;
+        const finished = (await baseComparison?.completePlan(plan, planOptions.states === true)) ?? plan;
+        yield hasOnlyEmptyInputs ? withEmptyInputGap(finished) : finished;
+      }
+      /** A unit that only gives context needs no details. The details that one unit is asked for are not worth keeping. */
+      function predict<Result extends { readonly plan: PredictedUnit }>(
+        unit: ApplyUnit,
+        view: CommitView,
+        predictFresh: (options: PlanOptions) => Promise<Result>,
+      ): Promise<Result> {
+        const { id } = unit;
+        async function predictWith(options: PlanOptions): Promise<Result> {
+          const result = await predictFresh(options);
+          return baseComparison === undefined || !isPlanned ? result : { ...result, plan: await baseComparison.refine(unit, result.plan) };
+        }
+        const isPlanned = view !== otherUnitView;
+        const links = findClusterView === undefined || affectedIds?.has(id) ? "affected" : "unaffected";
+        // The plan of what a generator deletes is made with that of its parent.
+        if (isPlanned && (onlyUnitId === id || onlyUnitId?.endsWith(`@${id}`))) return predictWith({ ...planOptions, links });
+        const hasDetails = isReported(id) && onlyUnitId === undefined && isPlanned;
+        const options: PlanOptions = { ...(hasDetails ? planOptions : signal && { signal }), links };
+        return cache === undefined ? predictWith(options) : cache.getOrPredict(id, view, () => predictWith(options));
+      }
+      const predictAlone = (selection: UnitSelection, view: CommitView) =>
+        predict(selection.unit, view, (options) => planWithGenerators(selection, options));
+      const commit = createCommit(maxUnitsAtOnce);
+      const completeIds = new Set<string>();
+      // Every shard takes the units in the same order, since the second one to create an object gets the warning.
+      const positionsById = new Map([...seenUnitIds].map((id, position) => [id, position]));
+      const firstLevel = [...units, ...contextUnits].sort((a, b) => (positionsById.get(a.id) ?? 0) - (positionsById.get(b.id) ?? 0));
+      let [doneCount, totalCount] = [0, firstLevel.length];
+      for (let currentLevel = firstLevel; currentLevel.length > 0; ) {
+        await planner.index(currentLevel);
+        const nextLevel: ApplyUnit[] = [];
+        const levelSelections = currentLevel.map((unit) => selectionsByUnitId.get(unit.id) ?? { unit, inputs: [], isWhole: true });
+        const results = mapConcurrently(levelSelections, maxUnitsAtOnce, (selection) => predictAlone(selection, {}));
+        for await (const { plan: prediction, childUnits, generated, selection, prerequisites = [] } of results) {
+          if (signal?.aborted) return;
+          const { unit } = selection;
+          const newChildren = childUnits.filter(({ id }) => !seenUnitIds.has(id) && seenUnitIds.add(id));
+          nextLevel.push(...newChildren);
+          if (!isReported(unit.id)) for (const { id } of [...newChildren, ...generated.map((plan) => plan.unit)]) contextIds.add(id);
+          totalCount += newChildren.length;
+          onProgress?.(++doneCount, totalCount);
+          if (selection.isWhole) completeIds.add(unit.id);
+          if (findClusterView !== undefined && !affectedIds?.has(unit.id)) {
+            const ownRun = commit.addUnaffected(prediction);
+            if (isReported(unit.id)) yield toPlan(ownRun);
+            continue;
+          }
+          const predictAgain: CommitUnit["predictAgain"] = async (view) =>
+            (await predict(unit, view, (options) => predictInCommit(selection, view, options))).plan;
+          const finalRun = commit.add({ prediction, prerequisites, predictAgain }, generated);
+          if (finalRun !== undefined) yield* finish(finalRun);
+        }
+        currentLevel = nextLevel;
+      }
+      const commitContext = createCommitContext(planner, getSession, getPlanner, change?.revision.commit);
+      const referenceContext = createReferenceContext(
+        planner,
+        completeIds,
+        async (other) => (await predictAlone(other, otherUnitView)).plan,
+      );
+      for (const run of await commit.finish(commitContext, referenceContext)) if (!signal?.aborted) yield* finish(run);
+    },
+    accountForFiles: async (request) => (await baseComparison?.accountForFiles(request)) ?? [],
+    applyScope(plan, accepted = []) {
+      const { source } = plan.unit;
+      const listAccepted = (file: string): readonly string[] => (path.isAbsolute(file) && files.getRules(file)?.outOfScope) || [];
+      const acceptedByRelease = (source.kind === "chart" && source.release.rules?.outOfScope) || [];
+      const acceptedForUnit = [
+        ...accepted,
+        ...acceptedByRelease,
+        ...(source.kind === "files" ? [] : listEntryFiles(plan.unit).flatMap(listAccepted)),
+      ];
+      return applyScope(plan, (file) => [...acceptedForUnit, ...listAccepted(file)]);
+    },
+    dispose() {
+      generatorSession?.dispose();
+      void clusterPromise?.then((loadedCluster) => loadedCluster.dispose()).catch(() => undefined);
+    },
+  };
+}
+
+/** Adds the selections to the tree, with the releases that take values from their inputs. */
+async function addSelections(tree: UnitTree, selections: readonly UnitSelection[], whole: boolean): Promise<void> {
+  const configuredSelections = selections.some(({ isRequested }) => isRequested) ? [] : await selectReleasesUsingInputs(tree, selections);
+  for (const selection of [...selections, ...configuredSelections])
+    tree.selections.set(selection.unit.id, { ...selection, isWhole: whole || selection.isWhole });
+}
+
+/** Builds a changed unit and its parent while the base is indexed. Its own children and findings will need its fields traced. */
+function prefetchChangedUnit(head: UnitTree, selections: readonly UnitSelection[], changedFiles: ReadonlySet<string>): void {
+  const child = selections.find(({ unit, inputs }) => unit.parent && inputs.some(({ path: file = "" }) => changedFiles.has(file)))?.unit;
+  if (child?.source.kind === "kustomization") head.render(child, { trace: "fields" }).catch(() => undefined);
+}

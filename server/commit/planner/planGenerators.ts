@@ -1,0 +1,68 @@
+/**
+ * Creates a separate plan for each generator (such as an ApplicationSet) among a unit's objects, if applying or deleting it deletes
+ * something.
+ */
+
+import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { type DeployerObjectInFile, listDeployerObjects } from "../../repository/catalog/builtObjects.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { isApplicationSet } from "../../repository/deployers/registry.ts";
+import type { Plan, PlannedObject, PlanOptions } from "../../unit/types/plan.ts";
+import type { PlanningSession } from "../../unit/types/session.ts";
+import { isDeferred } from "../../unit/plan/fate.ts";
+import type { Planner } from "./planSelection.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
+
+/**
+ * Plans the deletions that a unit's generators cause. `getSession` returns a session shared by all units, so that the cluster is listed
+ * only once.
+ */
+export async function planGeneratorDeletions(
+  { render }: Planner,
+  getSession: () => PlanningSession,
+  { unit: parent, inputs }: UnitSelection,
+  plan: Plan,
+  options: PlanOptions,
+): Promise<readonly Plan[]> {
+  const generators = plan.objects.filter(({ object }) => isApplicationSet(toStub(object)));
+  const plannedGenerators = generators.filter(({ removal }) => removal === undefined);
+  const deletedGenerators = generators.filter(
+    (planned) => planned.action === "delete" && planned.removal?.cascades && !isDeferred(planned),
+  );
+  if (plannedGenerators.length + deletedGenerators.length === 0) return [];
+  const renderedParent = parent.source.kind === "files" ? undefined : await render(parent, { trace: "objects" });
+  const plans: Plan[] = [];
+  async function addDeletions(generator: DeployerObjectInFile, planned: PlannedObject, listedNames?: ReadonlySet<string>): Promise<void> {
+    const { value, file, key, range } = generator;
+    const tool = isApplicationSet(value) ? "argo" : parent.tool;
+    const source = { kind: "files", files: [file] } as const;
+    const unit: ApplyUnit = { id: `${tool}:${key}@${parent.id}`, name: planned.object.name, tool, source, declaredAt: { file, range } };
+    const deletionPlan = await getSession().planUngenerated({ unit, generator, planned, ...(listedNames && { listedNames }) }, options);
+    if (deletionPlan !== undefined) plans.push(deletionPlan);
+  }
+  for (const generator of listDeployerObjects(renderedParent?.rendering, inputs)) {
+    const { value } = generator;
+    const [kind, name = ""] = [stringAt(value, "kind"), stringAt(value, "metadata", "name")];
+    const namespace = stringAt(value, "metadata", "namespace");
+    const plannedGenerator = plannedGenerators.find(
+      ({ object }) => object.kind === kind && object.name === name && (namespace === undefined || object.namespace === namespace),
+    );
+    if (plannedGenerator !== undefined) await addDeletions(generator, plannedGenerator);
+  }
+  // The status of a deleted generator may lag behind what it owns, so the cluster is asked for the rest.
+  const listedNames = new Set(
+    plan.objects.flatMap(({ object, removal }) => (generators.some((one) => one.object === removal?.owner) ? object.name : [])),
+  );
+  for (const planned of deletedGenerators) {
+    const { object, file, range } = planned;
+    const text = renderedParent?.rendering.files.get(file) ?? "";
+    await addDeletions({ value: toStub(object), file, range, text, key: formatObjectKey(object) }, planned, listedNames);
+  }
+  return plans;
+}
+
+function toStub({ apiVersion, kind, name }: ObjectKey): Value {
+  return fromPlainJson({ apiVersion, kind, metadata: { name } });
+}

@@ -1,0 +1,247 @@
+/** Renders and plans one unit in a session of its own, so that a broken unit cannot affect another and its memory is freed at once. */
+
+import { dirname } from "node:path";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
+import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import type { Workspace } from "../../repository/catalog/model.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { Cluster } from "../../io/cluster/ports.ts";
+import { listPrerequisites, type Prerequisite } from "../ordering/prerequisites.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { UnitDecision } from "../../repository/deployers/deployer.ts";
+import { findDeployer } from "../../repository/deployers/registry.ts";
+import { readTextFile } from "../../io/files/regularFile.ts";
+import type { LastReleaseReader, ReleasePrefetcher } from "../../unit/liveState/chartTargets.ts";
+import type { InputFileText, Plan, PlanOptions, PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
+import type { PlanningSession } from "../../unit/types/session.ts";
+import { planRenderProblems } from "../../unit/plan/planBuild.ts";
+import { createSourceTexts } from "../../unit/plan/sourceTexts.ts";
+import { listFindings } from "../../unit/plan/summary.ts";
+import { type CertainFailure, hasFieldSetInFile, type RenderedObject } from "../../repository/render/model.ts";
+import type { RenderContext } from "../../repository/render/renderer.ts";
+import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
+import { fetchLiveController } from "./liveController.ts";
+import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
+import {
+  createConfigErrorPlan,
+  createCrashPlan,
+  createUnusedFilePlan,
+  isUnusedComponent,
+  withRefusedDocuments,
+  withUnusedInputs,
+} from "../selection/unplannedInputs.ts";
+
+export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher {
+  render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;
+  /** The rule severities and ignores for a file. */
+  getRuleConfig(file: string): RuleSettings;
+  /** `wrapCluster` gives the session another view of the cluster. */
+  openSession(rendered: RenderedUnit | undefined, options?: PlanOptions, wrapCluster?: (cluster: Cluster) => Cluster): PlanningSession;
+}
+
+export interface PlannedSelection {
+  readonly plan: PredictedUnit;
+  /** The units that the planned unit's objects declare. */
+  readonly childUnits: readonly ApplyUnit[];
+  readonly prerequisites?: readonly Prerequisite[];
+}
+
+export async function planSelectedUnit(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
+  const skippedPlan = createConfigErrorPlan(planner.files, selection) ?? (selection.isUnused && createUnusedFilePlan(selection, planner));
+  if (skippedPlan) return { plan: skippedPlan, childUnits: [] };
+  const stopPrefetch = startHelmReleasePrefetch(planner, selection, options);
+  return renderAndPlan(planner, selection, selection.runsHere ? { ...options, runsHere: true } : options)
+    .catch((error: unknown) => ({ plan: createCrashPlan(selection, error), childUnits: [] }))
+    .finally(stopPrefetch);
+}
+
+/** Finding a release's deletions takes one LIST per kind, so the requests are sent while Helm runs. Returns a function that stops them. */
+function startHelmReleasePrefetch(planner: Planner, { unit, isWhole }: UnitSelection, { readReleases }: PlanOptions): () => void {
+  const controller = new AbortController();
+  // The real search repeats a request that fails here, and reports it.
+  if (isWhole && unit.tool === "helm" && unit.source.kind === "chart" && readReleases === undefined)
+    planner.prefetchRelease(unit, unit.source.release.name, controller.signal).catch(() => undefined);
+  return () => controller.abort();
+}
+
+async function renderAndPlan(planner: Planner, selection: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
+  const { unit, inputs, isWhole } = selection;
+  if (unit.source.kind === "files") {
+    const { plan, childUnits } = await planPlainManifests(planner, selection, options);
+    const namedManifests = inputs.filter(
+      ({ path, isNamed }) => isNamed && (path === undefined || planner.files.getRole(path).kind === "manifest"),
+    );
+    return { plan: withRefusedDocuments(plan, namedManifests, planner.getRuleConfig), childUnits };
+  }
+
+  // Manifests that the unit passes on unchanged are analyzed as written: a rendering has lost their comments and spelling.
+  const writtenInputs = unit.source.kind === "kustomization" ? inputs.filter((input) => isManifestAppliedAsWritten(planner, input)) : [];
+  const releaseReads = createHelmReleaseReader(planner, unit, options);
+  const render = (trace: "objects" | "fields"): Promise<RenderedUnit> =>
+    planner.render(unit, { trace, ...releaseReads.renderContext, ...(options.signal && { signal: options.signal }) });
+  const needsFieldTracing = options.locations === true || (!isWhole && writtenInputs.length < inputs.length);
+  const renderedUnit = await render(needsFieldTracing ? "fields" : "objects");
+  // A component's patches fail without the objects of a kustomization that uses it, and its variables have no values.
+  const needsIncluder = ({ refusal, objects }: RenderedUnit["rendering"]): boolean =>
+    refusal?.code === "failed" || objects.some(({ value }) => printJson(value).includes("${"));
+  if (isUnusedComponent(selection) && needsIncluder(renderedUnit.rendering))
+    return { plan: createUnusedFilePlan(selection, planner), childUnits: [] };
+  if (renderedUnit.rendering.refusal !== undefined) return planUnrenderableUnit(planner, selection, renderedUnit, options);
+
+  const unchangedInputs = renderedUnit.isPinned ? [] : writtenInputs;
+  const isSetByInputs = (object: RenderedObject): boolean => inputs.some(({ path = "" }) => hasFieldSetInFile(object, path));
+  // A patch that only deletes fields is not the source of any value, so it may affect any object.
+  const selectsAllObjects = isWhole || (unchangedInputs.length === 0 && !renderedUnit.rendering.objects.some(isSetByInputs));
+  const isSelectedObject = (object: RenderedObject): boolean => selectsAllObjects || isSetByInputs(object);
+  const unchangedPaths = new Set(unchangedInputs.map(({ path }) => path));
+  const needsRenderedCheck = (object: RenderedObject): boolean =>
+    isSelectedObject(object) && !unchangedPaths.has(object.sources.get("")?.file);
+
+  const sessionPlan = await withSession(planner.openSession(renderedUnit, options), unchangedInputs, options, async (session, uris) => {
+    const planRenderedUnit = (unitToPlan: RenderedUnit, planOptions: PlanOptions): Promise<PredictedUnit> =>
+      planAfterClusterReads(session, unit, [...uris, session.openRenderedUnit(unitToPlan, needsRenderedCheck)], planOptions, releaseReads);
+    if (needsFieldTracing) return planRenderedUnit(renderedUnit, options);
+    const { onDryRun, ...optionsWithoutDryRun } = options;
+    const untracedPlan = await planRenderedUnit(renderedUnit, optionsWithoutDryRun);
+    // Tracing each field to its source takes extra kustomize or Helm runs, so do it only if there are findings to locate.
+    if (!untracedPlan.links?.isOpen && listFindings([untracedPlan]).every(({ file }) => unchangedPaths.has(file)))
+      return onDryRun ? planRenderedUnit(renderedUnit, options) : untracedPlan;
+    const tracedUnit = await render("fields");
+    return planRenderedUnit(tracedUnit.rendering.refusal === undefined ? tracedUnit : renderedUnit, options);
+  });
+  // Other units refer to this one by its object as built, whose namespace and dependencies a parent may set.
+  const { deployer, source } = renderedUnit.unit;
+  const plan = withUnusedInputs(
+    deployer === undefined ? sessionPlan : { ...sessionPlan, unit: { ...sessionPlan.unit, deployer, source } },
+    renderedUnit,
+    inputs.filter(({ path }) => !unchangedPaths.has(path)),
+  );
+  const unitWithSelectedObjects = {
+    ...renderedUnit,
+    rendering: { ...renderedUnit.rendering, objects: renderedUnit.rendering.objects.filter(isSelectedObject) },
+  };
+  return {
+    plan: options.snapshots && renderedUnit.release !== undefined ? { ...plan, release: renderedUnit.release } : plan,
+    prerequisites: plan.unit.deployer === undefined ? [] : listPrerequisites(plan, renderedUnit),
+    childUnits: await planner.catalog.findChildUnits(selectsAllObjects ? renderedUnit : unitWithSelectedObjects),
+  };
+}
+
+function isManifestAppliedAsWritten({ catalog, files }: Planner, { path = "", text }: InputFileText): boolean {
+  return !isLockedByGitCrypt(text) && files.getRole(path).kind === "manifest" && catalog.findUnitsUsing(path).length <= 1;
+}
+
+async function planPlainManifests(planner: Planner, { unit, inputs }: UnitSelection, options: PlanOptions): Promise<PlannedSelection> {
+  const plan = await withSession(planner.openSession(undefined, options), inputs, options, (session, uris) =>
+    planAfterClusterReads(session, unit, uris, options, createHelmReleaseReader(planner, unit, options)),
+  );
+  const manifests = inputs.filter(({ path }) => path === undefined || planner.files.getRole(path).kind === "manifest");
+  const declaredUnits = await Promise.all(manifests.map(({ name, path = name, text }) => planner.catalog.findUnitsDeclaredIn(path, text)));
+  return { plan: markSyntaxErrors(plan, inputs), childUnits: declaredUnits.flat() };
+}
+
+/** Marks skipped documents that have YAML syntax errors as broken, because kubectl then rejects the whole file. */
+function markSyntaxErrors(plan: Plan, inputs: readonly InputFileText[]): Plan {
+  const filesWithObjects = new Set([...plan.objects, ...plan.leftOut.filter(({ broken }) => broken)].map(({ file }) => file));
+  const appliedTextsByPath = new Map(
+    inputs.flatMap(({ name, path = name, text, isNamed }) => (isNamed || filesWithObjects.has(path) ? [[path, text]] : [])),
+  );
+  const leftOut = plan.leftOut.map((document) => {
+    const { file, range, broken } = document;
+    const { kind, problems } = parseDocument(appliedTextsByPath.get(file)?.slice(range.start, range.end) ?? "");
+    const [firstProblem] = problems;
+    if (kind !== "broken" || firstProblem === undefined) return document;
+    const start = range.start + firstProblem.range.start;
+    const reason = broken ? document.reason : `line ${plan.texts.positionAt(file, start).line + 1}: ${firstProblem.message}`;
+    return { ...document, broken: true, reason, range: { start, end: range.end } };
+  });
+  return { ...plan, leftOut };
+}
+
+/**
+ * Plans a unit that cannot be rendered and reports it as a failure or a gap. Its plain manifests are still checked, and its syntax errors
+ * reported.
+ */
+async function planUnrenderableUnit(
+  planner: Planner,
+  selection: UnitSelection,
+  renderedUnit: RenderedUnit,
+  options: PlanOptions,
+): Promise<PlannedSelection> {
+  const inputs = selection.inputs.filter(({ path = "" }) => !renderedUnit.isPinned && planner.files.getRole(path).kind !== "template");
+  const { plan, childUnits } = await planPlainManifests(planner, { ...selection, inputs }, options);
+  const { refusal } = renderedUnit.rendering;
+  const config = planner.getRuleConfig(refusal?.file ?? "");
+  const decision = refusal?.failure && (await decideOnFailedBuild(planner, renderedUnit.unit, refusal.failure));
+  const planProblems = (levels = config.levels) =>
+    planRenderProblems(renderedUnit, { ...config, levels }, isNamedUnit(selection), decision);
+  const problems = planProblems();
+  // A syntax error is reported once: as the failure of the build if that is certain, and otherwise as a broken input.
+  const isFailure = problems.findings.some(({ severity }) => severity === "error");
+  const leftOut = plan.leftOut.filter(({ broken, file }) => broken && !(isFailure && file === refusal?.file));
+  const { findings, gaps } = leftOut.some(({ file }) => file === refusal?.file) ? planProblems({ [buildFails.code]: "off" }) : problems;
+  const textsByPath = new Map([
+    ...renderedUnit.rendering.files,
+    ...selection.inputs.map(({ name, path = name, text }) => [path, text] as const),
+  ]);
+  for (const { file, range } of gaps)
+    if (range.end > 0 && !textsByPath.has(file)) textsByPath.set(file, await readTextFile(file, maxFileBytes).catch(() => ""));
+  return { plan: { ...plan, findings, gaps, leftOut, texts: createSourceTexts(textsByPath, plan.objects) }, childUnits };
+}
+
+async function decideOnFailedBuild(
+  planner: Planner,
+  { deployer: controller, declaredAt }: ApplyUnit,
+  { chart }: CertainFailure,
+): Promise<UnitDecision | undefined> {
+  const decide = findDeployer({ controller })?.decide;
+  if (controller === undefined || decide === undefined) return undefined;
+  const liveController = await fetchLiveController(planner.openSession(undefined), controller, declaredAt.file);
+  return decide({ controller, liveController, chart });
+}
+
+/** Whether the user named the unit, its folder or a file in that folder. */
+function isNamedUnit({ unit: { source }, inputs, isRequested }: UnitSelection): boolean {
+  const isNamedEntry = ({ path: file = "", isNamed, isInNamedFolder }: InputFileText): boolean =>
+    Boolean(isNamed || isInNamedFolder) && source.kind === "kustomization" && dirname(file) === source.folder;
+  return isRequested === true || inputs.some(isNamedEntry);
+}
+
+const maxFileBytes = 10 * 1024 * 1024;
+
+async function withSession(
+  session: PlanningSession,
+  inputs: readonly InputFileText[],
+  { signal }: PlanOptions,
+  createPlan: (session: PlanningSession, uris: readonly string[]) => Promise<Plan>,
+): Promise<Plan> {
+  const disposeSession = (): void => session.dispose();
+  signal?.addEventListener("abort", disposeSession);
+  try {
+    for (const { name, ...input } of inputs) session.open({ ...input, uri: name, version: 1 });
+    const uris = inputs.map(({ name }) => name);
+    return await createPlan(session, uris);
+  } finally {
+    signal?.removeEventListener("abort", disposeSession);
+    disposeSession();
+  }
+}
+
+async function planAfterClusterReads(
+  session: PlanningSession,
+  unit: ApplyUnit,
+  uris: readonly string[],
+  options: PlanOptions,
+  releaseReads: HelmReleaseReader,
+): Promise<PredictedUnit> {
+  const waitUntilSettled = (): Promise<unknown> => Promise.all(uris.map((uri) => session.waitForLiveReads(uri)));
+  const resumeSearches = options.readReleases && session.pauseReleaseSearches();
+  await waitUntilSettled();
+  await releaseReads.loadLastReleaseManifests(session, uris);
+  resumeSearches?.();
+  // The field managers found in the first round may require further reads.
+  await waitUntilSettled();
+  return session.planUnit(unit, uris, options);
+}

@@ -1,0 +1,34 @@
+/** Tells a deployer what its live object and the clone held before the commit. Each list and each Git command runs once for all units. */
+import path from "node:path";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import type { UnitHistory } from "../../repository/deployers/deployer.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import { isWithin, toSlashes } from "../../io/files/findFiles.ts";
+import { listChangedNames } from "../../io/files/git/revision.ts";
+import type { Plan } from "../../unit/types/plan.ts";
+import type { PlanningSession } from "../../unit/types/session.ts";
+import { listRefs, type Refs } from "../../io/remoteSources/localRevisions.ts";
+import { findLiveController } from "./liveController.ts";
+
+export function createUnitHistories(files: WorkspaceFiles, getSession: () => PlanningSession): (plan: Plan) => Promise<UnitHistory> {
+  const changesByCommit = new Map<string, Promise<readonly string[] | undefined>>();
+  const refsByRoot = new Map<string, Promise<Refs>>();
+  return async ({ unit: { deployer, declaredAt }, texts }) => {
+    const { top } = await files.index.getRepository(declaredAt.file);
+    const { repositoryRoots: roots, trusted } = files.getWorkspaceScope();
+    const request = { roots, env: process.env };
+    return {
+      inputFiles: texts.files.flatMap((file) =>
+        file !== declaredAt.file && isWithin(file, top) ? toSlashes(path.relative(top, file)) : [],
+      ),
+      fetchLiveController: async () => deployer && findLiveController(getSession(), deployer, declaredAt.file),
+      listChangedFiles: async (commit) =>
+        trusted ? getOrCompute(changesByCommit, `${top}\n${commit}`, () => listChangedNames(top, commit, request)) : undefined,
+      async lacksRef(name) {
+        if (!trusted) return false;
+        const { branches, tags } = await getOrCompute(refsByRoot, top, () => listRefs(top, request));
+        return branches.size > 0 && !branches.has(name) && !tags.has(name);
+      },
+    };
+  };
+}

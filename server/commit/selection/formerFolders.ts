@@ -1,0 +1,40 @@
+/**
+ * A mistyped path leaves the folder that was meant without a deployer, so that it looks like one for kubectl. The live deployer object
+ * still names that folder. Nothing applies it, and the mistyped path is reported by itself.
+ */
+
+import path from "node:path";
+import { getUnitEntryFile } from "../../repository/catalog/units.ts";
+import { unitDiscoveries } from "../../repository/deployers/registry.ts";
+import { isWithin } from "../../io/files/findFiles.ts";
+import { pathExists } from "../../io/files/git/repository.ts";
+import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
+import { fetchLiveController } from "../planner/liveController.ts";
+import type { Planner } from "../planner/planSelection.ts";
+import type { UnitSelection } from "./selectUnits.ts";
+
+export async function dropFormerFolders(planner: Planner, selections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
+  const lacksDeployer = ({ unit }: UnitSelection): boolean => unit.tool === "kubectl" && unit.deployer === undefined;
+  if (!selections.some(lacksDeployer)) return selections;
+  const inputFiles = new Set(selections.flatMap(({ inputs }) => inputs.map((input) => input.path)));
+  const inputFolders = new Set([...inputFiles].map((file) => file && path.dirname(file)));
+  const formerFolders: string[] = [];
+  for (const declaration of planner.files.index.listUnrenderedDeclarations()) {
+    const folder = declaration.deployer?.folder;
+    if (!folder || declaration.isIncomplete || !inputFiles.has(declaration.file)) continue;
+    if (!inputFolders.has(folder) && !(await pathExists(folder))) formerFolders.push(...(await listLiveFolders(planner, declaration)));
+  }
+  const isFormer = ({ unit }: UnitSelection): boolean => formerFolders.some((folder) => isWithin(getUnitEntryFile(unit), folder));
+  return selections.filter((selection) => !(lacksDeployer(selection) && isFormer(selection)));
+}
+
+/** The folders that the declaration's live object applies, except one that holds the declaration and so would hide its error. */
+async function listLiveFolders({ files, openSession }: Planner, { deployer, file }: ApplyDeclaration): Promise<readonly string[]> {
+  const live = deployer && (await fetchLiveController(openSession(undefined), deployer, file));
+  if (live === undefined) return [];
+  const repository = await files.index.getRepository(file);
+  const applies = await Promise.all(unitDiscoveries.map((discovery) => discovery.readDeclaredApplies(live, file, repository)));
+  return applies
+    .flat()
+    .flatMap(({ deployer }) => (deployer?.folder && !isWithin(path.dirname(file), deployer.folder) ? deployer.folder : []));
+}

@@ -1,0 +1,117 @@
+/** Opens the units of one revision for planning: indexes its repository once, and selects the units of the input files. */
+
+import path from "node:path";
+import { isPodPolicy, toPodPolicyChange } from "../../../shared/ownership/admission/model.ts";
+import type { Workspace } from "../../repository/catalog/model.ts";
+import { getUnitEntryFile } from "../../repository/catalog/units.ts";
+import type { Cluster } from "../../io/cluster/ports.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { Revision } from "../../io/files/git/revision.ts";
+import { createChartTargets } from "../../unit/liveState/chartTargets.ts";
+import { createSessionEnvironment } from "../../unit/liveState/environment.ts";
+import { readObjectKey } from "../../unit/liveState/liveStore.ts";
+import type { InputFileText } from "../../unit/types/plan.ts";
+import type { SessionOptions } from "../../unit/types/session.ts";
+import { createOtherClusterTest } from "../placement/environments.ts";
+import { createSession } from "../../unit/session/session.ts";
+import { createUnitFilesFactory } from "../planner/unitFiles.ts";
+import { selectUnits } from "./selectUnits.ts";
+import type { UnitTree } from "./unitTree.ts";
+
+export interface ServiceOptions extends Omit<SessionOptions, "files" | "renderings"> {
+  /** Gives the same workspace as another revision has it. */
+  openRevisionWorkspace(revision: Revision): Workspace;
+}
+
+/** `knowsRelease` tells whether a unit's Helm release exists, in place of the cluster. */
+export function openUnitTree(
+  workspace: Workspace,
+  options: ServiceOptions,
+  knowsRelease: (unit: ApplyUnit) => boolean | undefined = () => undefined,
+): UnitTree {
+  const { files, catalog } = workspace;
+  const inputs: InputFileText[] = [];
+  const inputTexts = new Map<string, string>();
+  const [indexedFiles, indexedFolders] = [new Set<string>(), new Set<string>()];
+  const getFilesForUnit = createUnitFilesFactory(files, inputs, createOtherClusterTest(workspace));
+  let gitOpsScan: Promise<unknown> | undefined;
+  let hasIndexed = false;
+
+  const environment = createSessionEnvironment({ ...options, files });
+  const chartTargets = createChartTargets(environment);
+  catalog.setChartClusterLookup({
+    ...chartTargets,
+    hasRelease: async (unit, release) => knowsRelease(unit) ?? chartTargets.hasRelease(unit, release),
+  });
+
+  /** Indexes the repository around these files, unless their folders are already indexed. */
+  async function indexFiles(paths: readonly string[]): Promise<void> {
+    const unindexedFiles = paths.filter((file) => path.isAbsolute(file) && !indexedFolders.has(path.dirname(file)));
+    if (hasIndexed && unindexedFiles.length === 0) return;
+    hasIndexed = true;
+    // Stdin has no repository around it, so the scan waits for the first file on disk.
+    if (unindexedFiles.length > 0) gitOpsScan ??= files.refreshRepositoryIndex();
+    await gitOpsScan;
+    for (const file of unindexedFiles) {
+      indexedFiles.add(file);
+      indexedFolders.add(path.dirname(file));
+    }
+    await files.refresh([...indexedFiles]);
+  }
+
+  const tree: UnitTree = {
+    ...workspace,
+    inputs,
+    inputTexts,
+    selections: new Map(),
+    indexFiles,
+    openRevision: (revision) => openUnitTree(options.openRevisionWorkspace(revision), options),
+    index: (units) => indexFiles(units.flatMap(listEntryFiles)),
+    getRuleConfig: (file) => ({
+      levels: environment.targets.resolveSeverities(file, files.getRules(file)),
+      ignores: environment.targets.listActiveIgnores(files.getRules(file)),
+    }),
+    render: (unit, context) => catalog.render(unit, { ...context, open: inputTexts }),
+    readLastRelease: chartTargets.readLastRelease,
+    prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
+    openSession(rendered, { states, snapshots, detailsFor, commit, runsHere } = {}, wrapCluster) {
+      const { cluster: loadCluster } = options;
+      return createSession({
+        ...options,
+        commit,
+        podPolicies: (rendered?.rendering.objects ?? []).flatMap(({ value }) => {
+          const key = readObjectKey(value);
+          return isPodPolicy(key) ? toPodPolicyChange(key, rendered?.release?.namespace, value) : [];
+        }),
+        runsHere,
+        ...(loadCluster && wrapCluster && { cluster: (): Promise<Cluster> => loadCluster().then(wrapCluster) }),
+        files: getFilesForUnit(rendered),
+        allowsAnyNamespace: rendered?.release !== undefined || rendered?.unit.deployer !== undefined,
+        keepsFresh: false,
+        isBatch: true,
+        keepsSnapshots: (states === true || snapshots === true) && detailsFor === undefined,
+        debounceMs: 0,
+        objectsPerFile: Number.POSITIVE_INFINITY,
+      });
+    },
+    async selectUnits(namedInputs, only, isSimulated = false) {
+      for (const input of namedInputs) {
+        inputs.push(input);
+        inputTexts.set(input.path ?? input.name, input.text);
+      }
+      await indexFiles([...inputTexts.keys(), ...(only === undefined ? [] : listEntryFiles(only))]);
+      if (only !== undefined) return [{ unit: only, inputs: namedInputs, isWhole: true, isRequested: true }];
+      const session = tree.openSession(undefined);
+      await catalog.discover({ open: inputTexts, listLiveObjects: session.listLiveObjects }).finally(() => session.dispose());
+      const selections = await selectUnits(workspace, namedInputs, { isSingleApply: options.applySetMode === "applied", isSimulated });
+      await tree.index(selections.map(({ unit }) => unit));
+      return selections;
+    },
+  };
+  return tree;
+}
+
+/** Lists the files whose paths determine which `.field-ownership.yaml` settings apply to a unit. */
+export function listEntryFiles(unit: ApplyUnit): readonly string[] {
+  return [unit.declaredAt.file, getUnitEntryFile(unit)];
+}

@@ -1,0 +1,129 @@
+/** Finds the files of a searched folder that kubectl does not apply as they are: unused manifests, and the sources of tools that we never run. */
+import path from "node:path";
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import type { UnitCatalog, Workspace } from "../../repository/catalog/model.ts";
+import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
+import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName, type NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import { listFolderAndAncestors } from "../../io/files/findFiles.ts";
+import { kustomizationNames } from "../../io/files/index/kustomization.ts";
+import type { InputFileText } from "../../unit/types/plan.ts";
+
+/** Whether a file that the user did not name is left out by the kustomizations around it. */
+export function isUnusedInput(
+  { files, catalog }: Workspace,
+  { path: file, text, isNamed, isInNamedFolder }: InputFileText,
+  inputPaths: ReadonlySet<string | undefined>,
+): boolean {
+  if (file === undefined || isNamed) return false;
+  const units = catalog.findUnitsUsing(file);
+  const isDisabled = (unit: ApplyUnit): boolean => findDisabledEntry(files, unit) !== undefined;
+  if (units.length > 0) return !isInNamedFolder && units.every((unit) => isDisabled(unit) || isUnusedBase(catalog, unit, inputPaths));
+  if (files.index.findDisablingKustomization(file) !== undefined) return true;
+  // A deployer object beside the kustomization that it deploys is usually applied by hand.
+  return (
+    files.index.isUnlistedBesideKustomization(file) &&
+    files.getRole(file).kind === "manifest" &&
+    files.index.findDeclaredIn(file).length === 0 &&
+    couldBeManifest(text)
+  );
+}
+
+/** Whether a manifest lies in a subfolder that the kustomization above it leaves out, as a test's input or a rendered copy does. */
+export function isUnlistedBelowKustomization(
+  { files, catalog }: Workspace,
+  { path: file, text, isNamed, isInNamedFolder }: InputFileText,
+  inputPaths: ReadonlySet<string | undefined>,
+): boolean {
+  if (file === undefined || isNamed || isInNamedFolder || catalog.findUnitsUsing(file).length > 0) return false;
+  const folder = listFolderAndAncestors(path.dirname(file)).find(files.index.existsIn);
+  // A kustomization at the top of a repository says nothing about its other folders.
+  if (folder === undefined || files.getWorkspaceScope().repositoryRoots.includes(folder)) return false;
+  const role = files.getRole(file);
+  return (
+    kustomizationNames.some((name) => inputPaths.has(path.join(folder, name))) &&
+    role.kind === "manifest" &&
+    role.undeployed?.isInSource !== true &&
+    files.getRules(file)?.manager === undefined &&
+    files.index.findDeclaredIn(file).length === 0 &&
+    couldBeManifest(text)
+  );
+}
+
+/** Returns the file that declares the unit or an ancestor, and the kustomization that has commented out its entry. */
+export function findDisabledEntry(
+  files: WorkspaceFiles,
+  unit: ApplyUnit,
+): { readonly file: string; readonly disabledIn: string } | undefined {
+  for (const { declaredAt } of listUnitAndAncestors(unit)) {
+    const disabledIn = files.index.findDisablingKustomization(declaredAt.file);
+    if (disabledIn !== undefined) return { file: declaredAt.file, disabledIn };
+  }
+  return undefined;
+}
+
+/** A kustomization in `base/` that no overlay includes is not one for kubectl, if Flux or Argo CD deploys those beside it. */
+function isUnusedBase(catalog: UnitCatalog, { tool, source }: ApplyUnit, inputPaths: ReadonlySet<string | undefined>): boolean {
+  const parent = tool === "kubectl" && source.kind === "kustomization" ? path.dirname(source.folder) : "";
+  if (!/^bases?$/.test(path.basename(parent)) || catalog.listDeployedUnits().length === 0) return false;
+  const isDeployed = (file: string): boolean => catalog.findUnitsUsing(file).some(({ deployer }) => deployer !== undefined);
+  return [...inputPaths].some((file) => file?.startsWith(parent + path.sep) && isDeployed(file));
+}
+
+/** Returns the unit that stands for a source of Tanka, Jsonnet, cdk8s or an unknown chart; undefined for any other file. */
+export function findUnrenderedSource(
+  workspace: Workspace,
+  input: InputFileText,
+  inputPaths: ReadonlySet<string | undefined>,
+): ApplyUnit | undefined {
+  const { path: file, isNamed } = input;
+  if (file === undefined || isNamed || !/(?:\.jsonnet|cdk8s\.yaml|values[\w.-]{0,100}\.ya?ml)$/.test(path.basename(file))) return undefined;
+  const { files, catalog } = workspace;
+  if (files.getRole(file).kind !== "manifest" || catalog.findUnitsUsing(file).length > 0) return undefined;
+  const { repositoryRoots } = files.getWorkspaceScope();
+  const folder = path.dirname(file);
+  const create = (target: string, explanation: NotCheckedReason): ApplyUnit => ({
+    ...createFilesUnit([file], getRepositoryRelativeName(file, repositoryRoots)),
+    name: getRepositoryRelativeName(target, repositoryRoots),
+    source: { kind: "unavailable", ...explanation },
+  });
+  // The advice is run from the folder in which the file was named.
+  const [fileArgument, folderArgument] = [input.name, path.dirname(input.name)].map(quoteForShell);
+  if (path.basename(file) === "cdk8s.yaml")
+    return create(folder, describePipe("cdk8s is never run", `(cd ${folderArgument} && cdk8s synth --stdout)`));
+  if (!file.endsWith(".jsonnet"))
+    return input.text.trim() === "" || couldBeManifest(input.text)
+      ? undefined
+      : create(file, {
+          cause: "unknown-applier",
+          reason: "no known release takes this values file",
+          nextStep: `Name its release in .field-ownership.yaml, or run: kubectl ownership check --helm CHART --release NAME --values ${fileArgument}`,
+        });
+  const isTanka =
+    path.basename(file) === "main.jsonnet" &&
+    (inputPaths.has(path.join(folder, "spec.json")) || /\btanka\b/.test(input.text) || folder.split(path.sep).includes("environments"));
+  const reason = "Jsonnet is not rendered";
+  return isTanka
+    ? create(folder, describePipe(reason, `tk show --dangerous-allow-redirect ${folderArgument}`))
+    : create(file, describePipe(reason, `kubecfg show ${fileArgument}`));
+}
+
+/** Whether a Jsonnet file is data of a chart, or is left to the plan of the Application whose folder holds it. */
+export function isJsonnetOfOtherUnit(
+  { files }: Workspace,
+  { path: file = "", isNamed }: InputFileText,
+  inputPaths: ReadonlySet<string | undefined>,
+): boolean {
+  if (isNamed || !file.endsWith(".jsonnet")) return false;
+  return listFolderAndAncestors(path.dirname(file)).some(
+    (folder) => inputPaths.has(path.join(folder, "Chart.yaml")) || files.index.findNaming(folder).some(({ tool }) => tool === "argo"),
+  );
+}
+
+function describePipe(reason: string, command: string): NotCheckedReason {
+  return { cause: "unsupported", reason, nextStep: `Pipe it in: ${command} | kubectl ownership check -f -` };
+}
+
+function quoteForShell(name: string): string {
+  return /^[\w./][\w./-]*$/.test(name) ? name : `'${name.replace(/^-/, "./-").replaceAll("'", "'\\''")}'`;
+}

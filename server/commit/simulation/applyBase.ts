@@ -1,0 +1,163 @@
+/**
+ * Applies units of the base to an empty cluster, in memory. Each unit is planned as a first install, and the predicted objects are kept.
+ * Invariant: they come from snapshots, in which Secret values are already masked.
+ */
+
+import { encodeManagedFields } from "../../../shared/apply/managedFields.ts";
+import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { asMap, fromPlainJson, isMap, mergeValues, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
+import { hookAnnotation } from "../../../shared/manifest/helmMetadata.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
+import { predictStoredObject } from "../../../shared/ownership/comparison/storedObject.ts";
+import { maskSecret } from "../../../shared/ownership/secrets.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { ObjectKey, StoredRelease } from "../../io/cluster/ports.ts";
+import { createAppliedStatus, listTrackingMetadata, storesRelease, type TrackingMetadata } from "../../repository/deployers/appliedState.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { readObjectKey } from "../../unit/liveState/liveStore.ts";
+import { listRenderProblems } from "../../unit/builds/buildFailures.ts";
+import type { BaseGap } from "../changes/unreadableInputs.ts";
+import { planSelectedUnit } from "../planner/planSelection.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+import { describeUnrendered, listMissingObjects } from "./baseGaps.ts";
+import { type AppliedObject, type AppliedUnit, emptyClusterView, isSyncHook, withSimulatedCluster } from "./simulatedCluster.ts";
+
+/** Stands in a removed unit's inventory for the objects that are not known. It cannot be read, so the cascade is reported as incomplete. */
+const unknownObjectKey: ObjectKey = { apiVersion: "v1", kind: "Unknown", namespace: undefined, name: "unknown" };
+const noValues: NonNullable<StoredRelease["values"]> = { supplied: new Map(), chartDefaults: new Map() };
+
+/** `inputGap` says why the files may differ from those that the deployer read. `isRemoved`: the change removes the unit. */
+export async function applyUnit(
+  base: UnitTree,
+  selection: UnitSelection,
+  inputGap: BaseGap | undefined,
+  isRemoved: boolean,
+): Promise<{ readonly applied: AppliedUnit; readonly children: readonly ApplyUnit[] }> {
+  let rendered: RenderedUnit | undefined;
+  // A simulated release has no stored values. Without this answer a chart's failure would be uncertain, as they might avert it.
+  const readLastRelease = async (): Promise<StoredRelease> => ({ manifest: "", values: noValues });
+  const planner = withSimulatedCluster(base, selection, emptyClusterView);
+  const { plan, childUnits } = await planSelectedUnit(
+    { ...planner, render: async (unit, context) => (rendered = await planner.render(unit, { ...context, readLastRelease })) },
+    { ...selection, isWhole: true },
+    { snapshots: true, objectFindings: false },
+  );
+  const { unit = selection.unit, release, rendering } = rendered ?? {};
+  const readableObjects = plan.objects.flatMap(({ object: key, snapshot, hook }): readonly AppliedObject[] => {
+    // An object whose name is not known yet is never looked up.
+    if (snapshot?.live.state !== "absent" || hook !== undefined || isSyncHook(unit, snapshot.object.value)) return [];
+    const { source } = snapshot.live;
+    const isNamespaced = snapshot.kind.namespaced && !isTakenForClusterScoped(unit, key, snapshot);
+    const storedKey = { ...key, namespace: isNamespaced && source.from === "cluster" ? source.namespace : undefined };
+    return [{ key: storedKey, value: storeObject(snapshot, storedKey, listTrackingMetadata(unit, release, storedKey)) }];
+  });
+  const encryptedObjects = (rendering?.objects ?? []).flatMap(({ value }) =>
+    isMap(valueAt(value, "sops")) ? storeMetadata(unit, value) : [],
+  );
+  const problems = rendered === undefined ? [] : listRenderProblems(rendered);
+  const hasFailure = problems.some(({ failure }) => failure !== undefined) || (rendering?.errors ?? []).length > 0;
+  const isRendered = unit.source.kind === "files" || (rendering !== undefined && rendering.refusal === undefined);
+  const isPlanned = !plan.leftOut.some(({ broken }) => broken) && !plan.gaps.some(({ cause }) => cause === "internal-error");
+  const isComplete = isRendered && isPlanned && !hasFailure;
+  const outcome = isComplete ? "built" : hasFailure && inputGap === undefined ? "fails" : "unknown";
+  const planGaps = plan.gaps.flatMap(({ cause }) => (cause === "too-large" ? describeUnrendered(unit, "tooLarge") : []));
+  const partialGaps = [...(rendered === undefined || hasFailure ? [] : listMissingObjects(rendered)), ...planGaps];
+  const gaps = inputGap ? [inputGap] : isComplete || partialGaps.length > 0 ? partialGaps : [describeUnrendered(unit)];
+  const objects = hasFailure ? [] : [...readableObjects, ...encryptedObjects];
+  const chartCrds = (rendering?.crds ?? []).flatMap((text) => readDocumentsAsKubectl(text).documents).map(storeAsWritten);
+  const { deployer } = unit;
+  const keys = [...objects.map(({ key }) => key), ...(isRemoved && gaps.length > 0 ? [unknownObjectKey] : [])];
+  const applied: AppliedUnit = {
+    unit,
+    objects: [...objects, ...chartCrds],
+    outcome,
+    gaps,
+    hooks: new Set(rendering?.objects.flatMap(({ value }) => (isSyncHook(unit, value) ? printJson(value) : []))),
+    controller: deployer && {
+      ...storeAsWritten(withMetadata(deployer.value, describeGenerated(deployer))),
+      status: isComplete || isRemoved ? createAppliedStatus(unit.tool, deployer, keys, release) : undefined,
+    },
+    release:
+      rendered && isComplete && storesRelease(unit, release) ? { name: release.name, ...storeRelease(rendered, plan.objects) } : undefined,
+  };
+  return { applied, children: childUnits };
+}
+
+/** A Flux Kustomization has no default namespace, so an unknown kind that it applies without one is cluster-scoped. */
+function isTakenForClusterScoped({ tool, source }: ApplyUnit, key: ObjectKey, { kind }: Snapshot): boolean {
+  return tool === "flux" && source.kind === "kustomization" && key.namespace === undefined && kind.schemaSource === "deduced";
+}
+
+/** Predicts the object that the API server stores; undefined if it would refuse the object, or if that cannot be known. */
+function storeObject(snapshot: Snapshot, key: ObjectKey, tracking: TrackingMetadata): Value | undefined {
+  // An object that the deployer is told to ignore has no applier, but may exist all the same.
+  const applier = snapshot.applier.decided ? snapshot.applier : inferApplierForFirstApply(undefined);
+  const sentValue = withTracking(snapshot.object.value, tracking);
+  // The fields that a controller removes afterwards are kept, or every change would seem to add them.
+  const policy = snapshot.policy?.comparison
+    ? { ...snapshot.policy, comparison: { ...snapshot.policy.comparison, discardedFields: [] } }
+    : snapshot.policy;
+  const stored = predictStoredObject({ ...snapshot, ...(policy && { policy }), applier, object: { ...snapshot.object, value: sentValue } });
+  if (stored === undefined || !applier.decided) return undefined;
+  const { type, resetFields } = snapshot.kind;
+  const entries =
+    applier.with === "server-side"
+      ? stored.managedFields
+      : predictUpdate({ live: undefined, object: stored.object, type, manager: applier.manager, subresource: "", resetFields });
+  const metadata = withEntry(asMap(valueAt(stored.object, "metadata")), "namespace", key.namespace);
+  const object = withMetadata(withEntry(asMap(stored.object), "metadata", metadata), {
+    managedFields: encodeManagedFields(entries),
+    resourceVersion: "1",
+  });
+  return key.kind === "PersistentVolumeClaim" ? bindClaim(object) : object;
+}
+
+/** A claim in use is bound, and only then may it grow. */
+function bindClaim(claim: Value): Value {
+  const capacity = valueAt(claim, "spec", "resources", "requests") ?? null;
+  const status = new Map<string, Value>().set("phase", "Bound").set("capacity", capacity);
+  return isMap(claim) ? new Map(claim).set("status", status) : claim;
+}
+
+/** Stores an object that no planned unit applies, and that is only read: a deployer object, or a CRD of a chart's `crds/`. */
+function storeAsWritten(object: Value): { readonly key: ObjectKey; readonly value: Value } {
+  return { key: readObjectKey(object), value: maskSecret(object, hashWithProcessKey) };
+}
+
+/** Of an encrypted object only the metadata is known, which is enough to predict its deletion. */
+function storeMetadata(unit: ApplyUnit, object: Value): AppliedObject {
+  const stub = new Map(["apiVersion", "kind", "metadata"].map((field) => [field, valueAt(object, field) ?? null]));
+  return storeAsWritten(withTracking(stub, listTrackingMetadata(unit, undefined, readObjectKey(stub))));
+}
+
+function describeGenerated({ generatedBy, namespace }: NonNullable<ApplyUnit["deployer"]>): Readonly<Record<string, Value | undefined>> {
+  if (generatedBy === undefined) return { namespace };
+  const { apiVersion, kind, name } = readObjectKey(generatedBy);
+  return { namespace, ownerReferences: fromPlainJson([{ apiVersion, kind, name, controller: true }]) };
+}
+
+function storeRelease({ rendering }: RenderedUnit, objects: readonly { readonly snapshot?: Snapshot }[]): StoredRelease {
+  const manifests = rendering.objects.filter(({ value }) => stringAt(value, "metadata", "annotations", hookAnnotation) === undefined);
+  const isServerSide = objects.some(({ snapshot }) => snapshot?.applier.decided && snapshot.applier.with === "server-side");
+  return {
+    manifest: manifests.map(({ value }) => `---\n${printJson(value)}\n`).join(""),
+    ...(isServerSide && { isServerSide }),
+    values: noValues,
+  };
+}
+
+function withTracking(object: Value, tracking: TrackingMetadata): Value {
+  const sections = Object.entries(tracking).filter(([, entries]) => Object.keys(entries).length > 0);
+  return withMetadata(object, Object.fromEntries(sections.map(([section, entries]) => [section, fromPlainJson(entries)])));
+}
+
+function withMetadata(object: Value, fields: Readonly<Record<string, Value | undefined>>): Value {
+  if (!isMap(valueAt(object, "metadata"))) return object;
+  const definedFields = Object.entries(fields).flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
+  return mergeValues(object, new Map([["metadata", new Map(definedFields)]]));
+}

@@ -1,0 +1,53 @@
+/** Says what is unknown about a unit's apply in the base. Invariant: a unit without such a gap has all its objects in the simulation. */
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
+import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { type Mount, toMountPath } from "../../io/files/mounts.ts";
+import { getErrorCode, readRegularFile } from "../../io/files/regularFile.ts";
+import { decodeText } from "../../io/files/textEncoding.ts";
+import { listRenderProblems } from "../../unit/builds/buildFailures.ts";
+import type { BaseGap } from "../changes/unreadableInputs.ts";
+
+export function describeUnrendered({ name }: ApplyUnit, code: BaseGap["code"] = "failed"): BaseGap {
+  return { code, message: `${name} could not be rendered in the base` };
+}
+
+/** Lists what a rendering may lack: the objects of its problems, and those whose names are known only at apply time. */
+export function listMissingObjects(rendered: RenderedUnit): readonly BaseGap[] {
+  const { unit, rendering } = rendered;
+  const problemGaps = listRenderProblems(rendered).flatMap(({ code, kinds }) =>
+    kinds?.length === 0 ? [] : { ...describeUnrendered(unit, code), ...(kinds && { kinds }) },
+  );
+  const kinds = rendering.objects.flatMap(({ value }) =>
+    ["name", "namespace"].some((field) => nameContainsPlaceholder(stringAt(value, "metadata", field) ?? ""))
+      ? (stringAt(value, "kind") ?? [])
+      : [],
+  );
+  const message = `some names that ${unit.name} had in the base are only known at apply time`;
+  return kinds.length === 0 ? problemGaps : [...problemGaps, { code: "helm", kinds, message }];
+}
+
+/** Keeps one gap of each cause, unless the head's rendering has that gap too and so reports it already. */
+export function selectNewGaps(baseGaps: readonly BaseGap[], head: RenderedUnit): readonly BaseGap[] {
+  const gaps = [...listMissingObjects(head)];
+  const headCount = gaps.length;
+  for (const gap of baseGaps) {
+    const covers = ({ code, kinds }: BaseGap): boolean =>
+      code === gap.code && (kinds === undefined || gap.kinds?.every((kind) => kinds.includes(kind)) === true);
+    if (!gaps.some(covers)) gaps.push(gap);
+  }
+  return gaps.slice(headCount);
+}
+
+/** Whether the base may have declared a unit that it does not show, in a version of the unit's file that does not parse. */
+export async function mayHideDeclaration(base: Omit<Mount, "entries">, { declaration, parent }: ApplyUnit): Promise<boolean> {
+  // A template never parses, and the gaps of its chart tell.
+  if (declaration?.isManifest !== true || parent !== undefined) return false;
+  return readRegularFile(toMountPath(base, declaration.file), maxDocumentLength).then(
+    (content) => readDocumentsAsKubectl(decodeText(content)).error !== undefined,
+    (error: unknown) => getErrorCode(error) === "EFBIG",
+  );
+}

@@ -1,0 +1,159 @@
+/**
+ * A commit that does not build was never deployed, so the cluster still runs the last one that did. This searches the first parents of the
+ * base for it, and applies the unit as it was then.
+ */
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { Revision } from "../../io/files/git/revision.ts";
+import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
+import { findInputRefusal } from "../../io/files/readPolicy.ts";
+import { readTextFile } from "../../io/files/regularFile.ts";
+import type { UnitChanges } from "../changes/affectedUnits.ts";
+import { createFileClosure, createTextLoader, hasChangedInput, type Sides } from "../changes/changedInputs.ts";
+import { printDeclaration } from "../changes/reach.ts";
+import { type BaseGap, createUnreadableInputFinder } from "../changes/unreadableInputs.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
+import { buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
+import { applyUnit } from "./applyBase.ts";
+import type { AppliedUnit } from "./simulatedCluster.ts";
+
+/** Each commit is indexed anew, so few are tried. */
+const maxCommits = 10;
+const maxFileBytes = 32 * 1024 * 1024;
+
+/** Replaces each unit of `appliedById` that does not build, or else says why that was not possible. */
+export async function applyLastBuilds(sides: Sides, changes: UnitChanges, appliedById: Map<string, AppliedUnit>): Promise<void> {
+  let failedUnits = [...appliedById.values()].filter(({ outcome }) => outcome === "fails");
+  let explanation: Omit<BaseGap, "code"> = { message: `nor in the ${maxCommits} commits before it` };
+  for (let count = 0, revision = sides.revision; count < maxCommits && failedUnits.length > 0; count++) {
+    const earlier = await revision.openParent();
+    if (earlier === undefined) return;
+    if (earlier === "shallow") {
+      explanation = { message: "and this shallow clone lacks the last commit that built", nextStep: fetchHistoryAdvice };
+      break;
+    }
+    try {
+      const applyEarlier = await openEarlierCommit(sides, changes, earlier, appliedById);
+      const stillFailing: AppliedUnit[] = [];
+      for (const failed of failedUnits) if ((await applyEarlier(failed)) === "fails") stillFailing.push(failed);
+      [failedUnits, revision] = [stillFailing, earlier];
+    } finally {
+      earlier.close();
+    }
+  }
+  for (const failed of failedUnits) {
+    const gaps = failed.gaps.map((gap) => ({ ...gap, ...explanation, message: `${gap.message}, ${explanation.message}` }));
+    appliedById.set(failed.unit.id, { ...failed, gaps });
+  }
+}
+
+const fetchHistoryAdvice = "Fetch the history (fetch-depth: 0, GIT_DEPTH: 0 or git fetch --unshallow)";
+
+/** Returns a function that applies a unit as this commit has it. It keeps the result only if the unit builds. */
+async function openEarlierCommit(sides: Sides, changes: UnitChanges, revision: Revision, appliedById: Map<string, AppliedUnit>) {
+  const differingTexts = await readDifferingTexts(sides.revision, revision);
+  const tree = await openEarlierTree(sides, revision, differingTexts);
+  const earlierSides = { head: sides.head, base: tree, revision };
+  const loadTexts = createTextLoader(sides);
+  const findUnreadableInput = createUnreadableInputFinder(earlierSides, loadTexts);
+  const changedSince = createFileClosure(earlierSides, loadTexts);
+  await changedSince.add(differingTexts.keys());
+  const commit = revision.commit.slice(0, 7);
+
+  async function apply(selection: UnitSelection, knownGap?: BaseGap): ReturnType<typeof applyUnit> {
+    const { unit } = selection;
+    const gap = (await findUnreadableInput(unit, unit)) ?? knownGap;
+    return applyUnit(tree, selection, gap, changes.findSuccessor(unit) === undefined);
+  }
+
+  /** A child of a failing parent keeps the deployer object that it had then, but goes on applying the files of later commits. */
+  async function applyChild(selection: UnitSelection, parent: ApplyUnit): Promise<readonly UnitSelection[]> {
+    const { unit } = selection;
+    const inBase = appliedById.get(unit.id);
+    const [was, is] = [unit, inBase?.unit].map((version) => version?.declaration && printDeclaration(version.declaration));
+    if (inBase?.outcome === "built" && was === is) return [];
+    const isOutdated = await hasChangedInput(earlierSides, changedSince, unit, unit);
+    const message = `the files of ${unit.name} changed after ${commit}, the last commit in which ${parent.name} built`;
+    const { applied, children } = await apply(selection, isOutdated ? { code: "failed", message } : undefined);
+    appliedById.set(unit.id, { ...applied, unit: { ...unit, parent } });
+    return children.map((child) => getOrAddSelection(tree, child));
+  }
+
+  return async ({ unit, controller }: AppliedUnit): Promise<AppliedUnit["outcome"]> => {
+    const selection = await findSelection(tree, unit);
+    if (selection === undefined) return "unknown";
+    const { applied, children } = await apply(selection);
+    if (applied.outcome !== "built") return applied.outcome;
+    appliedById.set(unit.id, {
+      ...applied,
+      unit,
+      // Its parent has stored the deployer object of the base, whether that builds or not.
+      controller: controller && { ...controller, status: applied.controller?.status },
+      note: `${unit.name} does not build in the base, so it is compared with ${commit}, the last commit in which it did`,
+    });
+    // What was first declared while the unit failed has never been deployed.
+    for (const [id, other] of appliedById) {
+      const successor = changes.findSuccessor(other.unit);
+      const isChild = successor !== undefined && changes.findParent(successor) === changes.findSuccessor(unit);
+      if (isChild && tree.catalog.findDeployedUnitsNamed(other.unit.name).length === 0) appliedById.delete(id);
+    }
+    await traverseUnits(
+      children.map((child) => getOrAddSelection(tree, child)),
+      (level) => tree.index(level.map((child) => child.unit)),
+      (child) => applyChild(child, unit),
+    );
+    return "built";
+  };
+}
+
+/** Reads the earlier text of each file that differs between two revisions, by its path in the working tree. Undefined if it had none. */
+async function readDifferingTexts(base: Revision, earlier: Revision): Promise<ReadonlyMap<string, string | undefined>> {
+  const texts = new Map<string, string | undefined>();
+  for (const file of new Set([...base.changedFiles, ...earlier.changedFiles])) {
+    const [is, was] = await Promise.all([base, earlier].map((side) => readInput(toMountPath(side, file)).catch(() => undefined)));
+    if (is !== was) texts.set(file, was);
+  }
+  return texts;
+}
+
+async function readInput(file: string): Promise<string | undefined> {
+  return (await findInputRefusal(file)) ? undefined : readTextFile(file, maxFileBytes);
+}
+
+/** Opens an earlier revision with the inputs of the base. */
+async function openEarlierTree(
+  { base, revision }: Sides,
+  earlier: Revision,
+  differingTexts: ReadonlyMap<string, string | undefined>,
+): Promise<UnitTree> {
+  const move = (file: string): string => toMountPath(earlier, toWorkingTreePath(revision, file));
+  const inputs = base.inputs.flatMap((input) => {
+    const file = toWorkingTreePath(revision, input.path ?? "");
+    const text = differingTexts.has(file) ? differingTexts.get(file) : input.text;
+    return text === undefined ? [] : { ...input, text, name: move(input.name), path: input.path && move(input.path) };
+  });
+  const requested = [...base.selections.values()].find(({ isRequested }) => isRequested);
+  const tree = base.openRevision(earlier);
+  for (const selection of await tree.selectUnits(inputs, requested && moveUnit(requested.unit, move)))
+    tree.selections.set(selection.unit.id, selection);
+  return tree;
+}
+
+/** Moves an overlay or a release that the command line names to another revision. */
+function moveUnit(unit: ApplyUnit, move: (file: string) => string): ApplyUnit {
+  const { source, declaredAt } = unit;
+  const movedUnit = { ...unit, declaredAt: { ...declaredAt, file: move(declaredAt.file) } };
+  if (source.kind === "kustomization") return { ...movedUnit, source: { ...source, folder: move(source.folder) } };
+  if (source.kind !== "chart") return movedUnit;
+  const values = source.release.values.map((entry) => (typeof entry === "string" ? move(entry) : entry));
+  return { ...movedUnit, source: { ...source, release: { ...source.release, chart: move(source.release.chart), values } } };
+}
+
+/** Finds a unit of another revision by its ID. One that only a build declares is found through its parent. */
+async function findSelection(tree: UnitTree, { id, name, parent }: ApplyUnit): Promise<UnitSelection | undefined> {
+  const indexedUnit = tree.selections.get(id)?.unit ?? tree.catalog.findDeployedUnitsNamed(name).find((other) => other.id === id);
+  const parentSelection = indexedUnit === undefined && parent !== undefined ? await findSelection(tree, parent) : undefined;
+  const siblings = parentSelection ? (await buildUnit(tree, { ...parentSelection, isWhole: true })).children : [];
+  const unit = indexedUnit ?? siblings.find((other) => other.id === id);
+  if (unit !== undefined) await tree.index([unit]);
+  return unit && getOrAddSelection(tree, unit);
+}

@@ -1,0 +1,135 @@
+/**
+ * Applies the base of a change, and gives each unit of the head its view of the result. Environments often name the same objects, so a
+ * unit sees its own former objects first, and otherwise only those of deployers with the same root and destination.
+ */
+import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { createAppliedStatus } from "../../repository/deployers/appliedState.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { isOwnedBy, toControllerObject } from "../../repository/deployers/deployer.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { isApplicationSet } from "../../repository/deployers/registry.ts";
+import { toWorkingTreePath } from "../../io/files/mounts.ts";
+import type { UnitChanges } from "../changes/affectedUnits.ts";
+import type { Sides } from "../changes/changedInputs.ts";
+import type { BaseGap } from "../changes/unreadableInputs.ts";
+import { createRootFinder, getDestinationId } from "../placement/environments.ts";
+import { getOrAddSelection, traverseUnits } from "../selection/unitTree.ts";
+import { applyUnit } from "./applyBase.ts";
+import { describeUnrendered, mayHideDeclaration } from "./baseGaps.ts";
+import { applyLastBuilds } from "./lastBuilds.ts";
+import { type AppliedObject, type AppliedUnit, type ClusterView, emptyClusterView } from "./simulatedCluster.ts";
+
+export type FindClusterView = (unit: ApplyUnit) => ClusterView;
+
+/** Ends the search through parents where deployer objects apply each other. */
+const maxDepth = 8;
+
+/** Applies the former versions of the affected units, and the units that those declared and the change removes. */
+export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<FindClusterView> {
+  const { head, base, revision } = sides;
+  const { affectedIds, findFormerUnit, findSuccessor, findParent, findUnreadableInput } = changes;
+  const isAffected = ({ id }: ApplyUnit): boolean => affectedIds.has(id);
+  const listFormerUnits = (units: readonly ApplyUnit[]): readonly ApplyUnit[] => units.flatMap((unit) => findFormerUnit(unit) ?? []);
+  const headUnits = [...head.selections.values()].map(({ unit }) => unit);
+  const skippedIds = new Set(listFormerUnits(headUnits.filter((unit) => !isAffected(unit))).map(({ id }) => id));
+  const roots = new Map(listFormerUnits(headUnits.filter(isAffected)).map((unit) => [unit.id, getOrAddSelection(base, unit)]));
+  const droppedIds = new Set(changes.droppedIds);
+  const appliedById = new Map<string, AppliedUnit>();
+  await traverseUnits(
+    [...roots.values()],
+    (level) => base.index(level.map(({ unit }) => unit)),
+    async (selection) => {
+      const successor = findSuccessor(selection.unit);
+      const inputGap = await findUnreadableInput(successor ?? selection.unit);
+      const isDropped = droppedIds.has(selection.unit.id) && (successor === undefined || !isAffected(successor));
+      const { applied, children } = await applyUnit(base, selection, inputGap, successor === undefined || isDropped);
+      appliedById.set(selection.unit.id, applied);
+      if (isDropped) for (const { id } of children) droppedIds.add(id);
+      return children.filter(({ id }) => !skippedIds.has(id) || droppedIds.has(id)).map((child) => getOrAddSelection(base, child));
+    },
+  );
+  await applyLastBuilds(sides, changes, appliedById);
+  const findOwn = (unit: ApplyUnit): AppliedUnit | undefined => appliedById.get((findFormerUnit(unit) ?? unit).id);
+
+  /** A unit that the base seems to lack is not new if the base's version of its file or of its parent cannot be read. */
+  async function findHiddenOrigin(unit: ApplyUnit, depth: number): Promise<BaseGap | undefined> {
+    const gap = (await findUnreadableInput(unit)) ?? ((await mayHideDeclaration(revision, unit)) ? describeUnrendered(unit) : undefined);
+    const parent = findParent(unit);
+    if (gap !== undefined || parent === undefined || parent.source.kind === "files" || depth > maxDepth) return gap;
+    const appliedParent = findOwn(parent);
+    if (appliedParent === undefined) return findHiddenOrigin(parent, depth + 1);
+    return appliedParent.outcome === "built" ? findUnreadableInput(parent) : appliedParent.gaps[0];
+  }
+  for (const unit of headUnits.filter(isAffected)) {
+    const gap = findOwn(unit) === undefined ? await findHiddenOrigin(unit, 0) : undefined;
+    if (gap !== undefined)
+      appliedById.set(unit.id, { unit, objects: [], outcome: "unknown", gaps: [gap], controller: undefined, release: undefined });
+  }
+  /** The generators that could not be expanded in the base. One that stays so has a gap of its own in the head. */
+  const unexpandedNames = new Set(
+    [...appliedById.values()].flatMap(({ unit, outcome }) =>
+      outcome !== "built" && isApplicationSet(unit.declaration?.value ?? null) && !findSuccessor(unit) ? unit.name : [],
+    ),
+  );
+
+  const deployedUnits = [...appliedById].sort(([a], [b]) => (a < b ? -1 : 1)).flatMap(([, applied]) => (applied.controller ? applied : []));
+  const objectsById = groupByEachKey(
+    deployedUnits.flatMap((applied) => applied.objects.map((object) => ({ applied, object }))),
+    ({ object }) => [getObjectId(object.key)],
+  );
+  const unitsByControllerId = groupByEachKey(deployedUnits, ({ controller }) => (controller ? [getObjectId(controller.key)] : []));
+  const [findHeadRoots, findBaseRoots] = [createRootFinder(head), createRootFinder(base)];
+  const listFormerRoots = (unit: ApplyUnit): readonly string[] => findBaseRoots(unit).map((root) => toWorkingTreePath(revision, root));
+  const mayLackLimitRanges = [...head.inputTexts].some(
+    ([file, text]) => text.includes("kind: LimitRange") && !head.catalog.findUnitsUsing(file).every(isAffected),
+  );
+
+  return (unit) => {
+    if (!isAffected(unit)) return emptyClusterView;
+    const own = findOwn(unit);
+    const ownObjects = new Map(own?.objects.map((object) => [getObjectId(object.key), object]));
+    const ownRoots = new Set([...findHeadRoots(unit), ...(own ? listFormerRoots(own.unit) : [])]);
+    const hasSameRoot = (other: AppliedUnit): boolean => listFormerRoots(other.unit).some((root) => ownRoots.has(root));
+    const isInSameCluster = (other: AppliedUnit): boolean => hasSameRoot(other) && getDestinationId(other.unit) === getDestinationId(unit);
+    const listControllers = (kind: string): readonly Value[] =>
+      deployedUnits.flatMap((other) =>
+        other.controller?.key.kind === kind && hasSameRoot(other) ? (findObject(other.controller.key)?.value ?? []) : [],
+      );
+
+    function findObject(key: ObjectKey): AppliedObject | undefined {
+      const id = getObjectId(key);
+      const object = ownObjects.get(id) ?? objectsById.get(id)?.find(({ applied }) => isInSameCluster(applied))?.object;
+      const candidates = unitsByControllerId.get(id) ?? [];
+      const { controller } = candidates.find((other) => other === own) ?? candidates.find(hasSameRoot) ?? {};
+      // What a parent without a build would have made of a child's written object is not known.
+      if (object === undefined && own !== undefined && own.outcome !== "built" && controller !== own.controller) return undefined;
+      // The written object lacks defaults and tracking labels, which would look like changes to the unit that applies it.
+      if (ownObjects.has(id) && object?.value === undefined && controller !== own?.controller) return object;
+      if (controller !== undefined) return withStatus(object?.value === undefined ? controller : object, controller.status);
+      if (object?.value === undefined || !isApplicationSet(object.value)) return object;
+      if (unexpandedNames.has(key.name)) return { key, value: undefined };
+      const { value } = object;
+      const generatedKeys = deployedUnits.flatMap((other) =>
+        isOwnedBy(other.controller?.value, value) && hasSameRoot(other) ? (other.controller?.key ?? []) : [],
+      );
+      return withStatus(object, createAppliedStatus("argo", toControllerObject(value), generatedKeys));
+    }
+    return {
+      own,
+      mayLackLimitRanges,
+      hasRelease: own?.gaps.some(({ kinds }) => kinds === undefined) && own.release === undefined ? undefined : own?.release !== undefined,
+      findObject,
+      listApplied: (kind) =>
+        [...(own ? [own] : []), ...deployedUnits.filter((other) => other !== own && isInSameCluster(other))].flatMap(({ objects }) =>
+          objects.flatMap(({ key, value }) => (key.kind === kind && value !== undefined ? [value] : [])),
+        ),
+      listControllers,
+    };
+  };
+}
+
+function withStatus({ key, value }: AppliedObject, status: Value | undefined): AppliedObject {
+  return { key, value: isMap(value) && status !== undefined ? new Map(value).set("status", status) : value };
+}

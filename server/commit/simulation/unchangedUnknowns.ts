@@ -1,0 +1,51 @@
+/** What cannot be known, but has the same inputs in base and head, is no part of the change. */
+
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { Revision } from "../../io/files/git/revision.ts";
+import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
+import type { Gap, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { hasFieldSetInFile, type RenderedObject } from "../../repository/render/model.ts";
+import { listChangedReferences, listChangedVariables, usesVariable } from "../changes/compareBuilds.ts";
+
+/** Takes such objects for unchanged, and puts such encrypted files out of scope. `renderings` are undefined for plain manifests. */
+export function settleUnchangedUnknowns(
+  plan: PredictedUnit,
+  { changedFiles }: Revision,
+  renderings: { readonly before: RenderedUnit; readonly after: RenderedUnit } | undefined,
+): PredictedUnit {
+  const { before, after } = renderings ?? {};
+  const groupByName = (unit: RenderedUnit | undefined) => groupBy(unit?.rendering.objects ?? [], ({ value }) => formatKindAndName(value));
+  const [formerObjects, objects] = [groupByName(before), groupByName(after)];
+  const changedVariables = before && after ? listChangedVariables(listChangedReferences(before, after)) : [];
+  const print = (group: readonly RenderedObject[] = []): string => printJson(group.map(({ value }) => value));
+  const isSame = (name: string): boolean =>
+    objects.get(name)?.every(({ value }) => !usesVariable(value, changedVariables)) === true &&
+    print(objects.get(name)) === print(formerObjects.get(name));
+  // A removed object with an unknown name shows only in the gaps of those that remain.
+  const hasUnknownRemoval = [...formerObjects.keys()].some((name) => nameContainsPlaceholder(name) && !objects.has(name));
+  const [formerOutline, outline] = [before, after].map((unit) =>
+    JSON.stringify([unit?.release?.name, unit?.release?.namespace, unit?.rendering.leftOut?.map(({ message }) => message)]),
+  );
+  if (hasUnknownRemoval || formerOutline !== outline || (before?.rendering.refusal ?? after?.rendering.refusal)) return plan;
+
+  const isSettledGap = ({ cause, file }: Gap): boolean =>
+    cause === "encrypted" &&
+    !changedFiles.some((changed) => file.startsWith(changed)) &&
+    [...objects].every(([name, group]) => !group.some((object) => hasFieldSetInFile(object, file)) || isSame(name));
+  function settle(planned: PlannedObject): PlannedObject {
+    const { notChecked, action, object, live } = planned;
+    const isUnknown = action === "notChecked" && (notChecked?.cause === "unknown-input" || live?.state === "off");
+    if (!isUnknown || !isSame(`${object.kind} ${object.name}`)) return planned;
+    const { notChecked: _, states: __, ...rest } = planned;
+    return { ...rest, action: "unchanged", verdict: "unchanged", notJudged: [] };
+  }
+  return {
+    ...plan,
+    objects: plan.objects.map(settle),
+    gaps: plan.gaps.filter((gap) => !isSettledGap(gap)),
+    outOfScope: [...plan.outOfScope, ...plan.gaps.filter(isSettledGap)],
+  };
+}

@@ -1,0 +1,28 @@
+import type { Cluster } from "../../io/cluster/ports.ts";
+
+/** The cluster of a comparison with a revision, before that is applied to it. It knows nothing, and stands for any context. */
+export function createUnknownCluster(ref: string): Cluster {
+  const problem = "no cluster was asked";
+  const reach = { proxy: undefined, checksCertificate: true, runs: undefined, reads: [], kubeconfigs: [] };
+  const description = { context: ref, cluster: ref, server: ref, identity: ref, namespaceFrom: "context", contexts: 1, reach } as const;
+  const doNothing = (): void => undefined;
+  return {
+    describe: ({ namespace = "default" }) => ({ ...description, namespace }),
+    listContexts: () => [ref],
+    get: async () => ({ state: "off", message: problem }),
+    kind: async () => undefined,
+    getCapabilities: async () => ({}),
+    findReleaseObjects: async () => ({ problem }),
+    hasRelease: async () => undefined,
+    listReleaseRevisions: async () => undefined,
+    listObjects: async (_target, { isWhole }, namespace) => (isWhole || namespace !== undefined ? { problem } : { objects: [] }),
+    findKindByName: async () => undefined,
+    listHelmReleases: async () => [],
+    readStoredRelease: async () => ({ problem }),
+    dryRun: async () => ({ state: "off", message: "a dry run needs a cluster" }),
+    watch: () => doNothing,
+    prioritize: doNothing,
+    refresh: doNothing,
+    dispose: doNothing,
+  };
+}

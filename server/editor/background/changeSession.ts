@@ -1,0 +1,209 @@
+/**
+ * Gives a session's open files their verdicts from the plan of the user's changes. A file that those do not affect keeps its own, and its
+ * own findings are shown at once in any case.
+ */
+
+import path from "node:path";
+import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import type { StatusBarState } from "../../../shared/messages.ts";
+import { isWithin } from "../../io/files/findFiles.ts";
+import type { Plan } from "../../unit/types/plan.ts";
+import type { Session, ShownFinding } from "../../unit/types/session.ts";
+import { checkingStatus, describeChangeStatus } from "../queries/changeStatus.ts";
+import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { agreeOnObjects, listChangePlans, selectFilePlans } from "../views/changes/filePlans.ts";
+import { type FindingRevision, followEdit, identifyFinding, reviseFindings } from "../views/changes/findings.ts";
+import { addPlannedFixes } from "../views/changes/fixes.ts";
+import { groupByDocument, type LensesByDocument, listChangeLenses, listOutdatedLenses } from "../views/changes/lenses.ts";
+import type { WorkspaceOptions } from "../../commit/planner/workspaces.ts";
+import type { LiveReads } from "./liveReads.ts";
+import { createChangeTracker } from "./tracker.ts";
+
+interface FollowedFile {
+  readonly file: string;
+  text: string;
+  version: number;
+  /** What the last plan said, which stands in while the next is made. */
+  revision?: FindingRevision & { readonly ownIds: ReadonlySet<string> };
+  lenses?: LensesByDocument;
+  hadStatus?: boolean;
+  /** Set once it is known what applies the file. Until then its own verdict may be about another object. */
+  isRead?: boolean;
+  wasHeldBack?: boolean;
+}
+
+/** The time that a file's live objects get to themselves, before the base is read. */
+const firstVerdictMs = 1_000;
+
+export function withChanges(session: Session, getOptions: () => WorkspaceOptions, liveReads: LiveReads): Session {
+  const filesByUri = new Map<string, FollowedFile>();
+  let editedText = "";
+  const tracker = createChangeTracker({
+    isHalfTyped: () => !editedText.includes("{{") && splitDocuments(editedText).some(({ text }) => parseDocument(text).kind === "broken"),
+    getOptions,
+    liveReads,
+    listOpenTexts: () => new Map([...filesByUri.values()].map(({ file, text }) => [file, text])),
+    hasLiveObjects: session.hasLiveObjects,
+  });
+  const listeners = new Set<Parameters<Session["onRefresh"]>[0]>();
+  function announce(uris: readonly string[]): void {
+    for (const listener of listeners) listener(uris);
+  }
+  tracker.onChange(() => announce([...filesByUri.keys()]));
+  const listPlans = ({ file }: FollowedFile): readonly Plan[] => selectFilePlans(listChangePlans(tracker.get()), file);
+
+  async function getDiagnostics(uri: string): Promise<readonly ShownFinding[]> {
+    const ownFindings = await session.getDiagnostics(uri);
+    const [followed, changes] = [filesByUri.get(uri), tracker.get()];
+    if (followed === undefined || (changes.comparisons.length === 0 && !changes.isOutdated)) return ownFindings;
+    const { file, text, revision: lastRevision } = followed;
+    const revision = changes.isOutdated
+      ? lastRevision && { ...lastRevision, ...followEdit(lastRevision, text) }
+      : { ...reviseFindings(ownFindings, listChangePlans(changes), file, text), ownIds: new Set(ownFindings.map(identifyFinding)) };
+    if (revision !== undefined) followed.revision = revision;
+    // Another unit may take the object over, so a new deletion waits for the plan.
+    const isKept = (finding: ShownFinding, id = identifyFinding(finding)): boolean =>
+      !revision?.overruled.has(id) && !(changes.isOutdated && finding.code === removesObject.code && !revision?.ownIds.has(id));
+    return [...ownFindings.filter((finding) => isKept(finding)), ...(revision?.added ?? [])];
+  }
+
+  async function getStatus(uri: string): Promise<StatusBarState | undefined> {
+    const ownStatus = await session.getStatus(uri);
+    const followed = filesByUri.get(uri);
+    if (followed === undefined) return ownStatus;
+    if (holdBack(followed)) return ownStatus && checkingStatus;
+    const failsByItself = ownStatus?.icon === "fails" && (await getDiagnostics(uri)).some(({ severity }) => severity === "error");
+    const changes = tracker.get();
+    if (changes.isOutdated) return failsByItself || (ownStatus === undefined && !followed.hadStatus) ? ownStatus : checkingStatus;
+    const plans = listPlans(followed);
+    const status = describeChangeStatus(plans, changes);
+    followed.hadStatus = status !== undefined;
+    const problem = changes.comparisons.find((comparison) => comparison.problem !== undefined)?.problem;
+    if (status === undefined) return ownStatus && problem !== undefined && !failsByItself ? withProblem(ownStatus, problem) : ownStatus;
+    if (status.icon === "dataLoss" || ownStatus === undefined) return { ...status, ...(ownStatus?.canMove && { canMove: true }) };
+    if (failsByItself && status.icon !== "fails") return ownStatus;
+    const ownPlans = await session.getPlans(uri, { objectFindings: false });
+    if (ownPlans.some(({ objects }) => objects.some(({ verified }) => verified?.accepted === false)) && ownStatus.icon === "fails")
+      return ownStatus;
+    const hasSameAnswer = status.icon === ownStatus.icon && plans.every((plan) => ownPlans.some((own) => agreeOnObjects(own, plan)));
+    return hasSameAnswer ? ownStatus : { ...status, ...(ownStatus.canMove && { canMove: true }) };
+  }
+
+  async function followFirstReads(uri: string, followed: FollowedFile): Promise<void> {
+    await session.whenFilesAreRead().finally(() => {
+      followed.isRead = true;
+      if (followed.wasHeldBack) announce([uri]);
+    });
+    setTimeout(tracker.prepare, firstVerdictMs).unref();
+  }
+
+  /** Passes a change on to the session, and then to the plan. */
+  const andInvalidate =
+    <Args extends readonly unknown[]>(cause: "cluster" | "settings", tell: (...args: Args) => void) =>
+    (...args: Args): void => {
+      tell(...args);
+      tracker.invalidate(cause);
+    };
+
+  return {
+    ...session,
+    changes: tracker,
+    getDiagnostics,
+    getStatus,
+    async fixesAt(uri, range) {
+      const ownFixes = await session.fixesAt(uri, range);
+      const followed = filesByUri.get(uri);
+      return followed === undefined || tracker.get().isOutdated
+        ? ownFixes
+        : addPlannedFixes(ownFixes, listPlans(followed), followed, range);
+    },
+    async getLenses(uri) {
+      const ownLenses = await session.getLenses(uri);
+      const followed = filesByUri.get(uri);
+      if (followed === undefined) return ownLenses;
+      if (holdBack(followed)) return listOutdatedLenses(ownLenses, new Map(), followed.text);
+      const ownPlans =
+        !tracker.get().isOutdated && listPlans(followed).length > 0 ? await session.getPlans(uri, { objectFindings: false }) : [];
+      if (tracker.get().isOutdated) return listOutdatedLenses(ownLenses, followed.lenses ?? new Map(), followed.text);
+      const plans = listPlans(followed);
+      const lenses = plans.length === 0 ? ownLenses : listChangeLenses(followed, plans, ownLenses, ownPlans);
+      followed.lenses = groupByDocument(lenses, followed.text);
+      return lenses;
+    },
+    open(source) {
+      session.open(source);
+      const { uri, path: file, text, version } = source;
+      if (file === undefined || !getOptions().disk.roots.some((root) => isWithin(file, root))) return;
+      const followed: FollowedFile = { file, text, version };
+      filesByUri.set(uri, followed);
+      void followFirstReads(uri, followed);
+      // The editor may have restored an unsaved text.
+      tracker.invalidate("disk");
+    },
+    change(uri, text, version) {
+      session.change(uri, text, version);
+      const followed = filesByUri.get(uri);
+      if (followed === undefined) return;
+      Object.assign(followed, { text, version });
+      editedText = text;
+      tracker.invalidate("edit");
+    },
+    save(uri) {
+      session.save(uri);
+      tracker.invalidate("disk");
+    },
+    close(uri) {
+      session.close(uri);
+      if (filesByUri.delete(uri)) tracker.invalidate("disk");
+    },
+    filesChanged(changedPaths) {
+      const files = changedPaths?.filter((file) => !file.split(path.sep).includes(".git"));
+      if (files?.length !== 0) session.filesChanged(files);
+      // Without paths, the cause is a download, and saved live objects need not be in Git.
+      tracker.invalidate(files === undefined || files.some(session.holdsLiveObjects) ? "cluster" : "disk");
+    },
+    configure(settings, folders) {
+      const before = describeSettings(getOptions());
+      session.configure(settings, folders);
+      if (describeSettings(getOptions()) !== before) tracker.invalidate("settings");
+    },
+    setRoots: andInvalidate("settings", session.setRoots),
+    markWorkspaceTrusted: andInvalidate("settings", session.markWorkspaceTrusted),
+    refresh: andInvalidate("settings", session.refresh),
+    connect: andInvalidate("cluster", session.connect),
+    setContextOverrides: andInvalidate("cluster", session.setContextOverrides),
+    onRefresh(listener) {
+      listeners.add(listener);
+      const stopListening = session.onRefresh(listener);
+      return () => {
+        listeners.delete(listener);
+        stopListening();
+      };
+    },
+    dispose() {
+      tracker.dispose();
+      session.dispose();
+    },
+  };
+}
+
+/** Tells whether a file's verdict has to wait, and if so notes that the editor must be told to ask again. */
+function holdBack(followed: FollowedFile): boolean {
+  followed.wasHeldBack ||= !followed.isRead;
+  return !followed.isRead;
+}
+
+/** Leaves out the settings that no plan depends on. */
+function describeSettings({ settings, folders }: WorkspaceOptions): string {
+  return JSON.stringify([settings, folders], (key, value: unknown) => (/^(?:owners|verify)\./.test(key) ? undefined : value));
+}
+
+/** The file's own verdict says nothing about the other units, so it gets no tick. */
+function withProblem({ icon, text, tooltip }: StatusBarState, problem: string): StatusBarState {
+  return {
+    icon: icon === "unchanged" ? "information" : icon,
+    text: `${text} · changes not checked`,
+    tooltip: `${tooltip}\nYour changes were not checked as a whole: ${problem}`,
+  };
+}

@@ -1,0 +1,82 @@
+/** A workspace that serves one plan after another. A service would read the whole repository each time; here only what an edit touched is. */
+
+import path from "node:path";
+import { createKeptParents } from "../../repository/catalog/keptParents.ts";
+import type { Workspace } from "../../repository/catalog/model.ts";
+import { kustomizationNames } from "../../io/files/index/kustomization.ts";
+import { projectConfigName } from "../../io/files/projectConfig.ts";
+import type { TextsByPath } from "./changedTexts.ts";
+
+export interface KeptWorkspace extends Workspace {
+  /** `isRearranged`: files may have been added or removed, or one that is no manifest has changed. */
+  update(edit: {
+    readonly touchedFiles: readonly string[];
+    readonly isRearranged: boolean;
+    readonly unsavedTexts: TextsByPath;
+  }): Promise<void>;
+  /** Call when the cluster may have changed. Unless `isOnlyCluster`, so may saved live objects or a download. */
+  forgetRenderings(isOnlyCluster: boolean): void;
+  /** Reads the context of all these texts, and renders the parents of the units that use `openFiles`. */
+  prepare(texts: TextsByPath, openFiles: readonly string[]): Promise<void>;
+}
+
+const maxPreparedUnits = 10;
+const structuralNames = [...kustomizationNames, "Chart.yaml", projectConfigName];
+
+export async function keepWorkspace({ files, catalog }: Workspace): Promise<KeptWorkspace> {
+  const filesByFolder = new Map<string, string>();
+  const parents = createKeptParents(files.index);
+  let loading: Promise<unknown> | undefined;
+  let crdScan: Promise<boolean> | undefined;
+  let isDiscovered = false;
+  await files.refreshRepositoryIndex();
+
+  async function refresh(paths: readonly string[] = []): Promise<boolean> {
+    const folderCount = filesByFolder.size;
+    for (const file of paths) filesByFolder.set(path.dirname(file), file);
+    const load = (): Promise<boolean> => files.refresh([...filesByFolder.values()]);
+    if (loading === undefined || filesByFolder.size > folderCount) loading = loading?.then(load) ?? load();
+    await loading;
+    return false;
+  }
+
+  function forgetRenderings(isOnlyCluster: boolean): void {
+    if (isOnlyCluster) parents.clearClusterDependent();
+    else parents.clear();
+    [loading, isDiscovered] = [undefined, false];
+  }
+
+  return {
+    forgetRenderings,
+    async prepare(texts, openFiles) {
+      await refresh([...texts.keys()]);
+      for (const { parent } of openFiles.flatMap(catalog.findUnitsUsing).slice(0, maxPreparedUnits))
+        if (parent?.tool === "flux") await catalog.render(parent, { open: texts, parents, trace: "fields" });
+      parents.clearClusterDependent();
+    },
+    files: {
+      ...files,
+      refresh,
+      refreshRepositoryIndex: async () => false,
+      refreshCustomKinds: () => (crdScan ??= files.refreshCustomKinds()),
+    },
+    catalog: {
+      ...catalog,
+      render: (unit, context) => catalog.render(unit, { ...context, parents }),
+      async discover(context) {
+        const hasChanged = !isDiscovered && (await catalog.discover({ ...context, parents }));
+        isDiscovered = true;
+        return hasChanged;
+      },
+    },
+    async update({ touchedFiles, isRearranged, unsavedTexts }) {
+      files.setUnsavedTexts(unsavedTexts, touchedFiles);
+      if (touchedFiles.length === 0) return;
+      await files.refreshRepositoryIndex(touchedFiles);
+      if (crdScan !== undefined) await crdScan.then(() => files.refreshCustomKinds(touchedFiles));
+      isDiscovered = false;
+      if (isRearranged || touchedFiles.some((file) => structuralNames.includes(path.basename(file)))) loading = undefined;
+      if (isRearranged) parents.clear();
+    },
+  };
+}

@@ -1,0 +1,110 @@
+/** Remembers the live objects that the plan of the user's changes has read, and notices when the cluster answers otherwise. */
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { isMap, listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
+import { getClusterObjectId } from "../../unit/openFiles/targets.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+
+export interface LiveReads {
+  /** Wraps the editor's client, so that whatever it reads for open files is compared too. */
+  observe(cluster: Cluster): Cluster;
+  /** Wraps the plan's client. It answers from memory until `expire` or `clear` says otherwise, so that typing sends no requests. */
+  record(cluster: Cluster): Cluster;
+  /** Watches the first few of these objects, in place of those watched before. */
+  watch(keys: readonly ObjectKey[]): void;
+  /** Clears the answers if they are too old for another plan, and returns whether it did. */
+  expire(): boolean;
+  clear(): void;
+  onChange(listener: () => void): void;
+}
+
+interface Read {
+  readonly cluster: Cluster;
+  readonly target: ClusterTarget;
+  readonly key: ObjectKey;
+  readonly answer: ObjectReadResult;
+}
+
+const maxAgeMs = 30_000;
+/** The open files need most of the connection's watches. */
+const maxWatches = 8;
+
+export function createLiveReads(now: () => number): LiveReads {
+  const readsByRequest = new Map<string, Read>();
+  const digestsByObject = new Map<string, string>();
+  const stopsByRequest = new Map<string, () => void>();
+  let startedAt = now();
+  let listener = (): void => undefined;
+
+  function compare(key: ObjectKey, answer: ObjectReadResult): ObjectReadResult {
+    const digest = digestsByObject.get(identify(key, answer));
+    if (digest !== undefined && digest !== digestAnswer(answer)) listener();
+    return answer;
+  }
+
+  function clear(): void {
+    readsByRequest.clear();
+    digestsByObject.clear();
+    startedAt = now();
+  }
+
+  return {
+    clear,
+    observe: (cluster) => ({
+      ...cluster,
+      async get(target, key, signal) {
+        const answer = await cluster.get(target, key, signal);
+        return signal.aborted ? answer : compare(key, answer);
+      },
+      watch: (target, key, watcher) =>
+        cluster.watch(target, key, { ...watcher, onAnswer: (answer) => watcher.onAnswer(compare(key, answer)) }),
+    }),
+    record: (cluster) => ({
+      ...cluster,
+      async get(target, key, signal) {
+        const request = getClusterObjectId(target, key);
+        const earlierRead = readsByRequest.get(request);
+        if (earlierRead !== undefined) return earlierRead.answer;
+        const answer = await cluster.get(target, key, signal);
+        if (signal.aborted || answer.state === "off") return answer;
+        readsByRequest.set(request, { cluster, target, key, answer });
+        digestsByObject.set(identify(key, answer), digestAnswer(answer));
+        return answer;
+      },
+    }),
+    watch(keys) {
+      const names = keys.slice(0, maxWatches).map(({ kind, name }) => `${kind} ${name}`);
+      const reads = new Map([...readsByRequest].filter(([, { key }]) => names.includes(`${key.kind} ${key.name}`)).slice(0, maxWatches));
+      for (const [request, stop] of stopsByRequest) if (!reads.has(request) && stopsByRequest.delete(request)) stop();
+      // The events pass through `observe`, which is below the plan's client.
+      const watcher = { onAnswer: () => undefined, onFreshnessChange: () => undefined, onEnded: () => undefined };
+      for (const [request, { cluster, target, key }] of reads)
+        if (!stopsByRequest.has(request)) stopsByRequest.set(request, cluster.watch(target, key, watcher));
+    },
+    expire() {
+      const isExpired = now() - startedAt > maxAgeMs;
+      if (isExpired) clear();
+      return isExpired;
+    },
+    onChange(nextListener) {
+      listener = nextListener;
+    },
+  };
+}
+
+function identify({ apiVersion, kind, name }: ObjectKey, answer: ObjectReadResult): string {
+  const source = "source" in answer && answer.source.from === "cluster" ? answer.source : undefined;
+  return JSON.stringify([source?.context, source?.namespace, apiVersion, kind, name]);
+}
+
+/** Leaves out the status and the times, which controllers rewrite all day without changing what an apply does. */
+function digestAnswer(answer: ObjectReadResult): string {
+  if (answer.state !== "live" || !isMap(answer.object)) return answer.state;
+  const { object } = answer;
+  const owners = listAt(object, "metadata", "managedFields")
+    .filter((entry) => stringAt(entry, "subresource") !== "status")
+    .map((entry) => ["manager", "operation", "fieldsV1"].map((field) => valueAt(entry, field) ?? null));
+  const metadata = ["labels", "annotations", "deletionTimestamp"].map((field) => valueAt(object, "metadata", field) ?? null);
+  const content = new Map([...object].filter(([field]) => !["apiVersion", "kind", "metadata", "status"].includes(field)));
+  return hashWithProcessKey(Buffer.from(printJson([content, metadata, owners])));
+}

@@ -1,0 +1,38 @@
+/** The plan of the user's changes, which the editor keeps current in the background. */
+import type { ChangedFile } from "../../unit/types/changedFiles.ts";
+import type { Plan, PlanOptions } from "../../unit/types/plan.ts";
+
+/** What the changes in one Git repository do. */
+export interface Comparison {
+  /** The branch whose merge base with HEAD the changes start from. */
+  readonly ref: string;
+  /** Set if no live objects are available, so that the plans compare with what the base deploys. */
+  readonly isSimulated: boolean;
+  readonly changedFiles: readonly string[];
+  /** The plans of the units that the changes affect. */
+  readonly plans: readonly Plan[];
+  /** The changed files that may hold manifests, and that no plan has read. */
+  readonly skippedFiles?: readonly { readonly file: string; readonly reason: string }[];
+  /** The other changed files that could be deployment input, and whose effect no plan shows. */
+  readonly uncheckedFiles?: readonly ChangedFile[];
+  /** Why there are no plans although files may have changed. */
+  readonly problem?: string;
+}
+
+export interface Changes {
+  /** One for each Git repository of the workspace. */
+  readonly comparisons: readonly Comparison[];
+  /** Set while the comparisons are those of an earlier state of the files or the cluster. */
+  readonly isOutdated: boolean;
+}
+
+export interface ChangesQueries {
+  /** Returns the latest plan without waiting. */
+  get(): Changes;
+  /** Resolves once the plan is current. */
+  whenCurrent(): Promise<Changes>;
+  /** Plans one of the affected units again, with details, as part of the same commit. */
+  planUnit(unitId: string, options: PlanOptions): Promise<Plan | undefined>;
+  /** Calls the listener when the plan becomes outdated or current. */
+  onChange(listener: () => void): void;
+}

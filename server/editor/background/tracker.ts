@@ -1,0 +1,183 @@
+/** Decides when the user's changes are planned again. One plan runs at a time, after typing has paused, and an edit cancels it. */
+
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
+import { findRepositoryRoot } from "../../io/files/findFiles.ts";
+import { readObjectKey } from "../../unit/liveState/liveStore.ts";
+import type { Changes, ChangesQueries, Comparison } from "./model.ts";
+import type { Plan } from "../../unit/types/plan.ts";
+import { rankByUrgency } from "../../unit/plan/summary.ts";
+import type { WorkspaceOptions } from "../../commit/planner/workspaces.ts";
+import { type ComparisonPlanner, type ComparisonRequest, createComparisonPlanner } from "./comparison.ts";
+import type { LiveReads } from "./liveReads.ts";
+
+export interface ChangeTracker extends ChangesQueries {
+  /**
+   * `edit`: an open text has changed. `disk`: files may have changed, which the plan finds out. `cluster`: live objects or downloads have.
+   * `settings`: nothing that was kept holds.
+   */
+  invalidate(cause: "edit" | "disk" | "cluster" | "settings"): void;
+  /** Call when an open file has its first verdict. The time until its first edit is used to read the base. */
+  prepare(): Promise<void>;
+  dispose(): void;
+}
+
+interface TrackerOptions extends Pick<ComparisonRequest, "hasLiveObjects"> {
+  getOptions(): WorkspaceOptions;
+  listOpenTexts(): ComparisonRequest["openTexts"];
+  /** Whether the text that was edited last is not valid YAML. */
+  isHalfTyped(): boolean;
+  readonly liveReads: LiveReads;
+}
+
+const halfTypedPauses = 8;
+
+export function createChangeTracker({ getOptions, listOpenTexts, isHalfTyped, hasLiveObjects, liveReads }: TrackerOptions): ChangeTracker {
+  const { debounceMs = 300, log } = getOptions();
+  const listeners: (() => void)[] = [];
+  const plannersByRoot = new Map<string, ComparisonPlanner>();
+  const listRoots = ({ trusted, disk, settings }: WorkspaceOptions): readonly string[] =>
+    trusted && settings["changes.enabled"] ? [...new Set(disk.roots.flatMap((folder) => findRepositoryRoot(folder) ?? []))] : [];
+  let changes: Changes = { comparisons: [], isOutdated: listRoots(getOptions()).length > 0 };
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  let running: AbortController | undefined;
+  const waiting: (() => void)[] = [];
+  const due = { plan: true, disk: false, cluster: false, settings: false };
+  let isDisposed = false;
+  let preparing: Promise<void> = Promise.resolve();
+
+  function publish(next: Changes): void {
+    const isSame = next.isOutdated === changes.isOutdated && areSameComparisons(next.comparisons, changes.comparisons);
+    if (isSame) return;
+    changes = next;
+    for (const listener of listeners) listener();
+  }
+  const markOutdated = (): void => publish({ ...changes, isOutdated: true });
+
+  function closePlanners(): void {
+    for (const planner of plannersByRoot.values()) planner.dispose();
+    plannersByRoot.clear();
+  }
+
+  async function planRepositories(signal: AbortSignal): Promise<readonly Comparison[]> {
+    await preparing;
+    if (due.settings) closePlanners();
+    if (due.cluster || due.settings) liveReads.clear();
+    if (due.cluster || (changes.isOutdated && liveReads.expire()))
+      for (const planner of plannersByRoot.values()) planner.forgetPredictions(!due.cluster);
+    const mayDiskHaveChanged = due.disk || due.cluster;
+    Object.assign(due, { plan: false, disk: false, cluster: false, settings: false });
+    const { cluster: loadCluster, ...options } = getOptions();
+    const request = {
+      options: { ...options, ...(loadCluster && { cluster: () => loadCluster().then(liveReads.record) }) },
+      openTexts: listOpenTexts(),
+      mayDiskHaveChanged,
+      hasLiveObjects,
+      onOutdated: markOutdated,
+      signal,
+    };
+    const comparisons: Comparison[] = [];
+    for (const root of listRoots(options)) {
+      const planner = getOrCompute(plannersByRoot, root, () => createComparisonPlanner(root));
+      const comparison = await planner.plan(request).catch((error: unknown): Comparison | undefined => {
+        if (signal.aborted) return undefined;
+        log?.("error", formatStackWithoutMessage(error));
+        due.settings = true;
+        const problem = 'an internal error occurred. Run "Field Ownership: Show Log" for details';
+        return { ref: "the base", isSimulated: false, changedFiles: [], plans: [], problem };
+      });
+      if (comparison !== undefined) comparisons.push(comparison);
+    }
+    return comparisons;
+  }
+
+  async function run(): Promise<void> {
+    clearTimeout(timer);
+    timer = undefined;
+    if (running !== undefined || isDisposed) return;
+    running = new AbortController();
+    const { signal } = running;
+    const comparisons = await planRepositories(signal);
+    running = undefined;
+    if (isDisposed) return closePlanners();
+    if (!signal.aborted) publish({ comparisons, isOutdated: due.plan && changes.isOutdated });
+    if (due.plan) return timer === undefined ? run() : undefined;
+    liveReads.watch(listKeysToWatch(comparisons.flatMap(({ plans }) => plans)));
+    for (const resolve of waiting.splice(0)) resolve();
+  }
+
+  /** Someone who stops in the middle of a line is more likely thinking than done, and should not be told of a syntax error at once. */
+  function runUnlessHalfTyped(): void {
+    if (isHalfTyped()) timer = setTimeout(run, halfTypedPauses * debounceMs);
+    else void run();
+  }
+
+  function invalidate(cause: Parameters<ChangeTracker["invalidate"]>[0]): void {
+    // Typing costs nothing in a workspace that has nothing to compare with.
+    if (isDisposed || (cause === "edit" && changes.comparisons.length === 0 && running === undefined && !due.plan)) return;
+    due.plan = true;
+    if (cause !== "edit") due[cause] = true;
+    if (cause !== "disk") running?.abort();
+    if (cause === "edit" ? changes.comparisons.length > 0 : cause !== "disk" && changes.comparisons.some(hasChangedFiles)) markOutdated();
+    // A stream of file events must not put the plan off for ever.
+    if (cause === "edit") clearTimeout(timer);
+    if (cause === "edit" || timer === undefined) timer = setTimeout(cause === "edit" ? runUnlessHalfTyped : run, debounceMs);
+  }
+
+  async function whenCurrent(): Promise<Changes> {
+    if (due.plan || running !== undefined) await new Promise<void>((resolve) => waiting.push(resolve));
+    return changes;
+  }
+
+  async function preparePlanners(): Promise<void> {
+    // The plan of the first edit repeats whatever fails here, and reports it.
+    for (const planner of plannersByRoot.values()) await planner.prepare(getOptions(), listOpenTexts()).catch(() => undefined);
+  }
+
+  liveReads.onChange(() => invalidate("cluster"));
+  timer = setTimeout(run, 0);
+  return {
+    invalidate,
+    whenCurrent,
+    async prepare() {
+      await whenCurrent();
+      if (running === undefined) preparing = preparing.then(preparePlanners);
+    },
+    get: () => changes,
+    onChange: (listener) => void listeners.push(listener),
+    async planUnit(unitId, options) {
+      await whenCurrent();
+      const plans = await Promise.all([...plannersByRoot.values()].map((planner) => planner.planUnit(unitId, options)));
+      return plans.find((plan) => plan !== undefined);
+    },
+    dispose() {
+      isDisposed = true;
+      clearTimeout(timer);
+      liveReads.watch([]);
+      running?.abort();
+      if (running === undefined) closePlanners();
+      for (const resolve of waiting.splice(0)) resolve();
+    },
+  };
+}
+
+function hasChangedFiles({ changedFiles }: Comparison): boolean {
+  return changedFiles.length > 0;
+}
+
+function areSameComparisons(a: readonly Comparison[], b: readonly Comparison[]): boolean {
+  const describe = ({ plans: _, ...rest }: Comparison): string => JSON.stringify(rest);
+  const isSame = (one: Comparison, other: Comparison | undefined): boolean =>
+    other !== undefined && describe(one) === describe(other) && (one.plans === other.plans || one.plans.length + other.plans.length === 0);
+  return a.length === b.length && a.every((comparison, index) => isSame(comparison, b[index]));
+}
+
+/** Lists the objects whose change in the cluster would matter most: those that fail or change, then the deployers' own. */
+function listKeysToWatch(plans: readonly Plan[]): readonly ObjectKey[] {
+  const changing = plans.flatMap(({ objects }) => objects).filter(({ action }) => rankByUrgency(action) < rankByUrgency("notChecked"));
+  return [
+    ...changing.sort((a, b) => rankByUrgency(a.action) - rankByUrgency(b.action)).map(({ object }) => object),
+    ...plans.flatMap(({ unit: { deployer } }) => (deployer === undefined ? [] : readObjectKey(deployer.value))),
+  ];
+}

@@ -1,0 +1,146 @@
+/** Delivers diagnostics (pushed or pulled), code lenses and the status to the editor. Unchanged results are not resent. */
+
+import {
+  type CodeLens,
+  type Connection,
+  type Diagnostic,
+  DiagnosticSeverity,
+  type DocumentDiagnosticReport,
+  DocumentDiagnosticReportKind,
+  Range,
+} from "vscode-languageserver";
+import type { TextDocument } from "vscode-languageserver-textdocument";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { type StatusBarParams, type StatusBarState, statusNotification } from "../../../shared/messages.ts";
+import { composeMessageWithCommand } from "../../../shared/ownership/finding.ts";
+import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
+import { limitInformationFindings } from "../../checks/printers/foldFindings.ts";
+import type { Session, ShownFinding } from "../../unit/types/session.ts";
+import { describeUnexpectedError } from "../../repository/render/refusals.ts";
+import type { ClientAbilities } from "./abilities.ts";
+import { createConnectionLog } from "./log.ts";
+import { diagnosticSource, toCodeLens, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";
+
+export interface EditorResultPublisher {
+  show(session: Session, uri: string): Promise<void>;
+  /** Answers a pull diagnostics request. */
+  getDiagnosticReport(session: Session, uri: string, previousResultId: string | undefined): Promise<DocumentDiagnosticReport>;
+  /** Answers a code lens request. */
+  getCodeLenses(session: Session, uri: string): Promise<CodeLens[]>;
+  /** Whether the editor's diagnostics are outdated. Most writes to a live object change no diagnostic, so they need no refresh. */
+  areDiagnosticsOutdated(session: Session, uris: readonly string[]): Promise<boolean>;
+  /** Whether the editor's code lenses are outdated. */
+  areLensesOutdated(session: Session, uris: readonly string[]): Promise<boolean>;
+  /** Clears the state of a closed file. */
+  clear(uri: string): Promise<void>;
+}
+
+export function createEditorResultPublisher(
+  connection: Connection,
+  client: ClientAbilities,
+  documents: ReadonlyMap<string, TextDocument>,
+): EditorResultPublisher {
+  const statusJsonByUri = new Map<string, string | undefined>();
+  const lastReportsByUri = new Map<string, { readonly resultId: string; readonly text: string }>();
+  const lensJsonByUri = new Map<string, string>();
+  let lastResultId = 0;
+  const log = createConnectionLog(connection);
+
+  /** Logs an exception and words it as a gap. An empty or outdated result would pass for an all-clear. */
+  function reportCrash(error: unknown): string {
+    log("error", formatStackWithoutMessage(error));
+    const { message } = describeUnexpectedError(error, { file: "", range: { start: 0, end: 0 } });
+    return `Not checked: ${message}. Run "Field Ownership: Show Log" for details`;
+  }
+
+  function computeDiagnostics(session: Session, uri: string): Promise<Diagnostic[]> {
+    return listDiagnostics(session, uri).catch((error: unknown) => [
+      { range: Range.create(0, 0, 0, 0), severity: DiagnosticSeverity.Warning, source: diagnosticSource, message: reportCrash(error) },
+    ]);
+  }
+
+  async function listDiagnostics(session: Session, uri: string): Promise<Diagnostic[]> {
+    const [findings, problems] = [await session.getDiagnostics(uri), await session.getRulesProblems(uri)];
+    const document = documents.get(uri);
+    if (document === undefined) return [];
+    return [
+      ...foldFindingsPerObject(findings)
+        // An editor without the copy action gets the command in the message.
+        .map((finding) => (client.isOwnExtension ? finding : { ...finding, message: composeMessageWithCommand(finding) }))
+        .map((finding) => toDiagnostic(document, finding, client.getRuleDocsUrl(finding.code), documents)),
+      ...problems.map((problem) => toRulesFileDiagnostic(document, problem)),
+    ];
+  }
+
+  async function computeLenses(session: Session, uri: string): Promise<CodeLens[]> {
+    const lenses = await session
+      .getLenses(uri)
+      .catch((error: unknown) => [{ range: { start: 0, end: 0 }, title: reportCrash(error), opens: "menu" } as const]);
+    const document = documents.get(uri);
+    return document === undefined ? [] : lenses.map((lens) => toCodeLens(document, lens));
+  }
+
+  async function pushDiagnostics(session: Session, uri: string): Promise<void> {
+    const diagnostics = await computeDiagnostics(session, uri);
+    const version = documents.get(uri)?.version;
+    if (version !== undefined) await connection.sendDiagnostics({ uri, version, diagnostics });
+  }
+
+  async function sendStatus(session: Session, uri: string): Promise<void> {
+    const status = await session
+      .getStatus(uri)
+      .catch((error: unknown): StatusBarState => ({ icon: "information", text: "not checked", tooltip: reportCrash(error) }));
+    if (!documents.has(uri)) return;
+    const statusJson = status && JSON.stringify(status);
+    if (statusJsonByUri.get(uri) === statusJson) return;
+    statusJsonByUri.set(uri, statusJson);
+    await connection.sendNotification(statusNotification, { uri, ...(status && { status }) } satisfies StatusBarParams);
+  }
+
+  return {
+    async show(session, uri) {
+      if (!client.pullsDiagnostics) await pushDiagnostics(session, uri);
+      await sendStatus(session, uri);
+    },
+    async getDiagnosticReport(session, uri, previousResultId) {
+      const items = await computeDiagnostics(session, uri);
+      const text = JSON.stringify(items);
+      const lastReport = lastReportsByUri.get(uri);
+      if (lastReport !== undefined && lastReport.resultId === previousResultId && lastReport.text === text) {
+        return { kind: DocumentDiagnosticReportKind.Unchanged, resultId: lastReport.resultId };
+      }
+      const resultId = String(++lastResultId);
+      lastReportsByUri.set(uri, { resultId, text });
+      return { kind: DocumentDiagnosticReportKind.Full, resultId, items };
+    },
+    async areDiagnosticsOutdated(session, uris) {
+      for (const uri of uris) {
+        if (documents.has(uri) && JSON.stringify(await computeDiagnostics(session, uri)) !== lastReportsByUri.get(uri)?.text) return true;
+      }
+      return false;
+    },
+    async getCodeLenses(session, uri) {
+      const lenses = await computeLenses(session, uri);
+      lensJsonByUri.set(uri, JSON.stringify(lenses));
+      return lenses;
+    },
+    async areLensesOutdated(session, uris) {
+      for (const uri of uris) {
+        if (documents.has(uri) && JSON.stringify(await computeLenses(session, uri)) !== (lensJsonByUri.get(uri) ?? "[]")) return true;
+      }
+      return false;
+    },
+    async clear(uri) {
+      lensJsonByUri.delete(uri);
+      statusJsonByUri.delete(uri);
+      lastReportsByUri.delete(uri);
+      if (!client.pullsDiagnostics) await connection.sendDiagnostics({ uri, diagnostics: [] });
+    },
+  };
+}
+
+/** Applies `foldFindings` to each object's findings. */
+function foldFindingsPerObject(findings: readonly ShownFinding[]): readonly ShownFinding[] {
+  const findingsByObject = groupBy(findings, (finding) => finding.object && `${finding.document} ${finding.item}`);
+  return [...findingsByObject.values()].flatMap((objectFindings) => limitInformationFindings(objectFindings));
+}

@@ -1,0 +1,287 @@
+/** The LSP handlers, with cancellation and error handling. Each queries the session and converts the result to protocol types. */
+
+import { url as inspectorUrl } from "node:inspector";
+import {
+  type CancellationToken,
+  type CodeLens,
+  CodeLensRefreshRequest,
+  type Connection,
+  DidChangeWorkspaceFoldersNotification,
+  type DocumentDiagnosticReport,
+  DocumentDiagnosticReportKind,
+  FileChangeType,
+  type FileEvent,
+  type Hover,
+  MarkupKind,
+  type WorkspaceFolder,
+} from "vscode-languageserver";
+import { TextDocument } from "vscode-languageserver-textdocument";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import {
+  applyFixRequest,
+  approvedClustersNotification,
+  chosenContextsNotification,
+  type DocumentPositionParams,
+  dryRunPlanRequest,
+  dryRunRequest,
+  explainWriteRequest,
+  helmReleasesRequest,
+  livenessRequest,
+  liveObjectRequest,
+  liveObjectsStaleNotification,
+  migrateFilesRequest,
+  migrationRequest,
+  type NotificationType,
+  projectConfigEditsRequest,
+  readReleaseRequest,
+  refreshNotification,
+  type StatusBarState,
+  statusMenuRequest,
+  statusNotification,
+  targetClusterRequest,
+  visibleDocumentsNotification,
+  workspaceTrustedNotification,
+} from "../../../shared/messages.ts";
+import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
+import type { Session } from "../../unit/types/session.ts";
+import type { ClientAbilities } from "./abilities.ts";
+import { handleCodeActions } from "./codeActions.ts";
+import { createEditorResultPublisher } from "./display.ts";
+import {
+  listWorkspaceRoots,
+  readSettings,
+  requestSettings,
+  shareSettingsAcrossFolders,
+  toFilePath,
+  toFilePaths,
+} from "./editorSettings.ts";
+import { handleExplanations } from "./explain.ts";
+import { handleRequest, type LspHandlerContext, notifyClient, requestFailed, toAbortSignal } from "./feature.ts";
+import { formatHoverLinks } from "./hoverLinks.ts";
+import { createConnectionLog } from "./log.ts";
+import { handleNavigation } from "./navigation.ts";
+import { registerFieldOwnerHandlers } from "./owners.ts";
+import { createPlanStore } from "./planStore.ts";
+import { handlePreviews } from "./preview.ts";
+import {
+  toBeforeAfterPreview,
+  toCodeAction,
+  toDryRunPlanResponse,
+  toDryRunResponse,
+  toProtocolRange,
+  toRulesFileEdits,
+} from "./protocol.ts";
+import { handleUnitViews } from "./units.ts";
+
+const skippedStatus: StatusBarState = {
+  icon: "information",
+  text: "not checked: this file took too long",
+  tooltip: "Checking this file took more than 10 seconds. It is skipped until you edit it.",
+};
+
+export function registerHandlers(
+  connection: Connection,
+  client: ClientAbilities,
+  sessionPromise: Promise<Session>,
+  initialFolders: readonly WorkspaceFolder[],
+): void {
+  let folders = initialFolders;
+  let trusted = client.options.trusted === true;
+  const documents = new Map<string, TextDocument>();
+  const display = createEditorResultPublisher(connection, client, documents);
+  const log = createConnectionLog(connection);
+
+  /** Runs a request, returning `fallback` if it is cancelled or fails. */
+  async function runWithFallback<T>(token: CancellationToken | undefined, fallback: T, work: (session: Session) => Promise<T>): Promise<T> {
+    try {
+      const session = await sessionPromise;
+      return token?.isCancellationRequested ? fallback : await work(session);
+    } catch (error) {
+      log("error", formatStackWithoutMessage(error));
+      return fallback;
+    }
+  }
+
+  const enqueue: LspHandlerContext["enqueue"] = (work) => void runWithFallback(undefined, undefined, async (session) => work(session));
+  const publishResults = (uris: readonly string[]): void => {
+    for (const uri of uris) enqueue((session) => display.show(session, uri));
+  };
+
+  /** Documents for which the client shows live data: a live object, owners or a preview. */
+  const liveViewUris = new Set<string>();
+  /** Logs that the editor rejected a refresh request, and so will not fetch the new results. */
+  const logRefreshFailure = (error: unknown): void =>
+    log("warn", `The editor may show what is out of date. ${formatStackWithoutMessage(error)}`);
+  enqueue((session) => {
+    session.onRefresh((uris) => {
+      if (client.pullsDiagnostics) {
+        enqueue(async () => {
+          if (await display.areDiagnosticsOutdated(session, uris)) connection.languages.diagnostics.refresh().catch(logRefreshFailure);
+        });
+      }
+      if (client.supportsCodeLensRefresh) {
+        enqueue(async () => {
+          if (await display.areLensesOutdated(session, uris)) connection.sendRequest(CodeLensRefreshRequest.type).catch(logRefreshFailure);
+        });
+      }
+      const changedLiveViewUris = uris.filter((uri) => liveViewUris.has(uri));
+      if (changedLiveViewUris.length > 0) notifyClient(context, liveObjectsStaleNotification, { uris: changedLiveViewUris });
+      publishResults(uris);
+    });
+  });
+
+  const subscribeToLiveChanges = (uri: string): void => void (documents.has(uri) && liveViewUris.add(uri));
+  const context: LspHandlerContext = {
+    connection,
+    clientAbilities: client,
+    documents,
+    answer: runWithFallback,
+    enqueue,
+    subscribeToLiveChanges,
+  };
+  handleCodeActions(context);
+  handleNavigation(context, () => listWorkspaceRoots(folders));
+  registerFieldOwnerHandlers(context);
+  const getPlanStore = memoize((session: Session) => createPlanStore(session, context));
+  handlePreviews(context, getPlanStore);
+  handleUnitViews(context, getPlanStore);
+  handleExplanations(context, getPlanStore);
+
+  // Document synchronization.
+  const skippedUris = new Set(client.options.leftAlone);
+  connection.onDidOpenTextDocument(({ textDocument: { uri, languageId, version, text } }) => {
+    const document = TextDocument.create(uri, languageId, version, text);
+    documents.set(uri, document);
+    if (skippedUris.has(uri)) return notifyClient(context, statusNotification, { uri, status: skippedStatus });
+    enqueue((session) => session.open({ uri, path: toFilePath(uri), text, version }));
+    publishResults([uri]);
+  });
+  connection.onDidChangeTextDocument(({ textDocument: { uri, version }, contentChanges }) => {
+    const document = documents.get(uri);
+    if (document === undefined) return;
+    const text = TextDocument.update(document, contentChanges, version).getText();
+    enqueue((session) =>
+      skippedUris.delete(uri) ? session.open({ uri, path: toFilePath(uri), text, version }) : session.change(uri, text, version),
+    );
+    publishResults([uri]);
+  });
+  connection.onDidSaveTextDocument(({ textDocument: { uri } }) => enqueue((session) => session.save(uri)));
+  connection.onDidCloseTextDocument(({ textDocument: { uri } }) => {
+    documents.delete(uri);
+    liveViewUris.delete(uri);
+    enqueue((session) => {
+      session.close(uri);
+      return display.clear(uri);
+    });
+  });
+
+  // Standard LSP requests.
+  connection.onHover(({ textDocument: { uri }, position }, token) =>
+    runWithFallback<Hover | null>(token, null, async (session) => {
+      const documentAtRequest = documents.get(uri);
+      const hover = documentAtRequest && (await session.hoverAt(uri, documentAtRequest.offsetAt(position)));
+      const document = documents.get(uri);
+      if (hover === undefined || document === undefined) return null;
+      const links = trusted
+        ? formatHoverLinks(hover, { uri, position: document.positionAt(hover.fixLinksOffset) }, client.isOwnExtension)
+        : undefined;
+      const value = [hover.markdown, links ?? ""].filter((part) => part !== "").join("  \n");
+      if (value === "") return null;
+      const contents = { kind: MarkupKind.Markdown, value };
+      return hover.range === undefined ? { contents } : { contents, range: toProtocolRange(document, hover.range) };
+    }),
+  );
+  connection.languages.diagnostics.on(({ textDocument: { uri }, previousResultId }, token) =>
+    runWithFallback<DocumentDiagnosticReport>(token, { kind: DocumentDiagnosticReportKind.Full, items: [] }, (session) =>
+      display.getDiagnosticReport(session, uri, previousResultId),
+    ),
+  );
+  connection.onCodeLens(({ textDocument: { uri } }, token) =>
+    runWithFallback<CodeLens[]>(token, [], (session) => display.getCodeLenses(session, uri)),
+  );
+
+  // Custom requests and notifications from our extension.
+  connection.onRequest(livenessRequest, () => inspectorUrl() !== undefined);
+  const getOffset = ({ uri, position }: DocumentPositionParams): number => documents.get(uri)?.offsetAt(position) ?? 0;
+  handleRequest(context, dryRunPlanRequest, requestFailed, async (session, params) =>
+    toDryRunPlanResponse(await session.verifyPlanAt(params.uri, getOffset(params))),
+  );
+  handleRequest(context, dryRunRequest, { summary: requestFailed.problem, details: [], severity: "warning" }, async (session, params) =>
+    toDryRunResponse(await session.verifyAt(params.uri, getOffset(params), params.agreed)),
+  );
+  handleRequest(context, liveObjectRequest, requestFailed, (session, params) => {
+    subscribeToLiveChanges(params.uri);
+    return session.getLiveObject(params.uri, "id" in params ? params.id : getOffset(params), params.manager);
+  });
+  handleRequest(context, migrationRequest, requestFailed, (session, params) => session.migrationAt(params.uri, getOffset(params)));
+  handleRequest(context, migrateFilesRequest, requestFailed, async (session, params, token) =>
+    (await import("./migration.ts")).migrateFiles(session, params, toAbortSignal(token), log),
+  );
+  handleRequest(context, helmReleasesRequest, [], (session, { uri }) => session.listHelmReleases(uri));
+  handleRequest(context, readReleaseRequest, requestFailed.problem, async (session, params) => {
+    return (await session.readReleaseAt(params.uri, getOffset(params))) ?? null;
+  });
+  handleRequest(context, explainWriteRequest, requestFailed, async (session, params) =>
+    toBeforeAfterPreview(await session.explainWriteAt(params.uri, getOffset(params), params)),
+  );
+  handleRequest(context, statusMenuRequest, null, async (session, params) => (await session.menuAt(params.uri, getOffset(params))) ?? null);
+  connection.onRequest(projectConfigEditsRequest, toRulesFileEdits);
+  handleRequest(context, targetClusterRequest, requestFailed, (session, { uri }) => session.getTarget(uri));
+  handleRequest(context, applyFixRequest, requestFailed.problem, async (session, { uri, position, title }) => {
+    const fixOutdatedMessage = "The text or the live object has changed, so this fix is no longer offered";
+    const offset = getOffset({ uri, position });
+    const fix = (await session.fixesAt(uri, { start: offset, end: offset })).find(
+      (offeredFix) => offeredFix.title === title || offeredFix.link === title,
+    );
+    const document = documents.get(uri);
+    if (fix === undefined || document === undefined) return fixOutdatedMessage;
+    if (fix.refusal !== undefined) return toSanitizedLine(fix.refusal);
+    const { edit = {} } = toCodeAction(document, fix, [], client);
+    const { applied, failureReason } = await connection.workspace.applyEdit({ label: title, edit });
+    if (!applied) return failureReason ?? fixOutdatedMessage;
+    // A link cannot copy a command.
+    return fix.copies === undefined ? null : "Before you apply, run the command that the remaining finding's first quick fix copies";
+  });
+  const handleNotification = <Params>(type: NotificationType<Params>, handler: (session: Session, params: Params) => void): void =>
+    void connection.onNotification(type, (params: Params) => enqueue((session) => handler(session, params)));
+  handleNotification(approvedClustersNotification, (session, { identities }) => session.connect(identities));
+  handleNotification(chosenContextsNotification, (session, { contexts }) => session.setContextOverrides(contexts));
+  handleNotification(refreshNotification, (session) => session.refresh());
+  handleNotification(workspaceTrustedNotification, (session) => {
+    trusted = true;
+    session.markWorkspaceTrusted();
+  });
+  handleNotification(visibleDocumentsNotification, (session, { uris }) => session.setVisible(uris));
+
+  // Workspace and configuration changes.
+  connection.onDidChangeWatchedFiles(({ changes }) =>
+    enqueue((session) => {
+      const files = toFilePaths(changes.map(({ uri }) => uri));
+      const mayBeFolder = ({ type, uri }: FileEvent): boolean =>
+        type === FileChangeType.Deleted && !/\.\w+$|\/(?:\.git|node_modules)\//.test(uri);
+      session.filesChanged(changes.some(mayBeFolder) ? undefined : files);
+      if (getPlanStore(session).invalidate(files)) notifyClient(context, liveObjectsStaleNotification, { uris: [] });
+    }),
+  );
+  const pullSettings = async () => (client.supportsConfiguration ? requestSettings(connection, folders, log) : undefined);
+  connection.onDidChangeConfiguration(({ settings }) =>
+    enqueue(async (session) => {
+      const pushedSettings = (settings as { readonly fieldOwnership?: unknown } | null)?.fieldOwnership;
+      // Use pushed settings only if the client can't be queried, since they don't reveal which values the workspace chose.
+      const usesPushed = pushedSettings !== undefined && !client.supportsConfiguration;
+      const next = usesPushed
+        ? shareSettingsAcrossFolders(readSettings(pushedSettings), listWorkspaceRoots(folders))
+        : await pullSettings();
+      if (next !== undefined) session.configure(next.settings, next.folders);
+    }),
+  );
+  connection.onNotification(DidChangeWorkspaceFoldersNotification.type, ({ event: { added, removed } }) => {
+    folders = [...folders.filter(({ uri }) => !removed.some((removedFolder) => removedFolder.uri === uri)), ...added];
+    enqueue(async (session) => {
+      const pulledSettings = await pullSettings();
+      session.setRoots(listWorkspaceRoots(folders));
+      if (pulledSettings !== undefined) session.configure(pulledSettings.settings, pulledSettings.folders);
+    });
+  });
+}

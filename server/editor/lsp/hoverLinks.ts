@@ -1,0 +1,56 @@
+/**
+ * Builds a hover's last line: command links for our extension, or plain fix names for other editors.
+ * Invariant: untrusted text appears in a link only in encoded form.
+ */
+import {
+  type ApplyFixParams,
+  applyFixCommand,
+  connectCommand,
+  type DocumentPositionParams,
+  dryRunCommand,
+  openLiveObjectCommand,
+  refreshCommand,
+} from "../../../shared/messages.ts";
+import type { HoverAction } from "../../checks/hovers/hover.ts";
+import { escapeMarkdown } from "../../checks/printers/markdown.ts";
+import type { LocatedHover } from "../../unit/types/session.ts";
+
+/** The maximum number of fixes linked in a hover. The others remain available in the editor's quick fix menu. */
+const maxLinkedFixes = 3;
+
+/**
+ * Formats a hover's line of links; undefined if there are no fixes or actions. `supportsCommands`: the editor implements the extension's
+ * commands.
+ */
+export function formatHoverLinks(
+  { actions, fixes }: Pick<LocatedHover, "actions" | "fixes">,
+  { uri, position }: DocumentPositionParams,
+  supportsCommands: boolean,
+): string | undefined {
+  const shownFixes = fixes
+    .filter(({ link: label }, i) => fixes.findIndex((otherFix) => otherFix.link === label) === i)
+    .slice(0, maxLinkedFixes);
+  const fixLinks = shownFixes.map(({ link: label, title }) => {
+    const params: ApplyFixParams = { uri, position, title };
+    return supportsCommands ? formatCommandLink(label, applyFixCommand, title, params) : escapeMarkdown(label);
+  });
+  const positionParams = { uri, position };
+  const actionLinkTexts = supportsCommands
+    ? actions.map((action) => formatCommandLink(linksByAction[action].label, linksByAction[action].command, undefined, positionParams))
+    : [];
+  return fixLinks.length + actionLinkTexts.length === 0 ? undefined : [...fixLinks, ...actionLinkTexts].join(" · ");
+}
+
+const linksByAction: Readonly<Record<HoverAction, { readonly label: string; readonly command: string }>> = {
+  allFields: { label: "All fields and who sets them", command: openLiveObjectCommand },
+  verify: { label: "Try a dry run", command: dryRunCommand },
+  refresh: { label: "Refresh", command: refreshCommand },
+  connect: { label: "Connect to cluster", command: connectCommand },
+};
+
+function formatCommandLink(label: string, command: string, title: string | undefined, argument: object): string {
+  // encodeURIComponent leaves parentheses, which would end the Markdown link.
+  const encodedArguments = encodeURIComponent(JSON.stringify([argument])).replace(/[()]/g, (bracket) => (bracket === "(" ? "%28" : "%29"));
+  const tooltipSuffix = title === undefined ? "" : ` "${escapeMarkdown(title).replaceAll('"', "&quot;")}"`;
+  return `[${escapeMarkdown(label)}](command:${command}?${encodedArguments}${tooltipSuffix})`;
+}

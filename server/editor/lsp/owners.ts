@@ -1,0 +1,50 @@
+/**
+ * Serves the field managers shown beside each line: as data for the VS Code extension's decorations, and as inlay hints for other editors.
+ */
+import type { InlayHint } from "vscode-languageserver";
+import { endOfLine } from "../../../shared/manifest/lineIndex.ts";
+import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { type LineOwners, type LineOwnersParams, lineOwnersRequest } from "../../../shared/protocol/owners.ts";
+import type { Session } from "../../unit/types/session.ts";
+import { handleRequest, type LspHandlerContext } from "./feature.ts";
+
+/** Limits the lines per request, because some editors request the hints of a whole file after each keystroke. */
+const maxLinesPerRequest = 2_000;
+
+export function registerFieldOwnerHandlers(context: LspHandlerContext): void {
+  const { connection, clientAbilities, documents, answer, subscribeToLiveChanges } = context;
+
+  async function findLineOwners(session: Session, { uri, firstLine, lastLine }: LineOwnersParams): Promise<readonly LineOwners[]> {
+    const document = documents.get(uri);
+    if (document === undefined) return [];
+    const start = document.offsetAt({ line: firstLine, character: 0 });
+    const end = document.offsetAt({ line: Math.min(lastLine, firstLine + maxLinesPerRequest) + 1, character: 0 });
+    const locatedOwners = await session.ownersIn(uri, { start, end });
+    return locatedOwners.map(({ offset, note, ...owners }) => ({
+      ...owners,
+      ...(note !== undefined && { note: toSanitizedLine(note) }),
+      line: document.positionAt(offset).line,
+    }));
+  }
+
+  handleRequest(context, lineOwnersRequest, [], (session, params) => {
+    subscribeToLiveChanges(params.uri);
+    return findLineOwners(session, params);
+  });
+
+  connection.languages.inlayHint.on(({ textDocument: { uri }, range }, token) =>
+    answer<InlayHint[]>(token, [], async (session) => {
+      const document = documents.get(uri);
+      if (document === undefined || session.settings()["owners.inline"] === "off") return [];
+      const lineOwners = await findLineOwners(session, { uri, firstLine: range.start.line, lastLine: range.end.line });
+      return lineOwners.flatMap(({ line, note, isRepeated }) => {
+        if (note === undefined || isRepeated) return [];
+        const lineEndOffset = endOfLine(document.getText(), document.offsetAt({ line, character: 0 }));
+        return [{ position: document.positionAt(lineEndOffset), label: note, paddingLeft: true }];
+      });
+    }),
+  );
+
+  const refreshHints = (): void => context.enqueue(() => connection.languages.inlayHint.refresh());
+  if (clientAbilities.supportsInlayHintRefresh) context.enqueue((session) => session.onRefresh(refreshHints));
+}

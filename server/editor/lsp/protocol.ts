@@ -1,0 +1,237 @@
+/** Converts findings, fixes and lenses to LSP types, and LSP requests to ours, including offsets to and from line and UTF-16 column. */
+
+import { pathToFileURL } from "node:url";
+import {
+  type CodeAction,
+  CodeActionKind,
+  type CodeLens,
+  type Diagnostic,
+  DiagnosticSeverity,
+  type Range as ProtocolRange,
+  type TextEdit,
+} from "vscode-languageserver";
+import { TextDocument } from "vscode-languageserver-textdocument";
+import { serializePath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Range } from "../../../shared/manifest/model.ts";
+import { computeEditsToAddPathRule, type ProjectConfigProblem } from "../../../shared/manifest/pathRules.ts";
+import {
+  type BeforeAfterPreview,
+  type CopyToClipboardParams,
+  copyToClipboardCommand,
+  type DryRunPlanResponse,
+  type DryRunResponse,
+  explainRefusalCommand,
+  type PreviewFixesParams,
+  type ProjectConfigEditsParams,
+  type ProjectConfigEditsResponse,
+  previewFixesCommand,
+  showStatusMenuCommand,
+} from "../../../shared/messages.ts";
+import type { Severity } from "../../../shared/ownership/finding.ts";
+import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
+import { buildWriteDiff } from "../../checks/printers/explainWrite.ts";
+import type { DryRunReport } from "../../unit/types/plan.ts";
+import type { DryRunProposal, ExplainedWrite, LocatedFix, LocatedLens, ShownFinding } from "../../unit/types/session.ts";
+import { getViewObjectId, toLineRange } from "../../unit/plan/viewIds.ts";
+import type { ClientAbilities } from "./abilities.ts";
+
+export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {
+  return { start: document.positionAt(start), end: document.positionAt(end) };
+}
+
+export function fromProtocolRange(document: TextDocument, { start, end }: ProtocolRange): Range {
+  return { start: document.offsetAt(start), end: document.offsetAt(end) };
+}
+
+const lspSeverities: Readonly<Record<Severity, DiagnosticSeverity>> = {
+  error: DiagnosticSeverity.Error,
+  warning: DiagnosticSeverity.Warning,
+  information: DiagnosticSeverity.Information,
+  hint: DiagnosticSeverity.Hint,
+};
+
+export const diagnosticSource = "field-ownership";
+
+/**
+ * Converts a finding to an LSP diagnostic. `openDocuments` are the documents that related information may point to. The diagnostic's `data`
+ * identifies the field by object and path, not position, so that a fix can find it after edits.
+ */
+export function toDiagnostic(
+  document: TextDocument,
+  finding: ShownFinding,
+  ruleDocsUrl?: string,
+  openDocuments: ReadonlyMap<string, TextDocument> = new Map(),
+): Diagnostic {
+  return {
+    range: toProtocolRange(document, finding.range),
+    severity: lspSeverities[finding.severity],
+    code: finding.code,
+    ...(ruleDocsUrl !== undefined && { codeDescription: { href: ruleDocsUrl } }),
+    source: diagnosticSource,
+    message: toSanitizedLine(finding.message),
+    relatedInformation: finding.related.flatMap(({ message, range, uri, positionAt }) => {
+      const openDocument = uri === undefined ? document : openDocuments.get(uri);
+      const lines = positionAt ? toLineRange(range, positionAt) : openDocument && toProtocolRange(openDocument, range);
+      return lines === undefined ? [] : { message: toSanitizedLine(message), location: { uri: uri ?? document.uri, range: lines } };
+    }),
+    data: { object: finding.object, path: serializePath(finding.path), ordinal: finding.ordinal },
+  };
+}
+
+/** Converts a `.field-ownership.yaml` problem to a diagnostic. */
+export function toRulesFileDiagnostic(document: TextDocument, { range, severity, message }: ProjectConfigProblem): Diagnostic {
+  return {
+    range: toProtocolRange(document, range),
+    severity: lspSeverities[severity],
+    code: "path-rules",
+    source: diagnosticSource,
+    message,
+  };
+}
+
+/** The code action kind that applies all safe fixes. Editors may run it on save. */
+const fixAllActionKind = "source.fixAll.fieldOwnership";
+
+export const removeUnownedActionKind = "source.removeUnowned.fieldOwnership";
+
+export const codeActionKinds: readonly string[] = [CodeActionKind.QuickFix, fixAllActionKind, removeUnownedActionKind];
+
+/** Determines the requested code action kinds; a kind includes its sub-kinds. Without a filter, source actions are excluded. */
+export function readRequestedActionKinds(
+  only: readonly string[] | undefined,
+): Readonly<Record<"quickFix" | "fixAll" | "removeUnowned", boolean>> {
+  const isRequested = (kind: string): boolean =>
+    only?.some((requestedKind) => requestedKind === "" || kind === requestedKind || kind.startsWith(`${requestedKind}.`)) === true;
+  return {
+    quickFix: only === undefined || isRequested(CodeActionKind.QuickFix),
+    fixAll: isRequested(fixAllActionKind),
+    removeUnowned: isRequested(removeUnownedActionKind),
+  };
+}
+
+/** Converts a fix to a code action. Of the request's `diagnostics`, those that the fix resolves are attached to the action. */
+export function toCodeAction(
+  document: TextDocument,
+  fix: LocatedFix,
+  diagnostics: readonly Diagnostic[],
+  client: ClientAbilities,
+): CodeAction {
+  const { title, copies, refusal } = fix;
+  const copyParams: Partial<CopyToClipboardParams> = fix.edits.length > 0 ? { runsBeforeApply: true } : toCommandPreview(fix);
+  const resolvedDiagnosticKeys = new Set(fix.findings.map((finding) => getDiagnosticKey(toDiagnostic(document, finding))));
+  return {
+    title: toSanitizedLine(fix.title),
+    kind: CodeActionKind.QuickFix,
+    diagnostics: diagnostics.filter((diagnostic) => resolvedDiagnosticKeys.has(getDiagnosticKey(diagnostic))),
+    isPreferred: fix.preferred,
+    ...(fix.edits.length > 0 && toCodeActionEdit(document, fix, client)),
+    ...(copies !== undefined && { command: { title, command: copyToClipboardCommand, arguments: [{ text: copies, ...copyParams }] } }),
+    ...(refusal !== undefined && { command: { title, command: explainRefusalCommand, arguments: [toSanitizedLine(refusal)] } }),
+  };
+}
+
+function toCommandPreview({ copies, findings }: LocatedFix): Pick<CopyToClipboardParams, "preview"> {
+  const command = findings.find((finding) => finding.command?.line === copies)?.command;
+  if (command?.preview === undefined) return {};
+  return {
+    preview: { title: toSanitizedLine(`Copy the command to ${command.purpose}?`), sentences: command.preview.map(toSanitizedLine) },
+  };
+}
+
+/** Identifies a diagnostic by code and position. The message is left out, because it may include a count of hidden findings. */
+function getDiagnosticKey({ code, range }: Diagnostic): string {
+  return JSON.stringify([code, range.start.line, range.start.character]);
+}
+
+/** Builds the fix-all action. If the user asked for it in our extension, it opens a preview first if more than one field changes. */
+export function toFixAllAction(document: TextDocument, fix: LocatedFix, client: ClientAbilities, isExplicit: boolean): CodeAction {
+  const { title, version } = fix;
+  if (!client.isOwnExtension || !isExplicit || fix.findings.length < 2)
+    return { title, kind: fixAllActionKind, ...toCodeActionEdit(document, fix, client) };
+  const params: PreviewFixesParams = { uri: document.uri, version, title, edits: toProtocolEdits(document, fix) };
+  return { title, kind: fixAllActionKind, command: { title, command: previewFixesCommand, arguments: [params] } };
+}
+
+export function toProtocolEdits(document: TextDocument, { edits }: Pick<LocatedFix, "edits">): TextEdit[] {
+  return edits.map(({ range, newText }) => ({ range: toProtocolRange(document, range), newText }));
+}
+
+export function toCodeActionEdit(
+  document: TextDocument,
+  fix: Pick<LocatedFix, "edits" | "version" | "otherFile" | "furtherFiles">,
+  client: ClientAbilities,
+): Pick<CodeAction, "edit"> {
+  const { otherFile, furtherFiles = [] } = fix;
+  const documentChanges = [
+    { editedDocument: otherFile ? toEditedDocument(otherFile) : document, version: otherFile ? null : fix.version, edits: fix.edits },
+    ...furtherFiles.map((file) => ({ editedDocument: toEditedDocument(file), version: null, edits: file.edits })),
+  ].map(({ editedDocument, version, edits }) => ({
+    textDocument: { uri: editedDocument.uri, version },
+    edits: toProtocolEdits(editedDocument, { edits }),
+  }));
+  const changes = Object.fromEntries(documentChanges.map(({ textDocument, edits }) => [textDocument.uri, edits]));
+  return { edit: client.supportsVersionedEdits ? { documentChanges } : { changes } };
+}
+
+/** The document of a file that a fix edits, with the text that the edits apply to. */
+export function toEditedDocument({ uri, path, text }: NonNullable<LocatedFix["otherFile"]>): TextDocument {
+  return TextDocument.create(uri ?? pathToFileURL(path).href, "yaml", 0, text);
+}
+
+/** Places a lens on the object's first line, with a command that our extension implements. */
+export function toCodeLens(document: TextDocument, { range, title, opens, unit, object }: LocatedLens): CodeLens {
+  const position = document.positionAt(range.start);
+  const { uri } = document;
+  const target: PreviewTarget = { uri, ...(unit !== undefined && { unit }), ...(object && { object: getViewObjectId(object) }) };
+  const lensCommand =
+    opens === "preview"
+      ? { command: previewApplyCommand, tooltip: "Preview the apply", arguments: [target] }
+      : { command: showStatusMenuCommand, arguments: [{ uri, position }] };
+  // VS Code renders `$(name)` in a title as an icon, so break the sequence with a hair space.
+  return {
+    range: { start: position, end: position },
+    command: { title: toSanitizedLine(title).replaceAll("$(", () => "$\u200a("), ...lensCommand },
+  };
+}
+
+/** Computes edits to the `.field-ownership.yaml` text that the client sent. */
+export function toRulesFileEdits({ text, path, chosen }: ProjectConfigEditsParams): ProjectConfigEditsResponse {
+  const document = TextDocument.create("", "yaml", 0, text);
+  const edits = computeEditsToAddPathRule(text, { path, ...chosen });
+  return edits?.map(({ range, newText }) => ({ ...toProtocolRange(document, range), newText })) ?? null;
+}
+
+export function toDryRunPlanResponse(plan: DryRunProposal): DryRunPlanResponse {
+  if ("problem" in plan) return plan;
+  return {
+    question: toSanitizedLine(`Send a dry run to ${plan.context}?`),
+    detail: [
+      `${plan.object} is sent to ${plan.server} as a dry run by ${plan.as}. The cluster answers what an apply would do, and changes nothing.`,
+      "You are asked once per cluster, until you restart VS Code.",
+    ]
+      .map(toSanitizedLine)
+      .join("\n"),
+    plan,
+  };
+}
+
+/** Converts a write explanation to a diff, or to the reason why nothing would be written. */
+export function toBeforeAfterPreview(explainedWrite: ExplainedWrite): BeforeAfterPreview {
+  if ("problem" in explainedWrite) return explainedWrite;
+  const { snapshot, explanation } = explainedWrite;
+  const { summary, refusal, next } = explanation;
+  if (refusal !== undefined) return { problem: toSanitizedLine([`${summary}: ${refusal.message}`, ...next].join(". ")) };
+  const documents = buildWriteDiff(snapshot, explanation);
+  return documents === undefined
+    ? { problem: toSanitizedLine(summary) }
+    : { title: `${snapshot.object.kind} ${snapshot.object.name}`, ...documents };
+}
+
+export function toDryRunResponse({ outcome, summary, details }: DryRunReport): DryRunResponse {
+  return {
+    summary: toSanitizedLine(summary),
+    details: details.map(toSanitizedLine),
+    severity: outcome === "differs" || outcome === "failed" ? "warning" : "information",
+  };
+}

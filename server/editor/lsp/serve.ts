@@ -1,0 +1,154 @@
+/**
+ * Runs the language server on a connection. `initialize` is answered before heavy modules load; messages received meanwhile are
+ * queued in order.
+ */
+
+import {
+  type Connection,
+  DidChangeWatchedFilesNotification,
+  type InitializeResult,
+  TextDocumentSyncKind,
+  WatchKind,
+  type WorkspaceFolder,
+} from "vscode-languageserver";
+import { fetchHostNotAllowedNotification } from "../../../shared/messages.ts";
+import type { Cluster, Log } from "../../io/cluster/ports.ts";
+import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
+import type { Session, SessionOptions } from "../../unit/types/session.ts";
+import { type ClientAbilities, readClientAbilities } from "./abilities.ts";
+import {
+  listWorkspaceRoots,
+  readSettings,
+  requestSettings,
+  shareSettingsAcrossFolders,
+  type WindowAndFolderSettings,
+} from "./editorSettings.ts";
+import { registerHandlers } from "./handlers.ts";
+import { createConnectionLog } from "./log.ts";
+import { codeActionKinds } from "./protocol.ts";
+
+export interface ServerDependencies {
+  readonly loadCluster: (log: Log) => Promise<Cluster>;
+  readonly now: () => number;
+  /** Overridden only in tests. */
+  readonly timing?: Pick<SessionOptions, "debounceMs" | "objectsPerFile">;
+}
+
+const settingsTimeoutMs = 2_000;
+
+export function runLanguageServer(connection: Connection, ports: ServerDependencies): void {
+  const log = createConnectionLog(connection);
+  connection.onInitialize((params): InitializeResult => {
+    const client = readClientAbilities(params);
+    const whenInitialized = new Promise<void>((resolve) => {
+      connection.onInitialized(() => {
+        if (client.watchesFiles) watchFiles(connection, log);
+        resolve();
+      });
+    });
+    const sessionPromise = startSession(connection, client, params.workspaceFolders ?? [], ports, whenInitialized);
+    registerHandlers(connection, client, sessionPromise, params.workspaceFolders ?? []);
+    connection.onShutdown(async () => (await sessionPromise).dispose());
+    return {
+      serverInfo: { name: "kubernetes-field-ownership" },
+      capabilities: {
+        textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Incremental, save: { includeText: false } },
+        hoverProvider: true,
+        definitionProvider: true,
+        referencesProvider: true,
+        // Code lenses need the VS Code extension's commands. The extension draws owner notes itself, so only other editors get inlay hints.
+        ...(client.isOwnExtension ? { codeLensProvider: {} } : { inlayHintProvider: true }),
+        codeActionProvider: { codeActionKinds: [...codeActionKinds] },
+        workspace: { workspaceFolders: { supported: true, changeNotifications: true } },
+        ...(client.pullsDiagnostics ? { diagnosticProvider: { interFileDependencies: false, workspaceDiagnostics: false } } : {}),
+      },
+    };
+  });
+}
+
+/** Loads the session after the response to `initialize` has been dispatched. */
+async function startSession(
+  connection: Connection,
+  client: ClientAbilities,
+  workspaceFolders: readonly WorkspaceFolder[],
+  ports: ServerDependencies,
+  whenInitialized: Promise<void>,
+): Promise<Session> {
+  const log = createConnectionLog(connection);
+  const settingsPromise = whenInitialized.then(() =>
+    client.supportsConfiguration ? requestInitialSettings(connection, workspaceFolders, log) : undefined,
+  );
+  await new Promise((resolve) => setImmediate(resolve));
+  const { openSession } = await import("../../commit/planner/factory.ts");
+  const { trusted = false, connected, contexts, settings: initialSettings } = client.options;
+  // Load folder settings before any cluster request, since a folder may target a different cluster than the window.
+  const roots = listWorkspaceRoots(workspaceFolders);
+  const { settings, folders } = (await settingsPromise) ?? shareSettingsAcrossFolders(readSettings(initialSettings), roots);
+  return openSession({
+    disk: { roots, liveGlobs: settings["live.files"], onUnread: (file, code) => log("info", `${file} cannot be read (${code})`) },
+    settings,
+    folders,
+    trusted,
+    ...(connected && { connected }),
+    ...(contexts && { contexts }),
+    cluster: () =>
+      ports.loadCluster(log).catch((error: unknown) => {
+        log("error", `No cluster can be asked. ${formatStackWithoutMessage(error)}`);
+        throw error;
+      }),
+    log,
+    now: ports.now,
+    keepsFresh: true,
+    followsChanges: true,
+    onHostNeeded(host) {
+      const logFailure = (error: unknown): void => log("warn", formatStackWithoutMessage(error));
+      if (client.isOwnExtension) connection.sendNotification(fetchHostNotAllowedNotification, { host }).catch(logFailure);
+    },
+    ...ports.timing,
+  });
+}
+
+/** Requests the settings with a timeout, after which those sent at initialization are used. */
+function requestInitialSettings(
+  connection: Connection,
+  workspaceFolders: readonly WorkspaceFolder[],
+  log: Log,
+): Promise<WindowAndFolderSettings | undefined> {
+  const settingsPromise = requestSettings(connection, workspaceFolders, log);
+  const timeout = new Promise<undefined>((resolve) => {
+    const onTimeout = (): void => {
+      log("warn", `The editor did not send its settings within ${settingsTimeoutMs / 1000} s: the initial ones are used`);
+      resolve(undefined);
+    };
+    const timer = setTimeout(onTimeout, settingsTimeoutMs).unref();
+    void settingsPromise.finally(() => clearTimeout(timer));
+  });
+  return Promise.race([settingsPromise, timeout]);
+}
+
+/** The files that results are usually made from. Watching all files would rescan the workspace for each build output and log line. */
+export const watchedGlobs: readonly string[] = [
+  "**/*.{yaml,yml,json}",
+  "**/{Kustomization,.sourceignore}",
+  // Charts and helmfile
+  "**/*.{tpl,gotmpl,tgz}",
+  "**/templates/_*",
+  "**/{.helmignore,Chart.lock,requirements.lock,helmfile*.lock}",
+  // The inputs of ConfigMap and Secret generators
+  "**/*.{env,properties,conf,cfg,ini,toml}",
+  "**/.env*",
+];
+
+/** A commit, a fetch or a branch switch moves the base of the user's changes. */
+const gitStateGlobs = ["**/.git/{HEAD,packed-refs}", "**/.git/refs/{heads,remotes}/**"];
+
+function watchFiles(connection: Connection, log: Log): void {
+  const watchers = [
+    ...[...watchedGlobs, ...gitStateGlobs].map((globPattern) => ({ globPattern })),
+    // For a folder that is deleted or renamed, editors report none of its files.
+    { globPattern: "**/*", kind: WatchKind.Delete },
+  ];
+  connection.client.register(DidChangeWatchedFilesNotification.type, { watchers }).catch((error: unknown) => {
+    log("warn", `Changes of files on disk are not noticed. ${formatStackWithoutMessage(error)}`);
+  });
+}

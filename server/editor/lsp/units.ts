@@ -1,0 +1,133 @@
+/** Handles the requests of the Field Ownership and Changes views and the Check Workspace command, and lists the findings in closed files. */
+
+import { deserializePath } from "../../../shared/fieldpath/pathElement.ts";
+import { liveObjectsStaleNotification, statusNotification } from "../../../shared/messages.ts";
+import { formatCount, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
+import {
+  type ApplyUnitDiagnostic,
+  applyUnitTreeRequest,
+  changesStatusUri,
+  changesTreeRequest,
+  checkProgressNotification,
+  checkWorkspaceRequest,
+  fieldManagerTreeRequest,
+  type OwnershipTreeNode,
+  treeNodeLiveObjectRequest,
+  unitProblemsRequest,
+} from "../../../shared/protocol/units.ts";
+import { printBeforeAndAfter } from "../../checks/printers/stateDiff.ts";
+import type { Changes } from "../background/model.ts";
+import type { PlanFinding } from "../../unit/types/plan.ts";
+import type { Session, ShownFinding } from "../../unit/types/session.ts";
+import { foldProblems } from "../../unit/plan/foldProblems.ts";
+import { countActions, formatActionCounts } from "../../unit/plan/summary.ts";
+import { describeHarmfulChanges } from "../queries/changeStatus.ts";
+import { listChangePlans } from "../views/changes/filePlans.ts";
+import { buildChangesTree } from "../views/changes/tree.ts";
+import { listFindingsForEditor } from "../../unit/plan/listedFindings.ts";
+import { getViewFindingId, getViewObjectId, toFileLocation } from "../../unit/plan/viewIds.ts";
+import { buildLiveObjectResponse } from "../../unit/queries/liveObjectText.ts";
+import { buildManagerTree } from "../views/managerTree.ts";
+import { createDetailedPlanOptions, type PreviewedObject, selectPreviewObjects } from "../views/preview.ts";
+import { buildUnitTree } from "../views/unitTree.ts";
+import { toFilePath, toFilePaths } from "./editorSettings.ts";
+import { handleRequest, type LspHandlerContext, notifyClient, requestFailed } from "./feature.ts";
+import type { PlanStore } from "./planStore.ts";
+
+export function handleUnitViews(context: LspHandlerContext, getStore: (session: Session) => PlanStore): void {
+  const { connection, clientAbilities } = context;
+
+  /** Makes the extension's views ask again, and sends the status of all changes. */
+  function announceChanges(changes: Changes): void {
+    const status = describeHarmfulChanges(changes);
+    notifyClient(context, statusNotification, { uri: changesStatusUri, ...(status && { status }) });
+    notifyClient(context, liveObjectsStaleNotification, { uris: [] });
+  }
+  if (clientAbilities.isOwnExtension)
+    context.enqueue(({ changes }) => changes?.onChange(() => context.enqueue(() => announceChanges(changes.get()))));
+
+  async function planObject(session: Session, target: PreviewTarget): Promise<PreviewedObject | undefined> {
+    const options = { ...createDetailedPlanOptions([target.object ?? ""]), fixes: false, locations: true };
+    return selectPreviewObjects(await getStore(session).planTargetCached(target, options), target)[0];
+  }
+
+  handleRequest(context, changesTreeRequest, null, async ({ changes }) => (changes && buildChangesTree(changes.get())) ?? null);
+  handleRequest(context, applyUnitTreeRequest, [requestFailedNode], async (session, { tabs, previewed }) =>
+    buildUnitTree(await getStore(session).listUnitResults([...tabs, ...previewed])),
+  );
+  handleRequest(context, fieldManagerTreeRequest, [], async (session, target) => {
+    const previewedObject = await planObject(session, target);
+    return previewedObject === undefined ? [] : buildManagerTree(previewedObject.plan, previewedObject.planned, target);
+  });
+  handleRequest(context, unitProblemsRequest, [], async (session, { tabs, previewed }) => {
+    const results = await getStore(session).listUnitResults([...tabs, ...previewed]);
+    const openFileFindingKeys = new Set<string>();
+    for (const uri of tabs) {
+      for (const finding of await session.getDiagnostics(uri))
+        openFileFindingKeys.add(getFindingKey(finding, finding.unitName ?? toFilePath(uri) ?? uri));
+    }
+    const changePlans = session.changes === undefined ? [] : listChangePlans(session.changes.get());
+    const [changedIds, tabFiles] = [new Set(changePlans.map(({ unit }) => unit.id)), new Set(tabs.map(toFilePath))];
+    const otherPlans = results.flatMap(({ unit, sourcedPlans }) => (changedIds.has(unit.id) ? [] : sourcedPlans.map(({ plan }) => plan)));
+    return foldProblems([...changePlans, ...otherPlans]).flatMap((plan) =>
+      listFindingsForEditor(plan)
+        .filter(({ file }) => !tabFiles.has(file) || !changedIds.has(plan.unit.id))
+        .filter((finding) => ![finding.unitName, finding.file].some((scope) => openFileFindingKeys.has(getFindingKey(finding, scope))))
+        .map((finding): ApplyUnitDiagnostic => {
+          const { code, severity, message } = finding;
+          const ruleDocsUrl = clientAbilities.getRuleDocsUrl(code);
+          return {
+            ...toFileLocation(plan, finding),
+            code,
+            severity,
+            message: toSanitizedLine(message),
+            ...(finding.related.length > 0 && {
+              related: finding.related.map((note) => ({ ...toFileLocation(plan, note), message: toSanitizedLine(note.message) })),
+            }),
+            ...(ruleDocsUrl !== undefined && { page: ruleDocsUrl }),
+          };
+        }),
+    );
+  });
+  handleRequest(context, treeNodeLiveObjectRequest, requestFailed, async (session, { path: pathData = [], manager, ...target }) => {
+    const planned = (await planObject(session, target))?.planned;
+    if (planned?.states?.before === undefined) return { problem: "The live object is not available" };
+    const { snapshot, states, object } = planned;
+    const [path, title] = [deserializePath(pathData) ?? [], toSanitizedLine(`${object.kind} ${object.name}`)];
+    if (snapshot !== undefined && "live" in snapshot.live)
+      return buildLiveObjectResponse({ ...snapshot, live: snapshot.live }, getViewObjectId(object), path, manager);
+    // An object that the unit deletes has no manifest and so no snapshot: print its live state without owner comments.
+    const printedLive = printBeforeAndAfter(states)?.before;
+    const liveDocument = printedLive && { text: printedLive.text, line: printedLive.findLineOfField(path), folded: [] };
+    return liveDocument === undefined
+      ? { problem: `${title} is too large to show` }
+      : { id: getViewObjectId(object), title, ...liveDocument };
+  });
+  handleRequest(context, checkWorkspaceRequest, "stopped early, so the results are incomplete", async (session, { uris }, token) => {
+    const abortController = new AbortController();
+    token.onCancellationRequested(() => abortController.abort());
+    const onProgress = (done: number, total: number): void =>
+      void connection.sendNotification(checkProgressNotification, { done, total }).catch(() => abortController.abort());
+    const plans = await getStore(session).planAndStoreFiles(toFilePaths(uris), { signal: abortController.signal, onProgress });
+    if (token.isCancellationRequested) return `cancelled after ${formatCount(plans.length, "unit")}, so the results are incomplete`;
+    return formatActionCounts(countActions(plans)) || "no Kubernetes objects found";
+  });
+}
+
+/**
+ * Builds a key to deduplicate findings. `scope` is the name of the rendered unit, since the finding may be shown in any of its files, or
+ * the file's path if the file is applied as written.
+ */
+function getFindingKey(finding: ShownFinding | PlanFinding, scope: string | undefined): string {
+  return JSON.stringify([scope, finding.object && getViewObjectId(finding.object), getViewFindingId(finding)]);
+}
+
+/** Replaces a tree that could not be built, which would otherwise look as if there was nothing to report. */
+const requestFailedNode: OwnershipTreeNode = {
+  id: "gap",
+  kind: "note",
+  label: "Not checked",
+  description: requestFailed.problem,
+  outcome: "notChecked",
+};

@@ -1,0 +1,76 @@
+/** The findings shown in an open file. */
+
+import type { OpenFile } from "../../unit/openFiles/openFile.ts";
+import type { Plan, UnitFinding } from "../../unit/types/plan.ts";
+import type { ShownFinding } from "../../unit/types/session.ts";
+import { planRenderProblems } from "../../unit/plan/planBuild.ts";
+import { isDecidedByComparison } from "../../unit/plan/runUnit.ts";
+import type { UnitBuild } from "../../unit/builds/builds.ts";
+import { listBuilds } from "../../unit/builds/fileUnits.ts";
+import { listDocumentsFromFile } from "../../unit/builds/sourceLocations.ts";
+import { listUnitFindings } from "../../unit/builds/unitFindings.ts";
+import type { QueryContext } from "../../unit/queries/context.ts";
+import { outlineFileUnits } from "../../unit/queries/plans.ts";
+import { listShownFindings } from "../../unit/queries/shownFindings.ts";
+
+/** A file with more objects than this waits for its whole overlay instead of being analyzed first. */
+const maxObjectsLoadedEarly = 10;
+
+const filesAlreadyQueried = new WeakSet<OpenFile>();
+
+export async function listDiagnostics(context: QueryContext, uri: string): Promise<readonly ShownFinding[]> {
+  await context.waitUntilReadyWhileTyping();
+  const file = (await loadFileObjectsEarly(context, uri)) ?? (await context.analyzeWithoutWaiting(uri, false));
+  if (file === undefined) return [];
+  const decidedPlans = outlineDecidedPlans(context, file);
+  return [...listUnitFindingsIn(context, file, decidedPlans), ...listShownFindings(context, file, decidedPlans)];
+}
+
+/**
+ * Returns a newly opened file as soon as its own objects are loaded, since a large overlay takes much longer. Returns undefined
+ * if the rest of the overlay affects their applier or a new object's prerequisites.
+ */
+async function loadFileObjectsEarly(context: QueryContext, uri: string): Promise<OpenFile | undefined> {
+  const { analysis, builds, changeEvents, isVisible } = context;
+  const { openFiles, live, keepsFresh, debounceMs } = context.sources;
+  const file = openFiles.get(uri);
+  const build = file && builds.getBuild(file);
+  const isInteractive = keepsFresh && debounceMs > 0;
+  if (file === undefined || build === undefined || !isInteractive || filesAlreadyQueried.has(file) || !isVisible(file)) return undefined;
+  filesAlreadyQueried.add(file);
+  const documentsFromFile = listDocumentsFromFile(build, file);
+  if (documentsFromFile.length > maxObjectsLoadedEarly || documentsFromFile.length === build.file.parts.length) return undefined;
+  const objectsFromFile = documentsFromFile.flatMap((yamlDocument) => analysis.listObjects(build.file, yamlDocument));
+  const pendingObjects = objectsFromFile.filter((object) => analysis.getSnapshot(object)?.live.state === "pending");
+  const liveReads = Promise.all(pendingObjects.map(({ summary }) => live.fetch(build.file.target, summary.key, true)));
+  if (pendingObjects.length > 0) await Promise.race([liveReads, analysis.bringUpToDate(file)]);
+  if (openFiles.get(uri) !== file || builds.getBuild(file) !== build) return undefined;
+  const snapshots = objectsFromFile.map(analysis.getSnapshot);
+  if (!snapshots.every((snapshot) => snapshot?.live.state === "live" && snapshot.applier.decided)) return undefined;
+  // Make the editor request diagnostics again once the full result is ready.
+  changeEvents.notify(uri);
+  return file;
+}
+
+/** The plans of the file's units whose deployer decides by its comparison, by their build. That decision adds findings, and revises others. */
+function outlineDecidedPlans(context: QueryContext, file: OpenFile): ReadonlyMap<UnitBuild, Plan> {
+  if (!listBuilds(context.builds.listUnits(file)).some((build) => isDecidedByComparison(build.file))) return new Map();
+  return new Map(
+    outlineFileUnits(context, file).flatMap(({ build, plan }) => (build && isDecidedByComparison(build.file) ? [[build, plan]] : [])),
+  );
+}
+
+/** Lists the findings about whole units that are located in a file. */
+function listUnitFindingsIn(
+  { builds, sources }: QueryContext,
+  file: OpenFile,
+  decidedPlans: ReadonlyMap<UnitBuild, Plan>,
+): readonly UnitFinding[] {
+  return builds
+    .listUnits(file)
+    .flatMap(({ build, failed }) => {
+      if (build !== undefined) return decidedPlans.get(build)?.findings ?? listUnitFindings(sources, build);
+      return failed === undefined ? [] : planRenderProblems(failed, file).findings;
+    })
+    .filter((finding) => finding.file === file.path);
+}

@@ -1,0 +1,173 @@
+/** The hover at an offset of an open file. */
+
+import { containsOffset, shiftRange } from "../../../shared/manifest/model.ts";
+import { decodeLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { FileAnalyzer } from "../../unit/analysis/analysis.ts";
+import { listFixesInRange } from "../../unit/analysis/fileFixes.ts";
+import { isComparedWithLive } from "../../unit/openFiles/documentCache.ts";
+import type { LocatedObject, OpenFile, YamlDocument } from "../../unit/openFiles/openFile.ts";
+import { hasUnparsedRanges, mapOffsetToLastParse, mapRangeToCurrentText } from "../../unit/openFiles/unfinished.ts";
+import { buildHover, buildLiveObjectHover, type Hover } from "../../checks/hovers/hover.ts";
+import type { HoverRequest } from "../../checks/hovers/hoverLines.ts";
+import { escapeMarkdown } from "../../checks/printers/markdown.ts";
+import { exportFixLink } from "../../checks/fixes/cleanExport.ts";
+import { listHoverLinkFixes } from "../../checks/fixes/fixes.ts";
+import { usesEmbeddedManagedFields } from "../../unit/liveState/dumps.ts";
+import type { DryRunReport } from "../../unit/types/plan.ts";
+import type { LocatedFix, LocatedHover } from "../../unit/types/session.ts";
+import { explainSkippedFileRole, formatNotChecked } from "../../unit/plan/skipping.ts";
+import { describeObjectVerdict } from "../../unit/plan/verdicts.ts";
+import type { UnitBuild } from "../../unit/builds/builds.ts";
+import { findUnitProblem, listBuilds } from "../../unit/builds/fileUnits.ts";
+import { adaptHoverToSource, buildOverriddenValueHover, findRenderedFieldAt } from "../../unit/builds/sourceHover.ts";
+import { listFindingsFromFile } from "../../unit/builds/sourceLocations.ts";
+import { isRenderedPosition, type QueryContext } from "../../unit/queries/context.ts";
+import { listFixesInScope } from "../../unit/queries/fixes.ts";
+import { listLeaveLinks } from "../../unit/queries/leaveFields.ts";
+import { outlineFileUnits } from "../../unit/queries/plans.ts";
+
+/** The longest that a hover waits for a live object. */
+const hoverWaitMs = 250;
+/** How many differences between a dry run and the prediction a hover lists. */
+const maxDryRunDetails = 5;
+
+export async function findHover(context: QueryContext, uri: string, offset: number): Promise<LocatedHover | undefined> {
+  const { analysis, builds, sources, verifications, waitUntilReadyWhileTyping, findBuildAt, findObjectPositionAt } = context;
+  const { openFiles, live } = sources;
+  await waitUntilReadyWhileTyping();
+  const file = openFiles.get(uri);
+  const overlay = file && chooseOverlayForHover(context, file, offset);
+  const build = overlay ?? (file && findBuildAt(file, offset));
+  const removalHover = file && findDeletedObjectsHover(context, file, build, offset);
+  if (removalHover !== undefined) return removalHover;
+  const overrideHover = file && build && buildOverriddenValueHover(context, build, file, offset);
+  if (overrideHover !== undefined) return overrideHover;
+  const position = file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findObjectPositionAt(file, offset));
+  if (file === undefined || position === undefined) return undefined;
+  // A kustomization line that sets no field belongs to no object.
+  if (file.role.kind === "kustomization" && isRenderedPosition(position) && position.range.start === position.range.end) return undefined;
+  const { version } = file;
+  const { object } = position;
+  const { role, target } = object.file;
+  if (isComparedWithLive(object.summary, role) && live.answer(target, object.summary.key).state === "pending") {
+    await Promise.race([live.fetch(target, object.summary.key, true), new Promise((resolve) => setTimeout(resolve, hoverWaitMs))]);
+  }
+  if (openFiles.get(uri) !== file || file.version !== version) return undefined;
+  const isLineRemovable = !isRenderedPosition(position) || position.isInDeclaringFile;
+  const request = { isLineRemovable, describeVerdict: () => describeVerdictOf(context, file, object) };
+  const hover = buildObjectHover(context, object, position.offset, request, findUnitProblem(builds.listUnits(file)));
+  if (build !== undefined && hover !== undefined && isRenderedPosition(position)) {
+    const fixes = listFixesInScope({ context, file, build }, position.range, false);
+    const links = [...listLeaveLinks({ context, file, build }, position.range, fixes), ...selectHoverLinkFixes(fixes)];
+    return adaptHoverToSource(hover, position, build, links);
+  }
+  return hover && prependDryRunReport(hover, verifications.getReport(object));
+}
+
+/**
+ * Among the overlays that may apply a file, chooses one with an error at the offset, or else the first. The hover names the chosen overlay.
+ */
+function chooseOverlayForHover({ analysis, builds }: QueryContext, file: OpenFile, offset: number): UnitBuild | undefined {
+  const overlays = listBuilds(builds.listUnits(file), "candidate");
+  return overlays.find((build) => hasErrorAt(analysis, build, file, offset)) ?? overlays[0];
+}
+
+function hasErrorAt(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile, offset: number): boolean {
+  return listFindingsFromFile(analysis, build, file).some(({ range, severity }) => severity === "error" && containsOffset(range, offset));
+}
+
+/**
+ * Returns the hover about deleted objects, unless there is also an error at the offset, as can happen on a chart's version line. The
+ * error's hover wins because it links to the fixes.
+ */
+function findDeletedObjectsHover(
+  { analysis, builds, sources: { pruning } }: QueryContext,
+  file: OpenFile,
+  build: UnitBuild | undefined,
+  offset: number,
+): LocatedHover | undefined {
+  const appliedFiles = [build?.file ?? file, ...listBuilds(builds.listUnits(file), "configures").map((configured) => configured.file)];
+  const [hover] = appliedFiles.flatMap((appliedFile) => pruning.hoverAt(file, appliedFile, offset) ?? []);
+  return hover !== undefined && build !== undefined && hasErrorAt(analysis, build, file, offset) ? undefined : hover;
+}
+
+/** States the result for an object of the file or of one of its builds. */
+function describeVerdictOf(context: QueryContext, file: OpenFile, object: LocatedObject): string | undefined {
+  const units = outlineFileUnits(context, file);
+  const unit = units.find(({ build }) => (build?.file ?? file) === object.file);
+  const planned = unit?.plan.objects.find((candidate) => candidate.object === object.summary.key);
+  const otherPlans = units.flatMap((other) => (other === unit || other.relation === "candidate" ? [] : other.plan));
+  return unit && planned && describeObjectVerdict(planned, [unit.plan, ...otherPlans]);
+}
+
+/** Builds the hover for an offset in an object. `problem` is the reason why the object's rendered form is unknown, if it is. */
+function buildObjectHover(
+  { analysis, sources }: QueryContext,
+  object: LocatedObject,
+  offset: number,
+  request: Pick<HoverRequest, "isLineRemovable" | "describeVerdict">,
+  problem?: string,
+): LocatedHover | undefined {
+  const { file, yamlDocument, objectIndex, summary } = object;
+  const documentOffset = mapOffsetToLastParse(yamlDocument.lastValidParse, offset - yamlDocument.start);
+  const isLiveObjectView = usesEmbeddedManagedFields(sources.live, file, summary);
+  if (!isLiveObjectView && isComparedWithLive(summary, file.role)) {
+    const snapshot = analysis.getSnapshot(object);
+    if (snapshot === undefined) return undefined;
+    const objectFindings = analysis.getDocumentAnalysis(file, yamlDocument).findings.filter((entry) => entry.objectIndex === objectIndex);
+    const hover = buildHover(
+      hasUnparsedRanges(yamlDocument) ? withoutPrediction(snapshot) : snapshot,
+      documentOffset,
+      objectFindings.map(({ finding }) => finding),
+      { now: sources.clock(), readAt: sources.live.readAt(file.target, summary.key), ...request },
+    );
+    const locatedHover = locateHover(yamlDocument, hover);
+    const [firstFinding] = hover?.findings ?? [];
+    if (locatedHover?.range === undefined || firstFinding === undefined) return locatedHover;
+    // The finding's range may cover a different word than the hovered one.
+    const { start } = shiftRange(mapRangeToCurrentText(yamlDocument.lastValidParse, firstFinding.range), yamlDocument.start);
+    const fixes = listFixesInRange(analysis, file, { start, end: start }, undefined, listHoverLinkFixes);
+    return { ...locatedHover, fixes: selectHoverLinkFixes(fixes), fixLinksOffset: start };
+  }
+  const document = sources.documentCache.document(yamlDocument);
+  const parsedObject = document.objects[objectIndex];
+  if (parsedObject === undefined) return undefined;
+  if (isLiveObjectView) {
+    const kind = sources.kinds.getKindInfo(file.target, parsedObject.apiVersion, parsedObject.kind);
+    const hoverContext = { document, object: parsedObject, kind, now: sources.clock(), names: file.names };
+    return locateHover(yamlDocument, buildLiveObjectHover(hoverContext, decodeLiveObject(parsedObject.value), documentOffset));
+  }
+  const reason = problem ?? explainSkippedFileRole(file.role) ?? summary.namelessReason;
+  return reason === undefined
+    ? undefined
+    : { markdown: formatNotChecked(escapeMarkdown(reason)), range: undefined, actions: [], fixes: [], fixLinksOffset: offset };
+}
+
+/** Selects the fixes that a hover offers as links. An export's link is found by its text, since a hover computes no fix for a whole file. */
+function selectHoverLinkFixes(fixes: readonly LocatedFix[]): LocatedHover["fixes"] {
+  return fixes.flatMap(({ title, link }) => (link === undefined ? [] : [{ title: link === exportFixLink ? link : title, link }]));
+}
+
+/** Prepends the dry-run result, if any, to a hover on the whole object. */
+function prependDryRunReport(hover: LocatedHover, report: DryRunReport | undefined): LocatedHover {
+  if (report === undefined || !hover.actions.includes("verify")) return hover;
+  const omittedCount = report.details.length - maxDryRunDetails;
+  const details = [...report.details.slice(0, maxDryRunDetails), ...(omittedCount > 0 ? [`and ${omittedCount} more`] : [])];
+  // Keep the line breaks: the server lists each manager on one line and its fields on the next, so on a single line a field would seem to
+  // belong to the next manager.
+  const summary = report.summary.split("\n").map((line) => escapeMarkdown(line).replace(/^- /, "• "));
+  const lines = [summary.join("  \n"), ...details.map((detail) => `- ${escapeMarkdown(detail)}`)];
+  const actions = report.outcome === "failed" ? hover.actions : hover.actions.filter((action) => action !== "verify");
+  return { ...hover, markdown: `${lines.join("\n")}\n\n${hover.markdown}`, actions };
+}
+
+/** Disables the apply prediction, which is impossible for a partly parsed document. */
+function withoutPrediction(snapshot: Snapshot): Snapshot {
+  return { ...snapshot, applier: { decided: false, ask: false, candidates: [], evidence: "does not parse" } };
+}
+
+function locateHover(yamlDocument: YamlDocument, hover: Hover | undefined): LocatedHover | undefined {
+  if (hover === undefined) return undefined;
+  const range = shiftRange(mapRangeToCurrentText(yamlDocument.lastValidParse, hover.range), yamlDocument.start);
+  return { markdown: hover.markdown, actions: hover.actions, range, fixes: [], fixLinksOffset: range.start };
+}

@@ -1,0 +1,161 @@
+/**
+ * The code lenses of an open file: one above each object that the apply affects or that declares a unit, one for all unchanged objects,
+ * and one for each release of a chart or values file.
+ */
+
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { shiftRange } from "../../../shared/manifest/model.ts";
+import { formatCount } from "../../../shared/ownership/words.ts";
+import { startsNothing } from "../../repository/deployers/deployer.ts";
+import { findDocumentAt, type OpenFile } from "../../unit/openFiles/openFile.ts";
+import type { Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
+import type { LocatedLens } from "../../unit/types/session.ts";
+import { isDeferred } from "../../unit/plan/fate.ts";
+import { formatActionCounts, rankByUrgency, summarize } from "../../unit/plan/summary.ts";
+import { appendVerdict, describeObjectVerdict, describeSummary, getUnitName } from "../../unit/plan/verdicts.ts";
+import { isOwnUnit } from "../../unit/builds/fileUnits.ts";
+import { listDocumentsFromFile, mapLensesToSourceFile } from "../../unit/builds/sourceLocations.ts";
+import type { QueryContext } from "../../unit/queries/context.ts";
+import { outlineFileUnits, type PlannedFileUnit } from "../../unit/queries/plans.ts";
+
+/** What one unit says about an object. `outcome` decides which verdict leads the object's lens. */
+interface Verdict extends LocatedLens {
+  readonly outcome: PlanAction;
+}
+
+/** How many verdicts a lens spells out. */
+const maxVerdictsPerLens = 2;
+
+export function listLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {
+  const units = outlineFileUnits(context, file);
+  const unitLenses = units.flatMap((unit) => createUnitLens(file, unit, units) ?? []);
+  const getRank = ({ plan }: PlannedFileUnit): number => rankByUrgency(summarize([plan]).outcome);
+  const ownUnits = units.filter(isOwnUnit).sort((a, b) => getRank(a) - getRank(b));
+  const objectLenses = ownUnits.flatMap((unit) => listObjectLenses(context, file, unit, units, unitLenses.length > 0));
+  if (unitLenses.length + objectLenses.length > 0) return joinVerdicts(file, objectLenses, unitLenses);
+  // A patch or a generator's input has no object to put a lens on.
+  return units.flatMap(({ plan, build, relation }) => (relation === "applies" && build && !build.release && createPreviewLens(plan)) || []);
+}
+
+/** Gives each object one lens, for its own verdicts and those of the units that it declares. A click opens the most urgent. */
+function joinVerdicts(file: OpenFile, objectVerdicts: readonly Verdict[], unitVerdicts: readonly Verdict[]): readonly LocatedLens[] {
+  const getStart = ({ range }: Verdict): number => range.start;
+  const verdictsByDocument = groupBy(objectVerdicts, (verdict) => findDocumentAt(file, getStart(verdict)));
+  const movedVerdicts = unitVerdicts.map((verdict) => {
+    const neighbours = verdictsByDocument.get(findDocumentAt(file, getStart(verdict))) ?? [];
+    return { ...verdict, range: (neighbours.findLast((other) => getStart(other) <= getStart(verdict)) ?? verdict).range };
+  });
+  // Releases have no object in a chart's or a values file, and each needs a lens that opens its preview.
+  const getPlace = (verdict: Verdict): unknown =>
+    verdict.object === undefined && ["chart", "values"].includes(file.role.kind) ? verdict : getStart(verdict);
+  return [...groupBy([...objectVerdicts, ...movedVerdicts], getPlace).values()].flatMap((verdicts) => {
+    const sorted = [...verdicts].sort((a, b) => rankByUrgency(a.outcome) - rankByUrgency(b.outcome));
+    const titles = [...new Set(sorted.map(({ title }) => title))];
+    const rest = titles.length > maxVerdictsPerLens ? [`${titles.length - maxVerdictsPerLens} more`] : [];
+    const title = [...titles.slice(0, maxVerdictsPerLens), ...rest].join(" · ");
+    return sorted.slice(0, 1).map(({ outcome, ...lens }) => ({ ...lens, title, ...(outcome === "fail" && { isFailure: true as const }) }));
+  });
+}
+
+function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly PlannedFileUnit[]): Verdict | undefined {
+  const { plan, build, relation } = unit;
+  const { id, name, declaredAt, declaration } = plan.unit;
+  const isDeclaredHere = declaredAt.file === file.path && (declaration !== undefined || file.role.kind === "rules");
+  const start = isDeclaredHere ? declaredAt.range.start : 0;
+  const summary = summarize([plan]);
+  const lens = { range: { start, end: start }, opens: "preview", unit: id, outcome: summary.outcome } as const;
+  if (build?.release !== undefined) {
+    if (plan.objects.some(({ live }) => live?.state === "pending")) return undefined;
+    const isAmbiguous = units.filter((other) => other.build?.release !== undefined && other.plan.unit.name === name).length > 1;
+    const target = isAmbiguous ? ` in ${[build.release.rules?.context, build.release.namespace].filter(Boolean).join("/")}` : "";
+    return { ...lens, title: appendVerdict(formatReleaseTitle(plan, name + target), [plan]) };
+  }
+  if (isOwnUnit(unit)) {
+    const previewLens = relation === "applies" && build && file.role.kind === "kustomization" ? createPreviewLens(plan) : undefined;
+    return previewLens && { ...lens, ...previewLens };
+  }
+  // Without this lens, the verdict on a HelmRelease or Application would be taken for that on its unit.
+  if (!isDeclaredHere || !units[0]?.plan.objects.some(hasLiveState)) return undefined;
+  const reason = summary.outcome === "notChecked" && plan.objects.length === 0 ? plan.gaps[0] : undefined;
+  if (reason?.cause === "other-files") return { ...lens, title: `What ${name} deploys is not checked: run Check Workspace` };
+  const remark = reason ? ` (${reason.shortReason ?? reason.reason})` : "";
+  return { ...lens, title: `${name}: ${appendVerdict(describeSummary(summary), [plan])}${remark}` };
+}
+
+function createPreviewLens(plan: Plan): LocatedLens | undefined {
+  const summary = summarize([plan]);
+  if (summary.outcome === "notChecked" && summary.counts.unchanged === 0) return undefined;
+  const title = `Preview ${plan.unit.name}: ${appendVerdict(describeSummary(summary), [plan])}`;
+  return { range: { start: 0, end: 0 }, title, opens: "preview", unit: plan.unit.id };
+}
+
+/** Formats the title of a release's lens, such as "Upgrade of shop will fail: 4 conflicts". */
+function formatReleaseTitle(plan: Plan, name: string): string {
+  const summary = summarize([plan]);
+  const { outcome, counts, extent } = summary;
+  const isFirstInstall = counts.create > 0 && counts.create === plan.objects.length;
+  const helmOperation = plan.decision?.action === "reinstall" ? "Reinstall" : isFirstInstall ? "Install" : "Upgrade";
+  const operation = plan.unit.tool === "argo" ? "Sync" : helmOperation;
+  const isLater = startsNothing(plan.decision) && plan.objects.some(isDeferred);
+  const subject = `${isLater ? `A later ${operation.toLowerCase()}` : operation} of ${name}`;
+  if (outcome === "unchanged" || outcome === "notChecked") return `${subject}: ${describeSummary(summary)}`;
+  if (outcome !== "fail") return `${subject}: ${formatActionCounts({ ...counts, unchanged: 0 })}`;
+  const errorCount = extent.errors + extent.conflicts;
+  return `${subject} will fail${errorCount === 0 ? "" : `: ${formatCount(errorCount, extent.errors === 0 ? "conflict" : "error")}`}`;
+}
+
+/** Whether the cluster or a saved file has answered for an object. Until then the status bar speaks for the whole file. */
+function hasLiveState({ live }: PlannedObject): boolean {
+  return live?.state === "live" || live?.state === "absent" || live?.state === "ownersUnknown";
+}
+
+const lastLensesByFile = new WeakMap<OpenFile, readonly (readonly Verdict[])[]>();
+
+function listObjectLenses(
+  { verifications, sources }: QueryContext,
+  file: OpenFile,
+  { plan, build }: PlannedFileUnit,
+  units: readonly PlannedFileUnit[],
+  hasUnitLens: boolean,
+): readonly Verdict[] {
+  // A values file sets fields of many objects, and has one lens for the whole release instead.
+  if (build?.release !== undefined && file.role.kind !== "template") return [];
+  const appliedFile = build?.file ?? file;
+  const plans = [plan, ...units.flatMap((unit) => (isOwnUnit(unit) ? [] : unit.plan))];
+  const objects = verifications.listComparedObjects(appliedFile, build && listDocumentsFromFile(build, file));
+  const objectsByKey = new Map(objects.map((object) => [object.summary.key, object]));
+  const entries = plan.objects.flatMap((planned) => {
+    const object = objectsByKey.get(planned.object);
+    return object !== undefined && (planned.action === "fail" || hasLiveState(planned)) ? { object, planned } : [];
+  });
+  const affectedEntries = entries.filter(
+    ({ object, planned }) => planned.action !== "unchanged" || verifications.describeResult(object) !== undefined,
+  );
+  const previousLenses = lastLensesByFile.get(appliedFile) ?? [];
+  // A temporarily invalid document keeps its lenses, so that lines don't jump while the user types.
+  const keptLenses = appliedFile.parts.map(({ lastValidParse, summary }, index) =>
+    lastValidParse != null || summary?.kind === "broken" ? (previousLenses[index] ?? []) : undefined,
+  );
+  const needsNoSummary = hasUnitLens || affectedEntries.length > 0 || keptLenses.some((lenses) => lenses?.length);
+  const shownEntries = needsNoSummary ? affectedEntries : entries.slice(0, 1);
+
+  function createVerdict({ object, planned }: (typeof entries)[number]): Verdict {
+    return {
+      outcome: planned.action,
+      range: object.range,
+      object: object.summary.key,
+      title: [describeObjectVerdict(planned, plans, getUnitName(plan)), verifications.describeResult(object) ?? []].flat().join(" · "),
+      opens: planned.notChecked === undefined ? "preview" : "menu",
+      ...(build && { unit: build.unit.id }),
+    };
+  }
+
+  const lensesPerDocument = appliedFile.parts.map(
+    (document, index) => keptLenses[index] ?? shownEntries.filter(({ object }) => object.yamlDocument === document).map(createVerdict),
+  );
+  lastLensesByFile.set(appliedFile, lensesPerDocument);
+  const lenses = appliedFile.parts.flatMap(({ start }, index) =>
+    (lensesPerDocument[index] ?? []).map((lens) => ({ ...lens, range: shiftRange(lens.range, start) })),
+  );
+  return build === undefined ? lenses : mapLensesToSourceFile(sources.documentCache, build, file, lenses);
+}

@@ -1,0 +1,77 @@
+/** All queries about open files, with the work done in one module per feature. Each answer is about the newest text. */
+
+import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
+import { findBundledKindByName } from "../../../shared/schema/kindNames.ts";
+import { findHelmReleaseOfObject } from "../../unit/liveState/releases.ts";
+import type { EditorQueries, UnitPlanner } from "../../unit/types/session.ts";
+import { createQueryContext, noObjectHereMessage, type QueriesOptions } from "../../unit/queries/context.ts";
+import { listDiagnostics } from "./diagnostics.ts";
+import { findFixAll, listQuickFixes } from "../../unit/queries/fixes.ts";
+import { findHover } from "./hover.ts";
+import { listLenses } from "./lenses.ts";
+import { buildLiveObjectDocument, previewMigration } from "../../unit/queries/liveDocuments.ts";
+import { listLineOwners } from "./owners.ts";
+import { planUnit, planWithDetails } from "../../unit/queries/plans.ts";
+import { buildStatusMenu } from "./statusMenu.ts";
+import { createGeneratorDeletionQueries } from "../../unit/queries/ungenerated.ts";
+import { describeFileStatus } from "./unitStatus.ts";
+import { getUnownedFields } from "../../unit/queries/unowned.ts";
+import { createFailedDryRunReport } from "../../unit/queries/verifications.ts";
+import { explainUserWriteRequest } from "../../unit/queries/writes.ts";
+
+export function createQueries(options: QueriesOptions): EditorQueries & Pick<UnitPlanner, "planUnit" | "planUngenerated" | "readRelease"> {
+  const context = createQueryContext(options);
+  const { withFile, withObjectAt, analysis, verifications } = context;
+  const { openFiles, clusters, releases } = context.sources;
+  const noObject = { problem: noObjectHereMessage };
+  return {
+    getStatus: (uri) => withFile(uri, undefined, (file) => describeFileStatus(context, file)),
+    menuAt: (uri, offset) => withFile(uri, undefined, (file) => buildStatusMenu(context, file, offset)),
+    getLenses: (uri) => withFile(uri, [], (file) => listLenses(context, file)),
+    ownersIn: (uri, range) => withFile(uri, [], (file) => listLineOwners(context, file, range)),
+    fixesAt: (uri, range) => withFile(uri, [], (file) => listQuickFixes(context, file, range)),
+    // On save or "Fix all", typing counts as finished, so the word last typed is checked too.
+    getFixAll: (uri, isExplicit) => withFile(uri, undefined, (file) => findFixAll(context, file, isExplicit), true),
+    getUnownedFields: (uri, removalOptions) => getUnownedFields(context, uri, removalOptions),
+    hoverAt: (uri, offset) => findHover(context, uri, offset),
+    getDiagnostics: (uri) => listDiagnostics(context, uri),
+    async getRulesProblems(uri) {
+      const file = openFiles.get(uri);
+      return file?.role.kind === "rules" ? parsePathRules(file.text).problems : [];
+    },
+    getPlans: (uri, planOptions = {}) => withFile(uri, [], (file) => planWithDetails(context, file, planOptions)),
+    objectKeyAt: (uri, offset) => withObjectAt(uri, offset, undefined, ({ summary }) => summary.key),
+    planUnit: (unit, uris, planOptions) => planUnit(context, unit, uris, planOptions),
+    ...createGeneratorDeletionQueries(context),
+    getLiveObject: (uri, offsetOrId, manager) =>
+      withFile(uri, { problem: "Open a manifest first: its live object is the one to show" }, (file) =>
+        buildLiveObjectDocument(context, file, offsetOrId, manager),
+      ),
+    findKind: (uri, type) =>
+      withFile(
+        uri,
+        undefined,
+        async ({ target }) =>
+          findBundledKindByName(type) ?? (await clusters.loadAllowed())?.findKindByName(target, type, new AbortController().signal),
+      ),
+    migrationAt: (uri, offset) => withObjectAt(uri, offset, noObject, (object) => previewMigration(context, object)),
+    listHelmReleases: (uri) => withFile(uri, [], (file) => releases.listClusterReleases(file.target)),
+    readRelease: (uri, release, knownAnswer) =>
+      withFile<string | undefined>(uri, noObjectHereMessage, (file) => releases.readReleaseSecret(file.target, release, knownAnswer)),
+    readReleaseAt: (uri, offset) =>
+      withObjectAt<string | undefined>(uri, offset, noObjectHereMessage, (object) => {
+        const snapshot = analysis.getSnapshot(object);
+        const release = snapshot && findHelmReleaseOfObject(snapshot);
+        return release === undefined ? "Helm doesn't apply this object" : releases.readReleaseSecret(object.file.target, release);
+      }),
+    explainWriteAt: (uri, offset, write) =>
+      withObjectAt(uri, offset, noObject, (object) => explainUserWriteRequest(context, object, write)),
+    verifyPlanAt: (uri, offset) => withObjectAt(uri, offset, noObject, verifications.propose),
+    verifyAt: (uri, offset, confirmedDryRun) =>
+      withObjectAt(uri, offset, createFailedDryRunReport(noObjectHereMessage), (object) => verifications.run(object, confirmedDryRun)),
+    async getTarget(uri) {
+      const file = openFiles.get(uri);
+      return file === undefined ? { problem: "The document is not open" } : clusters.resolveTarget(file.target);
+    },
+  };
+}

@@ -1,0 +1,151 @@
+/** The status bar item for a set of plans. Its icon and its verdict come from their summary. */
+
+import type { StatusBarState, StatusIcon } from "../../../shared/messages.ts";
+import { composeFindingHeadline } from "../../../shared/ownership/finding.ts";
+import { findMostCommonString, formatCount, formatList, pluralize, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import type { Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
+import { describeDataLoss, findDataLoss } from "../../unit/plan/dataLoss.ts";
+import { isUnitFailure, summarize } from "../../unit/plan/summary.ts";
+import {
+  appendVerdict,
+  applierQuestion,
+  describeSummary,
+  describeUnexpectedVerdict,
+  explainUncheckedObject,
+  getPlaceName,
+  listVerdictLines,
+  needsApplierChoice,
+} from "../../unit/plan/verdicts.ts";
+
+export interface PlanStatus extends StatusBarState {
+  /** The status text without the cluster's name, such as "2 apply conflicts". Present only if some of the result is known. */
+  readonly verdict?: string;
+}
+
+export const iconsByUrgency: readonly StatusIcon[] = [
+  "dataLoss",
+  "fails",
+  "question",
+  "changes",
+  "unreachable",
+  "notConnected",
+  "information",
+  "unchanged",
+];
+
+export function rankIcon({ icon }: StatusBarState): number {
+  return iconsByUrgency.indexOf(icon);
+}
+
+const iconByOutcome: Readonly<Record<PlanAction, StatusIcon>> = {
+  fail: "fails",
+  delete: "changes",
+  replace: "changes",
+  update: "changes",
+  create: "changes",
+  notChecked: "information",
+  unchanged: "unchanged",
+  outOfScope: "information",
+};
+
+/** `deletionText` describes the objects that the apply deletes, if there are any. */
+export function describePlanStatus(plans: readonly Plan[], deletionText?: string): PlanStatus {
+  const summary = summarize(plans);
+  const { outcome, counts } = summary;
+  const objects = plans.flatMap((plan) => plan.objects);
+  const loss = findDataLoss(plans);
+  const verdict =
+    loss === undefined
+      ? appendVerdict(describeSummary(summary), plans)
+      : describeDataLoss(loss).replace(/^./, (first) => first.toLowerCase());
+  // An Application that stays OutOfSync gets no tick.
+  const icon = outcome === "unchanged" && describeUnexpectedVerdict(plans) !== "" ? "information" : iconByOutcome[outcome];
+  const leadingObjects = objects.filter(({ action, live }) => action === outcome && live !== undefined && "source" in live);
+  const places = listDistinct((leadingObjects.length > 0 ? leadingObjects : objects).map(getPlaceName));
+  const appliers = listDistinct(objects.map(({ appliedBy }) => appliedBy));
+  // The line on which a unit fails may be in a file that is not open.
+  const failure = plans.flatMap(({ findings }) => findings).find(isUnitFailure);
+  const detail =
+    (failure && composeFindingHeadline(failure)) ??
+    deletionText ??
+    describeMostCommonReason(plans, objects) ??
+    plans[0]?.warnings[0] ??
+    describeProgress(objects);
+  const lines = [
+    "Read-only: never applies anything",
+    appliers.length === 0 ? [] : `Applied ${formatList(appliers, 2)}`,
+    listVerdictLines(plans),
+    detail ?? [],
+  ];
+  const obstacle = outcome === "fail" || loss !== undefined ? undefined : findObstacle(objects, outcome === "notChecked");
+  const hasVerdict = obstacle?.text === undefined && (loss !== undefined || outcome !== "notChecked" || counts.unchanged > 0);
+  return {
+    icon: loss === undefined ? (obstacle?.icon ?? icon) : "dataLoss",
+    text: toSanitizedLine(obstacle?.text ?? [verdict, ...(places.length === 1 ? places : [])].join(" · ")),
+    tooltip: lines.flat().map(toSanitizedLine).join("\n"),
+    ...(hasVerdict && { verdict }),
+    ...(objects.some(({ canMigrate }) => canMigrate) && { canMove: true }),
+  };
+}
+
+function listDistinct(texts: readonly (string | undefined)[]): readonly string[] {
+  return [...new Set(texts)].filter((text) => text !== undefined);
+}
+
+/** What keeps objects from being checked, if the user can remove it. Only a question is more urgent than a predicted change. */
+function findObstacle(objects: readonly PlannedObject[], isMostUrgent: boolean): { icon: StatusIcon; text?: string } | undefined {
+  if (objects.some(needsApplierChoice)) return { icon: "question", text: applierQuestion };
+  if (!isMostUrgent) return undefined;
+  if (objects.length > 0 && objects.every(({ notChecked }) => notChecked?.cause === "other-target"))
+    return { icon: "information", text: "not checked: for another cluster" };
+  const uncheckedObjects = objects.filter(({ action }) => action === "notChecked");
+  for (const object of uncheckedObjects) {
+    const text = describeClusterFailure(object);
+    if (text !== undefined) return { icon: "unreachable", text };
+  }
+  for (const { live } of uncheckedObjects) {
+    if (live?.state === "untrusted") return { icon: "notConnected", text: "workspace not trusted" };
+    if (live?.state === "off") return { icon: "notConnected", ...(live.connect && { text: `not connected · ${live.connect.context}` }) };
+  }
+  const isReading = objects.length > 0 && objects.every(({ live }) => live?.state === "pending");
+  return isReading ? { icon: "information", text: "reading the live object" } : undefined;
+}
+
+function describeClusterFailure(object: PlannedObject): string | undefined {
+  const [{ live }, context] = [object, getPlaceName(object)];
+  switch (live?.state === "live" ? live.stale?.state : live?.state) {
+    case "unreachable":
+      return `${context} unreachable`;
+    case "slow":
+      return `${context} doesn't answer`;
+    case "signedOut":
+      return `signed out of ${context}`;
+    case "denied":
+      return `no access to ${context}`;
+    default:
+      return undefined;
+  }
+}
+
+/** Describes progress in a long file, whose objects are not all read at once. */
+function describeProgress(objects: readonly PlannedObject[]): string | undefined {
+  const checkedCount = objects.filter(({ live }) => live?.state !== "pending").length;
+  return checkedCount === 0 || checkedCount === objects.length ? undefined : `${checkedCount} of ${objects.length} objects checked so far`;
+}
+
+/** Describes the most common reason why objects were not checked, such as "35 objects: connection refused", or else the first gap. */
+function describeMostCommonReason(plans: readonly Plan[], objects: readonly PlannedObject[]): string | undefined {
+  const { text, count } = findMostCommonString(objects.map(explainMissingResult).filter((reason) => reason !== undefined));
+  if (count > 0) return pluralize(objects.length, text, `${formatCount(count, "object")}: ${text}`);
+  const [gap] = plans.flatMap(({ gaps, leftOut }) => [...gaps, ...leftOut.filter(({ broken }) => broken)]);
+  if (gap !== undefined) return `Not checked: ${gap.reason}`;
+  const needsRelease = objects.some(({ release, live }) => release?.isKnown === false && live?.state === "live");
+  return needsRelease ? "Helm's last release isn't read: it may remove more. Click to read it" : undefined;
+}
+
+function explainMissingResult(object: PlannedObject): string | undefined {
+  const { action, live } = object;
+  // The status text already says that the cluster is not connected, or that it is being read.
+  if (action === "outOfScope" || live?.state === "pending" || (live?.state === "off" && live.connect !== undefined)) return undefined;
+  return live !== undefined && "message" in live && object.unnamed === undefined ? live.message : explainUncheckedObject(object);
+}

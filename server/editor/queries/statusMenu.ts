@@ -1,0 +1,181 @@
+/** The menu of the status bar item. */
+
+import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
+import type { ApplierChoice, ApplierMenuRow, ClusterMenuRow, NamespaceMenuRow, StatusMenu } from "../../../shared/messages.ts";
+import { composeShortHeadline } from "../../../shared/ownership/finding.ts";
+import { getApplyMethod, mayApplyManifests } from "../../../shared/ownership/managers.ts";
+import { isAppliedClientSide } from "../../../shared/ownership/migration.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { describeLiveSource, describeNamespaceOrigin, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { listObjects } from "../../unit/analysis/fileObjects.ts";
+import type { ClusterTarget } from "../../io/cluster/ports.ts";
+import { isComparedWithLive } from "../../unit/openFiles/documentCache.ts";
+import type { LocatedObject, OpenFile } from "../../unit/openFiles/openFile.ts";
+import { describeApplier } from "../../checks/printers/applierText.ts";
+import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
+import { findHelmReleaseOfObject } from "../../unit/liveState/releases.ts";
+import type { LiveStatus, Plan } from "../../unit/types/plan.ts";
+import { needsApplierChoice } from "../../unit/plan/verdicts.ts";
+import { listBuilds, type UnitBuild } from "../../unit/builds/fileUnits.ts";
+import { locateObjectSource } from "../../unit/builds/sourceLocations.ts";
+import { listFindingsForEditor } from "../../unit/plan/listedFindings.ts";
+import { toFileLocation, toUri } from "../../unit/plan/viewIds.ts";
+import type { QueryContext } from "../../unit/queries/context.ts";
+import { outlineFileUnits, planOpenFile } from "../../unit/queries/plans.ts";
+import { describeFileStatus, listUnitStatuses, needsHelmReleaseChoice } from "./unitStatus.ts";
+
+export async function buildStatusMenu(context: QueryContext, file: OpenFile, offset: number): Promise<StatusMenu> {
+  const { builds, sources } = context;
+  const [build, plans] = [builds.getBuild(file), planOpenFile(context, file)];
+  const [candidate] = listBuilds(builds.listUnits(file), "candidate");
+  const appliedFile = build?.file ?? file;
+  const objectAtCursor = candidate ? undefined : context.findObjectPositionAt(file, offset)?.object;
+  const object = chooseMenuObject(context, appliedFile, plans, objectAtCursor);
+  const snapshot = object && context.analysis.getSnapshot(object);
+  const icon = describeFileStatus(context, file)?.icon;
+  const { target, path } = appliedFile;
+  const rules = path === undefined ? undefined : sources.files.getRules(path);
+  const { live } = snapshot ?? {};
+  const readableRelease = snapshot && findHelmReleaseOfObject(snapshot);
+  const release = readableRelease && { name: readableRelease.name, namespace: readableRelease.namespace, isKnown: readableRelease.isKnown };
+  const isFresh = live?.state === "absent" || (live?.state === "live" && live.stale === undefined);
+  // A shared base or a values file may have no object of its own, but its findings still come from a comparison.
+  const liveStates = plans.flatMap(({ objects }) => objects.flatMap((planned) => planned.live ?? []));
+  const comparedLive = live ?? liveStates.find((state) => "source" in state) ?? liveStates[0];
+  return {
+    ...(icon === "question" && { opensAt: snapshot === undefined ? "overlay" : "appliedBy" }),
+    ...((icon === "unreachable" || icon === "notConnected") && { opensAt: "comparedWith" }),
+    ...(candidate && builds.listOverlayPaths(file).length > 1 && { opensAt: "overlay" }),
+    ...(needsHelmReleaseChoice(context, file) && { opensAt: "release" }),
+    ...(rules && { ruleFile: rules.file }),
+    ...(build && { partOf: build.path }),
+    ...(snapshot && { appliedBy: buildAppliedByRow(snapshot, findManagerComment(file, build, object), rules) }),
+    ...(release && live?.state === "live" && live.source.from === "cluster" && { release }),
+    ...listOverlayChoices(context, file),
+    ...listStatusMenuErrors(plans),
+    comparedWith: {
+      text: toSanitizedLine(describeComparisonTarget(comparedLive, snapshot !== undefined)),
+      ...findKubeContext(comparedLive),
+      contexts: await sources.clusters.listContexts(target),
+      insteadOf: target.insteadOf ?? target.context ?? "",
+      isChosen: target.insteadOf !== undefined,
+      ...(snapshot && omitsNamespace(snapshot) && { namespace: buildNamespaceRow(snapshot, target, rules) }),
+    },
+    canCheck: isFresh && live.source.from === "cluster" && snapshot?.applier.decided === true && snapshot.applier.with === "server-side",
+    hasLive: live?.state === "live" || live?.state === "ownersUnknown",
+    canMove: live?.state === "live" && isAppliedClientSide(live.live),
+    canConnect: comparedLive?.state === "off" && comparedLive.connect !== undefined,
+  };
+}
+
+/** Picks the object whose applier the user must choose, else the one at the cursor, else the first. */
+function chooseMenuObject(
+  { analysis }: QueryContext,
+  file: OpenFile,
+  [plan]: readonly Plan[],
+  objectAtCursor: LocatedObject | undefined,
+): LocatedObject | undefined {
+  const comparedObjects = listObjects(analysis, file).filter(({ summary }) => isComparedWithLive(summary, file.role));
+  const undecidedKey = plan?.objects.find(needsApplierChoice)?.object;
+  return comparedObjects.find(({ summary }) => summary.key === undecidedKey) ?? objectAtCursor ?? comparedObjects[0];
+}
+
+function listOverlayChoices(context: QueryContext, file: OpenFile): Pick<StatusMenu, "overlays"> {
+  const { builds } = context;
+  const candidates = outlineFileUnits(context, file).filter(({ relation }) => relation === "candidate");
+  const statuses = listUnitStatuses(context, file, candidates);
+  const overlays = builds.listOverlayPaths(file).map((path) => {
+    const status = statuses.find(({ build }) => build?.chosen === path);
+    return { path, isNow: path === builds.getBuild(file)?.chosen, ...(status && { would: status.text }) };
+  });
+  return overlays.length > 1 ? { overlays } : {};
+}
+
+/** The most errors that the status bar menu lists. The Problems panel shows all of them. */
+const maxMenuErrors = 20;
+
+function listStatusMenuErrors(plans: readonly Plan[]): Pick<StatusMenu, "errors" | "errorCount"> {
+  const allErrors = plans.flatMap((plan) =>
+    listFindingsForEditor(plan)
+      .filter(({ severity }) => severity === "error")
+      .map((finding) => ({ plan, finding })),
+  );
+  const errors = allErrors.slice(0, maxMenuErrors).map(({ plan, finding }) => {
+    const { uri, range } = toFileLocation(plan, finding);
+    const unitPrefix = plans.length > 1 ? `${plan.unit.name}: ` : "";
+    return { message: toSanitizedLine(unitPrefix + composeShortHeadline(finding)), uri, position: range.start };
+  });
+  return { errors, errorCount: allErrors.length };
+}
+
+/** Returns the text that follows "Applied by". */
+function describeAppliedBy(applier: Parameters<typeof describeApplier>[0]): string {
+  return describeApplier(applier).replace(/^by /, "");
+}
+
+function buildAppliedByRow(
+  { applier, live }: Snapshot,
+  comment: ApplierMenuRow["comment"],
+  rules: ResolvedProjectConfig | undefined,
+): ApplierMenuRow {
+  return {
+    text: toSanitizedLine(applier.decided ? describeAppliedBy(applier) : applier.isExempt ? "nobody" : "not known"),
+    evidence: toSanitizedLine(applier.evidence),
+    choices: listApplierChoices(live),
+    isSetByProjectConfig: rules?.manager !== undefined,
+    comment,
+  };
+}
+
+/** Finds the comment that names the field manager. That of a rendered object is in the file that declares the object. */
+function findManagerComment(file: OpenFile, build: UnitBuild | undefined, object: LocatedObject): ApplierMenuRow["comment"] {
+  const path = build && locateObjectSource(build, build.file.parts.indexOf(object.yamlDocument)).file;
+  const [uri, text] =
+    path === undefined || path === file.path ? [file.uri, file.text] : [toUri(path), build?.rendering.files.get(path) ?? ""];
+  const offset = text.search(/^#[ \t]*field-manager:/m);
+  return offset < 0 ? undefined : { uri, position: { line: createLineIndex(text).positionAt(offset).line, character: 0 } };
+}
+
+/** Whether a namespaced object omits its namespace, so that the user can choose one. */
+function omitsNamespace({ object, kind }: Snapshot): boolean {
+  return kind.namespaced && object.namespace === undefined;
+}
+
+function buildNamespaceRow({ live }: Snapshot, { namespace }: ClusterTarget, rules: ResolvedProjectConfig | undefined): NamespaceMenuRow {
+  const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
+  const text = source?.namespace === undefined ? (namespace ?? "") : `${source.namespace} (${describeNamespaceOrigin(source)})`;
+  return { name: source?.namespace ?? namespace ?? "", text: toSanitizedLine(text), isSetByProjectConfig: rules?.namespace !== undefined };
+}
+
+/** Lists candidate appliers: the object's field managers, most fields first, then kubectl. */
+function listApplierChoices(live: Snapshot["live"]): ApplierMenuRow["choices"] {
+  const entries =
+    live.state === "live"
+      ? live.live.managedFields.filter(({ subresource, manager }) => subresource === "" && mayApplyManifests(manager))
+      : [];
+  const liveManagerChoices = entries.map(({ manager, operation }): ApplierChoice => {
+    const applyWith = operation === "Apply" ? "server-side" : getApplyMethod(manager);
+    return { manager, applyWith, text: toSanitizedLine(describeAppliedBy({ manager, with: applyWith })), detail: "seen on the object" };
+  });
+  const kubectlChoices: readonly ApplierChoice[] = [
+    { manager: "kubectl", applyWith: "server-side", text: "server-side as kubectl", detail: "kubectl apply --server-side" },
+    { manager: "kubectl-client-side-apply", applyWith: "client-side", text: "client-side by kubectl", detail: "kubectl apply" },
+  ];
+  const choices = [...liveManagerChoices, ...kubectlChoices];
+  return choices.filter((choice, index) => choices.findIndex(({ text }) => text === choice.text) === index);
+}
+
+function findKubeContext(live: LiveStatus | undefined): Pick<ClusterMenuRow, "context"> {
+  if (live?.state === "off" && live.connect !== undefined) return { context: live.connect.context };
+  return live !== undefined && "source" in live && live.source.from === "cluster" ? { context: live.source.context } : {};
+}
+
+/** Names the cluster or saved file. The namespace is left out if the file's overlays may each have their own. */
+function describeComparisonTarget(live: LiveStatus | undefined, hasOneNamespace: boolean): string {
+  if (live?.state === "off" && live.connect !== undefined) return `${live.connect.context} (not connected)`;
+  if (live === undefined || !("source" in live)) return "no cluster yet";
+  if (live.source.from === "file") return describeLiveSource(live.source);
+  const { context, namespace, namespaceAssumed } = live.source;
+  if (namespace === undefined || !hasOneNamespace) return context;
+  return `${context} / ${namespace}${namespaceAssumed ? ` (${describeNamespaceOrigin(live.source)})` : ""}`;
+}

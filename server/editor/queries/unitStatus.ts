@@ -1,0 +1,160 @@
+/** The status of everything that is applied with an open file: its unit or each overlay that may apply it, and what it configures. */
+
+import path from "node:path";
+import type { StatusBarState } from "../../../shared/messages.ts";
+import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import type { OpenFile } from "../../unit/openFiles/openFile.ts";
+import { isLiveDumpWithoutFindings } from "../../unit/liveState/dumps.ts";
+import { estimatedRemovalsNote } from "../../unit/plan/planFile.ts";
+import { formatNotChecked, listSkippedDocuments } from "../../unit/plan/skipping.ts";
+import { summarize } from "../../unit/plan/summary.ts";
+import { getUnitName, prefixUnitName } from "../../unit/plan/verdicts.ts";
+import { findUnitProblem, isOwnUnit } from "../../unit/builds/fileUnits.ts";
+import type { QueryContext } from "../../unit/queries/context.ts";
+import { outlineFileUnits, type PlannedFileUnit } from "../../unit/queries/plans.ts";
+import { describePlanStatus, iconsByUrgency, type PlanStatus, rankIcon } from "./statusItem.ts";
+
+interface UnitStatus extends PlanStatus, PlannedFileUnit {
+  /** The text, prefixed with the unit's name. */
+  readonly label: string;
+}
+
+const maxOverlaysInText = 2;
+
+export function describeFileStatus(context: QueryContext, file: OpenFile): StatusBarState | undefined {
+  if (needsHelmReleaseChoice(context, file)) return releaseNeededStatus;
+  const units = outlineFileUnits(context, file);
+  const fileStatus = combineUnitStatuses(context, file, units);
+  if (fileStatus === undefined) return undefined;
+  const { icon, text, tooltip, canMove, verdict } = fileStatus;
+  const isIndexIncomplete = verdict !== undefined && context.builds.listUnits(file).some(({ relation }) => relation === "unindexed");
+  const notes = context.builds.getBuild(file)?.release === undefined ? [] : units.flatMap(({ plan }) => plan.notes ?? []);
+  // The tooltip has its own words for the unread release.
+  const note = notes.find((text) => text !== estimatedRemovalsNote);
+  return {
+    icon,
+    text: isIndexIncomplete ? `${text} · overlays may be missing` : text,
+    tooltip: note === undefined ? tooltip : `${tooltip}\nNote: ${toSanitizedLine(note)}`,
+    ...(canMove && { canMove }),
+  };
+}
+
+/** Whether this is a chart's file, or looks like a values file, and no release is known for it. */
+export function needsHelmReleaseChoice({ builds, sources }: QueryContext, file: OpenFile): boolean {
+  if (builds.isBuildSource(file)) return false;
+  if (["chart", "values", "template"].includes(file.role.kind)) return true;
+  const hasValuesFileName = /values[\w.-]{0,100}\.ya?ml$/.test(path.basename(file.path ?? ""));
+  return (
+    hasValuesFileName &&
+    file.role.kind === "manifest" &&
+    file.parts.every((yamlDocument) => sources.documentCache.summary(yamlDocument).kind === "other")
+  );
+}
+
+const releaseNeededStatus: StatusBarState = {
+  icon: "information",
+  text: "not checked: choose a Helm release",
+  tooltip: "Not checked yet: click to choose the Helm release, which is saved in .field-ownership.yaml",
+};
+
+/** Lists the status of each unit, most urgent first. */
+export function listUnitStatuses(context: QueryContext, file: OpenFile, units: readonly PlannedFileUnit[]): readonly UnitStatus[] {
+  const statuses = units.map((unit) => {
+    const status = describePlanStatus([unit.plan], context.sources.pruning.describeDeletions(unit.build?.file ?? file));
+    return { ...unit, ...status, label: toSanitizedLine(prefixUnitName(getUnitName(unit.plan), status.text)) };
+  });
+  return statuses.sort((a, b) => rankIcon(a) - rankIcon(b));
+}
+
+function combineUnitStatuses(context: QueryContext, file: OpenFile, units: readonly PlannedFileUnit[]): PlanStatus | undefined {
+  const [ownUnits, otherUnits] = [units.filter(isOwnUnit), units.filter((unit) => !isOwnUnit(unit))];
+  const otherStatuses = listUnitStatuses(context, file, otherUnits);
+  const affectedUnits = otherStatuses.filter(({ icon }) => icon === "dataLoss" || icon === "fails" || icon === "changes");
+  const unaffectedUnits = otherUnits.filter(({ plan }) => !affectedUnits.some((unit) => unit.plan === plan));
+  const ownStatus =
+    ownUnits.length > 1
+      ? combineOverlayStatuses(context, file, ownUnits, otherStatuses)
+      : describeOwnUnit(context, file, [...ownUnits, ...unaffectedUnits]);
+  // What a HelmRelease or Application does to its unit matters more than the change to the resource itself.
+  const [urgentUnit, ...furtherUnits] = affectedUnits;
+  const isOwnFirst = ownStatus !== undefined && ownStatus.icon !== "changes" && rankIcon(ownStatus) <= rankIcon(urgentUnit ?? ownStatus);
+  if (urgentUnit === undefined || isOwnFirst) return ownStatus;
+  const { notChecked } = summarize(units.flatMap(({ plan }) => (plan === urgentUnit.plan ? [] : plan))).counts;
+  const extras = [furtherUnits.length > 0 ? `${furtherUnits.length} more` : [], notChecked > 0 ? `${notChecked} not checked` : []];
+  return {
+    ...ownStatus,
+    ...urgentUnit,
+    text: [urgentUnit.label, ...extras.flat()].join(" · "),
+    tooltip: furtherUnits.length === 0 ? urgentUnit.tooltip : affectedUnits.map(({ label }) => label).join("\n"),
+  };
+}
+
+/** The status of the unit that applies the file. `units` starts with it, and goes on with those that can only withhold a tick. */
+function describeOwnUnit(context: QueryContext, file: OpenFile, units: readonly PlannedFileUnit[]): PlanStatus | undefined {
+  const [ownUnit] = units;
+  if (ownUnit === undefined) return undefined;
+  const { plan, build } = ownUnit;
+  if (plan.objects.every(({ notChecked }) => notChecked?.cause === "invalid-input") && summarize([plan]).outcome !== "fail") {
+    const skipStatus = explainSkippedFile(context, build?.file ?? file);
+    // Most YAML files have nothing to do with Kubernetes, and get no status.
+    if (skipStatus !== undefined || (build === undefined && units.length === 1 && plan.objects.length === 0)) return skipStatus;
+  }
+  const plans = units.map((unit) => unit.plan);
+  const status = describePlanStatus(plans, context.sources.pruning.describeDeletions(build?.file ?? file));
+  if (status.icon === "unchanged" || status.icon === "dataLoss" || status.verdict === undefined) return status;
+  // The counts cover the whole unit and not only this file.
+  return { ...status, text: toSanitizedLine(prefixUnitName(getUnitName(plan), status.text)) };
+}
+
+function combineOverlayStatuses(
+  context: QueryContext,
+  file: OpenFile,
+  candidates: readonly PlannedFileUnit[],
+  otherStatuses: readonly UnitStatus[],
+): PlanStatus | undefined {
+  const overlays = listUnitStatuses(context, file, candidates);
+  if (overlays.every(({ verdict }) => verdict === undefined)) return explainSkippedFile(context, file);
+  const statuses = [...overlays, ...otherStatuses.filter(({ plan }) => summarize([plan]).outcome === "notChecked")];
+  const labels = statuses.slice(0, maxOverlaysInText).map(({ plan, verdict = "not checked" }) => `${plan.unit.name}: ${verdict}`);
+  const text = toSanitizedLine(
+    [...labels, ...(statuses.length > labels.length ? [`${statuses.length - labels.length} more`] : [])].join(" · "),
+  );
+  return {
+    icon: iconsByUrgency.find((icon) => statuses.some((status) => status.icon === icon)) ?? "information",
+    text,
+    verdict: text,
+    ...(overlays.some(({ canMove, relation }) => canMove && relation === "applies") && { canMove: true }),
+    tooltip: statuses.map(({ label }) => label).join("\n"),
+  };
+}
+
+/** Explains why a file that looks like Kubernetes manifests is not checked. */
+function explainSkippedFile({ sources: { documentCache, live }, builds }: QueryContext, file: OpenFile): StatusBarState | undefined {
+  const problem = findUnitProblem(builds.listUnits(file));
+  const needsOverlayChoice = problem !== undefined && builds.listOverlayPaths(file).length > 1;
+  for (const yamlDocument of file.parts) {
+    const { kind, objects } = documentCache.summary(yamlDocument);
+    if (kind === "other" || kind === "empty") continue;
+    if (kind === "objects" && objects.some((object) => isLiveDumpWithoutFindings(live, file, object)))
+      return { icon: "information", text: "live object", tooltip: "A live object: hovers show who set its fields" };
+    const [skippedDocument] = listSkippedDocuments({ documentCache, live }, file, yamlDocument, problem);
+    if (needsOverlayChoice && skippedDocument !== undefined)
+      return { icon: "question", text: "choose an overlay", tooltip: toSanitizedLine(formatNotChecked(skippedDocument.reason)) };
+    if (skippedDocument === undefined || !yamlDocument.text.includes("apiVersion")) continue;
+    const tooltip = toSanitizedLine(formatNotChecked(skippedDocument.reason));
+    if (file.role.kind === "misconfigured") return { icon: "fails", text: ".field-ownership.yaml is broken", tooltip };
+    const text = kind === "objects" || file.role.kind === "template" ? "not checked" : labelByDocumentKind[kind];
+    return { icon: "information", text, tooltip };
+  }
+  // A values file contains no objects, so the loop above cannot report why it was not rendered.
+  const isUnexplained = problem !== undefined && file.role.kind !== "kustomization";
+  return isUnexplained ? { icon: "information", text: "not checked", tooltip: toSanitizedLine(formatNotChecked(problem)) } : undefined;
+}
+
+/** Short labels for the status bar. */
+const labelByDocumentKind = {
+  template: "template: render first",
+  encrypted: "encrypted",
+  broken: "does not parse",
+  tooLarge: "too large to check",
+} as const;

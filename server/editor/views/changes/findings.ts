@@ -1,0 +1,122 @@
+/** Combines an open file's own findings, which are ready at once, with those of the plan of the user's changes, which knows more. */
+
+import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
+import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
+import { type Range, rangesTouch, shiftRange } from "../../../../shared/manifest/model.ts";
+import { getObjectId } from "../../../repository/deployers/objectId.ts";
+import type { Plan, PlanFinding } from "../../../unit/types/plan.ts";
+import type { ShownFinding } from "../../../unit/types/session.ts";
+import { foldProblems } from "../../../unit/plan/foldProblems.ts";
+import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
+import { undeployedFile } from "../../../checks/rules/deployment/undeployedFile.ts";
+import { unusedFile } from "../../../checks/rules/deployment/unusedFile.ts";
+import { removesObject } from "../../../checks/rules/removals/removesObject.ts";
+import { hasIgnoreComment } from "../../../checks/rules/suppression.ts";
+import { serverWarning } from "../../../checks/rules/validity/serverWarning.ts";
+import { listFindingsForEditor, listOccurrences } from "../../../unit/plan/listedFindings.ts";
+import { getViewFindingId, toUri } from "../../../unit/plan/viewIds.ts";
+
+/** How the plan revises the findings of a text. */
+export interface FindingRevision {
+  readonly text: string;
+  readonly added: readonly ShownFinding[];
+  /** The own findings that the plan words or locates otherwise, or that do not hold in the commit, by `identifyFinding`. */
+  readonly overruled: ReadonlySet<string>;
+}
+
+type AnyFinding = ShownFinding | PlanFinding;
+
+export function identifyFinding(finding: AnyFinding): string {
+  return `${finding.unitName} ${identifyInUnit(finding)}`;
+}
+
+function identifyInUnit(finding: AnyFinding): string {
+  return `${finding.object && getObjectId(finding.object)} ${getViewFindingId(finding)}`;
+}
+
+/** An open file adds the folder to the name of a unit that several clusters have. */
+function mayBeOfUnit({ unitName }: ShownFinding, { unit }: Plan): boolean {
+  return unitName === undefined || unitName === unit.name || unitName.startsWith(`${unit.name} (`);
+}
+
+const listPlannedFindings = memoize((plans: readonly Plan[]) =>
+  foldProblems(plans).flatMap((plan) => listFindingsForEditor(plan).map((finding) => ({ plan, finding }))),
+);
+
+export function reviseFindings(ownFindings: readonly ShownFinding[], plans: readonly Plan[], file: string, text: string): FindingRevision {
+  const readingPlans = plans.filter(({ texts, unit }) => texts.files.includes(file) || unit.declaredAt.file === file);
+  const planned = listPlannedFindings(plans);
+  const listed = new Set(planned.map(({ finding }) => finding));
+  const twinsById = groupBy(listOccurrences(readingPlans), ({ finding }) => identifyInUnit(finding));
+  const isIgnoredAtCause = ({ code, range }: ShownFinding): boolean => readingPlans.length > 0 && hasIgnoreComment(text, code, range);
+  const shown = new Set<PlanFinding>();
+  const overruled = new Set<string>();
+  for (const own of ownFindings) {
+    const twins = twinsById.get(identifyInUnit(own))?.filter(({ plan }) => mayBeOfUnit(own, plan)) ?? [];
+    const isNote = own.severity === "information" || own.severity === "hint";
+    const same = twins.find(({ finding }) => (isNote || listed.has(finding)) && isSameFinding(own, finding, file));
+    if (same !== undefined) shown.add(same.finding);
+    else if (twins.length > 0 || isDecidedByCommit(own, readingPlans) || isIgnoredAtCause(own)) overruled.add(identifyFinding(own));
+  }
+  const keptFindings = ownFindings.filter((own) => !overruled.has(identifyFinding(own)));
+  const isSaid = (finding: PlanFinding): boolean =>
+    shown.has(finding) ||
+    (finding.code === unusedFile.code && keptFindings.some(({ code }) => code === undeployedFile.code)) ||
+    (finding.object === undefined && keptFindings.some(({ range, severity }) => severity === "error" && rangesTouch(range, finding.range)));
+  const added = planned.flatMap(({ plan, finding }) => (finding.file === file && !isSaid(finding) ? toShownFinding(finding, plan) : []));
+  return { text, added, overruled };
+}
+
+/** The advice may differ, since only the open file knows which fixes it offers. */
+function isSameFinding(own: ShownFinding, finding: PlanFinding, file: string): boolean {
+  const fields = ["severity", "verdict", "detail", "isDeferred"] as const;
+  return finding.file === file && rangesTouch(own.range, finding.range) && fields.every((field) => own[field] === finding[field]);
+}
+
+/** Whether the other units decide what becomes of the finding's object. Otherwise the open file may know more, such as a release that the user had read. */
+function isDecidedByCommit(own: ShownFinding, plans: readonly Plan[]): boolean {
+  // Only the open file has the answer of a dry run.
+  if (own.code === serverWarning.code) return false;
+  const unitPlans = plans.filter((plan) => mayBeOfUnit(own, plan));
+  const objectId = own.object && getObjectId(own.object);
+  const isOverruledBy = (plan: Plan): boolean => {
+    if (isForOtherCluster(plan)) return true;
+    const planned = plan.objects.find(({ object }) => getObjectId(object) === objectId);
+    if (planned === undefined) return own.code === removesObject.code && plan.gaps.length === 0;
+    return (
+      own.severity !== "information" &&
+      own.severity !== "hint" &&
+      planned.notChecked === undefined &&
+      plan.unit.deployer !== undefined &&
+      planned.release?.isKnown !== false
+    );
+  };
+  return unitPlans.length > 0 && unitPlans.every(isOverruledBy);
+}
+
+export function toShownFinding({ file, related, ...finding }: PlanFinding, { texts }: Plan): ShownFinding {
+  const locations = related.map(({ message, file: otherFile, range }) => {
+    if (otherFile === file) return { message, range };
+    return { message, range, uri: toUri(otherFile), positionAt: (offset: number) => texts.positionAt(otherFile, offset) };
+  });
+  const { object } = finding;
+  return object === undefined
+    ? { ...finding, object, related: locations }
+    : { ...finding, object, related: locations, document: -1, item: finding.range.start };
+}
+
+/** Moves the added findings along with an edit, so that they do not flicker until the next plan. One that the edit touches is dropped. */
+export function followEdit(revision: FindingRevision, text: string): FindingRevision {
+  const { text: oldText } = revision;
+  if (oldText === text || revision.added.length === 0) return revision;
+  const [edit, shift] = [computeSpanningEdit(oldText, text).range, text.length - oldText.length];
+  const move = (range: Range): Range => (range.start < edit.start ? range : shiftRange(range, shift));
+  const added = revision.added
+    .filter(({ range }) => !rangesTouch(range, edit))
+    .map((finding) => ({
+      ...finding,
+      range: move(finding.range),
+      related: finding.related.map((location) => (location.uri === undefined ? { ...location, range: move(location.range) } : location)),
+    }));
+  return { ...revision, text, added };
+}

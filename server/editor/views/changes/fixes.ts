@@ -1,0 +1,30 @@
+/** The quick fixes of the findings that only the plan of the user's changes has. */
+import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
+import type { Plan } from "../../../unit/types/plan.ts";
+import type { LocatedFix } from "../../../unit/types/session.ts";
+import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
+import { toShownFinding } from "./findings.ts";
+
+/** `plans` must be current. `ownFixes` are those of the open file, which come first and are not repeated. */
+export function addPlannedFixes(
+  ownFixes: readonly LocatedFix[],
+  plans: readonly Plan[],
+  { file, version }: { readonly file: string; readonly version: number },
+  range: Range,
+): readonly LocatedFix[] {
+  const fixes = [...ownFixes];
+  for (const { plan, finding } of listOccurrences(plans)) {
+    if (finding.file !== file || !rangesTouch(finding.range, range)) continue;
+    const shown = toShownFinding(finding, plan);
+    const common = { version, preferred: false, findings: shown.object === undefined ? [] : [shown] };
+    for (const { id, title, edits, file: editedFile, text } of finding.fixes ?? []) {
+      const otherFile = editedFile === file || text === undefined ? undefined : { path: editedFile, uri: undefined, text };
+      if ((editedFile === file || otherFile) && !fixes.some((fix) => fix.title === title))
+        fixes.push({ ...common, id, title, edits, ...(otherFile && { otherFile }) });
+    }
+    const { command } = finding;
+    if (command !== undefined && !fixes.some(({ copies }) => copies?.includes(command.line)))
+      fixes.push({ ...common, id: "copy-command", title: `Copy command to ${command.purpose}`, edits: [], copies: command.line });
+  }
+  return fixes;
+}

@@ -1,0 +1,103 @@
+/** The lenses of a file that the user's changes affect: one for each YAML document, with the verdict of all that follows from it. */
+
+import { binarySearch, groupBy } from "../../../../shared/fieldpath/collections.ts";
+import { findDocumentStarts } from "../../../../shared/manifest/documents.ts";
+import type { SourceLocation } from "../../../repository/deployers/applyUnit.ts";
+import type { Plan, PlannedObject } from "../../../unit/types/plan.ts";
+import type { LocatedLens } from "../../../unit/types/session.ts";
+import { describeDataLoss, findDataLoss, losesData } from "../../../unit/plan/dataLoss.ts";
+import { listFindings, rankByUrgency, summarize } from "../../../unit/plan/summary.ts";
+import { appendVerdict, describeObjectVerdict, describeSummary, getUnitName, prefixUnitName } from "../../../unit/plan/verdicts.ts";
+import { agreeOnObjects, isHarm } from "./filePlans.ts";
+
+/** Lenses by the index of their document, which stays the same while the user types in it. */
+export type LensesByDocument = ReadonlyMap<number, readonly LocatedLens[]>;
+
+const checkingTitle = "Checking…";
+
+export function groupByDocument(lenses: readonly LocatedLens[], text: string): LensesByDocument {
+  const findDocument = createDocumentFinder(text);
+  return groupBy(lenses, ({ range }) => findDocument(range.start));
+}
+
+function createDocumentFinder(text: string): (offset: number) => number {
+  const starts = findDocumentStarts(text);
+  return (offset) => binarySearch(1, starts.length, (index) => (starts[index] ?? 0) > offset) - 1;
+}
+
+/** Lists the lenses by the plans of the changes. `ownLenses` stay if `ownPlans` have the same answer, since they also tell of dry runs. */
+export function listChangeLenses(
+  { file, text }: { readonly file: string; readonly text: string },
+  plans: readonly Plan[],
+  ownLenses: readonly LocatedLens[],
+  ownPlans: readonly Plan[],
+): readonly LocatedLens[] {
+  const hasSameAnswer = plans.every((plan) => ownPlans.some((ownPlan) => agreeOnObjects(ownPlan, plan)));
+  const losses = listFindings(plans).filter(losesData);
+  if (hasSameAnswer && losses.length === 0 && ownLenses.length > 0) return ownLenses;
+
+  const findDocument = createDocumentFinder(text);
+  const lensesByDocument = new Map<number, LocatedLens>();
+  const objectStarts = new Map<number, number>();
+  for (const location of [
+    ...plans.flatMap(({ objects }) => objects.filter(({ removal }) => !removal)),
+    ...ownLenses.map(({ range }) => ({ file, range })),
+  ])
+    if (location.file === file) objectStarts.set(findDocument(location.range.start), location.range.start);
+  const documentStarts = findDocumentStarts(text);
+  /** The first verdict of a document is the most urgent. */
+  function add({ range }: Pick<SourceLocation, "range">, plan: Plan | undefined, title: string, planned?: PlannedObject): void {
+    const document = findDocument(range.start);
+    const start = objectStarts.get(document) ?? documentStarts[document] ?? 0;
+    const target = { ...(plan && plan.unit.source.kind !== "files" && { unit: plan.unit.id }), ...(planned && { object: planned.object }) };
+    if (!lensesByDocument.has(document))
+      lensesByDocument.set(document, { range: { start, end: start }, title, opens: "preview", ...target });
+  }
+  const describeUnit = (plan: Plan): string => prefixUnitName(getUnitName(plan), appendVerdict(describeSummary(summarize([plan])), [plan]));
+  const sortedPlans = [...plans].sort((a, b) => rankByUrgency(summarize([a]).outcome) - rankByUrgency(summarize([b]).outcome));
+
+  const ownLosses = losses.filter((finding) => finding.file === file);
+  // A loss that is blamed on another file still follows from this one's unit, and stands at its top.
+  const lossGroups = ownLosses.length > 0 ? groupBy(ownLosses, ({ range }) => findDocument(range.start)) : groupBy(losses, () => 0);
+  for (const [document, group] of lossGroups) {
+    const [loss, start] = [findDataLoss(plans, group), documentStarts[document] ?? 0];
+    const plan = plans.find((candidate) => listFindings([candidate]).includes(group[0]));
+    if (loss !== undefined) add({ range: { start, end: start } }, plan, `⚠ ${describeDataLoss(loss)} · Preview`);
+  }
+  const entries = sortedPlans.flatMap((plan) =>
+    plan.objects.flatMap((planned) => (planned.file === file && !planned.removal ? { plan, planned } : [])),
+  );
+  const describeObject = ({ plan, planned }: (typeof entries)[number]): string =>
+    describeObjectVerdict(planned, [plan, ...sortedPlans.filter((other) => other !== plan)], getUnitName(plan));
+  for (const entry of entries) if (entry.planned.action === "fail") add(entry.planned, entry.plan, describeObject(entry), entry.planned);
+  for (const plan of sortedPlans)
+    for (const finding of listFindings([plan])) if (finding.file === file && isHarm(finding)) add(finding, plan, describeUnit(plan));
+  for (const plan of sortedPlans) {
+    const [{ declaredAt, declaration }, [gap]] = [plan.unit, plan.gaps];
+    if (declaration !== undefined && declaredAt.file === file && summarize([plan]).outcome !== "unchanged")
+      add(declaredAt, plan, describeUnit(plan) + (plan.objects.length === 0 && gap ? ` (${gap.shortReason ?? gap.reason})` : ""));
+  }
+  const deletingPlans = plans.filter((plan) => summarize([plan]).outcome === "delete");
+  for (const { plan, planned } of entries) {
+    // "Would create it" is half of the story for a renamed or generated object.
+    if (planned.action === "create" && deletingPlans.includes(plan)) add(planned, plan, describeUnit(plan));
+    else if (planned.action !== "unchanged") add(planned, plan, describeObject({ plan, planned }), planned);
+  }
+  const [[entry], [urgentPlan]] = [entries, sortedPlans];
+  if (lensesByDocument.size === 0 && entry !== undefined) add(entry.planned, entry.plan, describeObject(entry), entry.planned);
+  if (lensesByDocument.size === 0 && urgentPlan !== undefined)
+    add({ range: { start: 0, end: 0 } }, urgentPlan, `Preview ${describeUnit(urgentPlan)}`);
+  return [...lensesByDocument.values()].sort((a, b) => a.range.start - b.range.start);
+}
+
+/** Keeps the lenses where they were, so that lines do not jump, but takes back their verdicts. A failure of the typed object stands. */
+export function listOutdatedLenses(ownLenses: readonly LocatedLens[], lastLenses: LensesByDocument, text: string): readonly LocatedLens[] {
+  const [ownByDocument, starts] = [groupByDocument(ownLenses, text), findDocumentStarts(text)];
+  const keptLenses = [...lastLenses].flatMap(([document, [lens]]) => {
+    const start = starts[document];
+    if (ownByDocument.has(document) || lens === undefined || start === undefined) return [];
+    const offset = Math.min(Math.max(start, lens.range.start), (starts[document + 1] ?? text.length) - 1);
+    return { ...lens, range: { start: offset, end: offset }, title: checkingTitle };
+  });
+  return [...ownLenses.map((lens) => (lens.isFailure ? lens : { ...lens, title: checkingTitle })), ...keptLenses];
+}

@@ -1,0 +1,203 @@
+/** The Changes view: the verdict, then failures and data loss, then what each unit deletes, replaces, updates and creates. */
+
+import path from "node:path";
+import { groupBy } from "../../../../shared/fieldpath/collections.ts";
+import { composeFindingHeadline, composeShortHeadline } from "../../../../shared/ownership/finding.ts";
+import { formatCount, formatList, toSanitizedLine } from "../../../../shared/ownership/words.ts";
+import type { ChangesTree, OwnershipTreeNode } from "../../../../shared/protocol/units.ts";
+import type { ChangedFile } from "../../../unit/types/changedFiles.ts";
+import type { Changes } from "../../background/model.ts";
+import type { Plan, PlanFinding, PlannedObject, UnappliedChange } from "../../../unit/types/plan.ts";
+import { describeDataLoss, findDataLoss, losesData } from "../../../unit/plan/dataLoss.ts";
+import { isDeferred } from "../../../unit/plan/fate.ts";
+import { foldProblems } from "../../../unit/plan/foldProblems.ts";
+import { describeFileChange, describeOpenChanges, describeUnappliedChange, selectUncountedFiles } from "../../../unit/plan/openChanges.ts";
+import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
+import { actionLabels, formatActionCounts, getStoredKey, rankByUrgency, summarize } from "../../../unit/plan/summary.ts";
+import { appendVerdict, getPlaceName } from "../../../unit/plan/verdicts.ts";
+import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
+import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "../../../unit/plan/viewIds.ts";
+import { buildNotCheckedNodes, createNote } from "../unitTree.ts";
+import { isHarm, listChangePlans } from "./filePlans.ts";
+
+const toolNames: Readonly<Record<string, string>> = { argo: "Argo CD", flux: "Flux", helm: "Helm" };
+
+export function buildChangesTree(changes: Changes): ChangesTree | undefined {
+  const { comparisons, isOutdated } = changes;
+  if (comparisons.length === 0) return undefined;
+  const allPlans = listChangePlans(changes);
+  const plans = allPlans.filter((plan) => !isForOtherCluster(plan));
+  const isSimulated = comparisons.some((comparison) => comparison.isSimulated && comparison.plans.length > 0);
+  const places = isSimulated ? ["no cluster"] : new Set(plans.flatMap(({ objects }) => objects.flatMap((one) => getPlaceName(one) ?? [])));
+  const header = [`since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`, ...[...places].slice(0, 2)].join(" · ");
+  const harms = buildFindingNodes(plans, (finding) => isHarm(finding) && !finding.isPreexisting);
+  const warnings = buildFindingNodes(
+    foldProblems(plans),
+    (finding) => finding.severity === "warning" && !isHarm(finding) && !finding.isPreexisting,
+  );
+  const oldProblems = buildFindingNodes(plans, ({ isPreexisting, severity }) => isPreexisting === true && severity !== "information");
+  const notChecked = [
+    ...comparisons.flatMap(({ problem }) =>
+      problem === undefined ? [] : createNote("problem", "Changes", { description: problem, outcome: "notChecked" }),
+    ),
+    ...comparisons
+      .flatMap(({ skippedFiles = [] }) => skippedFiles)
+      .map(({ file, reason }) => createNote(file, path.basename(file), { description: reason, outcome: "notChecked" })),
+    ...comparisons.flatMap(({ uncheckedFiles }) => selectUncountedFiles(uncheckedFiles)).map(buildFileNode),
+    ...allPlans.flatMap(buildUncheckedNodes),
+  ];
+  const verdict = describeVerdict(changes, plans, notChecked.length);
+  const nodes = [
+    isOutdated ? createNote("verdict", "Checking…", { icon: "checking" }) : verdict,
+    ...harms,
+    ...plans.flatMap(buildUnitNode).sort((a, b) => rankByUrgency(a.outcome ?? "update") - rankByUrgency(b.outcome ?? "update")),
+    ...plans.flatMap(({ unapplied = [] }) => unapplied.map(buildUnappliedNode)),
+    ...createGroup("warnings", formatCount(warnings.length, "warning"), { icon: "warning" }, warnings),
+    ...createGroup(
+      "notChecked",
+      `${notChecked.length} not checked`,
+      { outcome: "notChecked", description: notChecked[0]?.description ?? "" },
+      notChecked,
+    ),
+    ...createGroup("old", `${formatCount(oldProblems.length, "problem")} that the base had`, {}, oldProblems),
+    ...plans.slice(0, isSimulated ? 1 : 0).map((plan) => ({ ...connectNode, source: toFileLocation(plan, plan.unit.declaredAt) })),
+    ...(allPlans.length === 0 && !isOutdated ? [checkWorkspaceNode] : []),
+  ];
+  return { header: toSanitizedLine(header), harmCount: harms.length, nodes: makeIdsUnique(nodes) };
+}
+
+const connectNode = createNote("connect", "Connect to Cluster…", {
+  description: "other managers' fields were not seen",
+  tooltip: "Compared with what the base revision deploys, so other managers' fields were not seen. Click to connect",
+  icon: "connect",
+  runs: "connect",
+});
+const checkWorkspaceNode = createNote("check", "Check Workspace", { description: "plan every unit", icon: "run", runs: "checkWorkspace" });
+
+function createGroup(
+  id: string,
+  label: string,
+  look: Partial<OwnershipTreeNode>,
+  children: readonly OwnershipTreeNode[],
+): readonly OwnershipTreeNode[] {
+  return children.length === 0 ? [] : [createNote(id, label, { ...look, children: makeIdsUnique(children) })];
+}
+
+function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCheckedCount: number): OwnershipTreeNode {
+  if (plans.length === 0 && notCheckedCount > 0) return createNote("verdict", "Not checked", { outcome: "notChecked" });
+  const fileCount = comparisons.reduce((count, { changedFiles }) => count + changedFiles.length, 0);
+  if (plans.length === 0) {
+    const description = fileCount === 0 ? "" : `in ${formatCount(fileCount, "changed file")}`;
+    return createNote("verdict", fileCount === 0 ? "No changes" : "No object changes", { description, outcome: "unchanged" });
+  }
+  const { outcome, counts } = summarize(plans);
+  const shownCounts = { ...counts, unchanged: 0, notChecked: Math.max(counts.notChecked, notCheckedCount) };
+  const uncheckedFiles = comparisons.flatMap((comparison) => comparison.uncheckedFiles ?? []);
+  const openChanges = describeOpenChanges(plans, uncheckedFiles);
+  if (openChanges !== "" && (shownCounts[outcome] === 0 || outcome === "outOfScope"))
+    return createNote("verdict", appendVerdict(openChanges, plans), { outcome: "notChecked" });
+  // The most urgent count is the label, which a narrow view cuts off last.
+  const label =
+    shownCounts[outcome] === 0 || outcome === "outOfScope" ? "No object changes" : `${shownCounts[outcome]} ${actionLabels[outcome]}`;
+  return createNote("verdict", appendVerdict(label, plans), {
+    description: formatActionCounts({ ...shownCounts, ...(outcome !== "outOfScope" && { [outcome]: 0 }) }),
+    outcome: outcome === "unchanged" && notCheckedCount > 0 ? "notChecked" : outcome,
+  });
+}
+
+/** One node for each cause, which is one place in a file. */
+function buildFindingNodes(plans: readonly Plan[], isWanted: (finding: PlanFinding) => boolean): readonly OwnershipTreeNode[] {
+  const entries = listOccurrences(plans).filter(({ finding }) => isWanted(finding));
+  const causes = groupBy(entries, ({ finding }) => `${finding.file} ${finding.range.start} ${losesData(finding)}`);
+  const nodes = [...causes.values()].map((group) => {
+    const [{ plan, finding }] = group;
+    const findings = group.map((entry) => entry.finding);
+    const [source, loss] = [toFileLocation(plan, finding), findDataLoss(plans, findings)];
+    const headline =
+      isHarm(finding) && finding.verdict === "fails"
+        ? `${plan.unit.name} fails: ${composeShortHeadline(finding)}`
+        : composeShortHeadline(finding);
+    return createNote(`${finding.code} ${finding.file}`, loss === undefined ? headline : describeDataLoss(loss), {
+      description: `${path.basename(finding.file)}:${source.range.start.line + 1}`,
+      tooltip: [finding.message, ...findings.slice(1, 5).map(composeFindingHeadline)].map(toSanitizedLine).join("\n"),
+      source,
+      ...(loss === undefined && isHarm(finding) ? { outcome: "fail" } : { icon: "warning" }),
+    });
+  });
+  return nodes.sort((a, b) => Number(a.outcome === "fail") - Number(b.outcome === "fail"));
+}
+
+function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {
+  const { unit, objects } = plan;
+  const changing = objects.filter(({ action, hook }) => rankByUrgency(action) < rankByUrgency("notChecked") && hook?.isCounted !== false);
+  if (changing.length === 0) return [];
+  const children = changing
+    .sort((a, b) => rankByUrgency(a.action) - rankByUrgency(b.action))
+    .map((planned) => buildObjectNode(plan, planned));
+  const { outcome, counts } = summarize([plan]);
+  const summary = appendVerdict(formatActionCounts({ ...counts, unchanged: 0 }), [plan]);
+  return [
+    {
+      id: unit.id,
+      kind: "unit",
+      label: toSanitizedLine(unit.name),
+      description: [toolNames[unit.tool] ?? unit.tool, summary].join(" · "),
+      outcome,
+      target: { uri: toUri(unit.declaredAt.file), unit: unit.id },
+      runs: "preview",
+      children: makeIdsUnique(children),
+    },
+  ];
+}
+
+function buildObjectNode(plan: Plan, planned: PlannedObject): OwnershipTreeNode {
+  const { object, action, fate, notChecked } = planned;
+  const { namespace } = getStoredKey(planned);
+  // The name comes first, since a long kind would push it out of the view.
+  const label = toSanitizedLine([namespace, object.name].filter(Boolean).join("/"));
+  const when = isDeferred(planned) ? "later" : fate?.when === "maybe" ? "maybe" : "";
+  const id = getViewObjectId(object);
+  return {
+    id,
+    kind: "object",
+    label,
+    description: toSanitizedLine([object.kind, notChecked?.reason ?? when].filter(Boolean).join(" · ")),
+    tooltip: toSanitizedLine(`${object.kind} ${label}: ${[actionLabels[action], notChecked?.reason ?? when].filter(Boolean).join(", ")}`),
+    outcome: action,
+    source: toFileLocation(plan, planned),
+    target: { uri: toUri(plan.unit.declaredAt.file), unit: plan.unit.id, object: id },
+    ...(notChecked === undefined && { runs: "preview" }),
+  };
+}
+
+function buildFileNode(changedFile: ChangedFile): OwnershipTreeNode {
+  const { file, change, renamedTo, reason } = changedFile;
+  const description = `${describeFileChange(changedFile, path.basename)} · ${reason}`;
+  const start = { line: 0, character: 0 };
+  return createNote(file, path.basename(file), {
+    description,
+    tooltip: [file, description].map(toSanitizedLine).join("\n"),
+    outcome: "notChecked",
+    ...(change !== "deleted" && { source: { uri: toUri(renamedTo ?? file), range: { start, end: start } } }),
+  });
+}
+
+function buildUnappliedNode(unapplied: UnappliedChange): OwnershipTreeNode {
+  const { object, change } = unapplied;
+  return createNote(`unapplied ${getViewObjectId(object)}`, [object.namespace, object.name].filter(Boolean).join("/"), {
+    description: `${object.kind} · ${change} in the files only`,
+    tooltip: toSanitizedLine(describeUnappliedChange(unapplied)),
+  });
+}
+
+function buildUncheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
+  const label = toSanitizedLine(plan.unit.name);
+  const objects = plan.objects.filter(({ action }) => action === "notChecked").map((planned) => buildObjectNode(plan, planned));
+  const gaps = buildNotCheckedNodes(plan).map((node, index) => ({
+    ...node,
+    label,
+    ...(plan.gaps[index]?.cause === "not-fetched" && { runs: "download" as const }),
+  }));
+  // Another cluster's unit has the same reason for each of its objects.
+  return isForOtherCluster(plan) ? [...gaps, ...objects].slice(0, 1).map((node) => ({ ...node, label })) : [...gaps, ...objects];
+}

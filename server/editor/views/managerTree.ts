@@ -1,0 +1,78 @@
+/**
+ * Builds the lower levels of the Field Ownership tree view: an object's field managers and the fields that each owns, whether or not the
+ * source files set them.
+ */
+
+import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import { equalPaths, field, fieldPath, isAtOrBelow, serializePath } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { isEntryOfApplier } from "../../../shared/ownership/owners.ts";
+import { describeWriteMethod, formatCount, formatShortFieldPath, formatShortValue, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
+import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
+import { listFieldOwners, type OwnedField } from "../../checks/printers/fieldOwners.ts";
+import { isTooLargeToPrint, replaceMaskedSecretValues } from "../../checks/printers/liveObject.ts";
+import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { makeIdsUnique, toFileLocation } from "../../unit/plan/viewIds.ts";
+import { createNote } from "./unitTree.ts";
+
+const maxFieldsPerManager = 500;
+
+export function buildManagerTree(plan: Plan, plannedObject: PlannedObject, target: PreviewTarget): readonly OwnershipTreeNode[] {
+  const { states, applier } = plannedObject;
+  if (states?.before === undefined) return [createNote("note", "The live object is not available")];
+  if (isTooLargeToPrint(states.before.object)) return [createNote("note", "The live object is too large to list")];
+  const fieldsByManager = new Map<ManagedFieldsEntry, OwnedField[]>(states.before.managedFields.map((entry) => [entry, []]));
+  for (const ownedField of listFieldOwners(states.before, states.type)) {
+    for (const entry of ownedField.managers) fieldsByManager.get(entry)?.push(ownedField);
+  }
+  const managerNodes = [...fieldsByManager].map(([entry, fields]): OwnershipTreeNode => {
+    const isApplier = applier !== undefined && isEntryOfApplier({ applier, names: states.names }, entry);
+    const managerId = toSanitizedLine(`${entry.manager} (${describeWriteMethod(entry)})`);
+    const children = fields.slice(0, maxFieldsPerManager).map((ownedField) => buildFieldNode(plan, plannedObject, ownedField, target));
+    if (fields.length > maxFieldsPerManager)
+      children.push({ ...createNote("note", `${fields.length - maxFieldsPerManager} more in the live object`), target, livePath: [] });
+    const errorCount = isApplier ? 0 : children.filter(({ outcome }) => outcome === "fail").length;
+    return {
+      id: managerId,
+      kind: "manager",
+      label: toSanitizedLine(getManagerDisplayName(entry, states.names)),
+      description: [
+        isApplier ? "applies this" : [],
+        errorCount > 0 ? formatCount(errorCount, "error") : [],
+        formatCount(fields.length, "field"),
+        managerId,
+      ]
+        .flat()
+        .join(" · "),
+      isOwn: isApplier,
+      children: makeIdsUnique(children),
+    };
+  });
+  return managerNodes.length === 0 ? [createNote("note", "The live object has no managedFields")] : makeIdsUnique(managerNodes);
+}
+
+function buildFieldNode(
+  plan: Plan,
+  { states, findings, object }: PlannedObject,
+  { path, value }: OwnedField,
+  target: PreviewTarget,
+): OwnershipTreeNode {
+  const error = findings.find((finding) => finding.severity === "error" && equalPaths(finding.path, path));
+  const isSecretData = object.kind === "Secret" && isAtOrBelow(path, fieldPath("data"));
+  const sourceLocation =
+    states?.locate(path) ?? (isSecretData ? states?.locate([field("stringData"), ...path.slice(1)]) : undefined) ?? error;
+  const valueText = equalPaths(path, lastAppliedPath) ? "{…}" : toSanitizedLine(formatShortValue(replaceMaskedSecretValues(value), 60));
+  const fullPath = toSanitizedLine(printPath(path));
+  return {
+    id: fullPath,
+    kind: "field",
+    label: toSanitizedLine(formatShortFieldPath(path)),
+    description: sourceLocation === undefined ? `not in the file · ${valueText}` : valueText,
+    tooltip: [`${fullPath}: live ${valueText}`, ...(error === undefined ? [] : [toSanitizedLine(error.message)])].join("\n"),
+    ...(error && { outcome: "fail" }),
+    ...(sourceLocation === undefined ? { target, livePath: serializePath(path) } : { source: toFileLocation(plan, sourceLocation) }),
+  };
+}

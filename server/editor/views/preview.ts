@@ -1,0 +1,194 @@
+/** Preview Apply: turns plans into one diff per object, with the choices for each conflict. */
+
+import type { LiveObjectUnavailable } from "../../../shared/messages.ts";
+import { composeShortHeadline } from "../../../shared/ownership/finding.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
+import { formatCount, formatList, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import type { ApplyPreview, ObjectDiff, PreviewApplyParams, PreviewProblem } from "../../../shared/protocol/preview.ts";
+import { deducedType } from "../../../shared/schema/deduced.ts";
+import { composeDiff } from "../../checks/printers/diffDocuments.ts";
+import type { ObjectBeforeAndAfter } from "../../checks/printers/stateDiff.ts";
+import type { Plan, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../../unit/types/plan.ts";
+import { countActions, formatActionCounts, isUnitFailure } from "../../unit/plan/summary.ts";
+import { describeObjectVerdict, getPlaceName, getUnitName } from "../../unit/plan/verdicts.ts";
+import { applyConflict } from "../../checks/rules/ownership/applyConflict.ts";
+import { getViewFindingId, getViewObjectId, makeIdsUnique, toFileLocation } from "../../unit/plan/viewIds.ts";
+
+/** The number of diffs is limited, because each opens two documents. Further objects can be previewed one by one from the tree view. */
+const maxPreviewDiffs = 100;
+const maxProblemsPerDiff = 100;
+
+export interface PreviewedObject {
+  readonly id: string;
+  readonly plan: Plan;
+  readonly planned: PlannedObject;
+}
+
+/** Selects the objects to preview: the requested one, or else all that fail or change, failures first. */
+export function selectPreviewObjects(plans: readonly Plan[], { object, shown = [] }: PreviewApplyParams): readonly PreviewedObject[] {
+  const allObjects = makeIdsUnique(
+    plans.flatMap((plan) => plan.objects.map((planned) => ({ id: `${plan.unit.id} ${getViewObjectId(planned.object)}`, plan, planned }))),
+  );
+  if (object !== undefined) return allObjects.filter(({ planned }) => getViewObjectId(planned.object) === object).slice(0, maxPreviewDiffs);
+  const selectedObjects = allObjects.filter(
+    ({ id, planned: { action } }) => (action !== "unchanged" && action !== "notChecked") || shown.includes(id),
+  );
+  if (selectedObjects.length === 0) return allObjects.filter(({ planned }) => planned.action === "unchanged").slice(0, 1);
+  // Objects that are already shown keep their order and come first.
+  const getSortRank = ({ id, planned }: PreviewedObject): number =>
+    shown.includes(id) ? shown.indexOf(id) - shown.length : Number(planned.action !== "fail") + Number(planned.action !== "delete") / 2;
+  return selectedObjects.sort((a, b) => getSortRank(a) - getSortRank(b)).slice(0, maxPreviewDiffs);
+}
+
+/** Returns plan options that compute the expensive details (states, fixes, snapshots) for these objects only. */
+export function createDetailedPlanOptions(objectIds: readonly string[]): PlanOptions {
+  const wantedIds = new Set(objectIds);
+  return { states: true, fixes: true, snapshots: true, detailsFor: ({ object }) => wantedIds.has(getViewObjectId(object)) };
+}
+
+export function buildPreview(plans: readonly Plan[], params: PreviewApplyParams): ApplyPreview | LiveObjectUnavailable {
+  const { shown: _shown, position: _position, ...target } = params;
+  const selectedObjects = selectPreviewObjects(plans, params);
+  const [firstObject] = selectedObjects;
+  if (firstObject === undefined) return explainEmptyPreview(plans, target.object !== undefined);
+  const unitNames = [...new Set(plans.map(({ unit }) => unit.name))].join(", ");
+  const overview = target.object === undefined ? summarizeUnitActions(plans, unitNames, selectedObjects.length) : [];
+  const diffs = selectedObjects.map((previewedObject) =>
+    buildObjectDiff(previewedObject, plans, previewedObject === firstObject ? overview : []),
+  );
+  return { title: toSanitizedLine(target.object === undefined ? unitNames : formatObjectTitle(firstObject.planned)), target, diffs };
+}
+
+function explainEmptyPreview(plans: readonly Plan[], isForSingleObject: boolean): LiveObjectUnavailable {
+  const objects = isForSingleObject ? [] : plans.flatMap((plan) => plan.objects);
+  if (objects.some(({ live }) => live?.state === "off" && live.connect !== undefined))
+    return { problem: "Connect to the cluster to preview the apply", next: "connect" };
+  const failure = plans.flatMap(({ findings }) => findings).find(isUnitFailure);
+  if (failure !== undefined) return { problem: toSanitizedLine(failure.message) };
+  const reason = (objects[0]?.notChecked ?? plans.flatMap(({ gaps, leftOut }) => [...gaps, ...leftOut])[0])?.reason;
+  if (reason !== undefined) return { problem: toSanitizedLine(`Not checked: ${reason}`) };
+  return { problem: isForSingleObject ? "This object is no longer in the source" : "There is no Kubernetes object to preview here" };
+}
+
+function summarizeUnitActions(plans: readonly Plan[], unitNames: string, shownCount: number): readonly string[] {
+  const countsByAction = countActions(plans);
+  const totalCount = Object.values(countsByAction).reduce((sum, count) => sum + count, 0);
+  const omittedCount = totalCount - countsByAction.unchanged - countsByAction.notChecked - shownCount;
+  const [gap] = plans.flatMap(({ gaps, objects }) => [...gaps, ...objects.flatMap(({ notChecked }) => notChecked ?? [])]);
+  const scopeLabel = plans.some(({ isPartial }) => isPartial) ? `${unitNames} (this file's objects)` : unitNames;
+  if (totalCount === 1) return [];
+  return [
+    `${scopeLabel}: ${formatActionCounts(countsByAction)}${gap === undefined ? "" : ` (${gap.reason})`}`,
+    ...(omittedCount > 0 ? [`Not shown: ${formatCount(omittedCount, "more object")}. Preview them from the Field Ownership view`] : []),
+  ];
+}
+
+function formatObjectTitle({ object }: PlannedObject): string {
+  return toSanitizedLine(`${object.kind} ${object.name}`);
+}
+
+function buildObjectDiff({ id, plan, planned }: PreviewedObject, plans: readonly Plan[], overview: readonly string[]): ObjectDiff {
+  const findings = planned.findings.filter(({ severity }) => severity === "error" || severity === "warning").slice(0, maxProblemsPerDiff);
+  const unitName = getUnitName(plan);
+  const isLoss = planned.action === "delete" || planned.action === "replace";
+  // The overview names the unit of an object that comes or goes.
+  const isUnitNamed = !isLoss && planned.action !== "create" && planned.notChecked === undefined;
+  const relatedPlans = plan.isPartial ? [plan] : [plan, ...plans.filter((otherPlan) => otherPlan !== plan)];
+  const verdictText = `${isLoss ? "⚠ " : ""}${describeObjectVerdict(planned, relatedPlans, isUnitNamed ? unitName : undefined)}`;
+  const place = getPlaceName(planned);
+  const { states, caption } = chooseDiffRightSide(planned);
+  const { verified } = planned;
+  // A CRD from a chart's crds/ is planned without a live state.
+  const isAbsent = planned.action === "create" || planned.live?.state === "absent";
+  const { before, after, commentLines } = composeDiff(states, {
+    summary: [
+      reconcileWithDryRun(verdictText, planned),
+      ...overview,
+      ...(verified === undefined
+        ? []
+        : [...splitServerMessage(verified.summary), ...(verified.object === undefined ? verified.details : [])]),
+    ],
+    captions: [`${isAbsent ? "Does not exist yet" : "Live"}${place ? ` (${place})` : ""}`, caption],
+    comments: findings.map((finding) => ({ path: finding.path, text: formatFindingAsDiffComment(finding, planned) })),
+  });
+  const problems = findings.map(
+    (finding, index): PreviewProblem => ({
+      id: getViewFindingId(finding),
+      line: commentLines[index] ?? 0,
+      message: toSanitizedLine(finding.message),
+      source: toFileLocation(plan, finding),
+      choices: toPreviewFixChoices(finding.fixes ?? [], unitName !== undefined),
+    }),
+  );
+  return { id, title: formatObjectTitle(planned), before, after, problems: problems.sort((a, b) => a.line - b.line) };
+}
+
+/** Splits a text that ends in the API server's message. The server lists a manager's conflicts as `- .path`, and they stay on its line. */
+function splitServerMessage(text: string): readonly string[] {
+  return text.split(/\n(?!- )/);
+}
+
+/** Returns the verdict line of a diff. If a dry run contradicts the prediction, the dry run's result wins. */
+function reconcileWithDryRun(predictedText: string, { action, verdict, verified }: PlannedObject): string {
+  const predictsFailure = verdict === "conflict" || verdict === "refused";
+  if (verified?.accepted === false && !predictsFailure) return "✖ Apply will fail: the cluster rejected the dry run";
+  if (verified?.accepted === true && (predictsFailure || verdict === "undecided"))
+    return "Apply would succeed: the cluster accepted the dry run";
+  return action === "fail" ? `✖ ${predictedText}` : predictedText;
+}
+
+/** The diff comment for a finding. A conflict names only the managers, because the diff already shows the field and both values. */
+function formatFindingAsDiffComment(finding: PlannedFinding, { states }: PlannedObject): string {
+  if (finding.code !== applyConflict.code || finding.managers.length === 0 || states?.after === undefined)
+    return `${finding.severity === "error" ? "✖ Error:" : "⚠"} ${composeShortHeadline(finding)}`;
+  return `✖ Conflict with ${formatList([...new Set(finding.managers.map((manager) => getManagerDisplayName(manager, states.names)))])}`;
+}
+
+function chooseDiffRightSide({ action, verdict, verified, states: plannedStates }: PlannedObject): {
+  readonly states: ObjectBeforeAndAfter;
+  readonly caption: string;
+} {
+  const states: ObjectBeforeAndAfter = plannedStates ?? { before: undefined, after: undefined, type: deducedType };
+  const { before, type } = states;
+  if (verified?.object !== undefined)
+    return { states: { before, after: { object: verified.object }, type }, caption: "After the apply, as the dry run returned it" };
+  if (action === "delete") return { states, caption: "Deleted" };
+  // Show the live object on both sides, because an empty right side would look like a deletion.
+  if (action === "notChecked" || states.after === undefined)
+    return {
+      states: { before, after: before, type },
+      caption: action === "fail" ? "Unchanged: the apply is rejected" : "The result is unknown",
+    };
+  if (action !== "fail" && verified?.accepted !== false) return { states, caption: "After the apply" };
+  return {
+    states,
+    caption:
+      verdict === "conflict"
+        ? "The apply fails and changes nothing. Below is what forcing it would do"
+        : "Requested, but rejected. Nothing changes",
+  };
+}
+
+const editLabelsByFixId: Readonly<Record<string, string>> = { "use-live-value": "Use the live value", "drop-field": "Leave it out" };
+/** The number of characters that fit in the row of choices above a field, in half of a 1,280-pixel window. */
+const maxChoiceRowLength = 56;
+
+/**
+ * Converts fixes to the choices shown in the preview. In a rendered unit an edit keeps its full title, which names the file and the other
+ * overlays that it affects.
+ */
+function toPreviewFixChoices(fixes: readonly PlannedFix[], isRenderedUnit: boolean): PreviewProblem["choices"] {
+  const labels: string[] = [];
+  return fixes.map(({ id, title: fullTitle, copies, drawback }) => {
+    const title = toSanitizedLine(fullTitle);
+    // A short label would hide the drawback that the title names.
+    if (drawback !== undefined && copies === undefined) return labels.length > 0 ? { title } : { title, label: title };
+    const editLabel = isRenderedUnit || id === "leave-field" ? title : editLabelsByFixId[id];
+    const standardLabel = copies?.includes("--force-conflicts") ? "Force (copy command)" : copies && editLabel ? title : editLabel;
+    const label = standardLabel ?? title;
+    const fitsInRow = standardLabel !== undefined && !labels.includes(label) && [...labels, label].join(" | ").length <= maxChoiceRowLength;
+    if (labels.length > 0 && !fitsInRow) return { title };
+    labels.push(label);
+    return { title, label };
+  });
+}

@@ -1,0 +1,110 @@
+/** The upper levels of the Field Ownership view: units, and their objects with what the apply does to each. */
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { formatCount, formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
+import type { Gap, Plan, PlannedObject } from "../../unit/types/plan.ts";
+import { actionLabels, formatActionCounts, isUnitFailure, rankByUrgency, summarize } from "../../unit/plan/summary.ts";
+import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "../../unit/plan/viewIds.ts";
+import type { UnitWithPlans } from "./unitResults.ts";
+
+export function buildUnitTree(results: readonly UnitWithPlans[]): readonly OwnershipTreeNode[] {
+  const unitNodes = results.map(buildUnitNode).filter(({ children = [] }) => children.length > 0);
+  return sortNodesByUrgency(unitNodes.sort((a, b) => a.label.localeCompare(b.label)));
+}
+
+function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans): OwnershipTreeNode {
+  const plans = sourcedPlans.map(({ plan }) => plan);
+  const { counts, outcome } = summarize(plans);
+  const children = sourcedPlans.flatMap(({ plan, uri }) => [
+    ...plan.objects.map((plannedObject) => buildObjectNode(plan, plannedObject, uri)),
+    ...buildUnitFailureNodes(plan),
+    ...buildNotCheckedNodes(plan),
+  ]);
+  return {
+    id: unit.id,
+    kind: "unit",
+    label: toSanitizedLine(unit.name),
+    description: formatActionCounts(counts) + (plans.every(({ isPartial }) => isPartial) ? " (open files only)" : ""),
+    outcome,
+    target: { uri: sourcedPlans[0]?.uri ?? toUri(unit.declaredAt.file), unit: unit.id },
+    children: sortNodesByUrgency(children),
+  };
+}
+
+function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: string | undefined): OwnershipTreeNode {
+  const { object, action, findings, notChecked, live } = plannedObject;
+  const id = getViewObjectId(object);
+  const errors = findings.filter(({ severity }) => severity === "error");
+  const source = toFileLocation(plan, errors[0] ?? plannedObject);
+  const outcomeText = actionLabels[action] + (errors.length === 0 ? "" : ` (${formatCount(errors.length, "error")})`);
+  const details = [
+    notChecked?.reason ?? [],
+    toEditorNextStep(notChecked?.nextStep) ?? [],
+    errors.slice(0, 5).map(({ message }) => message),
+  ].flat();
+  return {
+    id,
+    kind: "object",
+    label: toSanitizedLine(`${object.kind} ${object.name}`),
+    description: toSanitizedLine(notChecked === undefined ? outcomeText : `${outcomeText}: ${notChecked.reason}`),
+    tooltip: [`${formatObjectKey(object)}: ${outcomeText}`, ...details].map(toSanitizedLine).join("\n"),
+    outcome: action,
+    source,
+    target: { uri: openUri ?? source.uri, unit: plan.unit.id, object: id },
+    isLive: !isSimulated(plan) && (live === undefined || live.state === "live"),
+  };
+}
+
+/** Whether the plan compares with what a revision deploys, whose field managers are not the real ones. */
+const isSimulated = memoize(({ objects }: Plan): boolean =>
+  objects.some(({ live }) => live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated),
+);
+
+export function createNote(id: string, label: string, properties: Partial<OwnershipTreeNode> = {}): OwnershipTreeNode {
+  return { id, kind: "note", label: toSanitizedLine(label), ...properties, description: toSanitizedLine(properties.description ?? "") };
+}
+
+function buildUnitFailureNodes(plan: Plan): readonly OwnershipTreeNode[] {
+  return plan.findings.filter(isUnitFailure).map((finding) => ({
+    id: finding.code,
+    kind: "note",
+    label: "Will fail",
+    description: toSanitizedLine(finding.detail),
+    tooltip: toSanitizedLine(finding.message),
+    outcome: "fail",
+    source: toFileLocation(plan, finding),
+  }));
+}
+
+export function buildNotCheckedNodes(plan: Plan): readonly OwnershipTreeNode[] {
+  const gaps: readonly Omit<Gap, "cause">[] = [...plan.gaps, ...plan.leftOut.filter(({ broken }) => broken)];
+  return gaps.map((gap) => ({
+    id: "gap",
+    kind: "note",
+    label: "Not checked",
+    description: toSanitizedLine(gap.reason),
+    tooltip: [gap.reason, toEditorNextStep(gap.nextStep) ?? []].flat().map(toSanitizedLine).join("\n"),
+    outcome: "notChecked",
+    source: toFileLocation(plan, gap),
+  }));
+}
+
+function sortNodesByUrgency(nodes: readonly OwnershipTreeNode[]): readonly OwnershipTreeNode[] {
+  const getUrgencyRank = ({ outcome = "notChecked" }: OwnershipTreeNode): number => rankByUrgency(outcome);
+  return makeIdsUnique(nodes).toSorted((a, b) => getUrgencyRank(a) - getUrgencyRank(b));
+}
+
+const editorStepsByFlag: ReadonlyMap<string, string> = new Map([
+  ["--read-release", `Open a file of the release, click the status bar and choose "Helm's last release"`],
+  ["--fetch", "Open that repository in this workspace"],
+  ["--helm", "Open the chart's values, click the status bar and choose its release"],
+  ["--kube-version", "Connect to the cluster"],
+  ["--api-versions", "Connect to the cluster"],
+  ["--context", 'Click the status bar and choose that context under "Compared with"'],
+]);
+
+/** Rewords a next step that asks for one of our flags, which the editor lacks. A whole command to run in a terminal stays as it is. */
+export function toEditorNextStep(nextStep: string | undefined): string | undefined {
+  if (nextStep === undefined || nextStep.includes("kubectl ownership ")) return nextStep;
+  return nextStep.split(/[ ,]/).flatMap((word) => editorStepsByFlag.get(word) ?? [])[0] ?? nextStep;
+}

@@ -1,0 +1,260 @@
+/** The cluster module's public interface. Failures are returned as states with a message. */
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { HelmRelease, ReleaseRevision } from "../../../shared/manifest/helmMetadata.ts";
+import type { ObjectKey } from "../../../shared/manifest/model.ts";
+import type { DryRunOutcome, LiveLookupResult, LiveSource } from "../../../shared/ownership/snapshot.ts";
+import type { SchemaType } from "../../../shared/schema/model.ts";
+import type { StoredRelease } from "../files/releaseSecret.ts";
+
+export type { ObjectKey };
+export type ApiVersionKind = Pick<ObjectKey, "apiVersion" | "kind">;
+
+/** The result of reading one object. Failures are states, never exceptions. */
+export type ObjectReadResult =
+  | {
+      readonly state: "live";
+      readonly object: Value;
+      readonly source: LiveSource;
+      readonly readAt: number;
+      /** Set if `maskSecret` has already replaced the object's Secret values, in this process. */
+      readonly isMasked?: true;
+    }
+  | { readonly state: "absent"; readonly source: LiveSource }
+  | {
+      readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind";
+      readonly source: LiveSource;
+      readonly message: string;
+    }
+  | Extract<LiveLookupResult, { readonly state: "off" }>;
+
+/** A kind as discovery and OpenAPI describe it. */
+export interface ClusterKind {
+  readonly namespaced: boolean;
+  /** The plural resource name used in REST paths, for example "deployments". */
+  readonly resource: string;
+  readonly subresources: readonly string[];
+  /** The supported verbs. A kind without "patch" can't be applied. */
+  readonly verbs: readonly string[];
+  /** The kind's schema; undefined if the server publishes none. */
+  readonly type: SchemaType | undefined;
+  /** All served versions of the kind; absent for built-in kinds or if discovery was incomplete. */
+  readonly served?: readonly string[];
+}
+
+export interface ClusterTarget {
+  readonly kubeconfig: string | undefined;
+  readonly context: string | undefined;
+  readonly namespace: string | undefined;
+  /** Set if the namespace comes from `.field-ownership.yaml` rather than a setting or flag. */
+  readonly namespaceFrom?: "path";
+  /** Set if the kubeconfig or context was chosen by workspace files rather than by the user. */
+  readonly chosenBy?: WorkspaceClusterChoice;
+  /**
+   * The context that the user overrode in the editor ("" for the current one). If set, objects saved to disk are not used in place of the
+   * cluster.
+   */
+  readonly insteadOf?: string;
+  /** The identity that the user approved. No request is sent if the kubeconfig no longer matches it. */
+  readonly identity?: string;
+}
+
+/** A choice of cluster that came with the files of a workspace. */
+export interface WorkspaceClusterChoice {
+  /** The origin of the choice: a workspace folder's settings or a `.field-ownership.yaml`. */
+  readonly origin: string;
+  /** What the workspace chose. `context` is a context in the user's own kubeconfig. */
+  readonly of: "kubeconfig" | "context";
+}
+
+/** The origin of the default namespace. */
+export type NamespaceSource = "setting" | "context" | "default" | "pod";
+
+/** A target as resolved from its kubeconfig, without any request. */
+export type TargetDescription =
+  | {
+      readonly context: string;
+      readonly cluster: string;
+      /** Address of the API server. */
+      readonly server: string;
+      /** The default namespace for objects without one. */
+      readonly namespace: string;
+      readonly namespaceFrom: NamespaceSource;
+      /** How many contexts the kubeconfig has. */
+      readonly contexts: number;
+      readonly reach: ConnectionDetails;
+      /** A digest of the programs, files and hosts that a request involves. Signing in again doesn't change it. */
+      readonly identity: string;
+    }
+  | { readonly problem: string };
+
+/** What a request involves besides the server, shown to the user before connecting. */
+export interface ConnectionDetails {
+  /** Address of the proxy, without user and password. */
+  readonly proxy: string | undefined;
+  /** False if TLS verification is off, so that the server could be impersonated. */
+  readonly checksCertificate: boolean;
+  /** The credential plugin, with the names of the environment variables that the kubeconfig sets for it. */
+  readonly runs: { readonly program: string; readonly args: readonly string[]; readonly env: readonly string[] } | undefined;
+  /** Files of certificates, keys and tokens. */
+  readonly reads: readonly string[];
+  /** The kubeconfig files that define the target. */
+  readonly kubeconfigs: readonly string[];
+}
+
+/** Receives a watched object's events. Never called after the watch is stopped. */
+export interface WatchListener {
+  /** Called when the object is created, modified or deleted. */
+  onAnswer(answer: ObjectReadResult): void;
+  /** Reports whether the latest event or read is known to be current. Initially it is not. */
+  onFreshnessChange(isFresh: boolean): void;
+  /** Called when the watch is refused or ends permanently. A later attempt may succeed. */
+  onEnded(): void;
+  /** Set by a listener that needs every version of the object. A broken watch then resumes where it stopped, if the server allows. */
+  readonly history?: WatchHistoryListener;
+}
+
+export interface WatchHistoryListener {
+  /** `reason` has no text of the server, which could quote a Secret. */
+  onInterrupted(interruption: { readonly isPermanent: boolean; readonly reason: string }): void;
+  /** Called when the watch starts from the current state, so that versions before the next answer may be skipped. */
+  onRestart(): void;
+}
+
+/** How many objects one cluster client watches by name at a time. */
+export const maxWatches = 32;
+
+/** A server-side apply with `dryRun=All`. */
+export interface DryRunRequest {
+  /** The complete object to send, including Secret values. */
+  readonly object: Value;
+  readonly manager: string;
+  readonly force: boolean;
+  /** True if no live object exists, so that the apply would create it. */
+  readonly createsObject: boolean;
+}
+
+/** The result of a dry run. `denied`: the user lacks permission, and the object was not sent. */
+export type DryRunAnswer =
+  | { readonly state: "answered"; readonly outcome: DryRunOutcome }
+  | { readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind" | "off"; readonly message: string };
+
+/** The cluster facts that a Helm chart reads from `.HelmCapabilities`. An absent property is unknown. */
+export interface HelmCapabilities {
+  /** The server's version, such as "v1.34.3". */
+  readonly kubeVersion?: string;
+  /** The served group-versions and kinds, such as "apps/v1" and "apps/v1/Deployment". */
+  readonly apiVersions?: readonly string[];
+  readonly helm?: DeployersHelm | undefined;
+}
+
+/** The Helm that a controller renders with. */
+export interface DeployersHelm {
+  readonly tool: string;
+  readonly major: number;
+}
+
+/** A release whose objects are in the cluster. */
+export interface DiscoveredRelease extends HelmRelease {
+  /** The `helm.sh/chart` label of one of its objects, such as "shop-1.2.0". */
+  readonly chart: string | undefined;
+}
+
+/** One revision of a release, from the labels of its Secret. */
+export type { ReleaseRevision };
+
+/** The last deployed release, including Secret values, or an error with advice. */
+export type StoredReleaseResult = StoredRelease | { readonly problem: string };
+
+export type { StoredRelease };
+
+export interface ReleaseQuery extends HelmRelease {
+  readonly withValues?: boolean;
+}
+
+/**
+ * Why a release's objects are searched for. `existence` stops at the first one. `prefetch` only fills the cache while the chart is rendered.
+ * Both give up early under a limited role.
+ */
+export type ReleaseSearch =
+  | { readonly purpose: "deletions"; readonly renderedKeys: readonly ObjectKey[] }
+  | { readonly purpose: "existence" | "prefetch" };
+
+/** The live objects that carry a release's annotations, and the kinds that could not be searched. */
+export type ReleaseObjects =
+  | {
+      readonly objects: readonly ObjectKey[];
+      readonly unlistedKinds: readonly string[];
+      /** Set if a list is missing for another reason than a refusal. */
+      readonly hasFailedRequest?: true;
+    }
+  | { readonly problem: string };
+
+/**
+ * Writes a user-visible log line about cluster requests, failures or skipped checks. Must never receive Secret values,
+ * credentials or kubeconfig content.
+ */
+export type Log = (level: "error" | "warn" | "info" | "debug", text: string) => void;
+
+/** A custom resource that this code lists by name, such as Argo CD's Applications. */
+export interface ListableCustomResource {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly plural: string;
+  readonly usualNamespace: string;
+  /** Asks for whole objects, apart from managedFields, instead of their metadata and spec. */
+  readonly isWhole?: true;
+  readonly keepsManagedFields?: true;
+}
+
+/** The complete list of a resource's objects, or why it could not be read. */
+export type ObjectList = { readonly objects: readonly Value[] } | ListFailure;
+
+export interface ListFailure {
+  readonly problem: string;
+  /** Set if the user lacks permission, so that listing a single namespace may still work. */
+  readonly isDenied?: true;
+}
+
+export interface Cluster {
+  /** Resolves a target from the kubeconfig alone, without sending a request or running a program. */
+  describe(target: ClusterTarget): TargetDescription;
+  /** Lists context names alphabetically; undefined selects the default kubeconfig. Sends no request and runs no program. */
+  listContexts(kubeconfig: string | undefined): readonly string[];
+  /**
+   * Reads an object. Concurrent reads of it share one request, and many reads of one collection within a tick use LIST. At most 4
+   * requests run at once, newest first.
+   */
+  get(target: ClusterTarget, key: ObjectKey, signal: AbortSignal): Promise<ObjectReadResult>;
+  /** Moves a pending read to the front of the queue. */
+  prioritize(target: ClusterTarget, key: ObjectKey): void;
+  /** Watches an object, if permitted, until the returned function is called. At most 32 watches run at once. */
+  watch(target: ClusterTarget, key: ObjectKey, listener: WatchListener): () => void;
+  /** Returns a kind's scope, subresources and schema; undefined if the cluster doesn't know the kind or is unavailable. */
+  kind(target: ClusterTarget, apiVersion: string, kind: string, signal: AbortSignal): Promise<ClusterKind | undefined>;
+  /** Resolves a resource name such as `widgets` or `widgets.shop.example.org` as kubectl does; undefined if there is no match. */
+  findKindByName(target: ClusterTarget, name: string, signal: AbortSignal): Promise<ApiVersionKind | undefined>;
+  /** Returns the server's version and API versions for Helm; empty if the cluster is unavailable. */
+  getCapabilities(target: ClusterTarget, signal: AbortSignal): Promise<HelmCapabilities>;
+  /** Sends a dry-run apply. Call only at the user's request. */
+  dryRun(target: ClusterTarget, key: ObjectKey, request: DryRunRequest, signal: AbortSignal): Promise<DryRunAnswer>;
+  /** Lists the releases named on Deployments in all listable namespaces. Call only when the user is choosing a release. */
+  listHelmReleases(target: ClusterTarget, signal: AbortSignal): Promise<readonly DiscoveredRelease[]>;
+  /** Finds the live objects of a Helm release by listing metadata only. */
+  findReleaseObjects(target: ClusterTarget, release: HelmRelease, search: ReleaseSearch, signal: AbortSignal): Promise<ReleaseObjects>;
+  /** Whether a Helm release exists, found by listing metadata only; undefined if that is unknown. */
+  hasRelease(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined>;
+  /** Lists a Helm release's revisions, oldest first, by listing metadata only; undefined if its Secrets cannot be listed. */
+  listReleaseRevisions(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<readonly ReleaseRevision[] | undefined>;
+  /** Reads a Helm release from its Secret in `release.namespace`. Call only at the user's request. */
+  readStoredRelease(target: ClusterTarget, release: ReleaseQuery, signal: AbortSignal): Promise<StoredReleaseResult>;
+  /** Lists the metadata and spec of a resource's objects in `namespace`, or else in all. A resource that is not served has none. */
+  listObjects(
+    target: ClusterTarget,
+    resource: ListableCustomResource,
+    namespace: string | undefined,
+    signal: AbortSignal,
+  ): Promise<ObjectList>;
+  /** Invalidates cached discovery and schemas. */
+  refresh(): void;
+  dispose(): void;
+}

@@ -1,0 +1,69 @@
+/**
+ * Finds out whether a Helm release exists, and which revisions it has. Only metadata is requested, so that no server sends the data of a
+ * release Secret.
+ */
+import { listAt } from "../../../../shared/fieldpath/value.ts";
+import { type HelmRelease, toReleaseRevisions } from "../../../../shared/manifest/helmMetadata.ts";
+import type { ApiServerConnection } from "../connection.ts";
+import type { ReleaseRevision } from "../ports.ts";
+import { createSingleFlightCache } from "../singleFlightCache.ts";
+import { isValidRelease } from "./helmReleases.ts";
+import { metadataOnlyAccept, type ReleaseObjectFinder } from "./releaseObjects.ts";
+
+export interface ReleaseExistenceReader {
+  /** Undefined if it is unknown whether the release exists. */
+  exists(release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined>;
+  /** Undefined if the release's Secrets cannot be listed. */
+  listRevisions(release: HelmRelease, signal: AbortSignal): Promise<readonly ReleaseRevision[] | undefined>;
+  clear(): void;
+}
+
+type RevisionListing = readonly ReleaseRevision[] | "denied" | undefined;
+
+/** A release is more likely to be installed soon than to be uninstalled, so only its existence is cached for long. */
+const [existingTtlMs, otherTtlMs, maxCachedReleases] = [60_000, 5_000, 256];
+
+export function createReleaseExistenceReader(
+  connection: Pick<ApiServerConnection, "send">,
+  releaseObjects: Pick<ReleaseObjectFinder, "find">,
+): ReleaseExistenceReader {
+  const cache = createSingleFlightCache<boolean | undefined>((exists) => (exists ? existingTtlMs : otherTtlMs), maxCachedReleases);
+  const revisionCache = createSingleFlightCache<RevisionListing>(() => otherTtlMs, maxCachedReleases);
+
+  async function readRevisions({ name, namespace }: HelmRelease, signal: AbortSignal): Promise<RevisionListing> {
+    const path = `/api/v1/namespaces/${namespace}/secrets?labelSelector=${encodeURIComponent(`owner=helm,name=${name}`)}`;
+    const response = await connection.send({ path, accept: metadataOnlyAccept }, signal);
+    if (response.state !== "ok") return response.state === "denied" ? "denied" : undefined;
+    return toReleaseRevisions(listAt(response.body, "items"));
+  }
+
+  const getRevisions = (release: HelmRelease, signal: AbortSignal): Promise<RevisionListing> =>
+    revisionCache.get(`${release.namespace}/${release.name}`, signal, (flightSignal) => readRevisions(release, flightSignal));
+
+  async function readExistence(release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined> {
+    const revisions = await getRevisions(release, signal);
+    if (revisions === undefined) return undefined;
+    // After `helm uninstall --keep-history`, the older revisions are superseded, and `helm upgrade --install` installs.
+    if (revisions !== "denied" && revisions.some(({ status }) => status !== "uninstalled" && status !== "superseded")) return true;
+    // Helm may keep the release elsewhere (HELM_DRIVER, or Flux's storageNamespace), so its objects count too.
+    const search = await releaseObjects.find(release, { purpose: "existence" }, signal);
+    if ("problem" in search || signal.aborted) return undefined;
+    if (search.objects.length > 0) return true;
+    return revisions === "denied" ? undefined : false;
+  }
+
+  return {
+    clear() {
+      cache.evictAll();
+      revisionCache.evictAll();
+    },
+    async listRevisions(release, signal) {
+      const revisions = isValidRelease(release) ? await getRevisions(release, signal) : undefined;
+      return revisions === "denied" ? undefined : revisions;
+    },
+    exists: async (release, signal) =>
+      isValidRelease(release)
+        ? cache.get(`${release.namespace}/${release.name}`, signal, (flightSignal) => readExistence(release, flightSignal))
+        : undefined,
+  };
+}

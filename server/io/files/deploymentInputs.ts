@@ -1,0 +1,40 @@
+/** Decides whether a file that no known unit reads could be deployed all the same, by a script or from another repository. */
+import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
+
+const inputNamePattern = /\.(?:ya?ml|json|tpl|gotmpl|jsonnet|libsonnet|cue|tgz)$|\.ya?ml\.(?:j2|jinja2?|tmpl|template)$|^Kustomization$/;
+/** The folders of CI systems, editors, dependencies and documentation. */
+const unrelatedFolderPattern =
+  /^(?:\.(?:github|gitlab|gitea|forgejo|circleci|buildkite|woodpecker|vscode|devcontainer|idea)|node_modules|docs?|documentation)$/;
+/** The folders of other tools. Only a manifest or a values file counts there. */
+const otherToolFolderPattern =
+  /^(?:\.(?!helm|k8s|kube|deploy|argo|flux).*|ansible|playbooks|(?:group|host)_vars|talos|locales?|i18n|testdata|vendor)$/;
+const toolNames = [
+  ...["action", "azure-pipelines", "bitbucket-pipelines", "buildspec", "cloudbuild", "codecov", "crowdin", "ct", "cr"],
+  ...["compose", "docker-compose", "galaxy", "lefthook", "mkdocs", "openapi", "swagger", "taskfile"],
+  ...["artifacthub-repo", "artifacthub-pkg", "buf", "goreleaser", "pnpm-lock", "pnpm-workspace", "pubspec", "renovate", "_config"],
+];
+/** The top-level keys of pipelines, API descriptions, task runners and chart tests. */
+const otherToolKeyPattern = /^(?:openapi|swagger|asyncapi|stages|site_name|suite|runs):|^- (?:hosts|import_playbook):/m;
+
+/** `name` is relative to the repository, with forward slashes. */
+export function hasDeploymentInputName(name: string): boolean {
+  const folders = name.split("/");
+  return inputNamePattern.test(folders.pop() ?? "") && !folders.some((folder) => unrelatedFolderPattern.test(folder));
+}
+
+/** `text` is undefined if the file cannot be read. */
+export function couldBeDeploymentInput(name: string, text: string | undefined): boolean {
+  if (!hasDeploymentInputName(name)) return false;
+  if (text === undefined || couldBeManifest(text)) return true;
+  const folders = name.toLowerCase().split("/");
+  const fileName = folders.pop() ?? "";
+  if (!/^[ \t]*(?!---)[^\s#]/m.test(text)) return false;
+  if (fileName.includes("values") || isLockedByGitCrypt(text)) return true;
+  if (fileName.startsWith(".")) return fileName.startsWith(".argocd-source");
+  if (fileName.endsWith(".json") || folders.some((folder) => otherToolFolderPattern.test(folder))) return false;
+  if (/^(?:kustomization|chart)(?:\.ya?ml)?$/.test(fileName)) return true;
+  // What has a kind and is no manifest configures a local tool, unless that tool is kustomize.
+  const isToolConfig = /^kind:/m.test(text) && /^apiVersion:[ \t]*(?!builtin|kustomize)\w/m.test(text);
+  return !isToolConfig && !toolNames.includes(fileName.split(".")[0] ?? "") && !otherToolKeyPattern.test(text);
+}

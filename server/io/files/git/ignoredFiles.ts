@@ -1,0 +1,77 @@
+/** Asks Git which files it ignores, once for each repository and submodule in which a file is looked up. A tracked file is never ignored. */
+import path from "node:path";
+import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
+import { listFolderAndAncestors, toSlashes } from "../findFiles.ts";
+import { type Mount, toMountPath } from "../mounts.ts";
+import { findStats, readRegularFile } from "../regularFile.ts";
+import { findLocalGit, type GitOptions } from "./git.ts";
+
+/** `name` is relative to `root`, a working tree. */
+export type IsIgnored = (root: string, name: string) => Promise<boolean>;
+
+type BaseRevision = Omit<Mount, "entries"> & { readonly changedFiles: readonly string[] };
+
+/** Tells for an absolute path in one repository whether Git listed it. */
+type Listing = (file: string) => boolean;
+
+const gitLimits = { maxMs: 60_000, maxBytes: 64 * 1024 * 1024 };
+const listIgnoredArgs = ["ls-files", "--others", "--ignored", "--exclude-standard", "--directory", "-z"];
+
+/**
+ * Answers are cached, so create a new lookup when the disk changes. With `base`, a file also counts if that revision's rules ignore it,
+ * since the change may have edited them, and every file counts if git fails.
+ */
+export function createIgnoreLookup(options: Pick<GitOptions, "roots" | "env">, base?: BaseRevision): IsIgnored {
+  const listings = new Map<string, Promise<Listing>>();
+
+  async function listIgnored(repository: string): Promise<Listing> {
+    const git = findLocalGit(repository, { ...options, ...gitLimits });
+    const formerRules = base && (await listFormerRules(base, repository));
+    const outputs = [await git?.(listIgnoredArgs)];
+    if (formerRules !== undefined) outputs.push(await git?.([...listIgnoredArgs, "--no-exclude-per-directory", ...formerRules]));
+    if (outputs.includes(undefined)) return () => base !== undefined;
+    // On macOS, Git composes the characters of a name, and the disk may not.
+    const names = outputs.join("").split("\0").filter(Boolean);
+    const files = new Set(names.map((name) => path.resolve(repository, name).normalize()));
+    return (file) => files.has(file.normalize());
+  }
+
+  /** Returns the listing for a folder's children. */
+  function getListing(root: string, folder: string): Promise<Listing> {
+    return getOrCompute(listings, `${root}\n${folder}`, async () => {
+      const isRoot = folder.length <= root.length;
+      const outer = isRoot ? () => false : await getListing(root, path.dirname(folder));
+      if (outer(folder)) return () => true;
+      return (await findStats(path.join(folder, ".git"))) ? listIgnored(folder) : outer;
+    });
+  }
+
+  return async (root, name) => {
+    const file = path.join(root, name);
+    return (await getListing(root, path.dirname(file)))(file);
+  };
+}
+
+/**
+ * Turns the base's `.gitignore` files above the changed files into arguments for git; undefined if the change edits no `.gitignore`. A file
+ * that is no longer ignored is untracked, and so among the changed ones.
+ */
+async function listFormerRules(base: BaseRevision, repository: string): Promise<readonly string[] | undefined> {
+  const isInRepository = (folder: string): boolean => `${folder}${path.sep}`.startsWith(`${repository}${path.sep}`);
+  const changedFiles = base.changedFiles.filter(isInRepository);
+  if (!changedFiles.some((file) => path.basename(file).toLowerCase() === ".gitignore")) return undefined;
+  const folders = new Set(changedFiles.flatMap((file) => listFolderAndAncestors(path.dirname(file))).filter(isInRepository));
+  const rules: string[] = [];
+  // The last matching rule wins, so the deeper files come later.
+  for (const folder of [...folders].sort()) {
+    const file = toMountPath(base, path.join(folder, ".gitignore"));
+    const text = (await findStats(file)) ? await readRegularFile(file, 1024 * 1024).then(String, () => "*") : "";
+    const prefix = toSlashes(folder.slice(repository.length)).replace(/[*?[\\]/g, "\\$&");
+    for (const line of text.split("\n").map((untrimmed) => untrimmed.replace(/^\ufeff/, "").trimEnd())) {
+      const [negation, pattern] = line.startsWith("!") ? ["!", line.slice(1)] : ["", line];
+      const relative = pattern.slice(0, -1).includes("/") ? pattern.replace(/^\//, "") : `**/${pattern}`;
+      if (pattern !== "" && !line.startsWith("#")) rules.push(`--exclude=${negation}${prefix}/${relative}`);
+    }
+  }
+  return rules;
+}

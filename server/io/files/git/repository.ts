@@ -1,0 +1,95 @@
+/**
+ * Finds the repository that contains a file. Deployers' paths are relative to the repository root, which may be above the workspace folder.
+ */
+
+import path from "node:path";
+import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
+import { isWithin, listFolderAndAncestors, toSlashes } from "../findFiles.ts";
+import type { Repository } from "../index/declarations.ts";
+import { findReadRefusal } from "../readPolicy.ts";
+import { findStats, readRegularFile, readTextFile } from "../regularFile.ts";
+
+type RepositoryOnDisk = Omit<Repository, "folder" | "findObjects" | "findSetting">;
+
+const maxBytes = 1024 * 1024;
+
+/**
+ * Creates a function that finds a file's repository. Results are cached, so create a new finder when the disk changes. `allowedRoots` are
+ * the folders to which an untrusted workspace is confined. `listFiles` lists the YAML and JSON files below a folder.
+ */
+export function createRepositoryFinder(
+  repositoryRoots: readonly string[],
+  allowedRoots: readonly string[] | undefined,
+  listFiles: (folder: string) => Promise<readonly string[]>,
+): (file: string) => Promise<RepositoryOnDisk> {
+  const roots = new Set(repositoryRoots);
+  const existenceByPath = new Map<string, Promise<boolean>>();
+  const repositoriesByRoot = new Map<string, Promise<RepositoryOnDisk>>();
+  const exists = (file: string): Promise<boolean> => getOrCompute(existenceByPath, file, () => pathExists(file));
+
+  /**
+   * `baseFolders` are the folders that a relative path is resolved against. Without a `.git`, the real root may be any ancestor of the
+   * workspace folder.
+   */
+  async function openRepository(repositoryRoot: string, baseFolders: readonly string[]): Promise<RepositoryOnDisk> {
+    let files: Promise<readonly string[]> | undefined;
+    return {
+      top: repositoryRoot,
+      remoteUrls: await readRemotes(repositoryRoot, allowedRoots),
+      exists,
+      async resolvePath(relative) {
+        const candidatePaths = baseFolders
+          .map((baseFolder) => joinWithin(baseFolder, relative))
+          .filter((candidate) => isWithin(candidate, repositoryRoot));
+        for (const candidate of candidatePaths) if (candidatePaths.length === 1 || (await exists(candidate))) return candidate;
+        return candidatePaths[0];
+      },
+      listFiles: () =>
+        (files ??= listFiles(repositoryRoot).then((absolutePaths) =>
+          absolutePaths.map((file) => toSlashes(path.relative(repositoryRoot, file))),
+        )),
+      readText: (file) => readTextWithin(file, repositoryRoot).catch(() => undefined),
+    };
+  }
+
+  return async (file) => {
+    // A document that is not on disk is treated as belonging to the first repository root.
+    const ancestorFolders = listFolderAndAncestors(path.isAbsolute(file) ? path.dirname(file) : (repositoryRoots[0] ?? path.resolve()));
+    const rootIndex = Math.max(
+      0,
+      ancestorFolders.findIndex((folder) => roots.has(folder)),
+    );
+    for (const folder of ancestorFolders.slice(0, rootIndex + 1)) {
+      if (await exists(path.join(folder, ".git"))) return getOrCompute(repositoriesByRoot, folder, () => openRepository(folder, [folder]));
+    }
+    const root = ancestorFolders[rootIndex] ?? "";
+    return getOrCompute(repositoriesByRoot, root, () => openRepository(root, ancestorFolders.slice(rootIndex)));
+  };
+}
+
+/** Reads the remote URLs from the Git config. In a worktree or submodule, `.git` is a file that points to the folder with the config. */
+async function readRemotes(repositoryRoot: string, allowedRoots: readonly string[] | undefined): Promise<readonly string[]> {
+  const readGitFile = async (folder: string, name: string): Promise<string> => {
+    const isAllowed =
+      !toSlashes(path.relative(repositoryRoot, folder)).startsWith("//") && (allowedRoots?.some((root) => isWithin(folder, root)) ?? true);
+    return isAllowed ? readRegularFile(path.join(folder, name), maxBytes).then(String, () => "") : "";
+  };
+  const gitFolder = path.resolve(repositoryRoot, /^gitdir: (.*)/.exec(await readGitFile(repositoryRoot, ".git"))?.[1]?.trim() ?? ".git");
+  const config = await readGitFile(path.resolve(gitFolder, (await readGitFile(gitFolder, "commondir")).trim()), "config");
+  const sections = config.split(/^[ \t]*\[/m).filter((section) => !section.startsWith("submodule"));
+  return sections.flatMap((section) => [...section.matchAll(/^[ \t]*url[ \t]*=(.*)$/gm)].map(([, url = ""]) => url.trim()));
+}
+
+/** Joins a relative path to a folder, such that `..` cannot escape the folder. */
+export function joinWithin(folder: string, relative: string): string {
+  return path.resolve(folder, `.${path.join(path.sep, relative)}`);
+}
+
+export function pathExists(file: string): Promise<boolean> {
+  return findStats(file).then(Boolean);
+}
+
+/** Reads a file's text. Returns undefined if a build in `root` may not read it, and rejects if it cannot be read. */
+export async function readTextWithin(file: string, root: string): Promise<string | undefined> {
+  return (await findReadRefusal(file, { root })) ? undefined : readTextFile(file, maxBytes);
+}

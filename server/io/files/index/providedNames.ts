@@ -1,0 +1,28 @@
+/**
+ * Finds the objects that a file may bring into the cluster without being their manifest. It searches by regex and errs towards a match,
+ * since a match only keeps a missing object from being an error.
+ */
+import { splitDocuments } from "../../../../shared/manifest/documents.ts";
+
+/** Stands for a kind in the repository index: a ConfigMap or Secret that kustomize or a controller makes, such as from an ExternalSecret. */
+export const generatedSourceKind = "GeneratedSource";
+/** Stands for a kind in the repository index: a StorageClass that a manifest, a patch or a chart's values allow to expand. */
+export const expandableClassKind = "ExpandableClass";
+
+const sourceKindPattern = /kind["']?: ?["']?\w{0,40}(?:Secret|ConfigMap|Certificate|Bundle|Password)/;
+const generatorPattern = /(?:secret|configMap)Generator|SecretToRef|OutputsToSecret/;
+/** Such a document is a ConfigMap or Secret itself, or only refers to one. */
+const noProviderPattern = /^kind: ?["']?(?:Secret|ConfigMap)\b|(?:values|substitute)From/m;
+const expansionPattern = /allowVolumeExpansion(?!["']?: ?false)/;
+
+/** Lists entries such as "GeneratedSource db-login". */
+export function findProvidedNames(text: string): readonly string[] {
+  if (![sourceKindPattern, generatorPattern, expansionPattern].some((pattern) => pattern.test(text))) return [];
+  return splitDocuments(text).flatMap(({ text: document }) => {
+    const makesSource = generatorPattern.test(document) || (sourceKindPattern.test(document) && !noProviderPattern.test(document));
+    const kinds = [...(makesSource ? [generatedSourceKind] : []), ...(expansionPattern.test(document) ? [expandableClassKind] : [])];
+    if (kinds.length === 0) return [];
+    const names = new Set([...document.matchAll(/\b(?:name|secretName)["']?: ?["']?([\w.-]{1,253})/g)].map(([, name]) => name));
+    return kinds.flatMap((kind) => [...names].map((name) => `${kind} ${name}`));
+  });
+}

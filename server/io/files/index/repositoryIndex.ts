@@ -1,0 +1,255 @@
+/**
+ * The index of what deployers apply in a workspace. Their objects can be anywhere, so all YAML files are searched
+ * once; lookups then need no disk. Patches and templates declare nothing: what they produce is added with `setBuilt`.
+ */
+
+import path from "node:path";
+import { createNameDeduplicator, getOrCompute, groupByEachKey } from "../../../../shared/fieldpath/collections.ts";
+import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { countLevelsToCommonFolder, findMatchingFiles, isWithin, listFolderAndAncestors } from "../findFiles.ts";
+import { createIgnoreLookup } from "../git/ignoredFiles.ts";
+import { createRepositoryFinder } from "../git/repository.ts";
+import { createParsedFileCache, type GetUnsavedText } from "../parsedFiles.ts";
+import { omitIgnored } from "../readPolicy.ts";
+import { limitExceededCode, type UnreadableFileHandler } from "../regularFile.ts";
+import type { ApplyDeclaration, ApplyDeclarationReader, DeployerSetting, Repository } from "./declarations.ts";
+import { type IndexedObject, indexFile } from "./indexedFile.ts";
+import { type KustomizationIndex, kustomizationNames } from "./kustomization.ts";
+
+export interface RepositoryIndex extends Omit<KustomizationIndex, "refresh"> {
+  /** Rescans all files, or only `changedFiles`. Returns true if the declarations may have changed. */
+  refresh(
+    repositoryRoots: readonly string[],
+    allowedRoots: readonly string[] | undefined,
+    changedFiles?: readonly string[],
+  ): Promise<boolean>;
+  hasCompletedFirstScan(): boolean;
+  /** Returns a counter that increases on every refresh, so that callers can tell when files may have changed. */
+  getScanCount(): number;
+  /** Lists all declarations as written in the workspace's files, including those in patches. */
+  listUnrenderedDeclarations(): readonly ApplyDeclaration[];
+  /** Lists all deployer objects in the workspace's files, including those that declare no apply. */
+  listUnrenderedObjects(): readonly (IndexedObject & { readonly file: string })[];
+  findDeclaredIn(file: string): readonly ApplyDeclaration[];
+  /** Finds the declarations whose source folder, or one of whose inputs, is this path. */
+  findNaming(target: string): readonly ApplyDeclaration[];
+  /** The declarations that take values or a version from an object in this file. */
+  findDeclarationsReferringTo(file: string): readonly ApplyDeclaration[];
+  /** Finds the declarations added with `setBuilt` that were rendered from this file or are located in it. */
+  findDeclarationsRenderedFrom(file: string): readonly ApplyDeclaration[];
+  /** Returns the file itself, or the file that best represents a folder. */
+  findRepresentativeFile(target: string): string | undefined;
+  /** Finds the files that may contain an object of this kind and name, including patches. */
+  findFilesWithObject(kind: string, name: string): readonly string[];
+  /** Lists the files whose declarations are known only after rendering: templates, patches and incomplete objects. */
+  listFilesNeedingRendering(): readonly string[];
+  /**
+   * Stores the declarations found by rendering or in the cluster, and the written declarations that they replace by correcting the folder.
+   */
+  setBuilt(builtDeclarations: readonly ApplyDeclaration[], replacedDeclarations: ReadonlySet<ApplyDeclaration>): void;
+  getRepository(file: string): Promise<Repository>;
+  /** Returns the declarations of an object that is written in `file` or rendered from it. */
+  readDeclarations(object: Omit<IndexedObject, "start">, file: string): Promise<readonly ApplyDeclaration[]>;
+}
+
+export interface RepositoryIndexOptions {
+  readonly getDeclarationReaders: () => readonly ApplyDeclarationReader[];
+  readonly kustomizations: Omit<KustomizationIndex, "refresh">;
+  /** Whether a file holds saved live objects. Such files are not indexed, because they declare no applies. */
+  readonly holdsSavedLiveObjects: (file: string) => boolean;
+  /** The repository roots until the first `refresh`, which piped input does not cause. */
+  readonly initialRoots?: readonly string[] | undefined;
+  readonly onUnread: UnreadableFileHandler;
+  readonly getUnsavedText?: GetUnsavedText;
+}
+
+/** The file limit exceeds the largest bundles of CRDs, which repositories often hold and which must not count as gaps. */
+const [maxBytes, maxTotalBytes] = [32 * 1024 * 1024, 512 * 1024 * 1024];
+const [maxFiles, maxDeclarations] = [50_000, 20_000];
+/** Limits the deployer objects that share a name, because they are compared pairwise to tell their clusters apart. */
+const maxSameNameObjects = 200;
+
+export function createRepositoryIndex({
+  getDeclarationReaders,
+  kustomizations,
+  holdsSavedLiveObjects,
+  initialRoots = [],
+  onUnread,
+  getUnsavedText,
+}: RepositoryIndexOptions): RepositoryIndex {
+  const parsedFiles = createParsedFileCache({
+    parse: (text, file) => indexFile(text, file, getDeclarationReaders()),
+    maxBytes,
+    maxTotalBytes,
+    onUnread,
+    getUnsavedText,
+  });
+  let findRepository = createRepositoryFinder(initialRoots, undefined, async () => []);
+  let writtenDeclarations: readonly ApplyDeclaration[] | undefined;
+  let [declarationsByFile, declarationsByPath, renderedDeclarationsByPath] = [indexByPath([]), indexByPath([]), indexByPath([])];
+  let [declarationsByReference, renderedDeclarationsByFile] = [indexByPath([]), indexByPath([])];
+  let replacedDeclarations: ReadonlySet<ApplyDeclaration> = new Set();
+  let filesByName: ReadonlyMap<string, readonly string[]> = new Map();
+  let settings: readonly (DeployerSetting & { readonly file: string })[] = [];
+  let objectsByToolAndName = new Map<string, Set<Value>>();
+  /**
+   * Set once a generator, such as an ApplicationSet's, has listed the repository's files. Any change on disk may then affect the
+   * declarations.
+   */
+  let hasListedFiles = false;
+  let indexedFilesKey = "";
+  let searchCount = 0;
+
+  const listObjectsIn = (file: string): readonly IndexedObject[] => parsedFiles.get(file)?.objects ?? [];
+  const isTemplate = (file: string): boolean =>
+    listFolderAndAncestors(file).some(
+      (ancestor) => path.basename(ancestor) === "templates" && parsedFiles.get(path.join(ancestor, "..", "Chart.yaml")) !== undefined,
+    );
+  const needsBuild = ({ file, isIncomplete }: ApplyDeclaration): boolean =>
+    isIncomplete === true && kustomizations.findUsage(file)?.changes === true;
+
+  async function getRepository(file: string): Promise<Repository> {
+    const findObjects = (kind: string, name?: string): readonly Value[] =>
+      (filesByName.get(name === undefined ? kind : `${kind} ${name}`) ?? [])
+        .slice(0, maxSameNameObjects)
+        .map((other) => ({ other, distance: other === file ? -1 : countLevelsToCommonFolder(file, other) }))
+        .sort((a, b) => a.distance - b.distance)
+        .flatMap(({ other }) => listObjectsIn(other).map(({ value }) => value))
+        .filter((value) => stringAt(value, "kind") === kind && (name === undefined || stringAt(value, "metadata", "name") === name));
+    const repository = await findRepository(file);
+    const findSetting = (name: string): readonly string[] =>
+      settings.flatMap((setting) => (setting.name === name && isWithin(setting.file, repository.top) ? setting.value : []));
+    const readText: Repository["readText"] = async (name) => getUnsavedText?.(name) ?? repository.readText(name);
+    return { ...repository, folder: path.dirname(file), findObjects, findSetting, readText };
+  }
+
+  const declare: RepositoryIndex["readDeclarations"] = async ({ value, key, range }, file) => {
+    const repository = await getRepository(file);
+    const declaredByReader = await Promise.all(
+      getDeclarationReaders().map((reader) => reader.readDeclaredApplies(value, file, repository)),
+    );
+    const makeUnique = createNameDeduplicator();
+    return declaredByReader.flat().map(({ deployer, ...declaredApply }) => ({
+      ...declaredApply,
+      file,
+      range,
+      objectKey: key,
+      isManifest: stringAt(value, "kind") !== undefined,
+      variant: makeUnique(declaredApply.value === value ? "" : declaredApply.name),
+      ...(deployer && {
+        deployer: {
+          ...deployer,
+          file,
+          sameName: objectsByToolAndName.get(`${declaredApply.tool} ${declaredApply.name}`) ?? new Set([declaredApply.value]),
+        },
+      }),
+    }));
+  };
+
+  async function collectDeclarations(declaringFiles: readonly string[]): Promise<readonly ApplyDeclaration[]> {
+    const declarations: ApplyDeclaration[] = [];
+    const sameNameGroups = new Map<string, Set<Value>>();
+    for (const file of declaringFiles) {
+      for (const object of listObjectsIn(file)) {
+        if (declarations.length >= maxDeclarations) onUnread(file, limitExceededCode);
+        else for (const declaration of await declare(object, file)) declarations.push(addToSameNameGroup(declaration, sameNameGroups));
+      }
+    }
+    objectsByToolAndName = sameNameGroups;
+    return declarations;
+  }
+
+  return {
+    ...kustomizations,
+    async refresh(roots, allowedRoots, changedFiles) {
+      const hasChanged = await parsedFiles.refreshByGlobs(
+        { globs: ["**/*.{yaml,yml,gotmpl}"], roots, allowedRoots },
+        maxFiles,
+        changedFiles,
+      );
+      searchCount++;
+      for (const [file, { parsedContent }] of parsedFiles.all()) if (parsedContent?.isTooLarge) onUnread(file, "EFBIG");
+      const filesWithObjects = [...parsedFiles.all()].flatMap(([file, { parsedContent }]) =>
+        parsedContent?.objectKindsAndNames.length && !holdsSavedLiveObjects(file) && !isTemplate(file) ? file : [],
+      );
+      const filesKey = [...roots, ...filesWithObjects].join();
+      if (!hasChanged && writtenDeclarations !== undefined && !hasListedFiles && indexedFilesKey === filesKey) return false;
+      [indexedFilesKey, hasListedFiles] = [filesKey, false];
+      findRepository = createRepositoryFinder(roots, allowedRoots, async (folder) => {
+        hasListedFiles = true;
+        const files = await findMatchingFiles({ globs: ["**/*.{yaml,yml,json}"], roots: [folder], allowedRoots }, onUnread);
+        // A deployer's patterns match only what is in Git. In an untrusted workspace git is not run.
+        return allowedRoots === undefined ? omitIgnored(files, folder, createIgnoreLookup({ roots, env: process.env })) : files;
+      });
+      filesByName = groupByEachKey(filesWithObjects, (file) =>
+        (parsedFiles.get(file)?.objectKindsAndNames ?? []).flatMap((name) => [name, ...name.split(" ", 1)]),
+      );
+      settings = [...parsedFiles.all()].flatMap(([file, { parsedContent }]) =>
+        (parsedContent?.settings ?? []).map((setting) => ({ ...setting, file })),
+      );
+      writtenDeclarations = await collectDeclarations(filesWithObjects);
+      declarationsByFile = groupByEachKey(writtenDeclarations, ({ file }) => [file]);
+      declarationsByPath = indexByPath(writtenDeclarations);
+      declarationsByReference = groupByEachKey(writtenDeclarations, ({ references = [] }) => references);
+      searchCount++;
+      return true;
+    },
+    getScanCount: () => searchCount,
+    hasCompletedFirstScan: () => writtenDeclarations !== undefined,
+    listUnrenderedDeclarations: () => writtenDeclarations ?? [],
+    listUnrenderedObjects: () =>
+      [...parsedFiles.all()].flatMap(([file, { parsedContent }]) =>
+        parsedContent?.objects.length && !holdsSavedLiveObjects(file) ? parsedContent.objects.map((object) => ({ ...object, file })) : [],
+      ),
+    findDeclaredIn: (file) => (kustomizations.isFragment(file) ? [] : (declarationsByFile.get(file) ?? [])),
+    findNaming(target) {
+      const writtenMatches = (declarationsByPath.get(target) ?? []).filter(
+        (declaration) => !replacedDeclarations.has(declaration) && !kustomizations.isFragment(declaration.file) && !needsBuild(declaration),
+      );
+      return [...writtenMatches, ...(renderedDeclarationsByPath.get(target) ?? [])];
+    },
+    findDeclarationsReferringTo: (file) =>
+      (parsedFiles.get(file)?.objectKindsAndNames ?? [])
+        .flatMap((name) => declarationsByReference.get(name) ?? [])
+        .filter((declaration) => !kustomizations.isFragment(declaration.file)),
+    findDeclarationsRenderedFrom: (file) => renderedDeclarationsByFile.get(file) ?? [],
+    findRepresentativeFile: (target) =>
+      [...kustomizationNames, "Chart.yaml"].map((name) => path.join(target, name)).find((file) => parsedFiles.get(file) !== undefined) ??
+      [...parsedFiles.all()].find(([file]) => file.startsWith(target) && isWithin(file, target))?.[0],
+    findFilesWithObject: (kind, name) => filesByName.get(`${kind} ${name}`) ?? [],
+    listFilesNeedingRendering: () =>
+      [...parsedFiles.all()].flatMap(([file, { parsedContent }]) => {
+        if (parsedContent === undefined) return [];
+        const declarations = declarationsByFile.get(file) ?? [];
+        const isPatch = kustomizations.isFragment(file) && declarations.some((declaration) => listDeclaredPaths(declaration).length > 0);
+        const isDeployerTemplate = parsedContent.objects.length > 0 && isTemplate(file);
+        return parsedContent.needsBuild || isPatch || isDeployerTemplate || declarations.some((declaration) => declaration.isIncomplete)
+          ? file
+          : [];
+      }),
+    setBuilt(builtDeclarations, correctedDeclarations) {
+      renderedDeclarationsByPath = indexByPath(builtDeclarations);
+      renderedDeclarationsByFile = groupByEachKey(builtDeclarations, ({ file }) => [file]);
+      replacedDeclarations = correctedDeclarations;
+    },
+    getRepository,
+    readDeclarations: declare,
+  };
+}
+
+/** Lists the repository folders and input files that a declaration's sources refer to. */
+export function listDeclaredPaths({ sources }: ApplyDeclaration): readonly string[] {
+  return sources.flatMap(({ folder, inputs }) => [folder ?? [], inputs].flat());
+}
+
+function indexByPath(declarations: readonly ApplyDeclaration[]): ReadonlyMap<string, readonly ApplyDeclaration[]> {
+  return groupByEachKey(declarations, listDeclaredPaths);
+}
+
+function addToSameNameGroup(declaration: ApplyDeclaration, sameNameGroups: Map<string, Set<Value>>): ApplyDeclaration {
+  const { deployer, tool, name, value } = declaration;
+  if (deployer === undefined || deployer.folder === "") return declaration;
+  const sameName = getOrCompute(sameNameGroups, `${tool} ${name}`, () => new Set<Value>());
+  if (sameName.size < maxSameNameObjects) sameName.add(value);
+  return { ...declaration, deployer: { ...deployer, sameName } };
+}

@@ -1,0 +1,69 @@
+/**
+ * Finds the manifests that lie where a GitOps controller deploys from, but that none reads. A file elsewhere in the repository may be
+ * applied with kubectl, so nothing is said of it.
+ */
+import path from "node:path";
+import { groupByEachKey, memoize } from "../../../../shared/fieldpath/collections.ts";
+import { stringAt } from "../../../../shared/fieldpath/value.ts";
+import type { UndeployedFile } from "../../../../shared/manifest/model.ts";
+import { getDisplayName, isWithin, listFolderAndAncestors, toSlashes } from "../findFiles.ts";
+import type { ApplyDeclaration } from "./declarations.ts";
+import type { RepositoryIndex } from "./repositoryIndex.ts";
+
+/** Folders of these names are usually applied by hand, or never. */
+const manualFolderPattern =
+  /^(?:\..*|(?:.*[-_])?(?:bootstrap|install|setup|init|manual|kubectl|argo-?cd|flux-system|examples?|samples?|tests?|docs?|hack|scripts|local|dev|archived?|disabled)(?:[-_].*)?)$/i;
+
+/** `file` must be a manifest that no deployer applies. `isListed`: a kustomization lists it, as one for a cluster without GitOps may. */
+export function explainUndeployedFile(
+  file: string,
+  isListed: boolean,
+  index: RepositoryIndex,
+  repositoryRoots: readonly string[],
+): UndeployedFile | undefined {
+  const root = repositoryRoots.find((candidate) => isWithin(file, candidate));
+  const { hasUnknownSources, bySourceParent } = indexSources(index.listUnrenderedDeclarations());
+  if (root === undefined || bySourceParent.size === 0 || hasUnknownSources) return undefined;
+  const folders = listFolderAndAncestors(path.dirname(file)).filter((folder) => folder !== root && isWithin(folder, root));
+  const declared = index.findDeclaredIn(file);
+  for (const [depth, folder] of folders.entries()) {
+    const name = toSlashes(getDisplayName(folder, repositoryRoots));
+    const reader = index.findNaming(folder).find((declaration) => readsManifests(declaration, folder));
+    if (reader !== undefined) {
+      // An object that points at the folder around it is the one that is applied by hand.
+      const isBootstrap = declared.some(({ sources }) => sources.some((source) => source.folder === folder));
+      const hasKustomization = index.existsIn(folder);
+      return isBootstrap || (depth === 0 && !hasKustomization) ? undefined : explainUnreadSubfolder(reader, name, hasKustomization);
+    }
+    if (manualFolderPattern.test(path.basename(folder))) return undefined;
+  }
+  const [folder] = folders;
+  const parent = folder && path.dirname(folder);
+  if (parent === undefined || parent === root || isListed || declared.length > 0) return undefined;
+  const neighbour = bySourceParent.get(parent)?.[0];
+  if (neighbour === undefined || folders.some((ancestor) => index.findNaming(ancestor).length > 0)) return undefined;
+  const kind = stringAt(neighbour.value, "kind");
+  return { reason: `no ${kind} has its folder as a source`, advice: `Add one, like ${kind} ${neighbour.name}`, isInSource: false };
+}
+
+function explainUnreadSubfolder({ value, name, tool }: ApplyDeclaration, folderName: string, hasKustomization: boolean): UndeployedFile {
+  const reader = `${stringAt(value, "kind")} ${name}`;
+  const [reason, advice] =
+    tool === "argo" && !hasKustomization
+      ? [`${reader} reads ${folderName}, but not its subfolders`, "Add a source for it, or set directory.recurse: true"]
+      : [`${reader} builds ${folderName}, and no kustomization there lists it`, "List it under resources"];
+  return { reason, advice, isInSource: true };
+}
+
+function readsManifests({ deployer, sources }: ApplyDeclaration, folder: string): boolean {
+  return deployer !== undefined && sources.some((source) => source.folder === folder && !["chart", "opaque"].includes(source.readMode));
+}
+
+const indexSources = memoize((declarations: readonly ApplyDeclaration[]) => ({
+  hasUnknownSources: declarations.some(
+    ({ sources, isIncomplete, renderBlocker }) => isIncomplete || (renderBlocker && sources.length === 0),
+  ),
+  bySourceParent: groupByEachKey(declarations, (declaration) =>
+    declaration.sources.flatMap(({ folder }) => (folder !== undefined && readsManifests(declaration, folder) ? path.dirname(folder) : [])),
+  ),
+}));

@@ -1,0 +1,122 @@
+/**
+ * Folders that exist only in this process: a working tree in which some paths are replaced, to show another Git revision. The readers of
+ * `regularFile.ts` look here first, so the index and the renderers read such a folder like any other, and none of it is written to disk.
+ */
+import path from "node:path";
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+
+/** What a mount has at a path, in place of what the working tree has. */
+export type MountEntry =
+  | { readonly kind: "absent" }
+  /** `content` is an error code if the file cannot be read. */
+  | { readonly kind: "file"; readonly content: Buffer | string }
+  | { readonly kind: "link"; readonly target: string }
+  /** `isOnDisk`: the working tree's folder supplies the children that have no entry. */
+  | { readonly kind: "folder"; readonly isOnDisk: boolean };
+
+export interface Mount {
+  readonly folder: string;
+  /** The working tree, and its path with symbolic links resolved. */
+  readonly root: string;
+  readonly realRoot: string;
+  /** The entries by relative path with forward slashes. Links must be listed even if unchanged, since they may lead to a replaced path. */
+  readonly entries: ReadonlyMap<string, MountEntry>;
+}
+
+export interface MountedPath {
+  readonly mount: Mount;
+  /** The path with the mount's links resolved. It lies outside the mount if a link leads there. */
+  readonly realPath: string;
+  /** The path on disk that is read if there is no `entry`. */
+  readonly diskPath: string;
+  readonly entry: Extract<MountEntry, { readonly kind: "file" | "folder" }> | undefined;
+  /** For a folder, the children that have an entry. */
+  readonly children: ReadonlyMap<string, MountEntry>;
+}
+
+interface IndexedMount extends Mount {
+  readonly childrenByFolder: ReadonlyMap<string, ReadonlyMap<string, MountEntry>>;
+  /** Reading one file resolves its path about ten times. */
+  readonly resolvedPaths: Map<string, MountedPath | string>;
+}
+
+const maxLinkHops = 40;
+const noChildren: ReadonlyMap<string, MountEntry> = new Map();
+let mounts: readonly IndexedMount[] = [];
+
+/** Makes a mount readable, and returns the function that removes it. Of several with one folder, the latest is read. */
+export function addMount(mount: Mount): () => void {
+  const childrenByFolder = new Map<string, Map<string, MountEntry>>();
+  for (const [name, entry] of mount.entries) {
+    const folder = name.slice(0, Math.max(0, name.lastIndexOf("/")));
+    childrenByFolder.set(folder, (childrenByFolder.get(folder) ?? new Map()).set(path.posix.basename(name), entry));
+  }
+  const indexedMount = { ...mount, childrenByFolder, resolvedPaths: new Map() };
+  mounts = [indexedMount, ...mounts];
+  return () => {
+    mounts = mounts.filter((other) => other !== indexedMount);
+  };
+}
+
+/** Resolves a path inside a mount. Returns an error code if it does not exist there, and undefined for a path outside all mounts. */
+export function findMountedPath(file: string): MountedPath | string | undefined {
+  const mount = mounts.find(({ folder }) => startsWithFolder(file, folder));
+  return mount && getOrCompute(mount.resolvedPaths, file, () => resolveMountedPath(mount, file));
+}
+
+function resolveMountedPath(mount: IndexedMount, file: string): MountedPath | string {
+  const pendingNames = file.slice(mount.folder.length).split(path.sep).reverse();
+  let names: string[] = [];
+  let linkHops = 0;
+  const leaveMount = (target: string): MountedPath => {
+    const diskPath = path.resolve(target, ...pendingNames.reverse());
+    return { mount, realPath: diskPath, diskPath, entry: undefined, children: noChildren };
+  };
+  for (let name = pendingNames.pop(); name !== undefined; name = pendingNames.pop()) {
+    if (name === "" || name === ".") continue;
+    const parent = mount.entries.get(names.join("/"));
+    if (parent?.kind === "file") return "ENOTDIR";
+    if (name === "..") {
+      if (names.pop() === undefined) return leaveMount(path.dirname(mount.realRoot));
+      continue;
+    }
+    const entry = mount.entries.get([...names, name].join("/"));
+    if (entry === undefined ? parent?.kind === "folder" && !parent.isOnDisk : entry.kind === "absent") return "ENOENT";
+    if (entry?.kind !== "link") names.push(name);
+    else if (++linkHops > maxLinkHops) return "ELOOP";
+    else if (path.isAbsolute(entry.target)) {
+      const target = toMountPath(mount, entry.target);
+      if (target === entry.target) return leaveMount(target);
+      names = [];
+      pendingNames.push(...target.slice(mount.folder.length).split(path.sep).reverse());
+    } else pendingNames.push(...entry.target.split("/").reverse());
+  }
+  const entry = mount.entries.get(names.join("/"));
+  return {
+    mount,
+    realPath: path.join(mount.folder, ...names),
+    diskPath: path.join(mount.root, ...names),
+    entry: entry?.kind === "file" || entry?.kind === "folder" ? entry : undefined,
+    children: mount.childrenByFolder.get(names.join("/")) ?? noChildren,
+  };
+}
+
+/** Maps a path in the working tree to the same path in the mount. Any other path is returned as it is. */
+export function toMountPath({ folder, root, realRoot }: Omit<Mount, "entries">, file: string): string {
+  const prefix = [root, realRoot].find((candidate) => startsWithFolder(file, candidate));
+  return prefix === undefined ? file : folder + file.slice(prefix.length);
+}
+
+/** Maps a path in the mount to the same path in the working tree. Any other path is returned as it is. */
+export function toWorkingTreePath({ folder, root }: Pick<Mount, "folder" | "root">, file: string): string {
+  return startsWithFolder(file, folder) ? root + file.slice(folder.length) : file;
+}
+
+/** Returns the working tree whose revision a mount shows, or `root` itself if that is no mount. Programs can only run in the former. */
+export function findWorkingTree(root: string): string {
+  return mounts.reduce((folder, mount) => toWorkingTreePath(mount, folder), root);
+}
+
+function startsWithFolder(file: string, folder: string): boolean {
+  return file.startsWith(folder) && (file.length === folder.length || file[folder.length] === path.sep);
+}

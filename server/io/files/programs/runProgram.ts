@@ -1,0 +1,111 @@
+/** Runs a program without a terminal, within limits of time and output. Stopping it also stops its descendants. */
+import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
+import { onExit } from "../../process/exitHandlers.ts";
+import { getErrorCode } from "../regularFile.ts";
+import { findSystemProgram, toSpawnCommand } from "./spawnCommand.ts";
+
+export interface ProgramOptions {
+  readonly cwd: string;
+  readonly input?: string | Buffer | undefined;
+  /** The child's complete environment; nothing is inherited from this process. */
+  readonly env: NodeJS.ProcessEnv;
+  readonly maxMs: number;
+  readonly maxBytes: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface ProgramResult {
+  readonly output: Buffer;
+  /** The last 4,000 characters of stderr. */
+  readonly stderr: string;
+  readonly exitCode: number | null;
+  /** Why the program did not finish: `ETIMEDOUT`, `EFBIG`, `ABORT_ERR`, a signal's name, or the error code of a failed start. */
+  readonly failureCode: string | undefined;
+}
+
+/** How long to wait for the pipes after the exit. A descendant, such as a browser for a sign-in, may keep them open. */
+const pipeDrainMs = 1_000;
+
+export async function runProgram(program: string, args: readonly string[], options: ProgramOptions): Promise<ProgramResult> {
+  const { cwd, env, signal } = options;
+  if (signal?.aborted) return createFailedStartResult("ABORT_ERR");
+  try {
+    const { file, args: spawnArgs, windowsVerbatimArguments } = toSpawnCommand(program, args);
+    const detached = process.platform !== "win32";
+    return await superviseProcess(spawn(file, spawnArgs, { cwd, env, windowsHide: true, windowsVerbatimArguments, detached }), options);
+  } catch (error) {
+    return createFailedStartResult(getErrorCode(error));
+  }
+}
+
+export function hasSucceeded({ exitCode, failureCode }: ProgramResult): boolean {
+  return exitCode === 0 && failureCode === undefined;
+}
+
+export function createFailedStartResult(failure: string): ProgramResult {
+  return { output: Buffer.alloc(0), stderr: "", exitCode: null, failureCode: failure };
+}
+
+function superviseProcess(
+  child: ChildProcessWithoutNullStreams,
+  { input, maxMs, maxBytes, signal }: ProgramOptions,
+): Promise<ProgramResult> {
+  return new Promise((resolve) => {
+    const stdoutChunks: Buffer[] = [];
+    let stdoutBytes = 0;
+    let stderr = "";
+    let failure: string | undefined;
+    const stop = (reason: string): void => {
+      failure ??= reason;
+      killProcessTree(child);
+    };
+    const abort = (): void => stop("ABORT_ERR");
+    let timer = setTimeout(() => stop("ETIMEDOUT"), maxMs);
+    const removeExitHandler = onExit(abort);
+    signal?.addEventListener("abort", abort);
+    const finish = (): void => {
+      clearTimeout(timer);
+      removeExitHandler();
+      signal?.removeEventListener("abort", abort);
+      for (const stream of child.stdio) stream?.destroy();
+      resolve({
+        output: Buffer.concat(stdoutChunks),
+        stderr,
+        exitCode: child.exitCode,
+        failureCode: failure ?? child.signalCode ?? undefined,
+      });
+    };
+    child.on("error", (error) => {
+      failure ??= getErrorCode(error);
+      finish();
+    });
+    child.on("exit", () => {
+      clearTimeout(timer);
+      // After a blocked event loop the timer may fire before pending output is read.
+      timer = setTimeout(() => setImmediate(finish), pipeDrainMs);
+    });
+    child.on("close", finish);
+    child.stdout.on("data", (chunk: Buffer) => {
+      stdoutBytes += chunk.length;
+      if (stdoutBytes > maxBytes) stop("EFBIG");
+      else stdoutChunks.push(chunk);
+    });
+    child.stderr.on("data", (chunk: Buffer) => {
+      stderr = (stderr + chunk.toString("utf8")).slice(-4_000);
+    });
+    // The program may exit without reading its input.
+    child.stdin.on("error", () => undefined);
+    child.stdin.end(input);
+  });
+}
+
+function killProcessTree({ pid }: ChildProcess): void {
+  if (pid === undefined) return;
+  try {
+    if (process.platform === "win32")
+      spawnSync(findSystemProgram("taskkill.exe"), ["/pid", String(pid), "/t", "/f"], { windowsHide: true });
+    else process.kill(-pid, "SIGKILL");
+  } catch {
+    // The process has already exited.
+  }
+}

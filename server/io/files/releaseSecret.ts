@@ -1,0 +1,42 @@
+/** Decodes the Secret in which Helm stores a release, whether it was read from the cluster or saved to a file. */
+import { promisify } from "node:util";
+import { gunzip } from "node:zlib";
+import { parseJson } from "../../../shared/fieldpath/json.ts";
+import { asMap, stringAt, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
+
+/** What Helm stores of a revision, including Secret values. */
+export interface StoredRelease {
+  readonly manifest: string;
+  /** Set if the release's `apply_method` is `ssa` (server-side apply). Helm 3 doesn't record an apply method. */
+  readonly isServerSide?: true;
+  /** The release's Helm values, which may contain secrets. Present only if the query set `withValues`. */
+  readonly values?: { readonly supplied: ValueMap; readonly chartDefaults: ValueMap };
+}
+
+/** The revision statuses to look for, in order. If no revision was deployed, Helm compares an upgrade with the failed one. */
+export const releaseStatuses: readonly string[] = ["deployed", "failed"];
+
+export function findNewestRevision(secrets: readonly Value[]): Value | undefined {
+  const getRevision = (secret: Value): number => Number(stringAt(secret, "metadata", "labels", "version") ?? 0);
+  return secrets.toSorted((a, b) => getRevision(b) - getRevision(a))[0];
+}
+
+/** Decodes Kubernetes' base64, Helm's base64, gzip, then JSON. The size is bounded, since a few KB can expand to gigabytes. */
+export async function decodeReleaseSecret(
+  secret: Value,
+  limit: { readonly bytes: number; readonly values: number },
+  withValues: boolean,
+): Promise<StoredRelease | undefined> {
+  const gzippedRelease = Buffer.from(Buffer.from(stringAt(secret, "data", "release") ?? "", "base64").toString("latin1"), "base64");
+  const jsonBytes = await promisify(gunzip)(gzippedRelease, { maxOutputLength: limit.bytes }).catch(() => undefined);
+  const release = jsonBytes && parseJson(jsonBytes.toString(), "copies", limit.values).value;
+  const manifest = stringAt(release, "manifest");
+  if (manifest === undefined) return undefined;
+  return {
+    manifest,
+    ...(stringAt(release, "apply_method") === "ssa" && { isServerSide: true }),
+    ...(withValues && {
+      values: { supplied: asMap(valueAt(release, "config")), chartDefaults: asMap(valueAt(release, "chart", "values")) },
+    }),
+  };
+}

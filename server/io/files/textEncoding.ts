@@ -1,0 +1,24 @@
+/** Text files are UTF-8, or UTF-16 with a byte order mark as Windows PowerShell writes them. kubectl reads both. */
+import { gitCryptHeader } from "../../../shared/manifest/gitCrypt.ts";
+
+type Encoding = "utf-8" | "utf-16le" | "utf-16be";
+
+/** The text without its byte order mark. With `fatal`, invalid bytes throw instead of becoming U+FFFD. Of a file that git-crypt has locked, only the header is returned. */
+export function decodeText(bytes: Uint8Array, options: { readonly fatal?: boolean } = {}): string {
+  if (bytes[0] === 0 && Buffer.from(bytes.subarray(0, gitCryptHeader.length)).toString("latin1") === gitCryptHeader) return gitCryptHeader;
+  return new TextDecoder(detectEncoding(bytes), options).decode(bytes);
+}
+
+/** Encodes an edited text with the encoding and byte order mark of the original file. */
+export function encodeLikeOriginal(original: Uint8Array, text: string): Buffer {
+  const encoding = detectEncoding(original);
+  const textWithBom = `\ufeff${text}`;
+  if (encoding === "utf-8") return Buffer.from(original[0] === 0xef && original[1] === 0xbb && original[2] === 0xbf ? textWithBom : text);
+  const littleEndian = Buffer.from(textWithBom, "utf16le");
+  return encoding === "utf-16le" ? littleEndian : littleEndian.swap16();
+}
+
+function detectEncoding([firstByte, secondByte]: Uint8Array): Encoding {
+  if (firstByte === 0xff && secondByte === 0xfe) return "utf-16le";
+  return firstByte === 0xfe && secondByte === 0xff ? "utf-16be" : "utf-8";
+}

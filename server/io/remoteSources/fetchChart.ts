@@ -1,0 +1,153 @@
+/** Pulls a chart with the user's own helm binary, which uses their logins and proxies and resolves version ranges. */
+import { mkdir, readdir } from "node:fs/promises";
+import path from "node:path";
+import { parseJson } from "../../../shared/fieldpath/json.ts";
+import { isList, stringAt } from "../../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
+import { findTool } from "../files/programs/findTool.ts";
+import type { ProgramResult } from "../files/programs/runProgram.ts";
+import { getErrorCode, readRegularFile } from "../files/regularFile.ts";
+import { writeFiles } from "../files/temporaryFolder.ts";
+import type { SourceAddress } from "./address.ts";
+import { unpackTgzArchive } from "./archive.ts";
+import type { ShareChartIndex } from "./chartIndexes.ts";
+import { FetchError, parseFetchToolError, vendorSourceAdvice } from "./fetchError.ts";
+import {
+  createTooLargeError,
+  type FetchContext,
+  type FetchResult,
+  readOnlyFileMode,
+  runFetchProgram,
+  sha256,
+  sumDiskUsage,
+} from "./fetcher.ts";
+
+/** The URLs of the repositories that the user added with `helm repo add`, by name. */
+export type HelmRepositoryUrlsByName = ReadonlyMap<string, string>;
+
+interface HelmRepositories {
+  readonly urlsByName: HelmRepositoryUrlsByName;
+  readonly shareIndex: ShareChartIndex;
+}
+
+type HelmRunContext = Omit<FetchContext, "destination">;
+
+const helmCacheName = "helm-cache";
+
+/** Lists the user's Helm repositories from Helm's local configuration, without network access. */
+export async function listHelmRepositories(context: HelmRunContext): Promise<HelmRepositoryUrlsByName> {
+  const { value } = parseJson((await runHelm(["repo", "list", "--output=json"], context)).output.toString());
+  return new Map((isList(value) ? value : []).map((entry) => [stringAt(entry, "name") ?? "", stringAt(entry, "url") ?? ""]));
+}
+
+export async function fetchChart(address: SourceAddress, repositories: HelmRepositories, context: FetchContext): Promise<FetchResult> {
+  const downloadFolder = path.join(context.scratch, "downloads");
+  await mkdir(downloadFolder);
+  const { kind, version } = address;
+  const pullArgs = [
+    "pull",
+    "--destination=downloads",
+    ...(version === "" || version.startsWith("sha256:") ? [] : [`--version=${version}`]),
+  ];
+  const result = await (kind === "oci"
+    ? pullFromRegistry(address, pullArgs, context)
+    : pullFromRepository(address, pullArgs, repositories, context));
+  const [archiveName] = await readdir(downloadFolder);
+  if (result.exitCode === 0 && archiveName !== undefined) return unpackChart(path.join(downloadFolder, archiveName), context);
+  throw toPullError(result.stderr, address, context);
+}
+
+function toPullError(stderr: string, { kind, url }: SourceAddress, { scratch }: HelmRunContext): FetchError {
+  const loginCommand = kind === "oci" ? `helm registry login ${url.host}` : `helm repo add NAME ${url.href} --username USER`;
+  // Helm's advice to update the repository does not help, since the index was just downloaded.
+  const message = stderr.replaceAll(scratch, "").replace(". (try 'helm repo update')", "");
+  return parseFetchToolError(message, `Log in with "${loginCommand}"`);
+}
+
+async function pullFromRegistry(
+  { url, version }: SourceAddress,
+  pullArgs: readonly string[],
+  context: HelmRunContext,
+): Promise<ProgramResult> {
+  const reference = `oci://${url.host}${url.pathname}${version.startsWith("sha256:") ? `@${version}` : ""}`;
+  // Only a mirror can have the scheme http. As in Docker, a registry on loopback needs no TLS either.
+  if (url.protocol !== "http:") {
+    const result = await runHelm([...pullArgs, "--", reference], context);
+    const isLoopback = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(url.hostname);
+    if (!isLoopback || !result.stderr.includes("HTTP response to HTTPS client")) return result;
+  }
+  return runHelm([...pullArgs, "--plain-http", "--", reference], context);
+}
+
+/**
+ * Pulls by the repository's name, because `helm pull --repo` ignores stored logins and downloads the index each time. A repository that the
+ * user has not added gets a name in a configuration of its own.
+ */
+async function pullFromRepository(
+  address: SourceAddress,
+  pullArgs: readonly string[],
+  { urlsByName, shareIndex }: HelmRepositories,
+  context: HelmRunContext,
+): Promise<ProgramResult> {
+  if (address.version.startsWith("sha256:")) throw new FetchError("only OCI charts have digests", "Use a version");
+  const url = normalizeRepositoryUrl(address.url.href);
+  const [addedName] = [...urlsByName].find(([, candidate]) => normalizeRepositoryUrl(candidate) === url) ?? [];
+  const name = addedName ?? "repository";
+  const configArgs = addedName === undefined ? ["--repository-config=repositories.yaml"] : [];
+  const indexFile = path.join(helmCacheName, `${path.basename(name)}-index.yaml`);
+  await writeFiles(new Map([["repositories.yaml", JSON.stringify({ repositories: [{ name, url }] })]]), context.scratch);
+  const index = await shareIndex(url, async () => {
+    const { exitCode, output, stderr } = await runHelm(["repo", "update", ...configArgs, "--", name], context);
+    // When `helm repo update` fails, it prints the cause on stdout, and older versions still exit with 0.
+    if (exitCode !== 0 || output.includes("Unable to get an update"))
+      throw toPullError(`${output.toString().slice(0, 4000)}\n${stderr}`, address, context);
+    return readWithinLimit(path.join(context.scratch, indexFile), context.limits.chart.maxBytes);
+  });
+  await writeFiles(new Map([[indexFile, index]]), context.scratch);
+  return runHelm([...pullArgs, ...configArgs, "--", `${name}/${address.chart}`], context);
+}
+
+/** Strips a trailing slash and any credentials from a repository URL. */
+export function normalizeRepositoryUrl(address: string): string {
+  if (!URL.canParse(address)) return address;
+  const { protocol, host, pathname } = new URL(address);
+  return `${protocol}//${host}${pathname.replace(/\/$/, "")}`;
+}
+
+async function runHelm(args: readonly string[], context: HelmRunContext): Promise<ProgramResult> {
+  const helm = await findTool("helm", context);
+  if ("problem" in helm) throw new FetchError(helm.problem, "Install Helm");
+  const helmCacheFolder = path.join(context.scratch, helmCacheName);
+  // Disable Helm plugins, since a repository index could name a downloader plugin's URL scheme. Use a private cache so that the user's Helm
+  // cache is not changed.
+  const envOverrides = {
+    HELM_PLUGINS: path.join(context.scratch, "no-plugins"),
+    HELM_CACHE_HOME: helmCacheFolder,
+    HELM_REPOSITORY_CACHE: helmCacheFolder,
+    HELM_CONTENT_CACHE: helmCacheFolder,
+    HELM_DEBUG: "false",
+  };
+  return runFetchProgram(helm.path, args, context, { env: { ...helm.env, ...envOverrides } });
+}
+
+function readWithinLimit(file: string, maxBytes: number): Promise<Buffer> {
+  return readRegularFile(file, maxBytes).catch((error: unknown) => {
+    throw getErrorCode(error) === "EFBIG" ? createTooLargeError(maxBytes) : error;
+  });
+}
+
+async function unpackChart(file: string, { destination, limits }: FetchContext): Promise<FetchResult> {
+  const archiveBytes = await readWithinLimit(file, limits.chart.maxBytes);
+  const archive = await unpackTgzArchive(archiveBytes, limits.chart);
+  if ("problem" in archive) throw new FetchError(`its archive ${archive.problem}`, vendorSourceAdvice);
+  // Like Helm, ignore the name of the archive's top folder.
+  const files = new Map([...archive.files].map(([name, content]) => [name.slice(name.indexOf("/") + 1), content]));
+  const [metadata] = readDocumentsAsKubectl(files.get("Chart.yaml")?.toString("utf8", 0, 2 ** 20) ?? "").documents;
+  const name = stringAt(metadata, "name") ?? "";
+  if (!/^\w[\w.-]{0,199}$/.test(name))
+    throw new FetchError("its archive has no valid Chart.yaml", "Check that the address names a Helm chart");
+  await writeFiles(files, path.join(destination, name), readOnlyFileMode);
+  const digest = sha256(archiveBytes);
+  const resolvedVersion = /^[\w.+-]{1,128}$/.exec(stringAt(metadata, "version") ?? "")?.[0] ?? digest.slice(0, 12);
+  return { name, digest, resolved: resolvedVersion, bytes: sumDiskUsage([...files.values()].map(({ length }) => length)) };
+}

@@ -1,0 +1,178 @@
+/** Resolves remote sources from the cache, and fetches those whose host the user has allowed. */
+import { setMaxListeners } from "node:events";
+import path from "node:path";
+import { LRUCache } from "../caching/lruCache.ts";
+import { raceAbort } from "../async/orAborted.ts";
+import { createSemaphore } from "../async/semaphore.ts";
+import { findCacheFolder } from "../files/cacheFolder.ts";
+import { getErrorCode } from "../files/regularFile.ts";
+import { withTemporaryFolder } from "../files/temporaryFolder.ts";
+import { describeAddress, isImmutableAddress, namesRelease, parseSourceAddress, type SourceAddress } from "./address.ts";
+import { type CachedSource, createSourceCache, evictionGraceMs } from "./cache.ts";
+import { createChartIndexSharing } from "./chartIndexes.ts";
+import { fetchChart, type HelmRepositoryUrlsByName, listHelmRepositories, normalizeRepositoryUrl } from "./fetchChart.ts";
+import { FetchError, HostNotAllowedError, VersionGoneError } from "./fetchError.ts";
+import { defaultFetchLimits, type FetchContext, type FetchLimits } from "./fetcher.ts";
+import { fetchFile } from "./fetchFile.ts";
+import { fetchGit } from "./fetchGit.ts";
+import type { RemoteSource, RemoteSourceResolver, SourceLookupResult, StaleSource } from "./model.ts";
+import { authorizeAddress } from "./policy.ts";
+
+export interface SourceResolverOptions extends Pick<FetchContext, "policy" | "roots" | "env"> {
+  /** Called when an uncached source needs a host that is not allowed. Returns how the user can allow it. */
+  readonly onConsentNeeded: (host: string) => string;
+  /** How long a fetched range, branch or file counts as current. By default each resolver refreshes it once. */
+  readonly maxAgeMs?: number;
+  /** Stops all fetches. */
+  readonly signal?: AbortSignal;
+  readonly limits?: Partial<FetchLimits>;
+}
+
+export interface FetchingSourceResolver extends RemoteSourceResolver {
+  /** Does not wait for a download. If one is running, the answer is provisional and `onFetched` is called when it ends. */
+  resolveInBackground(source: RemoteSource, onFetched: () => void): Promise<SourceLookupResult>;
+}
+
+interface SourceLookupState {
+  /** The result that is available now, without waiting for the network. */
+  current: SourceLookupResult;
+  /** The result of the running download, if there is one. */
+  pending?: Promise<SourceLookupResult> | undefined;
+}
+
+const maxParallelFetches = 4;
+const cancelledLookup: SourceLookupResult = { state: "missing", reason: "the check was cancelled", nextStep: "Try again" };
+
+export function getSourceCacheFolder(env: NodeJS.ProcessEnv): string {
+  const configuredFolder = env.KUBECTL_OWNERSHIP_CACHE;
+  return path.join(configuredFolder && path.isAbsolute(configuredFolder) ? configuredFolder : findCacheFolder(env), "sources");
+}
+
+export function createSourceResolver(options: SourceResolverOptions): FetchingSourceResolver {
+  const { policy, roots, env, maxAgeMs, signal = new AbortController().signal } = options;
+  setMaxListeners(0, signal);
+  const context = { policy, roots, env, signal, limits: { ...defaultFetchLimits, ...options.limits } };
+  const cacheFolder = getSourceCacheFolder(env);
+  const cache = createSourceCache(cacheFolder, context.limits.maxCacheBytes);
+  const fetchSemaphore = createSemaphore(maxParallelFetches);
+  const lookupsByAddress = new LRUCache<string, { readonly lookup: Promise<SourceLookupState>; readonly expiresAt: number }>({ max: 4096 });
+  const shareIndex = createChartIndexSharing();
+  const createdAt = Date.now();
+  let helmRepositoriesPromise: Promise<HelmRepositoryUrlsByName> | undefined;
+
+  function getHelmRepositories(): Promise<HelmRepositoryUrlsByName> {
+    helmRepositoriesPromise ??= withTemporaryFolder((scratch) => listHelmRepositories({ ...context, scratch }));
+    return helmRepositoriesPromise;
+  }
+
+  /** Replaces the name of one of the user's Helm repositories by its address, so that consent and mirrors apply to it. */
+  async function expandRepositoryAlias(source: RemoteSource): Promise<RemoteSource> {
+    if (source.kind !== "chart") return source;
+    const [, name] = /^(?:@|alias:)?(\w[\w.-]{0,99})$/.exec(source.repository) ?? [];
+    if (name === undefined) return source;
+    const repository = (await getHelmRepositories()).get(name);
+    if (repository === undefined) throw new FetchError(`Helm has no repository named ${name}`, `Run "helm repo add ${name} URL"`);
+    return { ...source, repository: normalizeRepositoryUrl(repository) };
+  }
+
+  /** Starts a download. Throws a `HostNotAllowedError` synchronously if the host is not allowed. */
+  function fetchIntoCache(address: SourceAddress, onRedirect: (host: string) => void): Promise<CachedSource> {
+    const authorizedAddress = authorizeAddress(policy, address);
+    return fetchSemaphore.run(() =>
+      cache.store(address, async (folders) => {
+        if (authorizedAddress.kind === "git") return fetchGit(authorizedAddress, { ...context, ...folders, onRedirect });
+        if (authorizedAddress.kind === "file") return fetchFile(authorizedAddress, { ...context, ...folders, onRedirect });
+        return fetchChart(authorizedAddress, { urlsByName: await getHelmRepositories(), shareIndex }, { ...context, ...folders });
+      }),
+    );
+  }
+
+  async function lookUpOrFetch(address: SourceAddress): Promise<SourceLookupState> {
+    const cachedSource = await cache.read(address);
+    const freshnessCutoff = maxAgeMs === undefined ? createdAt : Date.now() - maxAgeMs;
+    if (cachedSource !== undefined && (isImmutableAddress(address) || cachedSource.fetchedAt > freshnessCutoff))
+      return { current: toCachedLookup(address, cachedSource) };
+    const redirectHosts = new Set<string>();
+    const describeDownload = (): string =>
+      describeAddress(address) + (redirectHosts.size === 0 ? "" : ` (redirected to ${[...redirectHosts].join(", then ")})`);
+    const toFetchedLookup = (fetchedSource: CachedSource): SourceLookupResult => ({
+      ...toCachedLookup(address, fetchedSource),
+      ...(redirectHosts.size > 0 && { note: describeResolution(describeDownload(), fetchedSource) }),
+    });
+    const fallBackToCache = (error: unknown): SourceLookupResult => {
+      if (cachedSource === undefined || error instanceof VersionGoneError) return toMissingLookup(describeDownload(), error);
+      if (error instanceof HostNotAllowedError && namesRelease(address)) return toCachedLookup(address, cachedSource);
+      const { message, nextStep } = toFetchError(error);
+      const stale = { reason: `the cached copy of ${describeDownload()} may be out of date: ${message}`, nextStep };
+      return toCachedLookup(address, cachedSource, stale);
+    };
+    try {
+      const pending = fetchIntoCache(address, (host) => redirectHosts.add(host)).then(toFetchedLookup, fallBackToCache);
+      const inProgressLookup: SourceLookupResult = {
+        state: "missing",
+        reason: `${describeAddress(address)} is being fetched`,
+        nextStep: "Wait a moment",
+      };
+      const lookup = { current: cachedSource === undefined ? inProgressLookup : toCachedLookup(address, cachedSource), pending };
+      void pending.then((finalLookup) => Object.assign(lookup, { current: finalLookup, pending: undefined }));
+      return lookup;
+    } catch (error) {
+      return { current: fallBackToCache(error) };
+    }
+  }
+
+  function toMissingLookup(sourceLabel: string, error: unknown): SourceLookupResult {
+    const { message, nextStep } = toFetchError(error);
+    const reason = error instanceof HostNotAllowedError ? "has not been fetched" : `cannot be fetched: ${message}`;
+    return { state: "missing", reason: `${sourceLabel} ${reason}`, nextStep };
+  }
+
+  function toFetchError(error: unknown): FetchError {
+    if (error instanceof FetchError) return error;
+    if (error instanceof HostNotAllowedError) return new FetchError(error.message, options.onConsentNeeded(error.host));
+    return new FetchError(`it could not be stored (${getErrorCode(error)})`, `Check the free space and permissions of ${cacheFolder}`);
+  }
+
+  /**
+   * Returns the lookup that all callers share for an address, even a failed one. It expires early enough to mark the cache entry as used
+   * again before it can be evicted.
+   */
+  function getSharedLookup(address: SourceAddress): Promise<SourceLookupState> {
+    const key = JSON.stringify(address);
+    const cachedLookup = lookupsByAddress.get(key);
+    if (cachedLookup !== undefined && cachedLookup.expiresAt > Date.now()) return cachedLookup.lookup;
+    const lookup = lookUpOrFetch(address);
+    lookupsByAddress.set(key, { lookup, expiresAt: Date.now() + evictionGraceMs / 2 });
+    return lookup;
+  }
+
+  async function startLookup(source: RemoteSource): Promise<SourceLookupState> {
+    try {
+      return await getSharedLookup(parseSourceAddress(await expandRepositoryAlias(source)));
+    } catch (error) {
+      return { current: toMissingLookup(`the remote ${source.kind === "git" ? "repository" : source.kind}`, error) };
+    }
+  }
+
+  return {
+    async resolve(source, callerSignal = signal) {
+      const { current, pending } = await startLookup(source);
+      // The download outlives a cancelled caller, since other renders may need it.
+      return pending === undefined ? current : ((await raceAbort(pending, callerSignal)) ?? cancelledLookup);
+    },
+    async resolveInBackground(source, onFetched) {
+      const { current, pending } = await startLookup(source);
+      void pending?.then(onFetched);
+      return current;
+    },
+  };
+}
+
+function toCachedLookup(address: SourceAddress, cachedSource: CachedSource, stale?: StaleSource): SourceLookupResult {
+  if (isImmutableAddress(address)) return { state: "cached", ...cachedSource };
+  return { state: "cached", ...cachedSource, note: describeResolution(describeAddress(address), cachedSource), ...(stale && { stale }) };
+}
+
+function describeResolution(sourceLabel: string, { resolved, fetchedAt }: CachedSource): string {
+  return `${sourceLabel} resolved to ${resolved} on ${new Date(fetchedAt).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}

@@ -1,0 +1,67 @@
+/** Finds the apply units of a workspace and renders them. */
+
+import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { unitDiscoveries } from "../deployers/registry.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import { findIndexedObjects } from "../../io/files/index/indexedFile.ts";
+import type { RenderContext } from "../render/renderer.ts";
+import type { RemoteSourceResolver } from "../../io/remoteSources/model.ts";
+import { createOpenFileUnitQueries } from "./fileRenderings.ts";
+import { createIndirectUnitDiscovery } from "./indirectUnits.ts";
+import type { UnitCatalog } from "./model.ts";
+import type { ChartClusterLookup, OpenFileUnitQueries } from "./renderings.ts";
+import { createUnitFinder, type OverlayChoice } from "./unitFinder.ts";
+import { createUnitRenderer } from "./unitRenderer.ts";
+import { createUnindexedUnit } from "./units.ts";
+
+export interface CatalogOptions extends OverlayChoice, Pick<RenderContext, "sharedOutputs"> {
+  /** The environment used to find kubectl and helm. Defaults to the process's environment. */
+  readonly env?: NodeJS.ProcessEnv;
+  /** Finds remote charts and bases. Without it they are not checked. */
+  readonly sources?: RemoteSourceResolver;
+}
+
+/** Creates the catalog and registers the deployers with `files`. Call it before the first refresh of `files`. */
+export function createCatalog(files: WorkspaceFiles, options: CatalogOptions = {}): UnitCatalog & OpenFileUnitQueries {
+  files.configure({ deployers: unitDiscoveries });
+  const unitFinder = createUnitFinder(files, options);
+  let chartTargets: ChartClusterLookup | undefined;
+  const render = createUnitRenderer(files, unitFinder, options, () => chartTargets);
+  const { expandGeneratorUnits, withUnfetchedSourceReason, ...discovery } = createIndirectUnitDiscovery(files, unitFinder, render);
+  const listDeployedUnits = memoize((_revision: object): readonly ApplyUnit[] =>
+    files.index
+      .listUnrenderedDeclarations()
+      .flatMap((declaration) =>
+        declaration.deployer && !files.index.isFragment(declaration.file) ? unitFinder.findUnitsOfDeclaration(declaration) : [],
+      ),
+  );
+  const groupByName = memoize((units: readonly ApplyUnit[]) => groupBy(units, ({ name }) => name));
+  const catalog: UnitCatalog = {
+    ...discovery,
+    render,
+    setChartClusterLookup(targets) {
+      chartTargets = targets;
+    },
+    findUnitsUsing: (file) => unitFinder.findUnitsUsing(file).map(withUnfetchedSourceReason),
+    findAllUnitsUsing: unitFinder.findAllUnitsUsing,
+    listDeployedUnits: () => listDeployedUnits(files.getRevisionToken()),
+    findDeployedUnitsNamed: (name) => groupByName(catalog.listDeployedUnits()).get(name) ?? [],
+    findUnitsReferringTo: (file) => files.index.findDeclarationsReferringTo(file).flatMap(unitFinder.findUnitsOfDeclaration),
+    async findUnitsListedIn(file, text) {
+      const units = /^kind:/m.test(text) ? [] : await catalog.findUnitsDeclaredIn(file, text);
+      return units.filter(({ declaration }) => declaration?.isManifest === false);
+    },
+    async findUnitsDeclaredIn(file, text) {
+      const objects = findIndexedObjects(text, file, unitDiscoveries);
+      if (objects.length === 0 || files.index.isFragment(file) || ["template", "savedLive"].includes(files.getRole(file).kind)) return [];
+      const declarations = await Promise.all(objects.map((object) => files.index.readDeclarations(object, file)));
+      return expandGeneratorUnits(declarations.flat().flatMap(unitFinder.findUnitsOfEditedDeclaration));
+    },
+    findUnindexedUnits() {
+      const unindexedPath = files.findFirstUnindexedPath();
+      return unindexedPath === undefined ? [] : [createUnindexedUnit(unindexedPath, files.getWorkspaceScope().repositoryRoots)];
+    },
+  };
+  return { ...catalog, ...createOpenFileUnitQueries(files, unitFinder, catalog) };
+}

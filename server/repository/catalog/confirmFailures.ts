@@ -1,0 +1,46 @@
+/** Keeps a render failure certain only if it does not come from this checkout. */
+import path from "node:path";
+import { isWithin, toSlashes } from "../../io/files/findFiles.ts";
+import { listMissingSubmodules, mayBeMissingOnlyHere } from "../../io/files/git/partialCheckout.ts";
+import { readTextWithin } from "../../io/files/git/repository.ts";
+import type { Rendering, RenderProblem } from "../render/model.ts";
+import { withoutCertainty } from "../render/refusals.ts";
+
+interface FailureContext {
+  readonly root: string;
+  readonly open: ReadonlyMap<string, string> | undefined;
+  /** Set if the deployer may get other files than those that were rendered. */
+  readonly isSourceUncertain?: true;
+}
+
+/** Also adds the text of the file at which a certain failure is reported, since a refused rendering may have none. */
+export async function confirmFailures(rendering: Rendering, { root, open, isSourceUncertain }: FailureContext): Promise<Rendering> {
+  const { refusal, leftOut } = rendering;
+  if (![refusal, ...(leftOut ?? [])].some((problem) => problem?.failure !== undefined)) return rendering;
+  const files = new Map(rendering.files);
+  async function confirm(problem: RenderProblem): Promise<RenderProblem> {
+    const { failure, file } = problem;
+    if (failure === undefined) return problem;
+    const { missingPath } = failure;
+    const submodule = missingPath && (await listMissingSubmodules(root)).find((folder) => isWithin(missingPath, folder));
+    if (submodule) {
+      const message = `${toSlashes(path.relative(root, submodule))} is a submodule that is not checked out`;
+      return { ...withoutCertainty(problem), message, nextStep: "Run git submodule update --init --recursive" };
+    }
+    const isPathUncertain =
+      missingPath !== undefined && (/\$|\{\{/.test(missingPath.replace(root, "")) || (await mayBeMissingOnlyHere(missingPath, root)));
+    if (isSourceUncertain || isPathUncertain || rendering.staleSources !== undefined) return withoutCertainty(problem);
+    const text = files.get(file) ?? open?.get(file) ?? (await readTextWithin(file, root).catch(() => undefined));
+    if (text === undefined) return problem;
+    files.set(file, text);
+    const name = path.basename(missingPath ?? "");
+    const start = name !== "" && problem.range.end === 0 ? text.indexOf(name) : -1;
+    return start < 0 ? problem : { ...problem, range: { start, end: start + name.length } };
+  }
+  return {
+    ...rendering,
+    ...(refusal && { refusal: await confirm(refusal) }),
+    ...(leftOut && { leftOut: await Promise.all(leftOut.map(confirm)) }),
+    files,
+  };
+}

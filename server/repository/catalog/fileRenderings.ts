@@ -1,0 +1,216 @@
+/** The editor's view of the catalog: for each open file, the apply unit that it belongs to, and the units that it configures. */
+
+import { getOrCompute, groupBy, groupByEachKey, memoize } from "../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { listAt, stringAt } from "../../../shared/fieldpath/value.ts";
+import { formatList } from "../../../shared/ownership/words.ts";
+import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
+import { createConfiguredUnit } from "../deployers/helm/discovery.ts";
+import { findDeployer } from "../deployers/registry.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
+import type { RenderedObject } from "../render/model.ts";
+import { listRenderedDeployerObjects } from "./builtObjects.ts";
+import { findInnerUnits, judgeInnerUnit } from "./innerUnits.ts";
+import { createKeptParents } from "./keptParents.ts";
+import type { UnitCatalog } from "./model.ts";
+import type { OpenFileUnitQueries, RenderedInnerUnit, RenderedUnit, UnitLookup } from "./renderings.ts";
+import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
+import { createKustomizationUnit, uniqueById } from "./units.ts";
+
+type TextsByPath = ReadonlyMap<string, string>;
+
+/** If a file belongs to more units than this, none is rendered until the user chooses one. */
+const maxCandidateUnits = 10;
+/** Opening a `.field-ownership.yaml` renders at most this many releases. The others show their findings in their values files. */
+const maxListedReleases = 50;
+const chooseOverlayHint = 'Choose one in the status bar, or set "overlay" in .field-ownership.yaml';
+
+export function createOpenFileUnitQueries(files: WorkspaceFiles, finder: UnitFinder, catalog: UnitCatalog): OpenFileUnitQueries {
+  const parents = createKeptParents(files.index);
+  const getRenderCache = memoize((_openTexts: TextsByPath) => new Map<string, Promise<RenderedUnit>>());
+  const render = (unit: ApplyUnit, openTexts: TextsByPath): Promise<RenderedUnit> =>
+    getOrCompute(getRenderCache(openTexts), unit.id, () => catalog.render(unit, { open: openTexts, parents }));
+  const getRelativeName = (target: string): string => getRepositoryRelativeName(target, files.getWorkspaceScope().repositoryRoots);
+  const isUnitInput: OpenFileUnitQueries["isUnitInput"] = (file, role) =>
+    role === "overlayInput" || role === "kustomization" || finder.findReleasesUsing(file).length > 0 || isInflatedChartFile(file, role);
+  /** Whether a kustomization's `helmCharts` renders this file of a local chart. */
+  const isInflatedChartFile: OpenFileUnitQueries["isUnitInput"] = (file, role) =>
+    ["chart", "values", "template"].includes(role) && finder.findUnitsUsing(file).some(({ source }) => source.kind === "kustomization");
+
+  async function findUnitOfFile(file: string, openTexts: TextsByPath): Promise<UnitLookup | undefined> {
+    const outerUnits = finder.findUnitsUsing(file).filter(({ source }) => source.kind !== "unavailable");
+    const replacingUnits: ApplyUnit[] = [];
+    const innerUnits: RenderedInnerUnit[] = [];
+    for (const inner of outerUnits.length > maxCandidateUnits ? [] : findInnerUnits(files, file, outerUnits).slice(-maxCandidateUnits)) {
+      const verdict = await judgeInnerUnit(inner, async (unit) => (await render(unit, openTexts)).rendering);
+      if (verdict === true) replacingUnits.push(inner.unit);
+      if (typeof verdict === "boolean") continue;
+      const renderedUnit = await render(inner.unit, openTexts);
+      if (renderedUnit.rendering.refusal === undefined) innerUnits.push({ ...renderedUnit, isAppliedAlone: verdict });
+    }
+    const unitLookup = await chooseUnit(file, [...outerUnits, ...replacingUnits], openTexts);
+    return unitLookup && innerUnits.length > 0 ? { ...unitLookup, innerUnits } : unitLookup;
+  }
+
+  async function chooseUnit(file: string, availableUnits: readonly ApplyUnit[], openTexts: TextsByPath): Promise<UnitLookup | undefined> {
+    // If several releases in .field-ownership.yaml use the file, the last one wins.
+    const units = availableUnits.every(({ source, declaration }) => source.kind === "chart" && !declaration)
+      ? availableUnits.slice(-1)
+      : availableUnits;
+    if (units.length === 0) return undefined;
+    const unitsUsingFile = finder.findAllUnitsUsing(file);
+    const kubectlUnits = files
+      .listAppliedFolders(file)
+      .flatMap(({ folder, declaration }) =>
+        declaration ? [] : createKustomizationUnit(folder, files.getWorkspaceScope().repositoryRoots),
+      );
+    const allUnits = uniqueById([...unitsUsingFile, ...kubectlUnits]);
+    const getOverlayPath = createOverlayPathLookup(allUnits);
+    const folders = [...new Set(allUnits.flatMap((unit) => getOverlayPath(unit) ?? []))].sort();
+    const unitsByName = groupBy(allUnits, ({ name }) => name);
+    const getDisplayName = (unit: ApplyUnit): string => {
+      const overlayPath = (unitsByName.get(unit.name)?.length ?? 0) > 1 ? getOverlayPath(unit) : undefined;
+      return overlayPath === undefined ? unit.name : getRelativeName(overlayPath);
+    };
+    const renderedUnits = await Promise.all(
+      (units.length > maxCandidateUnits ? [] : units).map(async (unit): Promise<RenderedUnit> => {
+        const [overlayPath, renderedUnit] = [getOverlayPath(unit), await render(unit, openTexts)];
+        const findOtherUnits = (otherFile: string): readonly string[] =>
+          otherFile === file
+            ? unitsUsingFile.filter(({ id }) => id !== unit.id).map(getDisplayName)
+            : renderedUnit.listOtherUnitNamesUsing(otherFile);
+        return {
+          ...renderedUnit,
+          name: getDisplayName(unit),
+          listOtherUnitNamesUsing: findOtherUnits,
+          folders,
+          ...(overlayPath && { chosen: overlayPath }),
+        };
+      }),
+    );
+    // A deployer may exclude a file of its folder.
+    const unitsWithFile = renderedUnits.filter(
+      ({ rendering, release }) => rendering.refusal !== undefined || release !== undefined || rendering.files.has(file),
+    );
+    const [firstUnit, secondUnit] = unitsWithFile;
+    if (firstUnit === undefined && renderedUnits.length > 0)
+      return { problem: `${renderedUnits.map(({ name }) => name).join(", ")} ${describeExclusion(renderedUnits)}`, folders };
+    if (firstUnit !== undefined && secondUnit === undefined)
+      return firstUnit.rendering.refusal ? { problem: firstUnit.rendering.refusal.message, folders, candidates: [firstUnit] } : firstUnit;
+    const problem =
+      folders.length > 1
+        ? `${folders.length} overlays use this file (${formatList(folders.map(getRelativeName))}). ${chooseOverlayHint}`
+        : `it is part of ${units.map(getDisplayName).join(", ")}`;
+    return { problem, folders, candidates: unitsWithFile };
+  }
+
+  /** Finds the units that a file declares or patches, or for which it supplies Helm values, a source or a version. */
+  async function findUnitsConfiguredByFile(file: string, text: string, openTexts: TextsByPath): Promise<readonly ApplyUnit[]> {
+    const units = [...(await catalog.findUnitsDeclaredIn(file, text)), ...catalog.findUnitsReferringTo(file)];
+    const appliers =
+      files.isTransformedBeforeApply(file) || files.getRole(file).kind === "kustomization" ? finder.findUnitsUsing(file) : [];
+    for (const parent of appliers.length > maxCandidateUnits ? [] : appliers)
+      units.push(...(await findReleasesConfiguredByFile(file, await render(parent, openTexts), catalog)));
+    const setsFields = ({ declaration, source }: ApplyUnit): boolean => declaration?.changes === "fields" || source.kind === "remote";
+    // Only the rendered unit shows whether its ignore rules match anything.
+    const hasIgnoreRules = ({ deployer: controller }: ApplyUnit): boolean => {
+      const keys = findDeployer({ controller })?.ignoreList?.keys;
+      return keys !== undefined && listAt(controller?.value, ...keys).length > 0;
+    };
+    // The file is shown as belonging to its last configured release. The earlier releases count as units that it configures.
+    const releases = finder.findReleasesUsing(file).filter(({ declaration }) => declaration === undefined);
+    const listedReleases = files.listRemoteReleasesIn(file).slice(0, maxListedReleases);
+    const listedUnits = listedReleases.map((entry) => createConfiguredUnit(entry, files));
+    return uniqueById([
+      ...units.filter((unit) => setsFields(unit) || hasIgnoreRules(unit)),
+      ...releases.slice(-maxCandidateUnits, -1),
+      ...listedUnits,
+    ]);
+  }
+
+  return {
+    isUnitInput,
+    forgetRenderings: parents.clear,
+    async findUnitsByFile(texts, paths = [...texts.keys()]) {
+      const unitsByFile = new Map<string, UnitLookup>();
+      for (const file of paths) {
+        const unitLookup = await findUnitOfFile(file, texts);
+        if (unitLookup !== undefined) unitsByFile.set(file, unitLookup);
+      }
+      return unitsByFile;
+    },
+    async appliedBy({ file, name, value }, texts) {
+      const units = uniqueById(
+        [...files.index.findDeclaredIn(file), ...files.index.findDeclarationsRenderedFrom(file)].flatMap(finder.findUnitsOfDeclaration),
+      );
+      const matchingUnits = units.filter(
+        (unit) => unit.name === name && stringAt(unit.deployer?.value, "kind") === stringAt(value, "kind"),
+      );
+      const renderedUnits = await Promise.all(
+        (matchingUnits.length > maxCandidateUnits ? [] : matchingUnits).map((unit) => render(unit, texts)),
+      );
+      const [firstMatch, secondMatch] =
+        renderedUnits.length === 1
+          ? renderedUnits
+          : renderedUnits.filter(({ deployer }) => deployer !== undefined && equalValues(deployer.value, value));
+      if (firstMatch === undefined || secondMatch !== undefined) return undefined;
+      const { refusal, leftOut, mayBeIncomplete } = firstMatch.rendering;
+      return refusal === undefined && leftOut === undefined && mayBeIncomplete === undefined ? firstMatch : undefined;
+    },
+    async findUnitsConfiguredBy(texts) {
+      const unitsByFile = new Map<string, RenderedUnit[]>();
+      for (const [file, text] of texts) {
+        for (const unit of await findUnitsConfiguredByFile(file, text, texts)) {
+          const { rendering, ...renderedUnit } = await render(unit, texts);
+          const objects = rendering.objects.filter((object) => renderedUnit.release !== undefined || hasContentFromFile(object, file));
+          const omittedObjectCount = rendering.objects.length - objects.length;
+          getOrCompute(unitsByFile, file, () => []).push({ ...renderedUnit, omittedObjectCount, rendering: { ...rendering, objects } });
+        }
+      }
+      return unitsByFile;
+    },
+  };
+}
+
+function describeExclusion(units: readonly RenderedUnit[]): string {
+  return units.every(({ isPinned }) => isPinned) ? "applies a pinned revision, not this file" : "does not apply this file";
+}
+
+/**
+ * Returns a function that gives the path selecting a unit in the `overlay` setting: its folder, its deployer's file, or those of an
+ * ancestor unit. A path unique to the unit is preferred.
+ */
+function createOverlayPathLookup(units: readonly ApplyUnit[]): (unit: ApplyUnit) => string | undefined {
+  const unitsByPath = groupByEachKey(units, listOverlayPaths);
+  return (unit) => listOverlayPaths(unit).find((target) => unitsByPath.get(target)?.length === 1) ?? listOverlayPaths(unit)[0];
+}
+
+function listOverlayPaths(unit: ApplyUnit): readonly string[] {
+  return listUnitAndAncestors(unit).flatMap(({ source, declaration }) =>
+    [source.kind === "kustomization" ? source.folder : [], declaration?.file ?? []].flat(),
+  );
+}
+
+/**
+ * Finds the Helm releases declared by `parent` whose object, values or source `file` contributes to. `parent` must be rendered with field
+ * tracing.
+ */
+export async function findReleasesConfiguredByFile(
+  file: string,
+  parent: RenderedUnit,
+  catalog: Pick<UnitCatalog, "findChildUnits">,
+): Promise<readonly ApplyUnit[]> {
+  if (listRenderedDeployerObjects(parent.rendering).length === 0) return [];
+  const editedObjectNames = new Set(
+    parent.rendering.objects.filter((object) => hasContentFromFile(object, file)).map(({ value }) => formatKindAndName(value)),
+  );
+  const isEdited = ({ source, declaration }: ApplyUnit): boolean =>
+    source.kind === "chart" &&
+    [formatKindAndName(declaration?.value), ...(declaration?.references ?? [])].some((name) => editedObjectNames.has(name));
+  return (await catalog.findChildUnits(parent)).filter(isEdited);
+}
+
+function hasContentFromFile({ sources }: RenderedObject, file: string): boolean {
+  return [...sources].some(([field, source]) => source.file === file && field !== "" && !field.startsWith("/metadata"));
+}

@@ -1,0 +1,257 @@
+/**
+ * Finds the apply units that the file index cannot see: a chart generates their deployer objects, an overlay sets their folders, or they
+ * exist only in the cluster.
+ */
+import { availableParallelism } from "node:os";
+import path from "node:path";
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { mapConcurrently } from "../../io/async/mapConcurrently.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { isOwnedBy } from "../deployers/deployer.ts";
+import { applicationResource, deploysFromRepository, unitDiscoveries } from "../deployers/registry.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import { isWithin } from "../../io/files/findFiles.ts";
+import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
+import { formatKindAndName, formatKindNamespaceName } from "../../io/files/index/indexedFile.ts";
+import { listDeclaredPaths } from "../../io/files/index/repositoryIndex.ts";
+import type { RenderProblem } from "../render/model.ts";
+import type { RenderContext } from "../render/renderer.ts";
+import { listRenderedDeployerObjects } from "./builtObjects.ts";
+import { fillTemplate, isInstanceOf, isTemplate } from "./liveInstances.ts";
+import type { ListLiveObjects, UnitCatalog } from "./model.ts";
+import type { RenderedUnit } from "./renderings.ts";
+import { findSelfApplyingUnit } from "./selfApplying.ts";
+import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
+import { createDeclaredUnit } from "./units.ts";
+
+interface IndirectUnitDiscovery extends Pick<UnitCatalog, "discover" | "findChildUnits"> {
+  /** Replaces the unit of each generator object, such as an ApplicationSet, with the units that it has generated in the cluster. */
+  expandGeneratorUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[];
+  /**
+   * If a chart has no known release and an unfetched remote source may declare one, gives that source as the reason why the unit is
+   * unavailable.
+   */
+  withUnfetchedSourceReason(unit: ApplyUnit): ApplyUnit;
+}
+
+const maxConcurrentBuilds = 2 * availableParallelism();
+
+export function createIndirectUnitDiscovery(
+  files: WorkspaceFiles,
+  finder: UnitFinder,
+  render: UnitCatalog["render"],
+): IndirectUnitDiscovery {
+  const { index } = files;
+  /** The inputs of the last build search, to detect when it is stale: the index's search count and the texts that the builds read. */
+  let lastSearch: { readonly indexSearchCount: number; readonly texts: ReadonlyMap<string, string> } | undefined;
+  let unitsFromBuilds: readonly ApplyUnit[] = [];
+  let unitsFromCluster: readonly ApplyUnit[] = [];
+  let publishedFingerprint = "";
+  /** By unit ID: the unfetched remote source that is needed to tell whether the unit applies itself. */
+  let unfetchedSourceByUnit: ReadonlyMap<string, RenderProblem> = new Map();
+
+  const findWrittenDeclaration = ({ declaration }: ApplyUnit): ApplyDeclaration | undefined =>
+    declaration && finder.findIndexedDeclaration(declaration);
+
+  async function findChildUnits({ unit, rendering }: RenderedUnit): Promise<readonly ApplyUnit[]> {
+    const declarations = await Promise.all(
+      listRenderedDeployerObjects(rendering).map((builtObject) =>
+        index.readDeclarations({ ...builtObject, value: builtObject.object.value }, builtObject.file),
+      ),
+    );
+    return declarations.flat().flatMap((declaration) => finder.resolveChildUnit(declaration, unit) ?? []);
+  }
+
+  function differsFromIndex(child: ApplyUnit): boolean {
+    const writtenDeclaration = findWrittenDeclaration(child);
+    return (
+      writtenDeclaration === undefined ||
+      (child.parent !== undefined &&
+        (writtenDeclaration.isIncomplete === true || serializeSources(writtenDeclaration) !== serializeSources(child.declaration)))
+    );
+  }
+
+  function publishToIndex(units: readonly ApplyUnit[]): void {
+    const ids = new Set(units.map(({ id }) => id));
+    const replacedDeclarations = new Set(units.flatMap((unit) => findWrittenDeclaration(unit) ?? []));
+    // Keep the instances of a replaced declaration that other overlays build unchanged.
+    const unchangedUnits = [...replacedDeclarations]
+      .flatMap((declaration) => (declaration.isIncomplete ? [] : finder.findUnitsOfDeclaration(declaration)))
+      .filter(({ id }) => !ids.has(id));
+    const declarations = [...units, ...unchangedUnits].flatMap((unit) => {
+      const declarationCopy = unit.declaration && { ...unit.declaration };
+      if (declarationCopy !== undefined) finder.bindDeclarationToUnit(declarationCopy, unit);
+      return declarationCopy ?? [];
+    });
+    const templates = index
+      .listUnrenderedDeclarations()
+      .filter((template) => units.some(({ declaration }) => isInstanceOf(declaration?.value, template)));
+    files.setRenderedDeclarations(declarations, new Set([...replacedDeclarations, ...templates]));
+  }
+
+  /** Finds the releases declared in a file whose chart is known to generate deployer objects. */
+  function findDeployerGeneratingReleases(file: string): readonly ApplyUnit[] {
+    const releases = index.findDeclaredIn(file).filter(({ sources }) => sources.some(({ readMode }) => readMode === "chart"));
+    return releases
+      .filter(({ value }) => unitDiscoveries.some((discovery) => discovery.needsBuild?.(printJson(value))))
+      .flatMap(finder.findUnitsOfDeclaration);
+  }
+
+  /**
+   * Renders candidate units to discover the units that they declare. Repeats until no more appear, since a discovered unit may install a
+   * chart that generates another.
+   */
+  async function discoverUnitsByRendering(context: RenderContext): Promise<void> {
+    const [searches, texts, seenUnitIds] = [index.getScanCount(), new Map<string, string>(), new Set<string>()];
+    const missingSourceByUnit = new Map<string, RenderProblem>();
+    async function renderAndRecordTexts(unit: ApplyUnit): Promise<RenderedUnit> {
+      const renderedUnit = await render(unit, { ...context, trace: unit.isBootstrap ? "fields" : "objects" });
+      for (const [file, text] of renderedUnit.rendering.files) texts.set(file, text);
+      return renderedUnit;
+    }
+    async function findIndirectChildren(parent: ApplyUnit): Promise<readonly ApplyUnit[]> {
+      const hasNoDeployer = parent.declaration === undefined && parent.source.kind !== "chart";
+      const { unit, missing } = hasNoDeployer ? await findSelfApplyingUnit(parent, renderAndRecordTexts, findChildUnits) : {};
+      if (unit !== undefined) return [unit];
+      if (missing !== undefined) missingSourceByUnit.set(parent.id, missing);
+      return (await findChildUnits(await renderAndRecordTexts(parent))).filter(differsFromIndex);
+    }
+    const discoveredUnits: ApplyUnit[] = [];
+    for (let previousCount = -1; previousCount < discoveredUnits.length; ) {
+      previousCount = discoveredUnits.length;
+      const candidateUnits = index
+        .listFilesNeedingRendering()
+        .flatMap((file) => [...finder.findUnitsUsing(file), ...findDeployerGeneratingReleases(file)]);
+      const parents = candidateUnits.filter(({ id }) => !seenUnitIds.has(id) && seenUnitIds.add(id));
+      for await (const units of mapConcurrently(parents, maxConcurrentBuilds, findIndirectChildren)) discoveredUnits.push(...units);
+      if (previousCount < discoveredUnits.length) publishToIndex([...discoveredUnits, ...unitsFromCluster]);
+    }
+    [unitsFromBuilds, unfetchedSourceByUnit, lastSearch] = [discoveredUnits, missingSourceByUnit, { indexSearchCount: searches, texts }];
+  }
+
+  /**
+   * Searches the builds of units found in the cluster, whose charts may generate more deployer objects. A unit found both ways is taken
+   * from the build, which includes the user's edits.
+   */
+  async function discoverChildrenOfLiveUnits(context: RenderContext): Promise<void> {
+    publishToIndex(unitsFromCluster);
+    await discoverUnitsByRendering(context);
+    const builtNames = new Set(unitsFromBuilds.map(({ declaration }) => formatKindAndName(declaration?.value)));
+    unitsFromCluster = unitsFromCluster.filter(({ declaration }) => !builtNames.has(formatKindAndName(declaration?.value)));
+  }
+
+  /**
+   * Whether the repository does not show how a file is deployed. A manifest that sets its namespace can be checked without knowing its
+   * deployer.
+   */
+  function hasUnknownDeployer([file, text]: readonly [string, string]): boolean {
+    if (index.findDeclaredIn(file).some((declaration) => declaration.renderBlocker !== undefined || isTemplate(declaration))) return true;
+    const isSelfContained = files.getRole(file).kind === "manifest" && /^kind:/m.test(text) && text.includes("namespace:");
+    const hasKnownDeployer = (unit: ApplyUnit): boolean =>
+      unit.tool !== "kubectl" &&
+      unit.source.kind !== "unavailable" &&
+      !isTemplate(unit.declaration) &&
+      !listUnitAndAncestors(unit).some(({ declaration }) => declaration?.isLive);
+    return !isSelfContained && !finder.findUnitsUsing(file).some(hasKnownDeployer);
+  }
+
+  async function discoverUnitsInCluster(listLiveObjects: ListLiveObjects, openTexts: RenderContext["open"]): Promise<readonly ApplyUnit[]> {
+    const { repositoryRoots } = files.getWorkspaceScope();
+    const declarations = [...index.listUnrenderedDeclarations(), ...unitsFromBuilds.flatMap(({ declaration }) => declaration ?? [])];
+    const declaredNames = new Set(
+      declarations
+        .filter((declaration) => declaration.renderBlocker === undefined && !isTemplate(declaration))
+        .map(({ value }) => formatKindAndName(value)),
+    );
+    const expandedGenerators = [...groupBy(declarations, ({ deployer }) => deployer?.generatedBy)].flatMap(([generator, generated]) =>
+      generator === undefined || generated.some(({ name }) => /\{\{|\$\{/.test(name)) ? [] : [generator],
+    );
+    const units: ApplyUnit[] = [];
+    for (const root of repositoryRoots) {
+      const repository = await index.getRepository(path.join(root, ".git"));
+      const generators = declarations.filter(({ renderBlocker, file }) => renderBlocker !== undefined && isWithin(file, root));
+      const templates = declarations.filter((declaration) => isTemplate(declaration) && isWithin(declaration.file, root));
+      if (repository.remoteUrls.length === 0 && generators.length + templates.length === 0) continue;
+      const [file] = [...(openTexts ?? [])].find((entry) => isWithin(entry[0], root) && hasUnknownDeployer(entry)) ?? [];
+      if (file === undefined) continue;
+      const { apiVersion, kind } = applicationResource;
+      const listedObjects = await listLiveObjects(file, applicationResource);
+      // Saved objects that a generator owns stand in for a cluster that lists none.
+      const isGenerated = (object: Value): boolean =>
+        stringAt(object, "kind") === kind && listAt(object, "metadata", "ownerReferences").length > 0;
+      for (const object of listedObjects.length > 0 ? listedObjects : files.findSavedMentioning(apiVersion).filter(isGenerated)) {
+        const template = templates.find((candidate) => isInstanceOf(object, candidate));
+        const owner = template ?? generators.find(({ value }) => isOwnedBy(object, value));
+        // An object that its generator certainly no longer makes is planned as a deletion.
+        const isDropped = owner === undefined && expandedGenerators.some((generator) => isOwnedBy(object, generator));
+        const isNew = !isDropped && !declaredNames.has(`${kind} ${stringAt(object, "metadata", "name")}`);
+        const declaration =
+          isNew && (owner !== undefined || deploysFromRepository(object, repository))
+            ? await createLiveObjectDeclaration(template ? fillTemplate(template.value, object) : object, owner, root)
+            : undefined;
+        if (declaration !== undefined) units.push(createDeclaredUnit(declaration, repositoryRoots));
+      }
+    }
+    return units;
+  }
+
+  /**
+   * Creates the declaration for a deployer object found only in the cluster. Its source location is the object that generates it, or else
+   * the first file that it applies.
+   */
+  async function createLiveObjectDeclaration(
+    value: Value,
+    owner: ApplyDeclaration | undefined,
+    root: string,
+  ): Promise<ApplyDeclaration | undefined> {
+    const declareIn = async (file: string): Promise<ApplyDeclaration | undefined> =>
+      (await index.readDeclarations({ value, key: formatKindNamespaceName(value), range: owner?.range ?? { start: 0, end: 0 } }, file))[0];
+    const rootDeclaration = await declareIn(path.join(root, ".git"));
+    const [firstPath] = rootDeclaration === undefined ? [] : listDeclaredPaths(rootDeclaration);
+    const file = owner?.file ?? (firstPath && index.findRepresentativeFile(firstPath));
+    const declaration = file ? await declareIn(file) : undefined;
+    return declaration && { ...declaration, isLive: true };
+  }
+
+  function withLiveUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[] {
+    return units.flatMap((unit) => {
+      const generator = unit.declaration?.renderBlocker && unit.declaration.value;
+      const generatedUnits = unitsFromCluster.filter(({ declaration }) =>
+        generator ? isOwnedBy(declaration?.value, generator) : isInstanceOf(declaration?.value, unit.declaration),
+      );
+      return generatedUnits.length > 0 ? generatedUnits : unit;
+    });
+  }
+
+  return {
+    expandGeneratorUnits: withLiveUnits,
+    withUnfetchedSourceReason(unit) {
+      const missingSource = unit.source.kind === "unavailable" ? unfetchedSourceByUnit.get(unit.id) : undefined;
+      if (missingSource === undefined) return unit;
+      const { message: reason, nextStep } = missingSource;
+      return { ...unit, source: { kind: "unavailable", cause: "not-fetched", reason, ...(nextStep !== undefined && { nextStep }) } };
+    },
+    findChildUnits: (parent) => findChildUnits(parent).then(withLiveUnits),
+    async discover({ listLiveObjects, ...context }) {
+      const isEdited = [...(context.open ?? [])].some(([file, text]) => (lastSearch?.texts.get(file) ?? text) !== text);
+      if (lastSearch?.indexSearchCount !== index.getScanCount() || isEdited) await discoverUnitsByRendering(context);
+      const oldClusterFingerprint = fingerprintUnits(unitsFromCluster);
+      unitsFromCluster = listLiveObjects === undefined ? [] : await discoverUnitsInCluster(listLiveObjects, context.open);
+      if (fingerprintUnits(unitsFromCluster) !== oldClusterFingerprint) await discoverChildrenOfLiveUnits(context);
+      const oldFingerprint = publishedFingerprint;
+      publishedFingerprint = fingerprintUnits([...unitsFromBuilds, ...unitsFromCluster]);
+      if (publishedFingerprint !== "" || oldFingerprint !== "") publishToIndex([...unitsFromBuilds, ...unitsFromCluster]);
+      return publishedFingerprint !== oldFingerprint;
+    },
+  };
+}
+
+function serializeSources(declaration: ApplyDeclaration | undefined): string {
+  return JSON.stringify(declaration?.sources);
+}
+
+function fingerprintUnits(units: readonly ApplyUnit[]): string {
+  return units.map(({ id, declaration }) => `${id} ${serializeSources(declaration)}`).join("\n");
+}

@@ -1,0 +1,88 @@
+/** Overlays that others include, and the evidence by which the editor and the command line take one for a unit of its own. */
+import path from "node:path";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import { isWithin } from "../../io/files/findFiles.ts";
+import type { InnerOverlay } from "../../io/files/index/innerOverlays.ts";
+import type { Rendering } from "../render/model.ts";
+import { createKustomizationUnit } from "./units.ts";
+
+export interface InnerUnit extends InnerOverlay {
+  readonly unit: ApplyUnit;
+  /** The kustomizations that include it and may be applied: the outermost ones and other inner overlays. */
+  readonly includers: readonly ApplyUnit[];
+}
+
+/**
+ * Lists the included overlays that may also apply a file, given the units that use it. As with any overlay, a deployer or an `overlay` in
+ * `.field-ownership.yaml` rules them out.
+ */
+export function findInnerUnits(files: WorkspaceFiles, file: string, units: readonly ApplyUnit[]): readonly InnerUnit[] {
+  if (units.length === 0 || units.some(({ tool }) => tool !== "kubectl")) return [];
+  const rules = files.getRules(file);
+  const chosenFolder = rules?.overlay && path.resolve(path.dirname(rules.file), rules.overlay);
+  const createUnit = (folder: string): ApplyUnit => createKustomizationUnit(folder, files.getWorkspaceScope().repositoryRoots);
+  return files.index.listInnerOverlays(file).flatMap((overlay) => {
+    const { folder } = overlay;
+    if (chosenFolder && chosenFolder !== folder && !isWithin(file, folder)) return [];
+    const unit = createUnit(folder);
+    const appliedFolders = files.listAppliedFolders(unit.declaredAt.file);
+    if (appliedFolders.some(({ declaration }) => declaration !== undefined)) return [];
+    const includers = [...appliedFolders, ...files.index.listInnerOverlays(unit.declaredAt.file)];
+    return {
+      ...overlay,
+      unit,
+      includers: includers.flatMap((includer) => (includer.folder === folder ? [] : createUnit(includer.folder))),
+    };
+  });
+}
+
+/** Whether an included overlay is a unit of its own, or the test by which its live objects decide that. */
+export async function judgeInnerUnit(
+  inner: InnerUnit,
+  render: (unit: ApplyUnit) => Promise<Rendering>,
+): Promise<boolean | ((objects: readonly ObjectInCluster[]) => boolean)> {
+  const includerRenderings = await Promise.all(inner.includers.map(render));
+  // If the overlay is what breaks its includers, they report it.
+  if (replacesIncluders(inner, includerRenderings)) return (await render(inner.unit)).refusal === undefined;
+  return inner.isRenamed && ((objects) => isAppliedAlone(inner, objects, includerRenderings));
+}
+
+/** Whether an overlay is checked alone because nothing that includes it can be built. A base is not: it may be incomplete without them. */
+function replacesIncluders({ isEnvironment, isPassedOn }: InnerOverlay, includerRenderings: readonly Rendering[]): boolean {
+  return includerRenderings.every(
+    ({ refusal }) => refusal !== undefined && (isPassedOn || (isEnvironment && ["broken", "failed"].includes(refusal.code))),
+  );
+}
+
+export interface ObjectInCluster {
+  readonly value: Value;
+  readonly live: LiveLookupResult;
+}
+
+/**
+ * Whether the cluster has an object of the overlay that none of its includers renders. An environment's object that may not be read counts
+ * too, so that it is reported as not checked. An object without a namespace is often shared, and proves nothing.
+ */
+function isAppliedAlone(overlay: InnerOverlay, objects: readonly ObjectInCluster[], includerRenderings: readonly Rendering[]): boolean {
+  // An includer that cannot be built may be the one that puts the objects into the context's namespace.
+  if (!overlay.choosesIdentity && includerRenderings.some(({ refusal }) => refusal !== undefined)) return false;
+  const renderedIds = new Set(
+    includerRenderings.flatMap((rendering) => rendering.objects.map(({ value }) => getId(value, getNamespace(value)))),
+  );
+  return objects.some(({ value, live }) => {
+    const isHidden = overlay.isEnvironment && live.state === "denied";
+    const namespace = "live" in live ? getNamespace(live.live.object) : isHidden ? getNamespace(value) : "";
+    return namespace !== "" && !renderedIds.has(getId(value, namespace)) && !renderedIds.has(getId(value, ""));
+  });
+}
+
+function getNamespace(object: Value): string {
+  return stringAt(object, "metadata", "namespace") ?? "";
+}
+
+function getId(object: Value, namespace: string): string {
+  return [stringAt(object, "kind"), namespace, stringAt(object, "metadata", "name")].join(" ");
+}

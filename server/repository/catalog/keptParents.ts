@@ -1,0 +1,77 @@
+/**
+ * Keeps the renderings of units that declare others while the user types. A root's build reads much of the repository, and every unit
+ * below it needs that build. A rendering is checked against the open texts each time it is used, so no edit has to be announced.
+ */
+import { hasSameElements } from "../../io/caching/graph.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { unitDiscoveries } from "../deployers/registry.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import type { RenderedUnit } from "./renderings.ts";
+
+type TextsByPath = ReadonlyMap<string, string>;
+
+export interface KeptParents {
+  /** Returns the unit's last rendering if it holds for these texts and these renderings of its ancestors. Otherwise calls `render`. */
+  reuse(
+    unit: ApplyUnit,
+    texts: TextsByPath,
+    ancestors: readonly RenderedUnit[],
+    render: () => Promise<RenderedUnit>,
+  ): Promise<RenderedUnit>;
+  has(unit: ApplyUnit): boolean;
+  /** Call when anything but an open text may have changed: the disk, the cluster, a download or a setting. */
+  clear(): void;
+  /** Call when only the cluster may have changed. A Flux Kustomization that a file declares does not depend on it. */
+  clearClusterDependent(): void;
+}
+
+interface KeptRendering {
+  readonly unit: ApplyUnit;
+  readonly texts: TextsByPath;
+  readonly ancestors: readonly RenderedUnit[];
+  readonly rendered: Promise<RenderedUnit>;
+}
+
+export function createKeptParents(index: Pick<WorkspaceFiles["index"], "findFilesWithObject">): KeptParents {
+  const keptById = new Map<string, KeptRendering>();
+
+  function holdsFor({ rendering, referencedObjects, unit }: RenderedUnit, before: TextsByPath, after: TextsByPath): boolean {
+    const editedFiles = [...new Set([...before.keys(), ...after.keys()])].filter(
+      (file) => before.get(file) !== after.get(file) && (before.get(file) ?? rendering.files.get(file)) !== after.get(file),
+    );
+    // A failed build and a generator do not tell which files they have read.
+    if (rendering.refusal !== undefined || unit.deployer?.generatedBy !== undefined) return editedFiles.length === 0;
+    // A unit finds its variables and sources by name, so an edit can supply one from a file that the unit has not read.
+    const suppliers = [...(referencedObjects?.keys() ?? [])].flatMap((reference) => {
+      const [kind = "", name = ""] = reference.split(" ");
+      return index.findFilesWithObject(kind, name);
+    });
+    return !editedFiles.some(
+      (file) => rendering.files.has(file) || suppliers.includes(file) || haveOtherSettings(before.get(file) ?? "", after.get(file) ?? ""),
+    );
+  }
+
+  return {
+    reuse(unit, texts, ancestors, render) {
+      const kept = keptById.get(unit.id);
+      const hasSameAncestors = kept !== undefined && hasSameElements(kept.ancestors, ancestors);
+      const rendered = hasSameAncestors
+        ? kept.rendered.then((last) => (holdsFor(last, kept.texts, texts) ? last : render()), render)
+        : render();
+      keptById.set(unit.id, { unit, texts, ancestors, rendered });
+      return rendered;
+    },
+    has: ({ id }) => keptById.has(id),
+    clear: () => keptById.clear(),
+    clearClusterDependent() {
+      // Argo CD's kustomize can inflate charts, which ask for the cluster's capabilities.
+      for (const [id, { unit }] of keptById)
+        if (unit.tool !== "flux" || unit.source.kind !== "kustomization" || unit.declaration?.isLive) keptById.delete(id);
+    },
+  };
+}
+
+/** Whether a file's settings for a deployer differ, such as the kustomize options in argocd-cm. */
+export function haveOtherSettings(before: string, after: string): boolean {
+  return unitDiscoveries.some(({ readSettings }) => JSON.stringify(readSettings?.(before)) !== JSON.stringify(readSettings?.(after)));
+}

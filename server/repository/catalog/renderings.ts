@@ -1,0 +1,108 @@
+/** Rendered units, and the editor's queries about them. */
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
+import type { HelmCapabilities } from "../../io/cluster/ports.ts";
+import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
+import type { PreflightFinding } from "../deployers/preflight.ts";
+import type { FileRole } from "../../io/files/files.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { LookupRequest } from "../render/helm/lookups.ts";
+import type { Release } from "../render/helm/release.ts";
+import { readKustomizationTree } from "../render/kustomize/layers.ts";
+import { canRenderWithoutRemotes } from "../render/kustomize/renderer.ts";
+import { RenderError, type Rendering, type RenderProblem } from "../render/model.ts";
+import type { RenderContext } from "../render/renderer.ts";
+import type { ObjectInCluster } from "./innerUnits.ts";
+
+/** Provides what a chart needs to know about its unit's target cluster. */
+export interface ChartClusterLookup {
+  findCapabilities(unit: ApplyUnit): Promise<HelmCapabilities>;
+  /** Returns the namespace for a release of the helm command, which takes it from a flag or the context. */
+  findNamespace(unit: ApplyUnit, release: string): Promise<string | undefined>;
+  /** Whether the release exists; undefined if that is unknown. */
+  hasRelease(unit: ApplyUnit, release: HelmRelease): Promise<boolean | undefined>;
+  /** Answers a `lookup` of the release's chart; see `LookupReader`. */
+  readLookup(unit: ApplyUnit, release: HelmRelease, request: LookupRequest): Promise<Value | undefined>;
+}
+
+export interface OpenFileUnitQueries {
+  /** Whether a file may be a source of a rendered unit. */
+  isUnitInput(file: string, role: FileRole["kind"]): boolean;
+  /** Call when anything but an open text may have changed. */
+  forgetRenderings(): void;
+  /** Returns the unit of each of the `paths` that belongs to one, by default of all the texts. The texts override the disk. */
+  findUnitsByFile(textsByPath: ReadonlyMap<string, string>, paths?: readonly string[]): Promise<ReadonlyMap<string, UnitLookup>>;
+  /** The units that each file configures, refused ones included. Except in a chart, only the objects that the file affects are kept. */
+  findUnitsConfiguredBy(textsByPath: ReadonlyMap<string, string>): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
+  /** Renders everything that a deployer object applies, using these texts; undefined if the result is incomplete. */
+  appliedBy(deployer: DeployerObject, textsByPath: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined>;
+}
+
+/** The unit that a file belongs to, or why that is unknown. */
+export type UnitLookup = (RenderedUnit | UnresolvedUnit) & { readonly innerUnits?: readonly RenderedInnerUnit[] };
+
+/** An overlay that others include. The file belongs to it too, if the live objects show that it is applied alone. */
+export interface RenderedInnerUnit extends RenderedUnit {
+  isAppliedAlone(objects: readonly ObjectInCluster[]): boolean;
+}
+
+interface UnresolvedUnit {
+  readonly problem: string;
+  readonly folders: RenderedUnit["folders"];
+  /** The units that the file may belong to, if none is chosen or the only one is refused. */
+  readonly candidates?: readonly RenderedUnit[];
+}
+
+export interface RenderedUnit {
+  readonly unit: ApplyUnit;
+  /** The display name, such as "overlays/prod", or the Flux or Argo CD object's name if it is unique. */
+  readonly name: string;
+  /** The path of the kustomization file. It need not exist if Flux or Argo CD applies the folder. */
+  readonly path: string;
+  /** The Flux or Argo CD object that applies the unit, as rendered by its parent unit. */
+  readonly deployer: DeployerObject | undefined;
+  /** The Helm release, if the unit renders a chart. */
+  readonly release?: Release;
+  readonly rendering: Rendering;
+  /** The objects that its deployer looked up, such as its source, by kind and name. The value is undefined if none was found. */
+  readonly referencedObjects?: ReadonlyMap<string, Value | undefined>;
+  /** What is wrong with the deployer object, judged by the whole rendering. */
+  readonly deployerFindings?: readonly (PreflightFinding & SourceLocation)[];
+  /** Set if a source is a tag or commit of this repository, which edits in the working tree do not change. */
+  readonly isPinned?: true;
+  /** How many of the unit's objects `OpenFileUnitQueries.findUnitsConfiguredBy` removed from the rendering. */
+  readonly omittedObjectCount?: number;
+  /** Returns the names of the other units that also use `file`, one of this unit's inputs. */
+  listOtherUnitNamesUsing(file: string): readonly string[];
+  /** Whether an overlay that no deployer applies also includes `file`. Beside a deployer, such an overlay does not count as a unit. */
+  isUsedByUndeployedOverlay(file: string): boolean;
+  /** Renders the whole unit again, to try an edit before it is offered. */
+  renderEdited(edits: UnitEdits): Promise<RenderedUnit>;
+  /** The file's candidate units: folders, or the files of Flux and Argo CD objects that apply the same folder. */
+  readonly folders: readonly string[];
+  /** The entry of `folders` that identifies this unit. */
+  readonly chosen?: string;
+}
+
+export interface UnitEdits extends Required<Pick<RenderContext, "trace">> {
+  /** The new texts of the edited files, by path. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** A further flag for a release of the helm command. */
+  readonly helmFlag?: string | undefined;
+}
+
+/** Lists a kustomization's file and all files that it references, or returns why it can't be read. */
+export async function listKustomizationFiles(
+  folder: string,
+  rootFolder: string,
+): Promise<{ readonly files: readonly string[] } | { readonly problem: string; readonly code: RenderProblem["code"] }> {
+  try {
+    const { root, files, leftOut } = await readKustomizationTree(folder, { top: rootFolder });
+    return leftOut === undefined || canRenderWithoutRemotes(root)
+      ? { files: [...files.keys()] }
+      : { problem: leftOut.refusal.message, code: "remote" };
+  } catch (error) {
+    if (error instanceof RenderError) return { problem: error.refusal.message, code: error.refusal.code };
+    throw error;
+  }
+}

@@ -1,0 +1,78 @@
+/** Finds the objects that a deployer must read from the cluster, and that no other unit is known to put there. */
+import path from "node:path";
+import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { fieldAt, itemsAt } from "../deployers/locatedFields.ts";
+import { disablesSubstitution, findDeployer } from "../deployers/registry.ts";
+import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
+import { kustomizationNames } from "../../io/files/index/kustomization.ts";
+import { generatedSourceKind } from "../../io/files/index/providedNames.ts";
+import type { RepositoryIndex } from "../../io/files/index/repositoryIndex.ts";
+import { type LocatedValue, locateValue } from "../render/locatedValues.ts";
+import type { Rendering, RequiredObject } from "../render/model.ts";
+import type { RenderedUnit } from "./renderings.ts";
+import type { UnitFinder } from "./unitFinder.ts";
+
+interface ProviderSources {
+  readonly ancestors: readonly RenderedUnit[];
+  readonly index: Pick<RepositoryIndex, "findFilesWithObject">;
+  readonly finder: UnitFinder;
+}
+
+/** `object` is the unit's deployer object as built. */
+export function listRequiredObjects(
+  unit: ApplyUnit,
+  object: LocatedValue,
+  { objects }: Rendering,
+  { ancestors, index, finder }: ProviderSources,
+): readonly RequiredObject[] {
+  const controller = unit.deployer;
+  // Flux reads the variables when it substitutes in an object.
+  if (controller === undefined || objects.every(({ value }) => disablesSubstitution(value))) return [];
+  const appliers = listAppliers(unit, finder);
+
+  const isBuiltByAncestor = ({ kind, name, namespace }: ObjectKey): boolean =>
+    ancestors.some(({ rendering }) =>
+      rendering.objects.some(
+        ({ value }) =>
+          formatKindAndName(value) === `${kind} ${name}` && (stringAt(value, "metadata", "namespace") ?? namespace) === namespace,
+      ),
+    );
+  /** What an ancestor builds is known, so one of its files counts only if a controller makes the object from it. */
+  const isAppliedToSameCluster = (file: string, isForController: boolean): boolean =>
+    finder.findAllUnitsUsing(file).some((user) => {
+      if (ancestors.some((ancestor) => ancestor.unit.id === user.id)) return isForController;
+      const sharesApplier = appliers.size === 0 || [user.id, ...listAppliers(user, finder).keys()].some((id) => appliers.has(id));
+      return user.id !== unit.id && user.deployer !== undefined && sharesApplier;
+    });
+
+  return (findDeployer({ controller })?.listRequiredObjects?.(controller) ?? []).flatMap(({ key, listKeys, index: position }) => {
+    if (isBuiltByAncestor(key)) return [];
+    const [manifests, generators] = [
+      index.findFilesWithObject(key.kind, key.name),
+      index.findFilesWithObject(generatedSourceKind, key.name),
+    ];
+    if (manifests.some((file) => isAppliedToSameCluster(file, false))) return [];
+    if (generators.some((file) => isAppliedToSameCluster(file, !kustomizationNames.includes(path.basename(file))))) return [];
+    const [candidate] = [...manifests, ...generators].filter((file) => !ancestors.some(({ rendering }) => rendering.files.has(file)));
+    const incomplete = ancestors.find(({ rendering }) => rendering.leftOut !== undefined || rendering.mayBeIncomplete);
+    const doubt = candidate === undefined ? incomplete && `${incomplete.name} creates it` : `${path.basename(candidate)} is applied first`;
+    const reference = itemsAt(object, ...listKeys)[position] ?? object;
+    const { file, value: range } = locateValue(fieldAt(reference, "name") ?? reference);
+    const pruners = [...appliers.values()].flatMap(({ deployer }) =>
+      deployer && valueAt(deployer.value, "spec", "prune") === true ? { name: deployer.name, namespace: deployer.namespace } : [],
+    );
+    return { key, file, range, doubt, pruners: incomplete ? [] : pruners };
+  });
+}
+
+/** The units, by ID, that apply a unit's deployer object, and those that apply theirs. A unit has a `parent` only if that changes the object. */
+function listAppliers(unit: ApplyUnit, finder: UnitFinder): ReadonlyMap<string, ApplyUnit> {
+  const units = new Map([[unit.id, unit]]);
+  for (const { parent, declaration } of units.values())
+    for (const applier of parent ? [parent] : declaration ? finder.findAllUnitsUsing(declaration.file) : [])
+      if (!units.has(applier.id)) units.set(applier.id, applier);
+  units.delete(unit.id);
+  return units;
+}

@@ -1,0 +1,149 @@
+/** Finds units from the index alone. A deployer object that several overlays build is one unit for each of them. */
+
+import path from "node:path";
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { createConfiguredUnit, findChartWithoutRelease } from "../deployers/helm/discovery.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import { isWithin } from "../../io/files/findFiles.ts";
+import { type AppliedFolder, findChartDeclarations } from "../../io/files/index/appliedFolders.ts";
+import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
+import type { UnitCatalog } from "./model.ts";
+import { createDeclaredUnit, createKustomizationUnit, createUnusedValuesUnit, isSameDeclaration, withDeclaration } from "./units.ts";
+
+export interface OverlayChoice {
+  /**
+   * The folder of a kustomization that kubectl applies. If set, every file is treated as belonging to it, even if other units use the file.
+   */
+  readonly only?: string | undefined;
+}
+
+export interface UnitFinder extends Pick<UnitCatalog, "findUnitsUsing" | "findAllUnitsUsing"> {
+  findReleasesUsing(file: string): readonly ApplyUnit[];
+  /** Returns one unit for each build of the declaring object. */
+  findUnitsOfDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[];
+  /** Like `findUnitsOfDeclaration`, for a declaration in an unsaved text. */
+  findUnitsOfEditedDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[];
+  /** Returns the indexed declaration, as written in its file, that a rendered or edited declaration comes from. */
+  findIndexedDeclaration(declaration: ApplyDeclaration): ApplyDeclaration | undefined;
+  /**
+   * Returns the unit for a deployer object in a parent's rendering, with the ID that the index gives it. Undefined if the object declares
+   * that parent or one of its ancestors.
+   */
+  resolveChildUnit(builtDeclaration: ApplyDeclaration, parent: ApplyUnit): ApplyUnit | undefined;
+  /** Associates a declaration that is not written in any file with its single unit. */
+  bindDeclarationToUnit(declaration: ApplyDeclaration, unit: ApplyUnit): void;
+}
+
+/** Limits on the number and nesting of units, which multiply when deployer objects apply each other. */
+const [maxUnitsPerDeclaration, maxUnitNestingDepth] = [5_000, 8];
+const nestingTooDeep = {
+  cause: "too-large" as const,
+  reason: "the objects that apply it are nested too deeply",
+  nextStep: "Look for objects that apply each other's folders",
+};
+
+export function createUnitFinder(files: WorkspaceFiles, { only }: OverlayChoice): UnitFinder {
+  const boundUnits = new WeakMap<ApplyDeclaration, ApplyUnit>();
+  const getCaches = memoize((_revision: object) => ({
+    instances: new Map<ApplyDeclaration, readonly ApplyUnit[]>(),
+    users: new Map<string, readonly ApplyUnit[]>(),
+    allUsers: new Map<string, readonly ApplyUnit[]>(),
+  }));
+  const getRepositoryRoots = (): readonly string[] => files.getWorkspaceScope().repositoryRoots;
+  const findIndexedDeclaration: UnitFinder["findIndexedDeclaration"] = (declaration) =>
+    files.index.findDeclaredIn(declaration.file).find((candidate) => isSameDeclaration(candidate, declaration));
+  const listUnits = ({ folder, declaration }: AppliedFolder): readonly ApplyUnit[] =>
+    declaration === undefined ? [createKustomizationUnit(folder, getRepositoryRoots())] : findUnitsOfDeclaration(declaration);
+
+  function findReleasesUsing(file: string): readonly ApplyUnit[] {
+    const configuredUnits = files.listConfiguredReleases(file).map((entry) => createConfiguredUnit(entry, files));
+    return configuredUnits.length > 0 ? configuredUnits : findChartDeclarations(file, files.index).flatMap(findUnitsOfDeclaration);
+  }
+
+  function computeUnitsUsing(file: string, narrowsToOverlay: boolean): readonly ApplyUnit[] {
+    const rules = narrowsToOverlay ? files.getRules(file) : undefined;
+    const chosenOverlay = rules?.overlay && path.resolve(path.dirname(rules.file), rules.overlay);
+    const releases = findReleasesUsing(file);
+    const folders = releases.length > 0 ? [] : files.listAppliedFolders(file);
+    if (narrowsToOverlay && only !== undefined && releases.length === 0) return [createKustomizationUnit(only, getRepositoryRoots())];
+    const allUnits = [...releases, ...folders.flatMap(listUnits)];
+    const chosenUnits = chosenOverlay ? allUnits.filter((unit) => matchesOverlay(unit, chosenOverlay)) : [];
+    // Prefer the chosen overlay, then units with a deployer: a file that a deployer applies is not also applied with kubectl.
+    return [chosenUnits, allUnits.filter(({ tool }) => tool !== "kubectl")].find(({ length }) => length > 0) ?? allUnits;
+  }
+
+  function findUnitsOfDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[] {
+    const { instances } = getCaches(files.getRevisionToken());
+    const boundUnit = boundUnits.get(declaration);
+    if (boundUnit !== undefined) return [boundUnit];
+    return getOrCompute(instances, declaration, () => {
+      // Cache an empty result first, to end the recursion when deployer objects apply each other.
+      instances.set(declaration, []);
+      const appliesItself = files.listAppliedFolders(declaration.file).some((appliedFolder) => appliedFolder.declaration === declaration);
+      const parents =
+        declaration.isManifest && !appliesItself && files.isTransformedBeforeApply(declaration.file)
+          ? computeUnitsUsing(declaration.file, true)
+          : [];
+      if (parents.length > maxUnitsPerDeclaration)
+        return [createDeclaredUnit({ ...declaration, renderBlocker: nestingTooDeep }, getRepositoryRoots())];
+      if (parents.length === 0) return [createDeclaredUnit(declaration, getRepositoryRoots())];
+      return parents.map((parent) => createDeclaredUnit(declaration, getRepositoryRoots(), parent, parents.length > 1));
+    });
+  }
+
+  return {
+    findUnitsUsing: (file) =>
+      getOrCompute(getCaches(files.getRevisionToken()).users, file, () => {
+        const units = computeUnitsUsing(file, true);
+        const unreleasedCharts = units.length > 0 ? [] : findChartWithoutRelease(file, files);
+        // A kustomization that inflates a chart is indexed under its Chart.yaml.
+        const inflatingUnits = unreleasedCharts.flatMap(({ declaredAt }) =>
+          files.index.isFragment(declaredAt.file) ? computeUnitsUsing(declaredAt.file, true) : [],
+        );
+        const hasRelease = unreleasedCharts.some(({ declaredAt }) => findReleasesUsing(declaredAt.file).length > 0);
+        return (
+          [units, inflatingUnits].find(({ length }) => length > 0) ??
+          (hasRelease ? [createUnusedValuesUnit(file, getRepositoryRoots())] : unreleasedCharts)
+        );
+      }),
+    findAllUnitsUsing: (file) => getOrCompute(getCaches(files.getRevisionToken()).allUsers, file, () => computeUnitsUsing(file, false)),
+    findReleasesUsing,
+    findUnitsOfDeclaration,
+    findIndexedDeclaration,
+    findUnitsOfEditedDeclaration: (editedDeclaration) =>
+      findUnitsOfDeclaration(findIndexedDeclaration(editedDeclaration) ?? editedDeclaration).map((unit) =>
+        withDeclaration(unit, editedDeclaration),
+      ),
+    resolveChildUnit(builtDeclaration, parent) {
+      const ancestors = listUnitAndAncestors(parent);
+      if (ancestors.some(({ declaration }) => declaration !== undefined && isSameDeclaration(declaration, builtDeclaration)))
+        return undefined;
+      const writtenDeclaration = findIndexedDeclaration(builtDeclaration);
+      const [firstInstance, secondInstance] = writtenDeclaration === undefined ? [] : findUnitsOfDeclaration(writtenDeclaration);
+      if (firstInstance !== undefined && firstInstance.parent === undefined) return firstInstance;
+      const isShared = secondInstance !== undefined || firstInstance?.parent?.id !== parent.id;
+      return createDeclaredUnit(
+        ancestors.length > maxUnitNestingDepth ? { ...builtDeclaration, renderBlocker: nestingTooDeep } : builtDeclaration,
+        getRepositoryRoots(),
+        parent,
+        isShared,
+      );
+    },
+    bindDeclarationToUnit: (declaration, unit) => void boundUnits.set(declaration, unit),
+  };
+}
+
+/** Returns the unit followed by its ancestors, nearest first. */
+export function listUnitAndAncestors(unit: ApplyUnit | undefined): readonly ApplyUnit[] {
+  return unit === undefined ? [] : [unit, ...listUnitAndAncestors(unit.parent)];
+}
+
+/** Whether `overlayPath` is the folder that the unit or an ancestor builds, or contains their manifests or declaring file. */
+export function matchesOverlay(unit: ApplyUnit, overlayPath: string): boolean {
+  return listUnitAndAncestors(unit).some(
+    ({ source, declaration, declaredAt }) =>
+      (source.kind === "kustomization" && source.folder === overlayPath) ||
+      ((declaration !== undefined || source.kind === "files") && isWithin(declaredAt.file, overlayPath)),
+  );
+}

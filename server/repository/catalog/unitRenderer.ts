@@ -1,0 +1,372 @@
+/**
+ * Renders apply units. A unit's deployer object is taken from the rendering of its parent unit, which is rendered once for all its
+ * children.
+ */
+
+import path from "node:path";
+import { getOrCompute, groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { type ApplyUnit, getRepositoryRelativeName, type ReleaseRequest } from "../deployers/applyUnit.ts";
+import type { RenderingWithRelease, UnitWorkspace } from "../deployers/discovery.ts";
+import { findChartFile } from "../deployers/helm/discovery.ts";
+import { checkIgnoreEntries, listEntryLines } from "../deployers/ignoreEntries.ts";
+import { fieldAt } from "../deployers/locatedFields.ts";
+import { findDeployer, unitDiscoveries } from "../deployers/registry.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import { isWithin } from "../../io/files/findFiles.ts";
+import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
+import type { CommitView } from "../../io/files/index/gitOps.ts";
+import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
+import { findConfinedRoot } from "../../io/files/readPolicy.ts";
+import { createChartRenderer } from "../render/helm/renderer.ts";
+import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";
+import { attachTemplateLocations, type LocatedValue, locateGeneratedText, parseLocatedDocuments } from "../render/locatedValues.ts";
+import { RenderError } from "../render/model.ts";
+import { addRenderOmissions, describeUnexpectedError, throwRenderError, withoutCertainty } from "../render/refusals.ts";
+import type { RenderContext } from "../render/renderer.ts";
+import { createLocalRevisions } from "../../io/remoteSources/localRevisions.ts";
+import { recordStaleSources } from "../../io/remoteSources/staleSources.ts";
+import { listRenderedDeployerObjects, type RenderedDeployerObject } from "./builtObjects.ts";
+import { confirmFailures } from "./confirmFailures.ts";
+import type { UnitCatalog, UnitRenderContext } from "./model.ts";
+import type { ChartClusterLookup, RenderedUnit, UnitEdits } from "./renderings.ts";
+import { listRequiredObjects } from "./requiredObjects.ts";
+import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
+import { getUnitEntryFile, toChartSource, withDeclaration } from "./units.ts";
+import { createUnitWorkspace, type RenderRecord, recordSourceTexts } from "./unitWorkspace.ts";
+import { createDeployerObjectReader, locateClusterOnlyObject } from "./writtenObjects.ts";
+
+interface RenderOutcome extends RenderingWithRelease {
+  /** The unit, with its deployer object as built. */
+  readonly unit: ApplyUnit;
+}
+
+/**
+ * Creates the function that renders units. `defaults` apply to every render, such as the source cache and the environment for kubectl and
+ * helm.
+ */
+export function createUnitRenderer(
+  files: WorkspaceFiles,
+  finder: UnitFinder,
+  defaults: RenderContext & { readonly env?: NodeJS.ProcessEnv },
+  getChartTargets: () => ChartClusterLookup | undefined,
+): UnitCatalog["render"] {
+  const [kustomizeRenderer, helmRenderer] = [createKustomizeRenderer(), createChartRenderer()];
+  const reader = createDeployerObjectReader();
+  const openRevisions = createLocalRevisions({
+    env: defaults.env ?? process.env,
+    getWorkspaceScope: files.getWorkspaceScope,
+    getScanCount: files.index.getScanCount,
+  });
+  /** Returns the caches of one rendering run. Renders that pass the same map of unsaved texts belong to the same run. */
+  const getRunCache = memoize((_openTexts: object) => ({
+    parents: new Map<string, Promise<RenderedUnit>>(),
+    declared: new Map<LocatedValue, Promise<readonly ApplyDeclaration[]>>(),
+  }));
+
+  /** Adds the folder to each name that several of the units have. */
+  const nameUnitsApart = memoize((units: readonly ApplyUnit[]) => {
+    const unitsByName = groupBy(units, ({ name }) => name);
+    const { repositoryRoots } = files.getWorkspaceScope();
+    return units.map((unit) => ({
+      id: unit.id,
+      name: unitsByName.get(unit.name)?.length === 1 ? unit.name : formatUnitNameWithFolder(unit, repositoryRoots),
+    }));
+  });
+
+  /** A folder outside of all repositories is its own root, unless the run is confined to one. */
+  const findRepositoryRoot = (target: string): string => {
+    const { repositoryRoots } = files.getWorkspaceScope();
+    return repositoryRoots.find((root) => isWithin(target, root)) ?? repositoryRoots.find(findConfinedRoot) ?? target;
+  };
+  const buildRenderOptions = (unit: ApplyUnit, context: UnitRenderContext) => ({
+    ...context,
+    roots: files.getWorkspaceScope().repositoryRoots,
+    trusted: files.getWorkspaceScope().trusted,
+    capabilities: async () => (await getChartTargets()?.findCapabilities(unit)) ?? {},
+  });
+
+  async function renderChart(unit: ApplyUnit, request: ReleaseRequest, context: UnitRenderContext, rootFolder?: string) {
+    const { deployer, declaredAt } = unit;
+    const entryFile = request.remote === undefined ? findChartFile(request.chart) : declaredAt.file;
+    const isHelmCliRelease = unit.declaration === undefined && unit.source.kind === "chart" && !unit.isBootstrap;
+    const targetNamespace = isHelmCliRelease ? await getChartTargets()?.findNamespace(unit, request.name) : undefined;
+    const release = {
+      ...request,
+      namespace: targetNamespace ?? request.namespace ?? files.getRules(entryFile)?.namespace ?? "default",
+      ...(deployer && { deployer }),
+    };
+    return {
+      release,
+      rendering: await helmRenderer.render(release, {
+        ...buildRenderOptions(unit, context),
+        isHelmCommand: isHelmCliRelease && unit.tool === "helm",
+        hasRelease: async () => getChartTargets()?.hasRelease(unit, release),
+        readLookup: async (lookup) => getChartTargets()?.readLookup(unit, release, lookup),
+        top: rootFolder ?? findRepositoryRoot(path.dirname(entryFile)),
+      }),
+    };
+  }
+
+  async function renderDeclaredUnit(
+    unit: ApplyUnit,
+    writtenDeclaration: ApplyDeclaration,
+    context: UnitRenderContext,
+    record: RenderRecord,
+  ): Promise<RenderOutcome> {
+    const { texts, notes, omissionsByMessage } = record;
+    const { file, objectKey: key, range } = writtenDeclaration;
+    const runCache = getRunCache(context.open ?? context);
+    const ancestors = await renderAncestors(unit, context);
+    const repository = await files.index.getRepository(file);
+    const createWorkspace = (workspaceUnit: ApplyUnit): UnitWorkspace =>
+      createUnitWorkspace(record, {
+        ...{ files, file, repository, context, ancestorUnits: ancestors, parse: reader.parse },
+        renderChart: (request) =>
+          renderChart(
+            workspaceUnit,
+            request,
+            { ...context, ...(record.isPinned && { sources: record.revisions }), gitSource: record.gitSource },
+            repository.top,
+          ),
+        buildKustomization: ({ folder, top }, overrides, generated) =>
+          kustomizeRenderer.render(folder, {
+            ...buildRenderOptions(unit, context),
+            top,
+            gitSource: record.gitSource,
+            overrides,
+            loadsOutsideRoot: overrides.loadsOutsideRoot === true,
+            cacheKey: unit.id,
+            ...(generated && { open: generated, trace: "fields" }),
+          }),
+      });
+    const isDeclaringObject = (builtObject: RenderedDeployerObject): boolean => builtObject.file === file && builtObject.key === key;
+
+    async function renderFromDeployerObject(writtenObject: LocatedValue | undefined): Promise<RenderOutcome> {
+      const commit = unit.deployer?.commit;
+      // The stored spec of a generated object is not that of the generator, which declares it.
+      const isGenerated = writtenDeclaration.deployer?.generatedBy !== undefined;
+      const object = isGenerated ? writtenObject : withField(writtenObject, "spec", commit?.spec);
+      const declarations =
+        object &&
+        (await getOrCompute(runCache.declared, object, () => files.index.readDeclarations({ value: object.value, key, range }, file)));
+      const declared = declarations?.find(({ variant }) => variant === writtenDeclaration.variant);
+      const declaration = declared && isGenerated ? withGeneratedSpec(declared, commit?.spec) : declared;
+      const discovery = declaration && unitDiscoveries.find((candidate) => candidate.canRender(declaration));
+      // An overlay deletes the object, so it applies nothing.
+      if (!object || !declaration || !discovery) return { unit, rendering: { objects: [], files: new Map(), mayBeIncomplete: true } };
+      const ignoreList = findDeployer({ controller: declaration.deployer })?.ignoreList;
+      const getName = (name: string): string => getRepositoryRelativeName(name, files.getWorkspaceScope().repositoryRoots);
+      const written = (isGenerated && fieldAt(object, "spec", "template")) || object;
+      const ignoreLines = ignoreList && !writtenDeclaration.isLive ? listEntryLines(ignoreList, written, getName) : [];
+      const builtUnit = withDeclaration(unit, {
+        ...writtenDeclaration,
+        ...declaration,
+        ...(declaration.deployer && {
+          deployer: { ...declaration.deployer, ...(commit && { commit }), ...(ignoreLines.length > 0 && { ignoreLines }) },
+        }),
+      });
+      throwIfUnavailable(builtUnit);
+      record.builtDeployer = builtUnit.deployer;
+      if (ignoreList && ignoreLines.length > 0) record.checkDeployer = (whole) => checkIgnoreEntries(ignoreList, written, builtUnit, whole);
+      const workspace = withLookups(createWorkspace(builtUnit), object, record, commit);
+      const { rendering, ...deployedResult } = await discovery.render(declaration, object, workspace);
+      const requiredObjects = listRequiredObjects(builtUnit, object, rendering, { ancestors, index: files.index, finder });
+      return {
+        ...deployedResult,
+        unit: builtUnit,
+        rendering: {
+          ...addRenderOmissions(rendering, [...omissionsByMessage.values()]),
+          ...(requiredObjects.length > 0 && { requiredObjects }),
+          notes: [...new Set([...notes, ...(rendering.notes ?? [])])],
+        },
+      };
+    }
+
+    const parentRendering = ancestors[0]?.rendering;
+    if (parentRendering !== undefined) {
+      const builtObject = listRenderedDeployerObjects(parentRendering).find(isDeclaringObject);
+      const refusal = parentRendering.refusal ?? (builtObject === undefined ? parentRendering.leftOut?.[0] : undefined);
+      // The parent's own plan reports its failure.
+      if (refusal?.failure !== undefined)
+        throwRenderError({
+          ...withoutCertainty(refusal),
+          message: `${unit.parent?.name}, which applies it, does not build: ${refusal.message}`,
+        });
+      if (refusal !== undefined) throwRenderError(refusal);
+      if (builtObject !== undefined) recordSourceTexts(builtObject.object, parentRendering, texts);
+      return renderFromDeployerObject(builtObject?.locate());
+    }
+    const text = context.open?.get(file) ?? (await createWorkspace(unit).readText(file, repository.top)) ?? "";
+    texts.set(file, text);
+    const object = writtenDeclaration.isLive
+      ? locateClusterOnlyObject(writtenDeclaration, text)
+      : reader.findDeclaringObject(writtenDeclaration, text);
+    const outcome = await renderFromDeployerObject(object);
+    // A bootstrap object applies its own folder, whose kustomization may patch it.
+    const patchedObject = listRenderedDeployerObjects(outcome.rendering).find(isDeclaringObject);
+    if (
+      patchedObject === undefined ||
+      equalValues(valueAt(patchedObject.object.value, "spec") ?? null, valueAt(object.value, "spec") ?? null)
+    )
+      return outcome;
+    recordSourceTexts(patchedObject.object, outcome.rendering, texts);
+    return renderFromDeployerObject(patchedObject.locate());
+  }
+
+  async function renderUnitSource(unit: ApplyUnit, context: UnitRenderContext, record: RenderRecord): Promise<RenderOutcome> {
+    const { source, declaration } = unit;
+    throwIfUnavailable(unit);
+    if (declaration !== undefined) return renderDeclaredUnit(unit, declaration, context, record);
+    if (source.kind === "chart") return { unit, ...(await renderChart(unit, source.release, context)) };
+    if (source.kind !== "kustomization") throw new Error(`${unit.id} needs no rendering`);
+    const options = {
+      ...buildRenderOptions(unit, context),
+      top: findRepositoryRoot(source.folder),
+      ...(unit.isBootstrap && { loadsOutsideRoot: true }),
+    };
+    return { unit, rendering: await kustomizeRenderer.render(source.folder, options) };
+  }
+
+  async function render(requestedUnit: ApplyUnit, context: UnitRenderContext): Promise<RenderedUnit> {
+    const texts = new Map<string, string>();
+    const recorder = context.sources && recordStaleSources(context.sources);
+    const record: RenderRecord = {
+      texts,
+      referencedObjects: new Map(),
+      revisions: openRevisions(recorder?.sources),
+      notes: [],
+      omissionsByMessage: new Map(),
+    };
+    const refuse = (error: unknown): RenderOutcome => ({
+      unit: record.builtDeployer ? { ...requestedUnit, deployer: record.builtDeployer } : requestedUnit,
+      rendering: {
+        objects: [],
+        files: new Map(),
+        refusal: error instanceof RenderError ? error.refusal : describeUnexpectedError(error, requestedUnit.declaredAt),
+      },
+    });
+    const recordingContext = { ...context, ...(recorder && { sources: recorder.sources }) };
+    const {
+      unit,
+      release,
+      rendering: unconfirmedRendering,
+    } = await renderUnitSource(requestedUnit, recordingContext, record).catch(refuse);
+    record.revisions.close();
+    const staleSources = recorder?.listStale() ?? [];
+    const rendering = await confirmFailures(staleSources.length === 0 ? unconfirmedRendering : { ...unconfirmedRendering, staleSources }, {
+      ...record,
+      root: findRepositoryRoot(unit.declaredAt.file),
+      open: context.open,
+    });
+    const outsideFiles = new Set([...texts.keys()].filter((file) => file !== unit.declaredAt.file && !rendering.files.has(file)));
+    // A file that rendered fields come from, such as a patch that sets the release's values, is where the user edits them, so it is not an
+    // outside file.
+    for (const { sources } of release === undefined ? [] : rendering.objects)
+      for (const { file } of sources.values()) outsideFiles.delete(file);
+    return {
+      unit: release === undefined ? unit : { ...unit, source: unit.declaration ? toChartSource(release) : { kind: "chart", release } },
+      name: unit.name,
+      path: getUnitEntryFile(unit),
+      deployer: unit.deployer,
+      ...(record.isPinned && { isPinned: true }),
+      ...(record.checkDeployer && !record.isSourceUncertain && { deployerFindings: record.checkDeployer(rendering) }),
+      referencedObjects: record.referencedObjects,
+      ...(release && { release }),
+      rendering: texts.size === 0 ? rendering : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
+      listOtherUnitNamesUsing(file) {
+        // The only unit that applies the deployer object is a parent, even if it builds nothing into it.
+        const appliers = unit.declaration === undefined ? [] : finder.findAllUnitsUsing(unit.declaredAt.file);
+        const ownIds = new Set([...listUnitAndAncestors(unit), ...(appliers.length === 1 ? appliers : [])].map(({ id }) => id));
+        return [...new Set(nameUnitsApart(finder.findAllUnitsUsing(file)).flatMap(({ id, name }) => (ownIds.has(id) ? [] : name)))];
+      },
+      isUsedByUndeployedOverlay: (file) =>
+        unit.declaration !== undefined && files.listAppliedFolders(file).some(({ declaration }) => declaration === undefined),
+      renderEdited: (edits) => renderEdited(requestedUnit, context, edits),
+      folders: [],
+    };
+  }
+
+  /** Edits are tried by a renderer of their own, so that they do not displace the real rendering from the caches. */
+  let renderTrial: UnitCatalog["render"] | undefined;
+
+  function renderEdited(unit: ApplyUnit, context: UnitRenderContext, { texts, trace, helmFlag }: UnitEdits): Promise<RenderedUnit> {
+    if (texts.size === 0 && helmFlag === undefined) return render(unit, { ...context, trace });
+    const { source } = unit;
+    const editedSource =
+      helmFlag !== undefined && source.kind === "chart"
+        ? { ...source, release: { ...source.release, flags: [...source.release.flags, helmFlag] } }
+        : source;
+    renderTrial ??= createUnitRenderer(files, finder, defaults, getChartTargets);
+    const open = new Map([...(context.open ?? []), ...texts]);
+    return renderTrial({ ...unit, source: editedSource }, { ...context, trace, open, parents: undefined });
+  }
+
+  function renderAncestors({ parent }: ApplyUnit, context: UnitRenderContext): Promise<readonly RenderedUnit[]> {
+    return Promise.all(listUnitAndAncestors(parent).map((ancestor) => renderParent(ancestor, context)));
+  }
+
+  /** Renders a unit once for all its children. `rendered` is its rendering, if the caller has just made one. */
+  function renderParent(unit: ApplyUnit, context: UnitRenderContext, rendered?: RenderedUnit): Promise<RenderedUnit> {
+    const { parents, open } = context;
+    const renderNow = async (): Promise<RenderedUnit> =>
+      rendered ?? render(unit, { ...context, ...(context.trace && { trace: "fields" }) });
+    return getOrCompute(getRunCache(open ?? context).parents, unit.id, async () =>
+      parents && open ? parents.reuse(unit, open, await renderAncestors(unit, context), renderNow) : renderNow(),
+    );
+  }
+
+  return async (unit, givenContext) => {
+    const context = { ...defaults, ...givenContext };
+    // A view of the commit can give the unit another spec than its children were found with.
+    if (unit.deployer?.commit !== undefined) return render(unit, context);
+    if (context.parents?.has(unit) || getRunCache(context.open ?? context).parents.has(unit.id)) return renderParent(unit, context);
+    const rendered = await render(unit, context);
+    const isParent = context.trace !== "objects" && listRenderedDeployerObjects(rendered.rendering).length > 0;
+    if (isParent) await renderParent(unit, context, rendered);
+    return rendered;
+  };
+}
+
+/** Records the objects that a deployer looks up, and gives it them as a view of the commit has them. */
+function withLookups(workspace: UnitWorkspace, anchor: LocatedValue, record: RenderRecord, commit: CommitView = {}): UnitWorkspace {
+  return {
+    ...workspace,
+    sourceCommit: commit.sourceCommit,
+    deletedInputs: commit.deletedInputs,
+    async findObject(kind, name, namespace) {
+      const live = commit.liveInputs?.find((input) => formatKindAndName(input) === `${kind} ${name}`);
+      const storedData = kind === "ConfigMap" ? commit.storedData?.get(name) : undefined;
+      const object = live
+        ? parseLocatedDocuments(printJson(live), locateGeneratedText(anchor))[0]
+        : withField(await workspace.findObject(kind, name, namespace), "data", storedData);
+      record.referencedObjects.set(`${kind} ${name}`, object?.value);
+      return object;
+    },
+  };
+}
+
+function withGeneratedSpec(declaration: ApplyDeclaration, spec: Value | undefined): ApplyDeclaration {
+  if (spec === undefined || declaration.deployer === undefined || !isMap(declaration.value)) return declaration;
+  const value = new Map(declaration.value).set("spec", spec);
+  return { ...declaration, value, deployer: { ...declaration.deployer, value } };
+}
+
+function withField(object: LocatedValue | undefined, key: string, value: Value | undefined): LocatedValue | undefined {
+  return value !== undefined && isMap(object?.value) ? attachTemplateLocations(object, new Map(object.value).set(key, value)) : object;
+}
+
+function throwIfUnavailable({ source, declaredAt }: ApplyUnit): void {
+  if (source.kind === "unavailable") throw new RenderError("remote", source.reason, declaredAt, { nextStep: source.nextStep });
+}
+
+/**
+ * Adds the outermost ancestor's folder to a unit's name, as in "apps (clusters/prod)", to tell apart same-named units of different
+ * clusters.
+ */
+function formatUnitNameWithFolder(unit: ApplyUnit, repositoryRoots: readonly string[]): string {
+  const { declaredAt } = listUnitAndAncestors(unit).at(-1) ?? unit;
+  return `${unit.name} (${getRepositoryRelativeName(path.dirname(declaredAt.file), repositoryRoots)})`;
+}

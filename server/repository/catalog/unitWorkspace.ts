@@ -1,0 +1,188 @@
+/** Gives a deployer the files, objects and renderers for one unit, and records what it reads. */
+
+import path from "node:path";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { markUnresolvedValues } from "../deployers/chartValues.ts";
+import type { UnitWorkspace } from "../deployers/discovery.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import { countLevelsToCommonFolder, isWithin } from "../../io/files/findFiles.ts";
+import { pathExists } from "../../io/files/git/repository.ts";
+import { findReadRefusal, type GitSource, isLackedByDeployer, type ReadScope } from "../../io/files/readPolicy.ts";
+import { getErrorCode, readTextFile } from "../../io/files/regularFile.ts";
+import { describeReadError } from "../render/kustomize/inputFiles.ts";
+import { toLocatedValue } from "../render/kustomize/sources.ts";
+import type { LocatedValue } from "../render/locatedValues.ts";
+import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../render/model.ts";
+import { throwRenderError, throwRenderErrorAt, toReadProblem, toRenderProblem } from "../render/refusals.ts";
+import type { RenderContext } from "../render/renderer.ts";
+import type { LocalRevisions } from "../../io/remoteSources/localRevisions.ts";
+import type { RenderedUnit } from "./renderings.ts";
+
+/** What a deployer reads and reports while it renders a unit. */
+export interface RenderRecord {
+  /** The texts of the files that it read. */
+  readonly texts: Map<string, string>;
+  readonly referencedObjects: Map<string, Value | undefined>;
+  /** What each remote Git branch or version range resolved to. */
+  readonly notes: string[];
+  readonly omissionsByMessage: Map<string, RenderProblem>;
+  readonly revisions: LocalRevisions;
+  isSourceUncertain?: true;
+  isPinned?: true;
+  gitSource?: GitSource;
+  /** The declaring object as built. It has the namespace that an overlay sets, which a unit that fails to render needs too. */
+  builtDeployer?: ApplyUnit["deployer"];
+  checkDeployer?: (rendering: Rendering) => NonNullable<RenderedUnit["deployerFindings"]>;
+}
+
+interface UnitWorkspaceInputs extends Pick<UnitWorkspace, "buildKustomization" | "renderChart" | "repository"> {
+  readonly files: WorkspaceFiles;
+  /** The file that declares the unit. */
+  readonly file: string;
+  readonly context: RenderContext;
+  /** The rendered ancestors of the unit, nearest first. */
+  readonly ancestorUnits: readonly RenderedUnit[];
+  /** `parseObjects`, shared by the units of a run. */
+  parse(file: string, text: string): readonly LocatedValue[];
+}
+
+/** The limit on the total size of the files that a deployer reads for one unit. */
+const maxBytesPerUnit = 32 * 1024 * 1024;
+
+export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceInputs): UnitWorkspace {
+  const { files, repository, context, ancestorUnits } = inputs;
+  const { texts, revisions } = record;
+  const { open = new Map<string, string>(), signal } = context;
+  const hasUnknownVariables = ancestorUnits[0]?.unit.declaration?.substitutesVariables === true;
+  let bytesRead = 0;
+
+  function throwReadError(file: string, error: unknown): never {
+    throw new RenderError("broken", `${path.basename(file)} ${describeReadError(error)}`, inputs.file);
+  }
+
+  /** False for an ignored file that the deployer builds without. Throws on any other refusal. */
+  async function mayRead(file: string, scope: ReadScope, field?: LocatedValue): Promise<boolean> {
+    const refusal = await findReadRefusal(file, scope).catch((error: unknown) => throwReadError(file, error));
+    if (refusal !== undefined && (refusal.cause !== "ignored" || refusal.effect !== "lacks"))
+      throwRenderError(toReadProblem(refusal, inputs.file, field));
+    return refusal === undefined;
+  }
+
+  async function readText(file: string, scope: ReadScope, field?: LocatedValue): Promise<string | undefined> {
+    // The user's own tools follow links, so a text that the user has given counts, wherever it came from.
+    const isGiven = scope.gitSource === undefined && open.has(file) && isWithin(file, scope.root);
+    if (!isGiven && !(await mayRead(file, scope, field))) return undefined;
+    const text =
+      open.get(file) ??
+      (await readTextFile(file, maxBytesPerUnit - bytesRead).catch((error: unknown) =>
+        ["ENOENT", "ENOTDIR", "ENOTFILE"].includes(getErrorCode(error)) ? undefined : throwReadError(file, error),
+      ));
+    if (text === undefined) return undefined;
+    bytesRead += text.length;
+    texts.set(file, text);
+    return text;
+  }
+
+  /**
+   * Finds the matching object in the files nearest to the declaring file. Undefined if a patch may change the object, or if equally near
+   * matches differ.
+   */
+  async function findNearestObject(
+    candidateFiles: readonly string[],
+    matches: (object: Value) => boolean,
+  ): Promise<LocatedValue | undefined> {
+    const getDistance = (file: string): number => (file === inputs.file ? -1 : countLevelsToCommonFolder(inputs.file, file));
+    const filesByDistance = candidateFiles.map((file) => ({ file, distance: getDistance(file) })).sort((a, b) => a.distance - b.distance);
+    const matchingObjects: LocatedValue[] = [];
+    let nearestDistance = Number.POSITIVE_INFINITY;
+    for (const { file, distance } of filesByDistance) {
+      if (distance > nearestDistance) break;
+      if (files.index.isFragment(file)) return undefined;
+      // An object that the unit refers to need not come from Git: the user may have applied it.
+      const text = texts.get(file) ?? (await readText(file, { root: repository.top })) ?? "";
+      matchingObjects.push(...inputs.parse(file, text).filter(({ value }) => matches(value)));
+      if (matchingObjects.length > 0) nearestDistance = distance;
+    }
+    return pickIfAllSameContent(matchingObjects);
+  }
+
+  function throwIfRefused(rendering: Rendering): Rendering {
+    if (rendering.refusal === undefined) return rendering;
+    for (const [file, text] of rendering.files) texts.set(file, text);
+    return throwRenderError(rendering.refusal);
+  }
+
+  return {
+    repository,
+    unsavedTexts: open,
+    hasUnknownVariables,
+    parentObject: ancestorUnits[0]?.deployer?.value,
+    markSourceUncertain() {
+      record.isSourceUncertain = true;
+    },
+    markPinned() {
+      record.isPinned = true;
+    },
+    markGitSource(source, lacksIgnored) {
+      record.gitSource = { ...source, isIgnored: lacksIgnored && !record.isSourceUncertain ? revisions.isIgnored : undefined };
+    },
+    reportOmission: (problem) => void record.omissionsByMessage.set(problem.message, problem),
+    classifyRef: (name) => revisions.classifyRef(repository.top, name),
+    readText: (file, root, requiredBy) => readText(file, { root, gitSource: record.gitSource, isOptional: !requiredBy }, requiredBy),
+    exists: async (file) =>
+      (open.has(file) || (await pathExists(file))) &&
+      !(await isLackedByDeployer(file, { root: repository.top, gitSource: record.gitSource })),
+    assertReadable: async (target, root, field, isOptional = false) =>
+      void (await mayRead(target, { root, gitSource: record.gitSource, isOptional }, field)),
+    getFileText: (locatedValue) => texts.get(locatedValue.text.file) ?? "",
+    async findObject(kind, name, namespace) {
+      const hasKindAndName = (object: Value): boolean => stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name;
+      const matches = (object: Value): boolean =>
+        hasKindAndName(object) && (namespace === undefined || (stringAt(object, "metadata", "namespace") ?? namespace) === namespace);
+      for (const { rendering } of ancestorUnits) {
+        const builtObject = rendering.objects.find(({ value }) => matches(value));
+        if (builtObject === undefined) continue;
+        recordSourceTexts(builtObject, rendering, texts);
+        return toLocatedValue(builtObject, rendering.files);
+      }
+      const indexedFiles = files.index.findFilesWithObject(kind, name).filter((file) => isWithin(file, repository.top));
+      const candidateFiles = new Set([...(ancestorUnits.length === 0 ? [inputs.file] : []), ...indexedFiles]);
+      // If no object matches the namespace, match by kind and name only: an overlay may change the namespace.
+      const objectLookup = findNearestObject([...candidateFiles], matches).then(
+        (exactMatch) => exactMatch ?? findNearestObject([...candidateFiles], hasKindAndName),
+      );
+      // Ignore a candidate file that cannot be read or parsed: the unit that it belongs to reports the error.
+      return objectLookup.catch((error: unknown) => void toRenderProblem(error));
+    },
+    async resolveRemote(source, declaringField) {
+      const resolution =
+        (await revisions.resolve(source, signal)) ??
+        throwRenderErrorAt(declaringField, "its source is in another repository", "Run the check with --fetch", "remote");
+      if (resolution.state === "missing") throwRenderErrorAt(declaringField, resolution.reason, resolution.nextStep, "remote");
+      if (resolution.note !== undefined) record.notes.push(resolution.note);
+      return resolution.path;
+    },
+    buildKustomization: (...request) => inputs.buildKustomization(...request).then(throwIfRefused),
+    async renderChart(request) {
+      const { release, rendering } = await inputs.renderChart(request);
+      return { release, rendering: markUnresolvedValues(throwIfRefused(rendering), hasUnknownVariables) };
+    },
+  };
+}
+
+/** Records the files in which a built object is written. */
+export function recordSourceTexts({ sources }: RenderedObject, { files }: Rendering, texts: Map<string, string>): void {
+  for (const { file } of sources.values()) {
+    const text = files.get(file);
+    if (text !== undefined) texts.set(file, text);
+  }
+}
+
+/** Returns the first object if all have the same spec and data, as copies for several clusters may. Otherwise undefined. */
+function pickIfAllSameContent([firstObject, ...otherObjects]: readonly LocatedValue[]): LocatedValue | undefined {
+  const getContent = (object: LocatedValue | undefined): Value =>
+    ["spec", "data", "stringData"].map((key) => valueAt(object?.value, key) ?? null);
+  return otherObjects.every((otherObject) => equalValues(getContent(otherObject), getContent(firstObject))) ? firstObject : undefined;
+}

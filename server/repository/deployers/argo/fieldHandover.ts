@@ -1,0 +1,50 @@
+/** The edits of an Application that leave a field to another manager. */
+import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { fromPlainJson, stringAt, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { type KeyPath, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { findBundledKind } from "../../../../shared/schema/bundled.ts";
+import { getApiGroup } from "../../../../shared/schema/kindNames.ts";
+import { type FieldHandover, type FieldOfObject, toPatchTarget } from "../fieldHandover.ts";
+
+export const respectOption = "RespectIgnoreDifferences=true";
+
+export function handOverFromApplication(application: Value, { object, keys }: FieldOfObject): FieldHandover {
+  const [apiVersion, target] = [stringAt(object, "apiVersion") ?? "", toPatchTarget(object)];
+  const isInList = keys.some((key) => typeof key === "number");
+  // Argo CD would keep the whole live list of a custom resource, and so discard later edits of it.
+  if (isInList && findBundledKind(apiVersion, target.kind) === undefined) return {};
+  const rule = createIgnoreRule(object, [keys]);
+  const optionKeys = ["spec", "syncPolicy", "syncOptions"];
+  return {
+    ignore: [
+      { keys: ["spec", "ignoreDifferences"], item: rule },
+      ...(stringsAt(application, ...optionKeys).includes(respectOption) ? [] : [{ keys: optionKeys, item: respectOption }]),
+    ],
+  };
+}
+
+/** An entry of ignoreDifferences. A field in a list gets the path that `selectItems` returns, or else one by the items' names. */
+export function createIgnoreRule(object: Value, fields: readonly KeyPath[], selectItems: typeof toJqPath = toJqPath): Value {
+  const group = getApiGroup(stringAt(object, "apiVersion") ?? "");
+  const jqPaths = fields.map((keys) =>
+    keys.some((key) => typeof key === "number") ? (selectItems(object, keys) ?? toJqPath(object, keys)) : undefined,
+  );
+  const jqPathExpressions = [...new Set(jqPaths.filter((jqPath) => jqPath !== undefined))];
+  const jsonPointers = fields.filter((_, index) => jqPaths[index] === undefined).map(toJsonPointer);
+  return fromPlainJson({
+    ...(group && { group }),
+    ...toPatchTarget(object),
+    ...(jsonPointers.length > 0 && { jsonPointers }),
+    ...(jqPathExpressions.length > 0 && { jqPathExpressions }),
+  });
+}
+
+/** Selects list items by name, which still holds after a reordering. Undefined if an item has no name, or a key would need quoting. */
+function toJqPath(object: Value, keys: KeyPath): string | undefined {
+  const steps = keys.map((key, depth) => {
+    if (typeof key === "string") return /^[A-Za-z_]\w*$/.test(key) ? `.${key}` : undefined;
+    const name = valueAtKeyPath(object, [...keys.slice(0, depth + 1), "name"]);
+    return typeof name === "string" && /^[\w./-]+$/.test(name) ? `[] | select(.name == "${name}") | ` : undefined;
+  });
+  return steps.includes(undefined) || typeof keys.at(-1) === "number" ? undefined : steps.join("");
+}

@@ -1,0 +1,173 @@
+/**
+ * What an AppProject refuses. Counterparts in Go: `ValidatePermissions`, and the `Is…Permitted` methods of `AppProject`.
+ * Invariant: a refusal is an error only if nothing that is not read here can lift it.
+ */
+import { isList, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { projectRefuses } from "../../../checks/rules/deployment/projectRefuses.ts";
+import type { DeployerConfig } from "../deployer.ts";
+import { matchesArgoGlob } from "../globs.ts";
+import type { ApplyStep, StepFinding, UnitSteps } from "../unitRun.ts";
+import { hasInClusterDestination } from "./cascade.ts";
+import { listSources } from "./sources/source.ts";
+import { hasOwner } from "./sync/pruneOptions.ts";
+import { findInvalidWindow } from "./sync/syncWindows.ts";
+
+export interface ProjectRefusal {
+  /** A clause such as "AppProject team does not allow namespace shop". */
+  readonly reason: string;
+  /** False if the refusal holds only once the repository's AppProject is applied, or if unknown settings may lift it. */
+  readonly blocksSync: boolean;
+  readonly finding: StepFinding;
+  /** Says why objects may be pruned all the same. */
+  readonly race?: string | undefined;
+}
+
+/** Says what a project does not allow, and names the field that would allow it. */
+type ProjectCheck = (project: Value) => { readonly subject: string; readonly field: string } | undefined;
+
+export function getProjectName(application: Value | undefined): string {
+  return stringAt(application, "spec", "project") || "default";
+}
+
+/** The refusal of the Application itself, for which Argo CD compares nothing. */
+export function findApplicationRefusal(config: DeployerConfig, { isFromChart }: UnitSteps): ProjectRefusal | undefined {
+  const { controller, commit, liveController, settings, project } = config;
+  const application = controller?.value ?? null;
+  // Without argocd-cm beside it, the Application may be outside the namespace that holds the projects.
+  if (project === null && settings !== undefined && !(controller?.writtenProjects ?? commit?.projectSpec)) {
+    const reason = `AppProject ${getProjectName(application)} does not exist`;
+    const condition = isFromChart ? "unless the same chart creates it" : undefined;
+    const isGenerated = hasOwner(liveController) && getProjectName(liveController) !== getProjectName(application);
+    const race = isGenerated ? "Its ApplicationSet leaves the Application in its old project, where it goes on syncing" : undefined;
+    return { ...createRefusal(reason, "Create it, or correct spec.project", condition, !isFromChart), race };
+  }
+  const namespace = stringAt(application, "spec", "destination", "namespace") ?? "";
+  return checkProject(config, (candidate) => checkNamespace(candidate, application, namespace)) ?? findSourceRefusal(config);
+}
+
+/** The refusal of one object, which fails the sync before anything is applied. */
+export function findObjectRefusal(config: DeployerConfig, step: ApplyStep): ProjectRefusal | undefined {
+  const { object, role, facts } = step;
+  const isNamespaced = role === "removal" ? object.namespace !== undefined : facts?.isNamespaced;
+  if (isNamespaced === undefined) return undefined;
+  const refusal = checkProject(config, (project) => {
+    const scope = isNamespaced ? "namespace" : "cluster";
+    const [allowed, denied] = ["Whitelist", "Blacklist"].map((list) => valueAt(project, "spec", `${scope}Resource${list}`));
+    const subject = formatObjectKey(object);
+    if (isList(denied) && denied.some((entry) => matchesKind(entry, step, "denied")))
+      return { subject, field: `${scope}ResourceBlacklist` };
+    const isAllowed = isList(allowed) ? allowed.some((entry) => matchesKind(entry, step, "allowed")) : isNamespaced;
+    if (!isAllowed) return { subject, field: `${scope}ResourceWhitelist` };
+    return isNamespaced && object.namespace ? checkNamespace(project, config.controller?.value ?? null, object.namespace) : undefined;
+  });
+  return refusal && { ...refusal, finding: { ...refusal.finding, step } };
+}
+
+/** A repository Secret with the project's name adds its URL to `sourceRepos`. Secrets are not read, so only Argo CD's own verdict is certain. */
+function findSourceRefusal(config: DeployerConfig): ProjectRefusal | undefined {
+  const { controller, liveController } = config;
+  const isRefusedNow = listAt(liveController, "status", "conditions").some((entry) => stringAt(entry, "type") === "InvalidSpecError");
+  const reconciledAt = stringAt(liveController, "status", "reconciledAt") ?? "";
+  const isAcceptedNow =
+    !isRefusedNow &&
+    getProjectName(liveController) === getProjectName(controller?.value) &&
+    listAt(config.project, "metadata", "managedFields").every((entry) => (stringAt(entry, "time") ?? "") < reconciledAt);
+  const listUrls = (application: Value = null): readonly string[] =>
+    listSources(application).flatMap((source) => stringAt(source, "repoURL") ?? []);
+  // Only a URL that is accepted although the project does not list it shows that there is such a Secret.
+  const acceptedUrls = isAcceptedNow
+    ? listUrls(liveController).filter((url) => !(config.project && allowsRepository(config.project, url)))
+    : [];
+  const urls = listUrls(controller?.value).filter((url) => !acceptedUrls.includes(url) && !/\{\{|\$\{/.test(url));
+  return checkProject(
+    config,
+    // The URL is left out of the message, since it may hold a token.
+    (project) => (urls.every((url) => allowsRepository(project, url)) ? undefined : { subject: "its repoURL", field: "sourceRepos" }),
+    isRefusedNow ? undefined : "unless a repository Secret names the project",
+  );
+}
+
+/** The refusal of every sync because of a window that Argo CD cannot parse. `isNew`: the cluster's AppProject does not have it yet. */
+export function findWindowRefusal(config: DeployerConfig): (ProjectRefusal & { readonly isNew: boolean }) | undefined {
+  const [invalid, ...others] = listProjects(config).map((project) => findInvalidWindow(valueAt(project, "spec"), config));
+  if (invalid === undefined || others.includes(undefined)) return undefined;
+  const isNew = findInvalidWindow(valueAt(config.project, "spec"), config) === undefined;
+  const reason = `Argo CD cannot parse ${invalid.setting} of a sync window in AppProject ${getProjectName(config.controller?.value)}`;
+  const blocksSync = !isNew || config.commit?.projectSpec !== undefined;
+  return { ...createRefusal(reason, invalid.advice, blocksSync ? undefined : "with the repository's AppProject", blocksSync), isNew };
+}
+
+/** The AppProject as the commit leaves it. Where that is not planned, the repository's definitions may replace the cluster's. */
+function listProjects({ controller, commit, project }: DeployerConfig): readonly (Value | undefined)[] {
+  const storedSpec = commit?.projectSpec;
+  return storedSpec === undefined ? (controller?.writtenProjects ?? [project]) : [new Map([["spec", storedSpec]])];
+}
+
+function checkProject(config: DeployerConfig, check: ProjectCheck, exception?: string): ProjectRefusal | undefined {
+  const { controller, commit, settings, project: liveProject } = config;
+  // Global projects add to the lists of other projects.
+  if (valueAt(settings, "data", "globalProjects") !== undefined) return undefined;
+  const storedSpec = commit?.projectSpec;
+  const [problem, ...otherProblems] = listProjects(config).map((project) => project && check(project));
+  if (!problem || otherProblems.some((other) => !other)) return undefined;
+  const reason = `AppProject ${getProjectName(controller?.value)} does not allow ${problem.subject}`;
+  const advice = `Change ${problem.field} of the AppProject, or use another project`;
+  if (storedSpec === undefined && !(liveProject && check(liveProject)))
+    return createRefusal(reason, advice, "with the repository's AppProject", false);
+  const condition = exception ?? (settings === undefined ? "unless a global project allows it" : undefined);
+  return createRefusal(reason, advice, condition, true);
+}
+
+function createRefusal(reason: string, advice: string, condition: string | undefined, blocksSync: boolean): ProjectRefusal {
+  const statement =
+    condition === undefined
+      ? ({ verdict: "fails", detail: reason } as const)
+      : ({ verdict: "failsIf", detail: `${condition}: ${reason}`, severity: "warning" } as const);
+  return { reason, blocksSync, finding: { rule: projectRefuses, ...statement, advice } };
+}
+
+/** Only the in-cluster destination is judged: the name and address of another cluster are in a Secret, which may also allow it. */
+function checkNamespace(project: Value, application: Value, namespace: string): ReturnType<ProjectCheck> {
+  if (!hasInClusterDestination(application) || /\{\{|\$\{/.test(namespace)) return undefined;
+  const refusal = { subject: namespace === "" ? "this destination" : `namespace ${namespace} in this cluster`, field: "destinations" };
+  let isAllowed = false;
+  for (const entry of listAt(project, "spec", "destinations")) {
+    const [name = "", server = "", pattern = ""] = ["name", "server", "namespace"].map((key) => stringAt(entry, key));
+    const matchesServer = matchesPattern(server, "https://kubernetes.default.svc");
+    // A Secret may give the local cluster another name.
+    const matchesName = matchesPattern(name, "in-cluster") || (server === "" && !name.startsWith("!"));
+    const matchesNamespace = matchesPattern(pattern, namespace);
+    if ((matchesServer || matchesName) && matchesNamespace) isAllowed = true;
+    else if (name.startsWith("!") && !matchesName) return refusal;
+    else if (matchesNamespace ? server.startsWith("!") : pattern.startsWith("!") && matchesServer) return refusal;
+  }
+  return isAllowed ? undefined : refusal;
+}
+
+function allowsRepository(project: Value, url: string): boolean {
+  const patterns = stringsAt(project, "spec", "sourceRepos");
+  const matches = (pattern: string): boolean | undefined =>
+    pattern === "*" || matchesArgoGlob(normalizeUrl(pattern), normalizeUrl(url), true);
+  const isDenied = patterns.some((pattern) => pattern.startsWith("!") && matches(pattern.slice(1)) === true);
+  return !isDenied && patterns.some((pattern) => pattern.startsWith("!") || matches(pattern) !== false);
+}
+
+function normalizeUrl(url: string): string {
+  const text = url.trim().toLowerCase();
+  const address = text.includes("://") || !text.includes("@") ? text.replace(/^ssh:\/\//, "") : text.replace(":", "/");
+  return address.replace(/\.git$/, "");
+}
+
+/** Matches a glob that `!` negates. One that cannot be evaluated allows the text. */
+function matchesPattern(pattern: string, text: string): boolean {
+  const matches = matchesArgoGlob(pattern.replace(/^!/, ""), text);
+  return matches === undefined || matches !== pattern.startsWith("!");
+}
+
+/** An entry that also has a name is taken in the user's favour, since only newer versions read the name. */
+function matchesKind(entry: Value, { object }: ApplyStep, list: "allowed" | "denied"): boolean {
+  const group = object.apiVersion.slice(0, Math.max(0, object.apiVersion.indexOf("/")));
+  const matchesName = list === "allowed" || matchesPattern(stringAt(entry, "name") || "*", object.name);
+  return matchesName && matchesPattern(stringAt(entry, "group") ?? "", group) && matchesPattern(stringAt(entry, "kind") ?? "", object.kind);
+}

@@ -1,0 +1,103 @@
+/** The Applications that an ApplicationSet owns and no longer generates. Counterpart in Go: `deleteInCluster` of its controller. */
+
+import path from "node:path";
+import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
+import { stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
+import type { PrunePolicy } from "../../../../../shared/ownership/applyPolicy.ts";
+import type { Repository } from "../../../../io/files/index/declarations.ts";
+import { dropZeroValues } from "../../locatedFields.ts";
+import { findNoDeleteSyncPolicy } from "../cascade.ts";
+import { listSources } from "../sources/source.ts";
+import { expandApplicationSet } from "./applicationSet.ts";
+
+interface NoLongerGeneratedObjects {
+  readonly certainlyDropped: readonly Value[];
+  readonly possible: readonly Value[];
+  /** Set if the possible deletions are likely enough to be planned: a sentence that says what could prevent them. */
+  readonly doubt?: string;
+}
+
+export function getSetPrunePolicy(applicationSet: Value): PrunePolicy {
+  const syncPolicy = findNoDeleteSyncPolicy(applicationSet);
+  return {
+    tool: "Argo CD",
+    unit: `ApplicationSet ${getName(applicationSet)}`,
+    notPrunedReason: syncPolicy && `its ApplicationSet has applicationsSync: ${syncPolicy}`,
+    keepAnnotation: "",
+    preventPruneAdvice:
+      "To keep it: undo this, set syncPolicy.applicationsSync: create-update in the ApplicationSet, then remove it. The set then deletes no Application, and this one keeps syncing its old source",
+  };
+}
+
+/** `isDeployedHere`: a unit of this cluster applies the set, so it is not meant for another one. */
+export async function findNoLongerGeneratedApps(
+  applicationSet: Value,
+  ownedApplications: readonly Value[],
+  repository: Repository,
+  liveSet: Value | undefined,
+  isDeployedHere: boolean,
+): Promise<NoLongerGeneratedObjects> {
+  const { applications, gap, hasEmptyGenerator, rejection, refusedNames } = await expandApplicationSet(applicationSet, repository);
+  if (rejection?.dropsApplications) return { certainlyDropped: ownedApplications, possible: [] };
+  // After a failed generation, the controller changes no Application.
+  if (rejection !== undefined && refusedNames === undefined) return { certainlyDropped: [], possible: [] };
+  const generatedNames = new Set([...applications.map(getName), ...(refusedNames ?? [])]);
+  const unmatchedApplications = ownedApplications.filter((application) => !generatedNames.has(getName(application)));
+  // If the expansion is incomplete, assume that the live Applications are still generated, unless a git generator matches nothing.
+  if (gap !== undefined)
+    return {
+      certainlyDropped: [],
+      possible: hasEmptyGenerator ? unmatchedApplications : [],
+      doubt: "Its git generator matches no YAML or JSON file here",
+    };
+  if ([...generatedNames].some((name) => /\{\{|\$\{/.test(name))) {
+    // The generated names depend on the cluster, so compare the Applications by their sources instead.
+    const generatedSources = new Set(applications.map(serializeSourcePaths));
+    return {
+      certainlyDropped: [],
+      possible: unmatchedApplications.filter((application) => !generatedSources.has(serializeSourcePaths(application))),
+    };
+  }
+  const isUnchanged = liveSet !== undefined && equalValues(readSpec(applicationSet), readSpec(liveSet));
+  // If no generated name matches a live Application, an ApplicationSet that differs from the live one may be meant for another cluster.
+  const mayBeForOtherCluster = !isUnchanged && !isDeployedHere && !(liveSet && isOnlyDefinition(applicationSet, liveSet, repository));
+  if (mayBeForOtherCluster && generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
+    return { certainlyDropped: [], possible: unmatchedApplications };
+  const possible: Value[] = [];
+  for (const application of unmatchedApplications) if (await hasUnindexedSourceFolder(application, repository)) possible.push(application);
+  return { certainlyDropped: unmatchedApplications.filter((application) => !possible.includes(application)), possible };
+}
+
+/**
+ * Whether an Application's source folder exists but has no indexed files. Our directory generator sees only YAML and JSON files, so it
+ * misses a folder of, say, Jsonnet.
+ */
+async function hasUnindexedSourceFolder(application: Value, repository: Repository): Promise<boolean> {
+  for (const sourcePath of listSources(application).flatMap((source) => stringAt(source, "path") ?? [])) {
+    const [folder, prefix] = [await repository.resolvePath(sourcePath), path.posix.join("/", sourcePath, "/").slice(1)];
+    if (folder === undefined || !(await repository.exists(folder))) continue;
+    if (!(await repository.listFiles()).some((file) => file.startsWith(prefix))) return true;
+  }
+  return false;
+}
+
+/** Whether the repository has no other set of this name, and the live one deploys to the same place. */
+function isOnlyDefinition(applicationSet: Value, liveSet: Value, repository: Repository): boolean {
+  const [destination = null, liveDestination = null] = [applicationSet, liveSet].map((set) =>
+    valueAt(readSpec(set), "template", "spec", "destination"),
+  );
+  return repository.findObjects("ApplicationSet", getName(applicationSet)).length === 1 && equalValues(destination, liveDestination);
+}
+
+/** Leaves out zero values, since the controller writes an empty template into each generator of the live object. */
+function readSpec(applicationSet: Value): Value {
+  return dropZeroValues(valueAt(applicationSet, "spec"));
+}
+
+function serializeSourcePaths(application: Value): string {
+  return JSON.stringify(listSources(application).map((source) => [stringAt(source, "path"), stringAt(source, "chart")]));
+}
+
+function getName(object: Value): string {
+  return stringAt(object, "metadata", "name") ?? "";
+}

@@ -1,0 +1,28 @@
+/** The edits of an Application that end a lasting difference without touching the manifest. */
+
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
+import { removeSelectedFields } from "../../../../shared/ownership/comparison/normalize.ts";
+import type { SettlingEdits } from "../fieldHandover.ts";
+import { compareOptionsKey, readCompareOptions } from "./comparison.ts";
+import { createIgnoreRule, respectOption } from "./fieldHandover.ts";
+
+export function listApplicationSettlingEdits(application: Value, object: Value, fields: readonly KeyPath[]): SettlingEdits {
+  const otherOptions = readCompareOptions(application).filter((option) => !option.startsWith("ServerSideDiff="));
+  const dryRun = { keys: ["metadata", "annotations", compareOptionsKey], value: [...otherOptions, "ServerSideDiff=true"].join(",") };
+  // With that option, a sync would keep the whole live list, and so discard later edits of it.
+  const freezesList =
+    stringsAt(application, "spec", "syncPolicy", "syncOptions").includes(respectOption) &&
+    fields.flat().some((key) => typeof key === "number");
+  const item = createIgnoreRule(object, fields, toEveryItemPath);
+  return { dryRun, ...(!freezesList && { hide: [{ keys: ["spec", "ignoreDifferences"], item }] }) };
+}
+
+/** Selects a default in every item, which also covers items that are added later. Undefined if that would hide a value that is written. */
+function toEveryItemPath(object: Value, keys: KeyPath): string | undefined {
+  if (typeof keys.at(-1) === "number" || keys.some((key) => typeof key === "string" && !/^[A-Za-z_]\w*$/.test(key))) return undefined;
+  const selector = keys.map((key) => (typeof key === "number" ? { each: true as const } : key));
+  const hidesWrittenValue = !equalValues(removeSelectedFields(object, selector), object);
+  return hidesWrittenValue ? undefined : keys.map((key) => (typeof key === "number" ? "[]?" : `.${key}`)).join("");
+}

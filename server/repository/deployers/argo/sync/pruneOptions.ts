@@ -1,0 +1,83 @@
+/** The options that decide whether a sync deletes an object that is no longer in the Application's sources. */
+import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
+import type { PrunePolicy } from "../../../../../shared/ownership/applyPolicy.ts";
+import { type DeployerConfig, describeController } from "../../deployer.ts";
+import { compareOptionsKey, readCompareOptions } from "../comparison.ts";
+import { findLabelCopier } from "../tracking.ts";
+import { isVersionAtLeast } from "../version.ts";
+import { readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
+
+export function hasAutomatedSync({ controller }: DeployerConfig): boolean {
+  const automatedPolicy = valueAt(controller?.value, "spec", "syncPolicy", "automated") ?? null;
+  return automatedPolicy !== null && valueAt(automatedPolicy, "enabled") !== false;
+}
+
+export function hasAutomatedOption(config: DeployerConfig, option: "prune" | "selfHeal" | "allowEmpty"): boolean {
+  return hasAutomatedSync(config) && valueAt(config.controller?.value, "spec", "syncPolicy", "automated", option) === true;
+}
+
+/** The `Prune=…` option that certainly holds for a live object. The Application's counts only since Argo CD 3.4. */
+export function findPruneOption(config: DeployerConfig, live: Value | undefined): string | undefined {
+  const options = [...readObjectSyncOptions(live), ...(isVersionAtLeast(config, 3, 4) ? readAppSyncOptions(config) : [])];
+  return options.find((option) => option.startsWith("Prune="));
+}
+
+/** With `Prune=false` alone the Application stays OutOfSync, and deleting the Application would still take the object along. */
+const keepAdvice = `To keep it: undo this, annotate it with "${syncOptionsKey}: Prune=false,Delete=false" and "${compareOptionsKey}: IgnoreExtraneous", let Argo CD apply that, then remove it. Without the second, the Application stays OutOfSync`;
+
+export function getArgoPrunePolicy(config: DeployerConfig, live: Value): PrunePolicy {
+  const option = findPruneOption(config, live);
+  const appOption =
+    option === undefined ? readAppSyncOptions(config).find((text) => text === "Prune=false" || text === "Prune=confirm") : undefined;
+  const unit = describeController(config.controller);
+  const versionNote = appOption && `Only Argo CD 3.4 and later follow ${appOption} in an Application`;
+  const isVersionKnown = isVersionAtLeast(config, 3, 4) !== undefined;
+  const notExtraReason = findReasonNotExtra(config, live);
+  const notPrunedReason = notExtraReason ?? findReasonNotPruned(config, option);
+  const copier = findLabelCopier(live, config);
+  const origin = copier && `never in Git (${copier} gave it the tracking label of ${unit})`;
+  const isExtra = notPrunedReason !== undefined && notExtraReason === undefined && !readCompareOptions(live).includes("IgnoreExtraneous");
+  const advice = copier ? `For Argo CD to leave it alone, ${trackByAnnotation}` : adviseOnExtraObject(config, option);
+  return {
+    tool: "Argo CD",
+    unit,
+    notPrunedReason,
+    leftover: isExtra && option !== "Prune=confirm" ? { consequence: `That keeps ${unit} OutOfSync`, advice } : undefined,
+    keepAnnotation: `${syncOptionsKey}: Prune=false`,
+    preventPruneAdvice: keepAdvice,
+    sparedBy: "Application",
+    ...(versionNote && (isVersionKnown ? { cause: `it is no longer part of ${unit}. ${versionNote}` } : { race: versionNote })),
+    ...(origin && {
+      origin,
+      cause: `it was ${origin}`,
+      keepsManualAnnotation: true,
+      preventPruneAdvice: `To keep it, ${trackByAnnotation}. Until then, annotate the live object with "${syncOptionsKey}: Prune=false"`,
+    }),
+  };
+}
+
+const trackByAnnotation = "set application.resourceTrackingMethod: annotation in argocd-cm";
+
+function adviseOnExtraObject(config: DeployerConfig, option: string | undefined): string {
+  if (option === "Prune=false") return `Delete it by hand, or annotate the live object with "${compareOptionsKey}: IgnoreExtraneous"`;
+  return hasAutomatedSync(config) ? "Sync once with prune, or set automated.prune: true" : "Sync with prune";
+}
+
+export function hasOwner(live: Value | undefined): boolean {
+  return listAt(live, "metadata", "ownerReferences").length > 0;
+}
+
+/** Says why a tracked object without a manifest is neither pruned nor keeps the Application OutOfSync. */
+export function findReasonNotExtra({ controller }: DeployerConfig, live: Value | undefined): string | undefined {
+  if (hasOwner(live)) return "it has an owner reference, and goes only with its owner";
+  const spec = valueAt(controller?.value, "spec");
+  const isDestination =
+    stringAt(live, "kind") === "Namespace" && stringAt(live, "metadata", "name") === stringAt(spec, "destination", "namespace");
+  return isDestination && isMap(valueAt(spec, "syncPolicy", "managedNamespaceMetadata")) ? "managedNamespaceMetadata keeps it" : undefined;
+}
+
+function findReasonNotPruned(config: DeployerConfig, option: string | undefined): string | undefined {
+  if (option === "Prune=false") return `the sync option ${option} keeps it`;
+  if (option === "Prune=confirm") return `Argo CD asks first (${option})`;
+  return hasAutomatedOption(config, "prune") ? undefined : "only a sync with prune does";
+}

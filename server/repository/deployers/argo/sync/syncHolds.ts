@@ -1,0 +1,71 @@
+/** What keeps a sync from starting now, although the commit changes the Application's objects. */
+import { stringAt, valueAt } from "../../../../../shared/fieldpath/value.ts";
+import { formatList } from "../../../../../shared/ownership/words.ts";
+import { type DeployerConfig, toControllerObject } from "../../deployer.ts";
+import type { ApplyStep, UnitSteps } from "../../unitRun.ts";
+import { generatePathsKey, skipReconcileKey, skipsReconciliation } from "../annotations.ts";
+import { findWindowRefusal, getProjectName } from "../project.ts";
+import { hasAutomatedSync } from "./pruneOptions.ts";
+import { block, isRefused, type SyncOutcome, startNothing } from "./syncOutcome.ts";
+import { isOutOfSync, isSyncCertain } from "./syncStatus.ts";
+import { isHeldBySyncWindow } from "./syncWindows.ts";
+
+export function findSkippedReconciliation(config: DeployerConfig): SyncOutcome | undefined {
+  if (!skipsReconciliation(config)) return undefined;
+  const { liveController } = config;
+  const isNew = liveController !== undefined && !skipsReconciliation({ controller: toControllerObject(liveController) });
+  return {
+    // Its status stays as it is.
+    ...startNothing(
+      "suspended",
+      stringAt(liveController, "status", "sync", "status") === "OutOfSync" ? "stays-out-of-sync" : "no-sync",
+      `it has the annotation ${skipReconcileKey}`,
+    ),
+    race: isNew ? "Adding skip-reconcile in the same commit may come too late" : undefined,
+  };
+}
+
+/** Argo CD carries its cached manifests over to the new revision, so it compares and syncs what it had before. */
+export function findUnwatchedEdits(config: DeployerConfig, steps: readonly ApplyStep[]): SyncOutcome | undefined {
+  const files = config.commit?.unwatchedEdits ?? [];
+  if (files.length === 0 || !isSyncCertain(config, steps)) return undefined;
+  const reason = `${generatePathsKey} does not cover ${formatList(files)}`;
+  const nextStep = "Add it there, and edit a file that is covered in the same commit";
+  return {
+    decision: { action: "nothing", verdict: "no-sync", cause: "unwatched-path", reason, nextStep },
+    // Once the cache has expired, self-healing applies the edit without a further commit.
+    runs: isRefused,
+    race: "That happens once Argo CD renders the source again, and syncs",
+  };
+}
+
+/** The sync follows by itself, so its failures stay errors and its deletions stay announced. */
+export function findClosedWindow(config: DeployerConfig, { steps, now }: UnitSteps): SyncOutcome | undefined {
+  if (!isSyncCertain(config, steps)) return undefined;
+  const refusal = findWindowRefusal(config);
+  if (refusal?.blocksSync) {
+    // The error goes to a changed object, since the Application's file need not be open.
+    const step = steps.find(isOutOfSync);
+    const findings = [{ ...refusal.finding, ...(step && { step }) }];
+    return { ...block("sync-window", refusal.reason), findings, race: "That happens once the sync window is corrected" };
+  }
+  if (!isHeldBySyncWindow(config, now)) return undefined;
+  const reason = `the sync windows of AppProject ${getProjectName(config.controller?.value)} allow no sync now`;
+  const { decision } = hasAutomatedSync(config) ? startNothing("sync-window", "stays-out-of-sync", reason) : block("sync-window", reason);
+  return { decision, runs: isRefused, race: "That happens once a sync window allows it" };
+}
+
+/** A sync that has run for this long usually waits for a health that only the next commit would bring. */
+const maxUsualSyncMs = 30 * 60_000;
+
+/** Argo CD starts no sync while one runs, and that one keeps its revision unless its retries refresh it. */
+export function findStuckSync(config: DeployerConfig, { steps, now }: UnitSteps): SyncOutcome | undefined {
+  const state = valueAt(config.liveController, "status", "operationState");
+  if (stringAt(state, "phase") !== "Running" || valueAt(state, "operation", "retry", "refresh") === true) return undefined;
+  const awaitsConfirmation = stringAt(state, "message")?.startsWith("Waiting for pruning confirmation") === true;
+  const isOverdue = now - Date.parse(stringAt(state, "startedAt") ?? "") > maxUsualSyncMs;
+  if (!(awaitsConfirmation || isOverdue) || !isSyncCertain(config, steps)) return undefined;
+  const reason = `an earlier sync ${awaitsConfirmation ? "still waits for a confirmation to prune" : "has been running for over 30 minutes"}`;
+  const nextStep = 'End it in Argo CD, or with "argocd app terminate-op"';
+  return { ...block("waiting", reason, nextStep), race: "That happens once the earlier sync has ended" };
+}

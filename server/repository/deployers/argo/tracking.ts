@@ -1,0 +1,142 @@
+/**
+ * How Argo CD recognizes its objects: by an annotation (the default since 3.0), a label (before), or both. Where argocd-cm does not name the
+ * method, the live object shows it. Counterpart in Go: `ResourceTracking`.
+ */
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { has } from "../../../../shared/fieldpath/set.ts";
+import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
+import { decodeLiveObject } from "../../../../shared/ownership/snapshot.ts";
+import { type ApplyRequest, type DeployerConfig, identifyObject, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
+import { isVersionAtLeast } from "./version.ts";
+
+const trackingAnnotation = "argocd.argoproj.io/tracking-id";
+const defaultTrackingLabel = "app.kubernetes.io/instance";
+/** The label that Argo CD's own Helm chart configures. */
+const chartTrackingLabel = "argocd.argoproj.io/instance";
+
+export function findTrackingApplication(liveObject: Value, config: DeployerConfig): TrackingOwner | undefined {
+  if (hasCopiedTrackingId(liveObject, config)) return undefined;
+  const instanceName =
+    readTrackingId(liveObject)?.split(":")[0] ??
+    findApplicationLabel(liveObject, config)?.[1] ??
+    stringAt(liveObject, "metadata", "labels", chartTrackingLabel);
+  return instanceName === undefined ? undefined : parseInstanceName(instanceName);
+}
+
+/** Whether the tracking annotation names another object, as when a controller copies it. Argo CD then neither compares nor prunes this one. */
+function hasCopiedTrackingId(liveObject: Value, { settings }: DeployerConfig): boolean {
+  const objectId = /^[^:]*:(.*)$/.exec(readTrackingId(liveObject) ?? "")?.[1];
+  if (objectId === undefined || readTrackingMethod(settings) === "label") return false;
+  const { group, kind, namespace, name } = identifyObject({ manifest: liveObject, live: undefined });
+  // A cluster-scoped object is recorded with the destination's namespace.
+  return !objectId.startsWith(`${group}/${kind}:${namespace && `${namespace}/`}`) || !objectId.endsWith(`/${name}`);
+}
+
+/** Names who gave an object the Application's tracking label, if Argo CD has never written to that object. */
+export function findLabelCopier(liveObject: Value, config: DeployerConfig): string | undefined {
+  const [key] = findApplicationLabel(liveObject, config) ?? [];
+  if (key === undefined || readTrackingId(liveObject) !== undefined) return undefined;
+  const live = decodeLiveObject(liveObject);
+  const owner = live.managedFields.find(({ fields }) => has(fields, fieldPath("metadata", "labels", key)));
+  return owner === undefined || hasArgoFieldManager({ live }) ? undefined : getManagerDisplayName(owner, { aliases: {} });
+}
+
+/** Returns the tracking labels that the next sync sets; undefined if they cannot be determined. */
+export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, string> | undefined {
+  const { controller, settings, live, manifest } = request;
+  if (controller === undefined || live === undefined) return undefined;
+  const trackingMethod = readTrackingMethod(settings);
+  if (trackingMethod === "annotation" || isUntrackedKind(request)) return new Map();
+  const applicationLabel = findApplicationLabel(live.object, request);
+  if (trackingMethod?.includes("label"))
+    return new Map([applicationLabel ?? [readTrackingLabelKey(settings), controller.name.slice(0, 63)]]);
+  if (readTrackingId(live.object) !== undefined) {
+    // The object is tracked by annotation, so a matching label that the manifest also sets probably comes from the manifest, not Argo CD.
+    return applicationLabel === undefined || valueAt(manifest, "metadata", "labels", applicationLabel[0]) !== undefined
+      ? undefined
+      : new Map([applicationLabel]);
+  }
+  const trackingLabel = applicationLabel ?? (settings === undefined ? guessCustomTrackingLabel(request) : undefined);
+  return trackingLabel && new Map([trackingLabel]);
+}
+
+/** The tracking annotation for an existing object that this Application syncs for the first time, or that has lost it. */
+export function findFirstSyncAnnotations(request: ApplyRequest): ReadonlyMap<string, string> | undefined {
+  const { controller, settings, live } = request;
+  if (controller === undefined || live === undefined || readTrackingMethod(settings) === "label" || isUntrackedKind(request))
+    return undefined;
+  const trackingId = readTrackingId(live.object);
+  if (trackingId !== undefined) {
+    const [instance = "", ...objectId] = trackingId.split(":");
+    const tracker = parseInstanceName(instance);
+    // Whether the new name has a namespace prefix is known only if the old one shows the same namespace, or none.
+    if (tracker.name === controller.name || (tracker.namespace ?? controller.namespace) !== controller.namespace) return undefined;
+    const newInstance = instance.slice(0, -tracker.name.length) + controller.name;
+    return new Map([[trackingAnnotation, [newInstance, ...objectId].join(":")]]);
+  }
+  if ((hasArgoFieldManager(request) && !hasLostTrackingId(request)) || live.managedFields.length === 0) return undefined;
+  const { group, kind, namespace, name } = identifyObject(request);
+  const recordedNamespace = namespace || (stringAt(controller.value, "spec", "destination", "namespace") ?? "");
+  return new Map([[trackingAnnotation, `${controller.name}:${group}/${kind}:${recordedNamespace}/${name}`]]);
+}
+
+/**
+ * Returns the live object's tracking label if its value names this Application. The key alone proves nothing, since Helm charts set the
+ * default label too.
+ */
+function findApplicationLabel(liveObject: Value, { controller, settings }: DeployerConfig): readonly [string, string] | undefined {
+  if (readTrackingMethod(settings) === "annotation") return undefined;
+  for (const key of settings === undefined ? [chartTrackingLabel, defaultTrackingLabel] : [readTrackingLabelKey(settings)]) {
+    const value = stringAt(liveObject, "metadata", "labels", key);
+    if (value !== undefined && controller !== undefined && isSameTrackingOwner(parseInstanceName(value), controller)) return [key, value];
+  }
+  return undefined;
+}
+
+/**
+ * Guesses a custom tracking label on a synced object: the only label that has the Application's name as its value and is not in the
+ * manifest.
+ */
+function guessCustomTrackingLabel({ controller, live, manifest }: ApplyRequest): readonly [string, string] | undefined {
+  const labels = valueAt(live?.object, "metadata", "labels");
+  if (controller === undefined || !isMap(labels) || !hasArgoFieldManager({ live })) return undefined;
+  const [labelKey, ...otherLabelKeys] = [...labels.keys()].filter(
+    (name) => labels.get(name) === controller.name && valueAt(manifest, "metadata", "labels", name) === undefined,
+  );
+  return labelKey === undefined || otherLabelKeys.length > 0 ? undefined : [labelKey, controller.name];
+}
+
+/** Whether Argo CD tracks by annotation. An object that still has the label of an earlier method counts as tracked. */
+function hasLostTrackingId(request: ApplyRequest): boolean {
+  const { settings, live } = request;
+  const usesAnnotation = readTrackingMethod(settings)?.includes("annotation") ?? isVersionAtLeast(request, 3, 0) === true;
+  return settings !== undefined && usesAnnotation && !stringAt(live?.object, "metadata", "labels", readTrackingLabelKey(settings));
+}
+
+/** Argo CD marks no CRD, and so never prunes one. */
+function isUntrackedKind(request: ApplyRequest): boolean {
+  return identifyObject(request).kind === "CustomResourceDefinition";
+}
+
+function hasArgoFieldManager({ live }: Pick<ApplyRequest, "live">): boolean {
+  return live?.managedFields.some(({ manager }) => manager.startsWith("argocd")) === true;
+}
+
+function readTrackingMethod(argoConfigMap: Value | undefined): string | undefined {
+  return stringAt(argoConfigMap, "data", "application.resourceTrackingMethod");
+}
+
+function readTrackingLabelKey(argoConfigMap: Value | undefined): string {
+  return stringAt(argoConfigMap, "data", "application.instanceLabelKey") || defaultTrackingLabel;
+}
+
+function readTrackingId(liveObject: Value): string | undefined {
+  return stringAt(liveObject, "metadata", "annotations", trackingAnnotation);
+}
+
+/** An Application outside Argo CD's own namespace is recorded as `namespace_name`. */
+function parseInstanceName(instance: string): TrackingOwner {
+  const [name = "", namespace] = instance.split("_").reverse();
+  return { name, namespace };
+}

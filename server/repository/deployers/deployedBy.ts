@@ -1,0 +1,140 @@
+/**
+ * Determines which Flux or Argo CD object in the workspace applies a given object. Several may apply the same folder, to different
+ * clusters.
+ */
+
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
+import { isSameJson } from "../../io/caching/graph.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { ApplyUnit } from "./applyUnit.ts";
+import { type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";
+import { findDeployer, getSettingsObjectKeys, hasSameTarget } from "./registry.ts";
+
+interface LiveObjectLookup {
+  answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult;
+}
+
+/** Finds the only controller that matches the live object's tracking labels. An untracked or new object matches all of them. */
+export function findTrackingController(controllers: readonly DeployerObject[], liveObject: Value | undefined): DeployerObject | undefined {
+  const trackingControllers = liveObject === undefined ? [] : controllers.filter((controller) => isTrackedBy(controller, liveObject));
+  const candidates =
+    trackingControllers.length > 0
+      ? trackingControllers
+      : controllers.filter((controller) => liveObject === undefined || findTrackingOwner(controller, liveObject) === undefined);
+  return candidates.length === 1 ? candidates[0] : undefined;
+}
+
+/** Whether a live object carries the tracking label or annotation of this controller object. */
+export function isTrackedBy(controller: DeployerObject, liveObject: Value, settings?: Value): boolean {
+  const tracker = findTrackingOwner(controller, liveObject, settings);
+  return tracker !== undefined && isSameTrackingOwner(tracker, controller);
+}
+
+function findTrackingOwner(controller: DeployerObject, liveObject: Value, settings?: Value): TrackingOwner | undefined {
+  return findDeployer({ controller })?.findTrackingOwner(liveObject, { controller, settings });
+}
+
+/** Builds the deployer configuration of a unit from its controller object and the live cluster state. */
+export function readDeployerConfig(
+  liveObjects: LiveObjectLookup,
+  { target, unit }: { readonly target: ClusterTarget; readonly unit?: ApplyUnit | undefined },
+  controller: DeployerObject | undefined,
+): DeployerConfig {
+  const chartRelease = unit?.source.kind === "chart" ? unit.source.release : undefined;
+  // A chart without a namespace is rendered for "default", but its live objects are looked up in the context's namespace or in saved
+  // objects.
+  const isNamespaceUnset = chartRelease?.namespace === "default" && controller === undefined && target.namespace === undefined;
+  const release = chartRelease && { name: chartRelease.name, namespace: isNamespaceUnset ? undefined : chartRelease.namespace };
+  // A chart that a controller or kubectl applies is not a release of the helm command.
+  if (controller === undefined)
+    return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release, upgradeFlags: chartRelease?.upgradeFlags } : {};
+  const settingsKeys = getSettingsObjectKeys(controller);
+  const readObject = (key: ObjectKey | undefined): Value | undefined => key && getUpToDateLiveObject(liveObjects.answer(target, key));
+  const liveController = readLiveController(liveObjects, target, controller);
+  return {
+    controller,
+    commit: controller.commit,
+    release,
+    decision: findDeployer({ controller })?.decide?.({
+      controller,
+      liveController,
+      chart: chartRelease?.identity,
+    }),
+    liveController,
+    settings: readObject(settingsKeys.settings),
+    parameters: readObject(settingsKeys.parameters),
+    project:
+      settingsKeys.project && liveObjects.answer(target, settingsKeys.project).state === "absent" ? null : readObject(settingsKeys.project),
+    workload: readObject(settingsKeys.workload),
+  };
+}
+
+/** What policies read of a live controller object. The rest of its status changes at each reconciliation. */
+const liveControllerParts = [
+  ["spec"],
+  ["metadata", "annotations"],
+  ["status", "resources"],
+  ["status", "sync"],
+  ["status", "operationState", "phase"],
+  ["status", "operationState", "operation"],
+];
+
+export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): boolean {
+  return (
+    (["controller", "lastRelease", "settings", "parameters", "project", "workload"] as const).every((key) => a[key] === b[key]) &&
+    (["release", "upgradeFlags", "decision"] as const).every((key) => isSameJson(a[key], b[key])) &&
+    liveControllerParts.every((keys) => equalValues(valueAt(a.liveController, ...keys) ?? null, valueAt(b.liveController, ...keys) ?? null))
+  );
+}
+
+/** Returns the key for reading a controller object from the cluster; undefined if its namespace is unknown. */
+export function getControllerKey({ value, name, namespace }: DeployerObject): ObjectKey | undefined {
+  const [apiVersion, kind] = [stringAt(value, "apiVersion"), stringAt(value, "kind")];
+  return apiVersion === undefined || kind === undefined || namespace === undefined ? undefined : { apiVersion, kind, namespace, name };
+}
+
+/** Reads the controller object from the cluster; undefined if it is missing or applies another folder there. */
+export function readLiveController(liveObjects: LiveObjectLookup, target: ClusterTarget, controller: DeployerObject): Value | undefined {
+  const key = getControllerKey(controller);
+  const liveController = key && getUpToDateLiveObject(liveObjects.answer(target, key));
+  if (liveController === undefined || controller.commit?.changesFolder) return liveController;
+  return joinSourcePaths(liveController) === joinSourcePaths(controller.value) || isMoved(controller, liveController)
+    ? liveController
+    : undefined;
+}
+
+/** Whether a live object with another path is still this one: the repository defines no other of its name, and only the path differs. */
+function isMoved(controller: DeployerObject, liveController: Value): boolean {
+  const isOnlyDefinition = controller.sameName.size === 1 && !controller.isBuiltRepeatedly;
+  return isOnlyDefinition && hasSameTarget(controller.value, liveController);
+}
+
+/** Lists the deployer objects above a unit that share their name with another, so that their live object tells the clusters apart. */
+export function listNamesakeAncestors(unit: ApplyUnit | undefined): readonly DeployerObject[] {
+  const parent = unit?.parent;
+  if (parent === undefined) return [];
+  return [...(parent.deployer && parent.deployer.sameName.size > 1 ? [parent.deployer] : []), ...listNamesakeAncestors(parent)];
+}
+
+/** Whether the live controller object matches the folders of another object with the same name, rather than this one's. */
+export function belongsToOtherCluster({ value, sameName }: DeployerObject, answer: LiveLookupResult | undefined): boolean {
+  if (answer === undefined || !("live" in answer)) return false;
+  const liveSourcePaths = joinSourcePaths(answer.live.object);
+  return (
+    liveSourcePaths !== joinSourcePaths(value) &&
+    [...sameName].some((sameNamedObject) => joinSourcePaths(sameNamedObject) === liveSourcePaths)
+  );
+}
+
+export function joinSourcePaths(object: Value): string {
+  const spec = valueAt(object, "spec") ?? null;
+  const sources = [spec, valueAt(spec, "source") ?? null, ...listAt(spec, "sources")];
+  return sources
+    .flatMap((source) => stringAt(source, "path") ?? [])
+    .map((sourcePath) => sourcePath.split("/").filter((segment) => segment !== "" && segment !== "."))
+    .map((segments) => segments.join("/"))
+    .join();
+}

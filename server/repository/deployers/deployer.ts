@@ -1,0 +1,285 @@
+/** A deployer is a tool that applies units. Everything specific to one tool lives in its folder, behind this interface. */
+
+import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import type { KeyPath } from "../../../shared/manifest/setValue.ts";
+import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../../shared/ownership/applyPolicy.ts";
+import type { ApplyMethod, LiveObject } from "../../../shared/ownership/snapshot.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { CommitView, DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { UpgradeFlags } from "../render/helm/release.ts";
+import type { ChartIdentity } from "../render/model.ts";
+import type { NotCheckedReason } from "./applyUnit.ts";
+import type { UnitDiscovery } from "./discovery.ts";
+import type { FieldHandover, FieldOfObject } from "./fieldHandover.ts";
+import type { HookRequest, HookRun, PreflightFinding, PreflightRequest } from "./preflight.ts";
+import type { ApplyStep, Fate, StepFinding, UnitSteps } from "./unitRun.ts";
+
+export interface Deployer {
+  /** The Kubernetes kind that configures this deployer, such as "Application"; undefined for a command-line tool. */
+  readonly kind: string | undefined;
+  /** Finds and renders the apply units that this deployer's objects declare. */
+  readonly discovery?: UnitDiscovery;
+  /** The field manager name that this deployer applies with. */
+  readonly manager: string;
+  /** Whether an applier that was configured, or inferred from managedFields, is this tool. */
+  matchesApplier(applier: { readonly manager: string; readonly with: ApplyMethod }): boolean;
+  /** The decide stage: what the tool starts for a unit. Undefined if it simply applies, or if its decision cannot be known. */
+  decide?(request: DecisionRequest): UnitDecision | undefined;
+  /** The run stage: the tool's reconcile loop. Absent for a command, whose plan shows every object's own result. */
+  run?(config: DeployerConfig, unit: UnitSteps): UnitRun;
+  /** The decide stage: what the tool checks or discards of a release as a whole, before it applies any object. */
+  preflight?(request: PreflightRequest): readonly PreflightFinding[];
+  /** Absent if the tool applies an object with a hook annotation like any other. */
+  readonly hooks?: HookHandling;
+  /** The apply stage: when the unit is applied, relative to the others of a commit. */
+  getOrdering?(controller: ControllerObject): UnitOrdering;
+  /** Chooses how an object is sent. `inferredMethod` is the one that this tool used before, for this object or its neighbours. */
+  chooseApply(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyChoice;
+  policy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy;
+  getPrunePolicy(config: DeployerConfig, liveObject: Value): PrunePolicy;
+  /** Returns the Application, Kustomization or release that last applied a live object, according to its tracking labels or annotations. */
+  findTrackingOwner(liveObject: Value, config: DeployerConfig): TrackingOwner | undefined;
+  /** Returns the key of the controller object that an object's tracking metadata names. Absent for a command-line tool. */
+  getControllerKey?(owner: TrackingOwner): ObjectKey;
+  /** Lists the objects without which the controller applies nothing. It reads them from its own cluster. */
+  listRequiredObjects?(controller: ControllerObject): readonly ObjectReference[];
+  /** Lists the objects that the deployer last applied, from the status of its live controller object. */
+  inventory?(liveController: Value): readonly ObjectKey[];
+  /** Returns the objects that are deleted along with `owner`. Undefined if there are none, or `owner` is not one of this tool's objects. */
+  findCascadingDeletion?(owner: Value): CascadingDeletion | undefined;
+  /** Returns the key path at which a controller object takes Helm values; undefined if it has no single such place. */
+  findHelmValuesKeyPath?(controller: Value): KeyPath | undefined;
+  readonly ignoreList?: IgnoreList;
+  /** Returns the edits of a controller object that leave a field of one of its objects to another manager. */
+  handOverField?(controller: Value, field: FieldOfObject): FieldHandover;
+  readonly migrationAdvice: MigrationAdvice;
+}
+
+export interface ApplyChoice {
+  readonly method: ApplyMethod;
+  /** Set if the user's options force conflicts, for a tool that does not always force. */
+  readonly isForced?: boolean;
+  /** Why the tool does not send the object at all. */
+  readonly skipReason?: string | undefined;
+}
+
+export interface HookHandling {
+  /** Whether the tool honours an object's hook annotation. */
+  runs(hook: { readonly isForHelm: boolean }): boolean;
+  /** Whether the tool leaves a manifest out of its unit, so that it prunes an object that it applied from it before. */
+  drops(manifest: Value): boolean;
+  /** What the tool does with a hook of a release. Undefined if it sends each hook as a new object, by the same method as the others. */
+  readonly predict: ((request: HookRequest) => HookRun) | undefined;
+}
+
+/** What a unit's controller object and repository were before the commit. Paths are relative to the repository, with forward slashes. */
+export interface UnitHistory {
+  readonly inputFiles: readonly string[];
+  fetchLiveController(): Promise<Value | undefined>;
+  /** The paths that differ between a commit and the working tree; undefined if the clone lacks the commit. */
+  listChangedFiles(commit: string): Promise<readonly string[] | undefined>;
+  /** Whether the clone has no branch or tag of this name. False if git cannot be asked. */
+  lacksRef(name: string): Promise<boolean>;
+}
+
+export interface LastSyncFacts extends Pick<CommitView, "spec" | "unwatchedEdits"> {
+  /** Why the working tree may not be what is deployed. */
+  readonly gap?: NotCheckedReason;
+}
+
+export interface DecisionRequest {
+  /** The Kustomization, HelmRelease or Application, as the workspace has it. */
+  readonly controller: ControllerObject | undefined;
+  readonly liveController: Value | undefined;
+  /** The rendered chart, if the unit is one. */
+  readonly chart?: ChartIdentity | undefined;
+}
+
+/** What a deployer starts for a unit. After `nothing` and `blocked`, the unit's plan is that of a later apply. */
+export interface UnitDecision {
+  readonly action: "nothing" | "blocked" | "upgrade" | "reinstall" | "sync";
+  /** Callers switch on this, never on the text of `reason`. */
+  readonly cause:
+    | "suspended"
+    | "unchanged"
+    | "changed"
+    | "target-changed"
+    | "retries-exhausted"
+    | "waiting"
+    | "missing-dependency"
+    | "comparison-error"
+    | "apply-error"
+    | "project"
+    | "shared-object"
+    | "would-empty"
+    | "needs-confirmation"
+    | "sync-window"
+    | "unwatched-path"
+    | "prune-disabled"
+    | "self-heal-disabled";
+  /** How the unit ends, if its deployer compares before it applies. A sync that starts and stops half-way is `blocked` too. */
+  readonly verdict?: "no-sync" | "syncs" | "blocked" | "stays-out-of-sync" | "may-stay-out-of-sync";
+  /** The verdict that holds instead if none of these child units is applied by the same commit. */
+  readonly ifChildrenRest?: Pick<UnitDecision, "verdict" | "reason"> & { readonly children: readonly ObjectKey[] };
+  /** Set if the unit's project refuses the unit itself, so that no apply is even requested. */
+  readonly refusesUnit?: true;
+  /** Set if the deployer waits for a person to start the apply. The plan is that of this apply. */
+  readonly isManual?: true;
+  /** A clause such as "Kustomization apps is suspended". */
+  readonly reason: string;
+  readonly nextStep?: string;
+  /** Set if the next release, now or later, begins by uninstalling the last one. */
+  readonly uninstall?: ReleaseUninstall;
+  /** Set if the same commit causes the decision, and the deployer may apply the commit before it sees that. */
+  readonly isRacy?: boolean;
+  /** Set if the chart's templates are in this repository, where they can change while its version does not. */
+  readonly isChartEditable?: boolean;
+  /** Set if the release takes such a chart as it was packaged for the last one, because its version is the same. */
+  readonly reusesChart?: true;
+  /** For a release that starts nothing: the objects that it has deployed, whether it corrects their drift, and how to make it do so. */
+  readonly drift?: { readonly deployedObjects: readonly ObjectKey[]; readonly isCorrected: boolean; readonly advice: string };
+}
+
+export interface UnitRun {
+  /** Undefined if the deployer simply applies, or if its decision cannot be known. */
+  readonly decision: UnitDecision | undefined;
+  /** Undefined if the step simply happens now. */
+  getFate(step: ApplyStep): Fate | undefined;
+  /** What happens to each hook that was predicted as a new object, if it runs. */
+  readonly hookActions?: ReadonlyMap<ApplyStep, HookRun["action"]>;
+  /** A finding without a step is reported where the unit is declared. */
+  readonly findings?: readonly StepFinding[];
+}
+
+export interface UnitOrdering {
+  /** Set if the unit can wait for no other. It acts on each commit by itself, and retries what fails. */
+  readonly isIndependent?: true;
+  /** The controller objects that must be ready first. */
+  readonly dependencies: readonly ObjectKey[];
+  /** The objects that must be ready before the unit itself counts as ready. */
+  readonly awaitedObjects: readonly ObjectKey[] | "all";
+  /** Identifies the unit's source. A dependency with the same one must have applied the same revision. */
+  readonly revisionSource?: string;
+  /** The namespace that the deployer creates if it is missing. */
+  readonly createdNamespace?: string | undefined;
+}
+
+/** What a user must know to move the tool's objects to server-side apply and back, or to another tool. */
+export interface MigrationAdvice {
+  /** How the tool migrates its objects by itself; absent if the user runs a command. */
+  readonly automaticMigrationNote?: string;
+  /** The step that returns the tool to client-side apply, in addition to the undo script. */
+  readonly rollbackStep: string;
+  /** How to make a unit let go of an object without deleting it, as a clause. */
+  readonly retirementStep: string;
+}
+
+/** The list of a controller object whose entries name fields to ignore. */
+export interface IgnoreList {
+  readonly keys: readonly string[];
+  /** Where an entry names its objects. */
+  readonly targetKeys: readonly string[];
+  /** The parts of the object's identity that certainly differ from what the entry names. */
+  listMismatches(entry: Value, request: ApplyRequest): readonly (keyof ReturnType<typeof identifyObject>)[];
+}
+
+export interface CascadingDeletion {
+  readonly policy: Pick<PrunePolicy, "tool" | "keepAnnotation" | "race" | "preventPruneAdvice" | "sparedBy">;
+  /** The objects that the owner manages. Undefined if it does not list them, or they are in another cluster. */
+  readonly managedObjectKeys: readonly ObjectKey[] | undefined;
+  /** How many objects the owner manages, if it says so apart from that list. */
+  readonly managedCount?: number;
+  /** Set if the objects are deleted even when another apply unit has taken them over. */
+  readonly ignoresTracking?: true;
+  /** Undefined if the live object does not show whether it is deleted. */
+  deletesObject(liveObject: Value): boolean | undefined;
+}
+
+export type ControllerObject = Pick<DeployerObject, "name" | "namespace" | "value" | "writtenProjects" | "ignoreLines">;
+
+/** What is known of the deployer's configuration for a unit. It is empty where the tool is only inferred from managedFields. */
+export interface DeployerConfig {
+  /** The Kustomization, HelmRelease or Application, as the workspace has it. */
+  readonly controller?: ControllerObject | undefined;
+  /** What the earlier units of the commit have done. Undefined if that changes nothing, or if the unit is predicted by itself. */
+  readonly commit?: CommitView | undefined;
+  readonly decision?: UnitDecision | undefined;
+  /** The controller object in the cluster, if it could be read. Only the parts that `isSameDeployerConfig` compares are kept up to date. */
+  readonly liveController?: Value | undefined;
+  /** The deployer's live settings, and the parameters that it is started with (see `getSettingsObjectKeys`), if they could be read. */
+  readonly settings?: Value | undefined;
+  readonly parameters?: Value | undefined;
+  /** The live object that limits what the unit may deploy; null if the cluster lacks it. */
+  readonly project?: Value | null | undefined;
+  /** The live workload that runs the deployer, whose image shows its version. */
+  readonly workload?: Value | undefined;
+  /** The Helm release, if the unit is a chart. */
+  readonly release?: TrackingOwner | undefined;
+  readonly lastRelease?: LastHelmRelease | undefined;
+  readonly upgradeFlags?: UpgradeFlags | undefined;
+}
+
+export type SettingsObjectKeys = { readonly [Name in "settings" | "parameters" | "project" | "workload"]?: ObjectKey };
+
+/** The release revision that Helm last deployed. */
+export interface LastHelmRelease {
+  /** The release's apply method. Undefined if the user supplied the manifest, which names neither the method nor the release. */
+  readonly method: "server-side" | "helm3" | undefined;
+  readonly objectKeys: readonly ObjectKey[];
+  findManifest(key: ObjectKey): Value | undefined;
+}
+
+/** The inputs for applying one object: its manifest, its live state and the deployer's configuration. */
+export interface ApplyRequest extends DeployerConfig {
+  readonly manifest: Value;
+  readonly live: LiveObject | undefined;
+}
+
+/** The item at `index` of the controller object's list at `listKeys`. */
+export interface ObjectReference {
+  readonly key: ObjectKey;
+  readonly listKeys: readonly string[];
+  readonly index: number;
+}
+
+export interface TrackingOwner {
+  readonly name: string;
+  /** The namespace of the tracking unit; undefined if the tool does not record it. */
+  readonly namespace: string | undefined;
+}
+
+export function startsNothing(decision: UnitDecision | undefined): boolean {
+  return decision?.action === "nothing" || decision?.action === "blocked";
+}
+
+/** Formats a controller object's kind and name, such as "Kustomization apps" or "Application shop". */
+export function describeController(controller: ControllerObject | undefined): string {
+  return `${stringAt(controller?.value, "kind") ?? ""} ${controller?.name ?? ""}`;
+}
+
+export function toControllerObject(value: Value): ControllerObject {
+  return { name: stringAt(value, "metadata", "name") ?? "", namespace: stringAt(value, "metadata", "namespace"), value };
+}
+
+export function isOwnedBy(object: Value | undefined, owner: Value): boolean {
+  return listAt(object, "metadata", "ownerReferences").some(
+    (reference) =>
+      stringAt(reference, "kind") === stringAt(owner, "kind") && stringAt(reference, "name") === stringAt(owner, "metadata", "name"),
+  );
+}
+
+export function isSameTrackingOwner(a: TrackingOwner, b: TrackingOwner): boolean {
+  return a.name === b.name && (a.namespace === undefined || b.namespace === undefined || a.namespace === b.namespace);
+}
+
+/** The parts of an object's identity that deployers select by. */
+export function identifyObject({ manifest, live }: ApplyRequest): Record<"group" | "version" | "kind" | "name" | "namespace", string> {
+  const [version = "", group = ""] = (stringAt(manifest, "apiVersion") ?? "").split("/").reverse();
+  return {
+    group,
+    version,
+    kind: stringAt(manifest, "kind") ?? "",
+    name: stringAt(manifest, "metadata", "name") ?? "",
+    namespace: stringAt(live?.object ?? manifest, "metadata", "namespace") ?? "",
+  };
+}

@@ -1,0 +1,76 @@
+/** The interfaces through which a deployer finds its apply units and passes them to the renderers. */
+
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { ApplyDeclaration, ApplyDeclarationReader, Repository } from "../../io/files/index/declarations.ts";
+import type { GitSource } from "../../io/files/readPolicy.ts";
+import type { Release } from "../render/helm/release.ts";
+import type { DeployerBuildOptions } from "../render/kustomize/layerModel.ts";
+import type { LocatedValue } from "../render/locatedValues.ts";
+import type { Rendering, RenderProblem } from "../render/model.ts";
+import type { RemoteSource } from "../../io/remoteSources/model.ts";
+import type { ReleaseRequest } from "./applyUnit.ts";
+
+export interface UnitDiscovery extends ApplyDeclarationReader {
+  /** Whether `render` takes this declaration. */
+  canRender(declaration: ApplyDeclaration): boolean;
+  /** Renders a declared unit. `object` is the declaring object after its own build. Throws `RenderError` if it cannot be rendered. */
+  render(declaration: ApplyDeclaration, object: LocatedValue, workspace: UnitWorkspace): Promise<RenderingWithRelease>;
+}
+
+export interface RenderingWithRelease {
+  readonly rendering: Rendering;
+  readonly release?: Release;
+}
+
+/** What a deployer may read and run for one unit. Every file that is read becomes an input of the unit. The methods throw `RenderError`. */
+export interface UnitWorkspace {
+  readonly repository: Repository;
+  /** See `CommitView`. */
+  readonly sourceCommit?: string | undefined;
+  readonly deletedInputs?: readonly string[] | undefined;
+  /** Unsaved texts by absolute path. */
+  readonly unsavedTexts: ReadonlyMap<string, string>;
+  /** Whether a `${…}` left in the declaring object is a variable with an unknown value, rather than literal text. */
+  readonly hasUnknownVariables: boolean;
+  /** The deployer object that builds this unit's own from the working tree, if there is one. */
+  readonly parentObject: Value | undefined;
+  /**
+   * Reads a file; undefined if it does not exist. `repositoryRoot` is the repository or checkout that must contain it. `requiredBy` is the
+   * field that cannot do without the file. If there is none, a file that the deployer does not get from Git counts as missing.
+   */
+  readText(file: string, repositoryRoot: string, requiredBy?: LocatedValue): Promise<string | undefined>;
+  /** Whether a path exists in the deployer's copy of the repository. */
+  exists(file: string): Promise<boolean>;
+  /** Throws if the read policy refuses a path. `field` is where that is reported, and `isOptional` is as in `ReadScope`. */
+  assertReadable(target: string, repositoryRoot: string, field: LocatedValue, isOptional?: boolean): Promise<void>;
+  /** Records that the files come from Git, which limits later reads. `lacksIgnored` is false if the deployer may get ignored files. */
+  markGitSource(source: Omit<GitSource, "isIgnored">, lacksIgnored: boolean): void;
+  /** The whole text of the file in which a value is written. */
+  getFileText(locatedValue: LocatedValue): string;
+  /** Finds an object that the declaring one refers to: in the parent units' builds, else the nearest in the repository. */
+  findObject(kind: string, name: string, namespace: string | undefined): Promise<LocatedValue | undefined>;
+  /** Records that the deployer may get other files than those that are rendered, so that no render failure is certain. */
+  markSourceUncertain(): void;
+  /** Records that a source is a tag or commit of this repository, so that the working tree does not show what is deployed. */
+  markPinned(): void;
+  /** Records something that the rendering lacks. It becomes a gap, and no deletion is predicted. */
+  reportOmission(problem: RenderProblem): void;
+  /** What a name is in the local clone; undefined if the clone lacks it. */
+  classifyRef(name: string): Promise<"branch" | "tag" | undefined>;
+  /** The path of a remote source in the cache. */
+  resolveRemote(source: RemoteSource, declaringField: LocatedValue): Promise<string>;
+  /** Runs a kustomize build. `generatedFiles` are files that exist only for this build. */
+  buildKustomization(
+    source: SourceFolder,
+    overrides: DeployerBuildOptions,
+    generatedFiles?: ReadonlyMap<string, string>,
+  ): Promise<Rendering>;
+  renderChart(release: ReleaseRequest): Promise<Required<RenderingWithRelease>>;
+}
+
+/** A folder of this repository or of a fetched one. */
+export interface SourceFolder {
+  readonly folder: string;
+  readonly top: string;
+  readonly remote?: RemoteSource;
+}

@@ -1,0 +1,50 @@
+/** How a deployer's own object, such as a HelmRelease or an Application, can leave a field to another manager. */
+import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { printYaml } from "../../../shared/manifest/printYaml.ts";
+import { type KeyPath, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
+import { createPatchOperation } from "../../../shared/ownership/text/kubectlCommands.ts";
+
+/** A field of a rendered object. */
+export interface FieldOfObject {
+  readonly object: Value;
+  readonly keys: KeyPath;
+}
+
+/** An item to append to a list of the deployer's object. */
+export interface ListAddition {
+  readonly keys: KeyPath;
+  readonly item: Value;
+}
+
+export interface FieldHandover {
+  /** Patches the field out of what the deployer renders. `name` is the deployer's word for that: "a post-renderer". */
+  readonly patch?: { readonly name: string; readonly additions: readonly ListAddition[] };
+  /** Must accompany any removal of the field. */
+  readonly withRemoval?: readonly ListAddition[];
+  /** Makes the deployer keep the live value, although the field is still rendered. */
+  readonly ignore?: readonly ListAddition[];
+}
+
+/** The edits of a deployer's object that stop it from seeing a difference. Neither changes what is applied. */
+export interface SettlingEdits {
+  /** Makes the deployer compare by a dry run. */
+  readonly dryRun?: { readonly keys: KeyPath; readonly value: Value };
+  /** Leaves the fields out of the comparison. */
+  readonly hide?: readonly ListAddition[];
+}
+
+type PatchTarget = Readonly<Record<"kind" | "name", string>>;
+
+export function toPatchTarget(object: Value): PatchTarget {
+  return { kind: stringAt(object, "kind") ?? "", name: stringAt(object, "metadata", "name") ?? "" };
+}
+
+/** Builds an entry of kustomize's `patches` that removes the field. It fails the build if a list has another item at the same index. */
+export function createRemovalPatch({ object, keys }: FieldOfObject, target: PatchTarget = toPatchTarget(object)): Value {
+  const tests = keys.flatMap((key, depth) => {
+    const nameKeys = [...keys.slice(0, depth + 1), "name"];
+    const name = typeof key === "number" ? valueAtKeyPath(object, nameKeys) : undefined;
+    return name === undefined ? [] : [createPatchOperation("test", nameKeys, name)];
+  });
+  return fromPlainJson({ target, patch: printYaml([...tests, createPatchOperation("remove", keys)], { indent: 2, indentSeq: true }) });
+}

@@ -1,0 +1,19 @@
+/** The edits of Flux's objects that leave a field to another manager. */
+import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { fromPlainJson, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { createRemovalPatch, type FieldHandover, type FieldOfObject, toPatchTarget } from "../fieldHandover.ts";
+
+/** An ignore rule alone is not enough for a HelmRelease, because an upgrade applies the field all the same. */
+export function handOverFromHelmRelease(helmRelease: Value, field: FieldOfObject): FieldHandover {
+  const postRenderer = new Map([["kustomize", new Map([["patches", [createRemovalPatch(field)]]])]]);
+  const ignoreRule = fromPlainJson({ paths: [toJsonPointer(field.keys)], target: toPatchTarget(field.object) });
+  const detectsDrift = ["enabled", "warn"].includes(stringAt(helmRelease, "spec", "driftDetection", "mode") ?? "");
+  return {
+    patch: { name: "a post-renderer", additions: [{ keys: ["spec", "postRenderers"], item: postRenderer }] },
+    withRemoval: detectsDrift ? [{ keys: ["spec", "driftDetection", "ignore"], item: ignoreRule }] : [],
+  };
+}
+
+export function handOverFromKustomization(_kustomization: Value, field: FieldOfObject): FieldHandover {
+  return { patch: { name: "a patch", additions: [{ keys: ["spec", "patches"], item: createRemovalPatch(field) }] } };
+}

@@ -1,0 +1,233 @@
+/** How helm-controller applies a HelmRelease. Counterpart in Go: its package `internal/action`. */
+
+import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { findOwningHelmRelease, readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
+import type {
+  ApplyPolicy,
+  HelmReleaseIdentity,
+  ManagerAdoptionPolicy,
+  ObjectRecreationPolicy,
+  PrunePolicy,
+} from "../../../../shared/ownership/applyPolicy.ts";
+import { isApplyEntryOf } from "../../../../shared/ownership/owners.ts";
+import type { ApplyMethod } from "../../../../shared/ownership/snapshot.ts";
+import {
+  type ApplyRequest,
+  type CascadingDeletion,
+  type Deployer,
+  type DeployerConfig,
+  describeController,
+  isSameTrackingOwner,
+} from "../deployer.ts";
+import { findLastHelmApplyMethod, readHelmResourcePolicy } from "../helm/command.ts";
+import { helmHooks } from "../helm/hooks.ts";
+import { findOversizedRecord, findRemovedApis } from "../helm/preflight.ts";
+import { isDeletedByUninstall } from "../helm/uninstall.ts";
+import { isKind } from "../locatedFields.ts";
+import { getHelmReleaseComparison } from "./comparison.ts";
+import {
+  createOwnerLabels,
+  findUnknownOptions,
+  getPauseReason,
+  hasLabelOrAnnotation,
+  listRequiredSources,
+  readDependencies,
+  readOwnerLabels,
+  readSameClusterInventory,
+} from "./controller.ts";
+import { handOverFromHelmRelease } from "./fieldHandover.ts";
+import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
+import { createIgnoreList, selectIgnoredFields } from "./ignoreRules.ts";
+import { decideRelease } from "./releaseDecision.ts";
+import { runRelease } from "./releaseRun.ts";
+
+const apiGroup = "helm.toolkit.fluxcd.io";
+const fieldManager = "helm-controller";
+
+export const fluxHelmRelease: Deployer = {
+  discovery: helmReleaseDiscovery,
+  kind: "HelmRelease",
+  manager: fieldManager,
+  matchesApplier: (applier) => applier.manager === fieldManager,
+  decide: decideRelease,
+  // Flux unlocks a pending release, sends all its values, and has its own policy for `crds/`.
+  preflight(request) {
+    const { value, namespace } = request.release.deployer ?? {};
+    return [...findRemovedApis(request, stringAt(value, "spec", "storageNamespace") ?? namespace), ...findOversizedRecord(request)];
+  },
+  hooks: helmHooks,
+  listRequiredObjects: (controller) => listRequiredSources(controller, "spec", "valuesFrom"),
+  getOrdering(controller) {
+    const spec = valueAt(controller.value, "spec");
+    const createdNamespace = valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined;
+    return { dependencies: readDependencies(controller), awaitedObjects: [], createdNamespace };
+  },
+  run: runRelease,
+  chooseApply: (request, inferredMethod) => ({ method: chooseApplyMethod(request, inferredMethod) }),
+  policy: createApplyPolicy,
+  getPrunePolicy,
+  findTrackingOwner: (live) => readOwnerLabels(apiGroup, live),
+  findCascadingDeletion,
+  findHelmValuesKeyPath: () => ["spec", "values"],
+  ignoreList: createIgnoreList("spec", "driftDetection", "ignore"),
+  handOverField: handOverFromHelmRelease,
+  getControllerKey: ({ name, namespace }) => ({ apiVersion: `${apiGroup}/v2`, kind: "HelmRelease", namespace, name }),
+  migrationAdvice: {
+    retirementStep: "set suspend: true in the HelmRelease, let Flux apply that, then remove the HelmRelease",
+    automaticMigrationNote: "Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled",
+    rollbackStep: "Set serverSideApply: disabled in the HelmRelease first.",
+  },
+};
+
+/** The namespace of the release Secret that a live object's labels imply, for when its HelmRelease is unknown. */
+export function findHelmStorageNamespace(liveObject: Value): string | undefined {
+  return stringAt(liveObject, "metadata", "labels", `${apiGroup}/namespace`);
+}
+
+/** Deleting a HelmRelease uninstalls its release. Counterpart in Go: `reconcileDelete`. */
+function findCascadingDeletion(owner: Value): CascadingDeletion | undefined {
+  if (!isKind(owner, apiGroup, "HelmRelease") || valueAt(owner, "spec", "suspend") === true) return undefined;
+  return {
+    policy: { tool: "Flux", keepAnnotation: readHelmResourcePolicy(null).keepAnnotation, preventPruneAdvice: preventUninstallAdvice },
+    managedObjectKeys: readSameClusterInventory(owner),
+    ignoresTracking: true,
+    // The inventory also lists the CRDs from the chart's crds folder. They are not part of the release and are not deleted.
+    deletesObject: (liveObject) => readReleaseAnnotations(liveObject) !== undefined && isDeletedByUninstall(liveObject),
+  };
+}
+
+const preventUninstallAdvice =
+  'To keep it: undo this, set suspend: true in the HelmRelease, let Flux apply that, then remove it. The whole release stays installed, without Flux. "helm.sh/resource-policy: keep" helps only if the release renders it, by values or postRenderers';
+
+function getPrunePolicy(config: DeployerConfig, live: Value): PrunePolicy {
+  const policy = { tool: "Flux", unit: describeController(config.controller), ...readHelmResourcePolicy(live) };
+  const [cause, uninstall] = [describeUninstall(config), config.decision?.uninstall];
+  if (cause === undefined || uninstall === undefined) return policy;
+  const notPrunedReason = isDeletedByUninstall(live) === false ? policy.notPrunedReason : undefined;
+  const { tool, unit, keepAnnotation } = policy;
+  return { tool, unit, keepAnnotation, notPrunedReason, cause, preventPruneAdvice: uninstall.advice };
+}
+
+function describeUninstall({ decision }: DeployerConfig): string | undefined {
+  return decision?.uninstall && `Flux uninstalls release ${decision.uninstall.release.name}, because ${decision.uninstall.reason}`;
+}
+
+function findRecreationPolicy(request: ApplyRequest): ObjectRecreationPolicy | undefined {
+  const { decision, live } = request;
+  const [because, owner] = [describeUninstall(request), live && findOwningHelmRelease(live.object)];
+  if (because === undefined || live === undefined || owner === undefined || decision?.uninstall === undefined) return undefined;
+  return isSameTrackingOwner(owner, decision.uninstall.release) && isDeletedByUninstall(live.object) !== false
+    ? { when: "reinstalled", because }
+    : undefined;
+}
+
+function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
+  const spec = valueAt(request.controller?.value, "spec");
+  // Drift correction writes Update entries, which look like a later client-side upgrade.
+  const observedMethod =
+    isDriftDetectionEnabled(request) && wasAppliedServerSide(request)
+      ? "server-side"
+      : (inferredMethod ?? findLastHelmApplyMethod(request.live));
+  const lastMethod = request.lastRelease?.method ?? observedMethod;
+  const wasServerSide = lastMethod === undefined ? valueAt(spec, "install", "serverSideApply") !== false : lastMethod === "server-side";
+  const serverSideApplyOption = stringAt(spec, "upgrade", "serverSideApply");
+  if (serverSideApplyOption === "enabled" || (serverSideApplyOption !== "disabled" && wasServerSide)) return "server-side";
+  return valueAt(spec, "upgrade", "force") === true ? "replace" : "helm3";
+}
+
+function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy {
+  const { controller, manifest } = request;
+  const spec = valueAt(controller?.value, "spec");
+  const controllerLabel = describeController(controller);
+  const { selectors, ignoresWholeObject, areAllRulesEvaluated } = selectIgnoredFields(request, "spec", "driftDetection", "ignore");
+  const correctsDrift =
+    isDriftDetectionEnabled(request) &&
+    !ignoresWholeObject &&
+    !hasLabelOrAnnotation(`${apiGroup}/driftDetection`, "disabled", manifest, request.live?.object);
+  const ownerLabels = createOwnerLabels(apiGroup, fieldManager, request);
+  const ignoreRuleReason = `driftDetection.ignore of ${controllerLabel} does not keep it during an upgrade`;
+  return {
+    tool: "Flux",
+    comparison: getHelmReleaseComparison(request),
+    pauseReason: getPauseReason(request),
+    recreation: findRecreationPolicy(request),
+    dropsUnknownFields: true,
+    succeedsOtherDeployers: true,
+    correctsDrift,
+    trackingLabels: ownerLabels && new Map(ownerLabels).set("app.kubernetes.io/managed-by", "Helm"),
+    replaceOption: "upgrade.force",
+    clientSideVersionsText: method === "server-side" && isApplyMethodAssumed(request) ? "helm-controller 1.4 and earlier" : undefined,
+    ignore: { liveValuePatchType: "none", rules: [{ selectors, managers: [], because: ignoreRuleReason }] },
+    managerAdoption: wasAppliedServerSide(request) ? undefined : serverSideMigration,
+    createdNamespace: valueAt(spec, "install", "createNamespace") === true ? stringAt(spec, "targetNamespace") : undefined,
+    release: identifyRelease(request),
+    advice: {
+      takeOwnership: "Remove disableTakeOwnership from the HelmRelease",
+      createNamespace: "Set install.createNamespace: true in the HelmRelease",
+      serverSideOption: "upgrade.serverSideApply: enabled",
+      ignoreDrift: correctsDrift ? "add it to driftDetection.ignore of the HelmRelease" : undefined,
+    },
+    unmodelled: [
+      ...(correctsDrift && !areAllRulesEvaluated && method === "helm3"
+        ? [`a rule in driftDetection.ignore of ${controllerLabel} is not modelled`]
+        : []),
+      ...findUnknownOptions(request, ["spec"], knownSpecOptions),
+      ...["install", "upgrade"].flatMap((action) => findUnknownOptions(request, ["spec", action], knownInstallUpgradeOptions)),
+    ],
+  };
+}
+
+const serverSideMigration: ManagerAdoptionPolicy = {
+  entries: [{ manager: fieldManager, operation: "Update" }],
+  because: "Flux migrates the release to server-side apply",
+};
+
+function identifyRelease({ controller, release }: ApplyRequest): HelmReleaseIdentity | undefined {
+  if (release === undefined) return undefined;
+  const spec = valueAt(controller?.value, "spec");
+  return {
+    name: release.name,
+    namespace: release.namespace,
+    storageNamespace: stringAt(spec, "storageNamespace") ?? controller?.namespace,
+    skipsOwnershipCheck: ["install", "upgrade"].every((action) => valueAt(spec, action, "disableTakeOwnership") !== true),
+  };
+}
+
+function isApplyMethodAssumed({ controller, live }: ApplyRequest): boolean {
+  const isConfigured = ["install", "upgrade"].some((action) => valueAt(controller?.value, "spec", action, "serverSideApply") !== undefined);
+  return controller !== undefined && !isConfigured && findLastHelmApplyMethod(live) === undefined;
+}
+
+function isDriftDetectionEnabled({ controller }: ApplyRequest): boolean {
+  return stringAt(controller?.value, "spec", "driftDetection", "mode") === "enabled";
+}
+
+function wasAppliedServerSide({ live }: ApplyRequest): boolean {
+  return live?.managedFields.some((entry) => isApplyEntryOf(fieldManager, entry)) === true;
+}
+
+/** The HelmRelease spec fields as of helm-controller 1.6. */
+const knownSpecOptions: readonly string[] = [
+  ...["install", "upgrade", "driftDetection", "suspend", "storageNamespace", "kubeConfig"],
+  // These options change the rendered objects.
+  ...[
+    "chart",
+    "chartRef",
+    "releaseName",
+    "targetNamespace",
+    "values",
+    "valuesFrom",
+    "commonMetadata",
+    "postRenderers",
+    "postRenderStrategy",
+  ],
+  // These options do not affect what is applied.
+  ...["interval", "timeout", "dependsOn", "maxHistory", "serviceAccountName", "persistentClient", "test", "rollback", "uninstall"],
+  ...["waitStrategy", "healthCheckExprs"],
+];
+
+const knownInstallUpgradeOptions: readonly string[] = [
+  ...["serverSideApply", "force", "createNamespace", "disableTakeOwnership"],
+  ...["crds", "skipCRDs", "preserveValues", "disableSchemaValidation", "disableOpenAPIValidation", "disableHooks"],
+  ...["timeout", "strategy", "remediation", "disableWait", "disableWaitForJobs", "replace", "cleanupOnFail", "chartNameChangeStrategy"],
+];

@@ -1,0 +1,58 @@
+/** The patches and metadata that Flux adds to what it renders. Counterpart in Go: helm-controller's internal/postrender. */
+import path from "node:path";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
+import { createInMemoryManifestFile } from "../../render/kustomize/generatedFile.ts";
+import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
+import { assembleLocatedMap, getFields, type LocatedValue, listFieldsAt, locateGeneratedText } from "../../render/locatedValues.ts";
+import type { Rendering } from "../../render/model.ts";
+import type { UnitWorkspace } from "../discovery.ts";
+import { appendToListField, mergeImage, mergeListFieldByName } from "../kustomizationEdits.ts";
+import { type FieldEdit, itemsAt } from "../locatedFields.ts";
+
+/**
+ * Adds the patches and images of `options`, a Kustomization's spec or a post-renderer, to a kustomization. Flux's beta APIs hold patches as
+ * objects, which are converted to text.
+ */
+export function addPatchesAndImages(fields: KustomizationFields, options: LocatedValue): KustomizationFields {
+  const toJsonText = (patch: LocatedValue): LocatedValue => ({
+    value: printJson(patch.value),
+    node: patch.node,
+    key: patch.key,
+    text: locateGeneratedText(patch),
+  });
+  const withPatchAsText = (entry: LocatedValue): LocatedValue =>
+    assembleLocatedMap(new Map([...getFields(entry)].map(([name, field]) => [name, name === "patch" ? toJsonText(field) : field])), entry);
+  return new Map([
+    ...fields,
+    ...appendToListField(fields, "patches", itemsAt(options, "patches")),
+    ...appendToListField(fields, "patchesStrategicMerge", itemsAt(options, "patchesStrategicMerge").map(toJsonText)),
+    ...appendToListField(fields, "patchesJson6902", itemsAt(options, "patchesJson6902").map(withPatchAsText)),
+    ...mergeListFieldByName(fields, "images", itemsAt(options, "images"), mergeImage),
+  ]);
+}
+
+export function listCommonMetadataEdits(spec: LocatedValue): readonly FieldEdit[] {
+  return ["labels", "annotations"].flatMap((name) =>
+    [...listFieldsAt(spec, "commonMetadata", name)].map(([key, part]) => ({ path: ["metadata", name, key], newValue: part })),
+  );
+}
+
+/** Runs a kustomize post-renderer over a chart's objects. Unchanged fields keep their source locations. */
+export async function runPostRenderer(rendering: Rendering, options: LocatedValue, workspace: UnitWorkspace): Promise<Rendering> {
+  if (rendering.objects.length === 0) return rendering;
+  const { top } = workspace.repository;
+  const { file, text, restoreOriginalSources } = createInMemoryManifestFile(
+    path.join(top, ".postRenderers", "the chart's output"),
+    rendering.objects,
+  );
+  const postRendered = await workspace.buildKustomization(
+    { folder: path.dirname(file), top },
+    {
+      declaration: options,
+      editKustomization: (fields) => addPatchesAndImages(fields, options),
+      listResources: async () => [path.basename(file)],
+    },
+    new Map([[file, text]]),
+  );
+  return { ...rendering, objects: postRendered.objects.map(restoreOriginalSources) };
+}

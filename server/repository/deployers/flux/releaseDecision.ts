@@ -1,0 +1,145 @@
+/**
+ * Decides what helm-controller starts for a HelmRelease: nothing, an upgrade, or an uninstall followed by an install.
+ * Counterpart in Go: its `ReleaseTargetChanged` and `DetermineReleaseState`.
+ */
+
+import { equalValues, isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
+import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import type { ReleaseUninstall } from "../../../../shared/ownership/applyPolicy.ts";
+import type { DecisionRequest, UnitDecision } from "../deployer.ts";
+import { readInventory } from "./controller.ts";
+import { composeReleaseName } from "./helmReleaseDiscovery.ts";
+import { decideIfSuspended, readSpecAfterApply } from "./specAfterApply.ts";
+
+export function decideRelease(request: DecisionRequest): UnitDecision | undefined {
+  const { controller, liveController, chart } = request;
+  const uninstall = controller && liveController && findUninstall(controller.value, liveController, chart?.name);
+  const suspension = decideIfSuspended(request);
+  if (uninstall) return { ...(suspension ?? { action: "reinstall", cause: "target-changed", reason: uninstall.reason }), uninstall };
+  if (suspension || !controller || !liveController) return suspension;
+  const decision = decideUpgrade(controller.value, liveController, chart);
+  return decision?.action === "upgrade" && reusesChart(controller.value, liveController, chart)
+    ? { ...decision, reusesChart: true }
+    : decision;
+}
+
+/** source-controller packages a chart again only if its name, its version or its HelmChart changes. */
+function reusesChart(manifest: Value, live: Value, chart: DecisionRequest["chart"]): boolean {
+  const lastRelease = findLatestSnapshot(live);
+  const chartSpec = valueAt(manifest, "spec", "chart");
+  return (
+    chart?.isLocal === true &&
+    chart.versionSuffix === undefined &&
+    chart.name === stringAt(lastRelease, "chartName") &&
+    chart.version === stringAt(lastRelease, "chartVersion") &&
+    (chartSpec === undefined || isSatisfiedByLive(chartSpec, valueAt(live, "spec", "chart")))
+  );
+}
+
+/** Finds the change for which Flux uninstalls the last release. Without `renderedChartName`, a chart in Git is taken to keep its name. */
+function findUninstall(manifest: Value, live: Value, renderedChartName?: string): ReleaseUninstall | undefined {
+  const lastRelease = findLatestSnapshot(live);
+  const [name, namespace] = [stringAt(lastRelease, "name"), stringAt(lastRelease, "namespace")];
+  if (name === undefined || namespace === undefined || !stringAt(live, "status", "storageNamespace")) return undefined;
+  const readOption = (option: string): string | undefined => stringAt(readSpecAfterApply(manifest, live, option)) || undefined;
+  const [ownName = "", ownNamespace] = ["name", "namespace"].map((key) => stringAt(live, "metadata", key));
+  const chartSpec = valueAt(manifest, "spec", "chart", "spec");
+  const writtenChartName = stringAt(chartSpec, "sourceRef", "kind") === "HelmRepository" ? stringAt(chartSpec, "chart") : undefined;
+  // A chart in an OCI repository may have a name that differs from its address, so an unchanged address proves nothing.
+  const isChartMoved = writtenChartName !== stringAt(live, "spec", "chart", "spec", "chart");
+  const upgradesInPlace = stringAt(manifest, "spec", "upgrade", "chartNameChangeStrategy") === "InPlaceUpdate";
+  const newNamespace = readOption("targetNamespace") ?? ownNamespace;
+  const change = [
+    {
+      subject: "the storage namespace",
+      keys: ["storageNamespace"],
+      before: stringAt(live, "status", "storageNamespace"),
+      after: readOption("storageNamespace") ?? ownNamespace,
+    },
+    { subject: "the target namespace", keys: ["targetNamespace"], before: namespace, after: newNamespace },
+    {
+      subject: "the release name",
+      keys: [readOption("releaseName") === undefined && readOption("targetNamespace") !== undefined ? "targetNamespace" : "releaseName"],
+      before: name,
+      after: composeReleaseName(ownName, readOption("releaseName"), readOption("targetNamespace")),
+    },
+    {
+      subject: "the chart name",
+      keys: ["chart", "spec", "chart"],
+      before: upgradesInPlace ? undefined : stringAt(lastRelease, "chartName"),
+      after: renderedChartName ?? (isChartMoved ? writtenChartName?.split("/").at(-1) : undefined),
+      advice: "To keep the release, set upgrade.chartNameChangeStrategy: InPlaceUpdate",
+    },
+  ].find(({ before, after }) => before !== undefined && after !== undefined && before !== after && !after.includes("${"));
+  if (change === undefined) return undefined;
+  const { subject, keys, before, after } = change;
+  const undoAdvice = subject === "the release name" ? `set releaseName: ${before}` : `keep ${keys[0]}: ${before}`;
+  return {
+    release: { name, namespace },
+    ...(newNamespace !== namespace && !newNamespace?.includes("${") && { newNamespace }),
+    keys: ["spec", ...keys],
+    reason: `${subject} changes from ${before} to ${after}`,
+    advice: change.advice ?? `To keep the release, ${undoAdvice}`,
+  };
+}
+
+/** Undefined if the inputs that Flux compares are not all known. */
+function decideUpgrade(manifest: Value, live: Value, chart: DecisionRequest["chart"]): UnitDecision | undefined {
+  const lastRelease = findLatestSnapshot(live);
+  if (lastRelease === undefined || chart === undefined) return undefined;
+  const upgradeBecause = (reason: string): UnitDecision => ({ action: "upgrade", cause: "changed", reason });
+  const isStalled = listAt(live, "status", "conditions").some(
+    (condition) => stringAt(condition, "reason") === "RetriesExceeded" && stringAt(condition, "status") === "True",
+  );
+  const attemptedDigest = stringAt(live, "status", "lastAttemptedConfigDigest");
+  const lastVersion = (isStalled ? stringAt(live, "status", "lastAttemptedRevision") : stringAt(lastRelease, "chartVersion")) ?? "";
+  const lastDigest = isStalled ? attemptedDigest : stringAt(lastRelease, "configDigest");
+  const differs = (...keys: readonly string[]): boolean =>
+    !equalValues(valueAt(manifest, "spec", ...keys) ?? null, valueAt(live, "spec", ...keys) ?? null);
+
+  if (chart.name !== stringAt(lastRelease, "chartName")) return upgradeBecause("the chart changes");
+  if (chart.version !== lastVersion && !(chart.versionSuffix !== undefined && lastVersion.startsWith(`${chart.version.split("+")[0]}+`)))
+    return upgradeBecause(`the chart version changes from ${lastVersion} to ${chart.version}`);
+  if (chart.versionSuffix === "revision") return upgradeBecause("each revision of its source is a new chart version");
+  if (chart.versionSuffix === "unknown") return undefined;
+  const changedOption = [["postRenderers"], ["commonMetadata"], ["chart", "spec", "valuesFiles"]].find((keys) => differs(...keys));
+  if (changedOption !== undefined) return upgradeBecause(`${changedOption.at(-1)} changes`);
+  const forcedAt = stringAt(manifest, "metadata", "annotations", "reconcile.fluxcd.io/forceAt");
+  if (forcedAt !== undefined && forcedAt !== stringAt(live, "status", "lastHandledForceAt")) return undefined;
+  if (valueAt(live, "status", "observedGeneration") !== valueAt(live, "metadata", "generation")) return undefined;
+  // A different digest proves nothing, because Go may print the same values differently.
+  if (chart.valuesDigest === undefined || chart.valuesDigest !== lastDigest) {
+    // Encrypted values and variables differ from the live ones even if they have not changed.
+    if (differs("values")) return chart.valuesDigest === undefined ? undefined : upgradeBecause("the values change");
+    if ([manifest, live].some((object) => listAt(object, "spec", "valuesFrom").length > 0) || attemptedDigest !== lastDigest)
+      return undefined;
+  }
+  if (isStalled) return isSatisfiedByLive(valueAt(manifest, "spec") ?? null, valueAt(live, "spec")) ? retriesExhausted : undefined;
+  if (stringAt(lastRelease, "status") !== "deployed") return undefined;
+  return {
+    action: "nothing",
+    cause: "unchanged",
+    reason: "the chart version and the values are those of the last release",
+    nextStep: chart.isLocal
+      ? "To release changed templates, raise the version in Chart.yaml, or set reconcileStrategy: Revision"
+      : "To upgrade now, run flux reconcile helmrelease with --force",
+    isChartEditable: chart.isLocal,
+    drift: {
+      deployedObjects: readInventory(live),
+      isCorrected: stringAt(manifest, "spec", "driftDetection", "mode") === "enabled",
+      advice: "Set driftDetection.mode: enabled, or run flux reconcile helmrelease with --force",
+    },
+  };
+}
+
+const retriesExhausted: UnitDecision = {
+  action: "blocked",
+  cause: "retries-exhausted",
+  reason: "the last release failed with this chart version and these values, and no retries are left",
+  nextStep: "Change one of them, or run flux reconcile helmrelease with --reset",
+};
+
+function findLatestSnapshot(live: Value): Value | undefined {
+  const getRevision = (snapshot: Value): number => Number(valueAt(snapshot, "version") ?? 0);
+  return listAt(live, "status", "history").toSorted((a, b) => getRevision(b) - getRevision(a))[0];
+}

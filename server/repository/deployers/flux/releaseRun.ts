@@ -1,0 +1,84 @@
+/** What one reconciliation of a HelmRelease does to its objects. Counterpart in Go: `AtomicRelease.Reconcile`. */
+import { stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { formatList, formatObjectKey } from "../../../../shared/ownership/words.ts";
+import { deferredApply } from "../../../checks/rules/deployment/deferredApply.ts";
+import { reinstallsRelease } from "../../../checks/rules/removals/reinstallsRelease.ts";
+import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../deployer.ts";
+import { type ApplyStep, isCertainFailure, isChange, type StepFinding, stopByFailure, type UnitSteps } from "../unitRun.ts";
+import { leaveUnstarted } from "../unstartedUnit.ts";
+
+export function runRelease({ controller, decision }: DeployerConfig, unit: UnitSteps): UnitRun {
+  if (decision?.cause === "unchanged") return correctDrift(decision, unit);
+  if (decision !== undefined && startsNothing(decision)) return leaveUnstarted(unit.name, decision);
+  const failures = unit.steps.filter(isCertainFailure);
+  const findings = failures.length > 0 && uninstallsOnFailure(controller?.value) ? warnOfUninstall(unit) : [];
+  // An uninstall comes before anything that can fail.
+  if (decision?.action === "reinstall") return { decision, findings, getFate: () => undefined };
+  // Helm resolves every kind before it writes.
+  if (unit.failsToBuild || failures.some(({ isKindMissing }) => isKindMissing)) return { decision, findings, getFate: stopByFailure };
+  // It goes on after a refused write, but then deletes nothing.
+  return { decision, findings, getFate: (step) => (failures.length > 0 && step.action === "delete" ? stopByFailure(step) : undefined) };
+}
+
+/** Without an upgrade, only drift correction writes. A finding is a warning if the changes will not arrive until somebody acts. */
+function correctDrift(decision: UnitDecision, { name, steps }: UnitSteps): UnitRun {
+  const { reason, nextStep, drift, isChartEditable } = decision;
+  const isMissing = ({ action, object }: ApplyStep): boolean =>
+    action === "create" && drift?.deployedObjects.some((key) => key.kind === object.kind && key.name === object.name) === true;
+  const isCorrected = (step: ApplyStep): boolean => drift?.isCorrected === true && (isMissing(step) || step.hasCorrectedDrift);
+  const waiting = steps.filter((step) => isChange(step) && step.role !== "hook" && !isCorrected(step));
+  const missing = waiting.filter(isMissing);
+  // A difference that no other field manager explains comes from an edit of the chart.
+  const edits = new Set(isChartEditable ? waiting.filter((step) => !step.mayHaveDrifted && !isMissing(step)) : []);
+  const note = { rule: deferredApply, verdict: "note" } as const;
+  const findings: StepFinding[] = [];
+  const leavingAdvice = adviseLeavingToControllers(waiting);
+  if (waiting.length > missing.length) {
+    // What only other managers have changed needs no new chart version.
+    const advice = edits.size > 0 ? nextStep : (leavingAdvice ?? (drift === undefined || drift.isCorrected ? nextStep : drift.advice));
+    findings.push({ ...note, detail: `No upgrade of ${name} starts: ${reason}`, advice, ...(edits.size > 0 && { severity: "warning" }) });
+  }
+  if (missing.length > 0) {
+    const names = formatList(missing.map(({ object }) => formatObjectKey(object)));
+    const detail = `${names} ${missing.length === 1 ? "is" : "are"} missing in the cluster, and no upgrade of ${name} starts to restore that`;
+    findings.push({ ...note, detail, advice: [leavingAdvice, drift?.advice].filter(Boolean).join(". "), severity: "warning" });
+  }
+  return {
+    decision,
+    findings,
+    getFate: (step) => (isCorrected(step) ? undefined : { when: "later", cause: edits.has(step) ? "unreleased" : "not-started" }),
+  };
+}
+
+/** Drift correction would fight a controller for its fields, and a forced upgrade would overwrite them. */
+function adviseLeavingToControllers(steps: readonly ApplyStep[]): string | undefined {
+  const names = [...new Set(steps.flatMap(({ overwrittenControllers }) => overwrittenControllers ?? []))];
+  return names.length === 0
+    ? undefined
+    : `Leave the changed fields to ${formatList(names)}: take them out of the release before an upgrade or drift correction overwrites them`;
+}
+
+function uninstallsOnFailure(release: Value | undefined): boolean {
+  const remediation = valueAt(release, "spec", "upgrade", "remediation");
+  const remediates = (valueAt(remediation, "retries") ?? 0) !== 0 || valueAt(remediation, "remediateLastFailure") === true;
+  const onlyRetries = stringAt(release, "spec", "upgrade", "strategy", "name") === "RetryOnFailure";
+  return remediates && !onlyRetries && stringAt(remediation, "strategy") === "uninstall";
+}
+
+function warnOfUninstall({ name, steps }: UnitSteps): readonly StepFinding[] {
+  const existingKeys = steps.flatMap(({ exists, object }) => (exists ? object : []));
+  if (existingKeys.length === 0) return [];
+  const namesWithData = existingKeys
+    .filter(({ kind }) => ["PersistentVolumeClaim", "Namespace", "CustomResourceDefinition"].includes(kind))
+    .map((key) => formatObjectKey(key));
+  const losesData = namesWithData.length > 0;
+  return [
+    {
+      rule: reinstallsRelease,
+      unitName: name,
+      ...(losesData ? { verdict: "mayLoseData", dataLoss: true } : { verdict: "possiblyChanges" }),
+      detail: `uninstall the release, with ${losesData ? formatList(namesWithData) : "all its objects"}: the upgrade fails, and it has upgrade.remediation.strategy: uninstall`,
+      advice: "Correct the failure before you push",
+    },
+  ];
+}

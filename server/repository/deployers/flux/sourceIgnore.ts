@@ -1,0 +1,71 @@
+/** The files that source-controller leaves out of its artifact. Counterpart in Go: Flux's pkg/sourceignore. */
+import path from "node:path";
+import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
+import type { Glob } from "../../../../shared/manifest/glob.ts";
+import { listFolderAndAncestors, toSlashes } from "../../../io/files/findFiles.ts";
+import type { LocatedValue } from "../../render/locatedValues.ts";
+import { throwRenderErrorAt } from "../../render/refusals.ts";
+import type { UnitWorkspace } from "../discovery.ts";
+import { parsePathGlob } from "../globs.ts";
+
+interface IgnoreRule {
+  readonly folder: string;
+  readonly glob: Glob;
+  readonly matchesFoldersOnly: boolean;
+  readonly isNegated: boolean;
+}
+
+/** Those of Flux's default exclusions that can match YAML. */
+const defaultIgnorePatterns = [
+  ...[".github/", ".circleci/", ".travis.yml", ".gitlab-ci.yml", "appveyor.yml", ".drone.yml", "cloudbuild.yaml"],
+  ...["codeship-services.yml", "codeship-steps.yml", ".goreleaser.yml", ".sops.yaml", ".flux.yaml"],
+];
+const maxIgnoreRules = 1_000;
+const listingAdvice = "List its manifests in a kustomization.yaml";
+
+/**
+ * Returns a predicate for whether Flux excludes a file from its artifact. `specIgnore` is the source's `spec.ignore`, which overrides
+ * `.sourceignore` files.
+ */
+export function createIgnoreMatcher(
+  sourceRoot: string,
+  specIgnore: string,
+  errorLocation: LocatedValue,
+  workspace: UnitWorkspace,
+): (file: string) => Promise<boolean> {
+  const rulesByFolder = new Map<string, Promise<readonly IgnoreRule[]>>();
+  const loadRules = (folder: string): Promise<readonly IgnoreRule[]> =>
+    getOrCompute(rulesByFolder, folder, async () => [
+      ...(folder === sourceRoot || folder === path.dirname(folder) ? [] : await loadRules(path.dirname(folder))),
+      ...parseRules((await workspace.readText(path.join(folder, ".sourceignore"), sourceRoot)) ?? "", folder, errorLocation),
+    ]);
+  const defaultRules = parseRules(defaultIgnorePatterns.join("\n"), sourceRoot, errorLocation);
+  const specRules = parseRules(specIgnore, sourceRoot, errorLocation);
+  return async (file) => {
+    const rules = [...defaultRules, ...(await loadRules(path.dirname(file))), ...specRules];
+    if (rules.length > maxIgnoreRules)
+      throwRenderErrorAt(errorLocation, `its source has more than ${maxIgnoreRules} ignore patterns`, listingAdvice);
+    return rules.findLast((rule) => ruleMatchesFile(rule, file))?.isNegated === false;
+  };
+}
+
+/**
+ * Whether a rule matches the file or one of its parent folders. Unlike in Git, a later pattern can re-include a file whose folder is
+ * excluded.
+ */
+function ruleMatchesFile({ folder, glob, matchesFoldersOnly }: IgnoreRule, file: string): boolean {
+  const candidatePaths = listFolderAndAncestors(path.relative(folder, file)).slice(matchesFoldersOnly ? 1 : 0, -1);
+  return candidatePaths.some((name) => glob.test(toSlashes(name)));
+}
+
+function parseRules(text: string, folder: string, errorLocation: LocatedValue): readonly IgnoreRule[] {
+  const lines = text.split("\n").map((line) => line.trimEnd());
+  return lines
+    .filter((line) => line !== "" && !line.startsWith("#"))
+    .map((line) => {
+      const pattern = line.replace(/^!|\/$/g, "");
+      const glob = pattern.includes("{") ? undefined : parsePathGlob(pattern.includes("/") ? pattern.replace(/^\//, "") : `**/${pattern}`);
+      if (glob === undefined) throwRenderErrorAt(errorLocation, `the ignore pattern ${line.slice(0, 60)} is not supported`, listingAdvice);
+      return { folder, glob, matchesFoldersOnly: line.endsWith("/"), isNegated: line.startsWith("!") };
+    });
+}

@@ -1,0 +1,47 @@
+/** The spec that a Flux object has once its own manifest has been applied. */
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { has } from "../../../../shared/fieldpath/set.ts";
+import { type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { fluxManager } from "../../../../shared/ownership/managers.ts";
+import { decodeLiveObject } from "../../../../shared/ownership/snapshot.ts";
+import { type DecisionRequest, describeController, isSameTrackingOwner, toControllerObject, type UnitDecision } from "../deployer.ts";
+import { kustomizeApiGroup, readOwnerLabels } from "./controller.ts";
+
+/** Reads a field of `spec` as the apply leaves it: a field that the manifest lacks stays if somebody else set it in the cluster. */
+export function readSpecAfterApply(manifest: Value, live: Value | undefined, name: string): Value | undefined {
+  const [written, liveValue] = [manifest, live].map((object) => valueAt(object, "spec", name));
+  if (written !== undefined || live === undefined || liveValue === undefined) return written;
+  const { managedFields } = decodeLiveObject(live);
+  const isAppliedByFlux = managedFields.some(({ manager }) => manager === fluxManager);
+  const removable = isAppliedByFlux
+    ? /^(?:kustomize-controller|kubectl|before-first-apply)/
+    : /^(?:kubectl$|kubectl-client-side|helm|argocd)/;
+  const owners = managedFields.filter(({ fields }) => has(fields, fieldPath("spec", name)));
+  return owners.length > 0 && owners.every(({ manager }) => removable.test(manager)) ? undefined : liveValue;
+}
+
+/** Decides that nothing starts if the object is suspended and stays so. */
+export function decideIfSuspended({ controller, liveController }: DecisionRequest): UnitDecision | undefined {
+  if (controller === undefined) return undefined;
+  const parent = readOwnerLabels(kustomizeApiGroup, liveController);
+  // A suspended Kustomization that applies its own manifest never sees the change that would resume it.
+  const cannotResumeItself =
+    valueAt(liveController, "spec", "suspend") === true &&
+    valueAt(controller.value, "kind") === "Kustomization" &&
+    parent !== undefined &&
+    isSameTrackingOwner(parent, toControllerObject(liveController ?? null));
+  if (!cannotResumeItself && readSpecAfterApply(controller.value, liveController, "suspend") !== true) return undefined;
+  const isWritten = valueAt(controller.value, "spec", "suspend") === true;
+  // A Kustomization and its parent both react to the new revision. A HelmRelease sees the change only together with its own object.
+  const isRacy =
+    valueAt(controller.value, "kind") === "Kustomization" &&
+    liveController !== undefined &&
+    valueAt(liveController, "spec", "suspend") !== true;
+  return {
+    isRacy,
+    action: "nothing",
+    cause: "suspended",
+    reason: `${describeController(controller)} is suspended${isRacy ? ", unless Flux applies this commit before it sees that" : isWritten ? "" : " in the cluster"}`,
+    nextStep: isWritten ? "To apply it, remove suspend: true" : "To apply it, resume it with flux resume",
+  };
+}

@@ -1,0 +1,90 @@
+/** Models how `helm upgrade --install`, and programs that embed Helm, apply a release. */
+
+import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isHelmManager, isKeptByResourcePolicy, readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
+import type { ApplyPolicy, ManagerAdoptionPolicy, PrunePolicy } from "../../../../shared/ownership/applyPolicy.ts";
+import type { ApplyMethod, LiveObject } from "../../../../shared/ownership/snapshot.ts";
+import { type ApplyRequest, type Deployer, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
+import { helmHooks } from "./hooks.ts";
+import { runHelmPreflight } from "./preflight.ts";
+
+export const helmCliDeployer: Deployer = {
+  kind: undefined,
+  manager: "helm",
+  matchesApplier: ({ manager, with: method }) => method === "helm3" || isHelmManager(manager),
+  preflight: runHelmPreflight,
+  hooks: helmHooks,
+  chooseApply: (request, inferredMethod) => ({
+    method: chooseApplyMethod(request, inferredMethod),
+    isForced: request.upgradeFlags?.forceConflicts === true,
+  }),
+  policy: createApplyPolicy,
+  getPrunePolicy: ({ release }, live) => ({
+    tool: "Helm",
+    unit: `release ${release?.name ?? ""}`,
+    ...readHelmResourcePolicy(live),
+    ...describeLossForAdopter(release, live),
+  }),
+  migrationAdvice: {
+    retirementStep:
+      'annotate it with "helm.sh/resource-policy: keep" and upgrade without it, or delete only the Secrets of the whole release. helm uninstall would delete it',
+    rollbackStep: "Then upgrade with --server-side=false, or Helm 4 goes on server-side.",
+  },
+  findTrackingOwner(liveObject) {
+    const [name, namespace] = ["name", "namespace"].map((key) =>
+      stringAt(liveObject, "metadata", "annotations", `meta.helm.sh/release-${key}`),
+    );
+    return name === undefined ? undefined : { name, namespace };
+  },
+};
+
+/** An upgrade deletes what its last release lists, whichever release the object's annotations name. */
+function describeLossForAdopter(release: TrackingOwner | undefined, liveObject: Value): Pick<PrunePolicy, "cause"> {
+  const adopter = readReleaseAnnotations(liveObject);
+  if (release === undefined || adopter === undefined || isSameTrackingOwner(adopter, release)) return {};
+  return { cause: `release ${adopter.name} has adopted it, but release ${release.name} still lists it and deletes it for both` };
+}
+
+function chooseApplyMethod({ live, lastRelease, upgradeFlags }: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
+  if (upgradeFlags?.serverSide !== undefined) return upgradeFlags.serverSide ? "server-side" : "helm3";
+  return lastRelease?.method ?? inferredMethod ?? findLastHelmApplyMethod(live) ?? (lastRelease === undefined ? "server-side" : "helm3");
+}
+
+function createApplyPolicy({ release, lastRelease, upgradeFlags, live }: ApplyRequest, method: ApplyMethod): ApplyPolicy {
+  const migratesToServerSide = method === "server-side" && (lastRelease?.method ?? findLastHelmApplyMethod(live)) === "helm3";
+  const clientSideCause = upgradeFlags?.serverSide === false ? "with --server-side=false" : "if the release was last applied client-side";
+  return {
+    tool: "Helm",
+    succeedsOtherDeployers: true,
+    release: release && { ...release, storageNamespace: release.namespace, skipsOwnershipCheck: upgradeFlags?.takeOwnership === true },
+    createdNamespace: upgradeFlags?.createNamespace ? release?.namespace : undefined,
+    managerAdoption: migratesToServerSide && readReleaseAnnotations(live?.object) !== undefined ? serverSideMigration : undefined,
+    advice: { takeOwnership: "Pass --take-ownership", createNamespace: "Pass --create-namespace, or correct its name" },
+    ...(method === "helm3" &&
+      upgradeFlags?.passed?.some((flag) => /^--force(?:-replace)?$/.test(flag)) && { unmodelled: ["--force replaces the whole object"] }),
+    ...(upgradeFlags?.forceConflicts && method === "helm3" && { unmodelled: [`Helm rejects --force-conflicts ${clientSideCause}`] }),
+  };
+}
+
+/**
+ * The managedFields entries that Helm takes over when a release moves to server-side apply.
+ * Counterpart in Go: `upgradeClientSideFieldManager`.
+ */
+const serverSideMigration: ManagerAdoptionPolicy = {
+  entries: [{ manager: "helm", operation: "Update" }],
+  adoptsWithoutForce: true,
+  because: "Helm migrates the release to server-side apply",
+};
+
+/** Infers the apply method from Helm's newest managedFields entry. By default, an upgrade keeps the method of the last release. */
+export function findLastHelmApplyMethod(live: LiveObject | undefined): ApplyMethod | undefined {
+  const helmEntries = (live?.managedFields ?? []).filter(({ manager, subresource }) => subresource === "" && isHelmManager(manager));
+  const [newestEntry] = helmEntries.toSorted((a, b) => (b.time ?? "").localeCompare(a.time ?? ""));
+  return newestEntry && (newestEntry.operation === "Apply" ? "server-side" : "helm3");
+}
+
+export function readHelmResourcePolicy(liveObject: Value): Omit<PrunePolicy, "tool" | "unit"> {
+  const keepAnnotation = "helm.sh/resource-policy: keep";
+  const isKept = isKeptByResourcePolicy(liveObject);
+  return { notPrunedReason: isKept ? `it has ${keepAnnotation}` : undefined, keepAnnotation, keepsManualAnnotation: true };
+}

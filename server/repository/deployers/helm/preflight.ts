@@ -1,0 +1,119 @@
+/** What Helm checks or discards before it applies any object of a release. Counterpart in Go: `prepareUpgrade` and `performUpgrade`. */
+
+import type { CommandEffect } from "../../../../shared/ownership/commandEffect.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/finding.ts";
+import { composeCommandLine, getCommandContext } from "../../../../shared/ownership/text/kubectlCommands.ts";
+import { formatList, pluralize } from "../../../../shared/ownership/words.ts";
+import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../../checks/rules/deployment/helmRelease.ts";
+import type { PreflightFinding, PreflightRequest } from "../preflight.ts";
+import { findRefusedFlags } from "./refusedFlags.ts";
+import { describeUnknownRollbackEffects, listRolledBackObjects } from "./rollback.ts";
+import { findSkippedCrds } from "./skippedCrds.ts";
+
+export function runHelmPreflight(request: PreflightRequest): readonly PreflightFinding[] {
+  return [findRefusedFlags, findBlockedRelease, findRemovedApis, findOversizedRecord, findDroppedValues, findSkippedCrds].flatMap((check) =>
+    check(request),
+  );
+}
+
+function findBlockedRelease(request: PreflightRequest): readonly PreflightFinding[] {
+  const { revisions = [], release } = request;
+  const lastRevision = revisions.at(-1);
+  if (lastRevision === undefined) return [];
+  const { number, status } = lastRevision;
+  const deployedRevision = revisions.findLast((revision) => revision.status === "deployed");
+  const block = (detail: string, advice: string, purpose: string, rollbackNumber: number): readonly PreflightFinding[] => {
+    const objects = listRolledBackObjects(request, lastRevision, rollbackNumber);
+    const effect = { kind: "rollBackRelease", objects } as const;
+    const command = buildHelmCommand(request, purpose, effect, ["rollback", release.name, String(rollbackNumber)]);
+    const fullAdvice = `${advice}${describeUnknownRollbackEffects(objects, number, rollbackNumber)}`;
+    return [{ rule: releaseBlocked, verdict: "fails", operation: "Upgrade", detail, advice: fullAdvice, command }];
+  };
+  if (["pending-install", "pending-upgrade", "pending-rollback"].includes(status)) {
+    // A rollback to the pending revision itself also ends that state. An uninstall would delete the release's claims.
+    const rollbackNumber = deployedRevision?.number ?? number;
+    const advice = `If no Helm command is running, roll back to revision ${rollbackNumber}`;
+    return block(`revision ${number} is still ${status} (another operation is in progress)`, advice, "roll back", rollbackNumber);
+  }
+  if (deployedRevision !== undefined || (status !== "uninstalling" && status !== "unknown")) return [];
+  const advice = `If no Helm command is running, finish the uninstall, or keep the release by rolling back to revision ${number}`;
+  return block(`revision ${number} is ${status}, so the release has no deployed revision`, advice, "keep the release", number);
+}
+
+/** Also applies to tools that embed Helm. */
+export function findRemovedApis(request: PreflightRequest, storageNamespace?: string): readonly PreflightFinding[] {
+  const { unservedObjects, release } = request;
+  if (unservedObjects.length === 0) return [];
+  const names = unservedObjects.map(({ apiVersion, kind }) => `${apiVersion} ${kind}`);
+  const hasCustomKind = unservedObjects.some(({ apiVersion }) => apiVersion.includes(".") && !apiVersion.includes(".k8s.io/"));
+  return [
+    {
+      rule: removedApi,
+      verdict: "fails",
+      operation: "Upgrade",
+      detail: `the last release has ${formatList(names)}, which the cluster no longer serves`,
+      ...(hasCustomKind
+        ? { advice: "Serve that version for one more upgrade, or rewrite the stored release with helm mapkubeapis --mapfile" }
+        : {
+            advice: "Rewrite the stored release with the mapkubeapis plugin",
+            command: buildHelmCommand(
+              request,
+              "rewrite the stored release",
+              { kind: "rewriteStoredRelease" },
+              ["mapkubeapis", release.name],
+              storageNamespace,
+            ),
+          }),
+    },
+  ];
+}
+
+/** Also applies to tools that embed Helm. */
+export function findOversizedRecord({ rendering: { oversizedRelease } }: PreflightRequest): readonly PreflightFinding[] {
+  if (oversizedRelease === undefined) return [];
+  const { bytes, isCertain, parts } = oversizedRelease;
+  const formatSize = (size: number): string => `${Math.round(size / 1024)} KiB`;
+  const largestParts = formatList(parts.map((part) => `${part.name} (${formatSize(part.bytes)})`));
+  const isStrayFile = parts[0]?.isFile && !/^(?:templates|crds)\//.test(parts[0].name);
+  return [
+    {
+      rule: releaseTooLarge,
+      ...(isCertain ? { verdict: "fails" } : { verdict: "possiblyFails", severity: "warning" }),
+      operation: "Upgrade",
+      detail: `the release needs about ${formatSize(bytes)}, and Helm's Secret holds 1 MiB. Largest: ${largestParts}`,
+      advice: isStrayFile
+        ? "List the files that no template needs in .helmignore"
+        : "Split the release, and list unused files in .helmignore",
+    },
+  ];
+}
+
+function findDroppedValues({ rendering: { droppedValues = [] } }: PreflightRequest): readonly PreflightFinding[] {
+  if (droppedValues.length === 0) return [];
+  const [noun, pronoun] = [pluralize(droppedValues.length, "value", "values"), pluralize(droppedValues.length, "it", "them")];
+  return [
+    {
+      rule: dropsValues,
+      verdict: "changes",
+      operation: "Upgrade",
+      detail: `drop the stored ${noun} ${formatList(droppedValues, 5)}: Helm keeps only the values that you pass`,
+      advice: `To keep ${pronoun}, pass --reset-then-reuse-values or add ${pronoun} to your values. To confirm, pass --reset-values`,
+    },
+  ];
+}
+
+function buildHelmCommand(
+  { source, release }: PreflightRequest,
+  purpose: string,
+  effect: CommandEffect,
+  args: readonly string[],
+  namespace = release.namespace,
+): AdvisedCommand | undefined {
+  const { kubeconfig, context } = getCommandContext(source);
+  const line = composeCommandLine([
+    ...["helm", ...args, `--namespace=${namespace}`],
+    ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
+    ...(context === undefined ? [] : [`--kube-context=${context}`]),
+  ]);
+  return line === undefined || release.name.startsWith("-") ? undefined : { line, purpose, effect, lacksContext: context === undefined };
+}

@@ -1,0 +1,39 @@
+import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isKeptByResourcePolicy } from "../../../../shared/manifest/helmMetadata.ts";
+import type { PrunePolicy, ReleaseUninstall } from "../../../../shared/ownership/applyPolicy.ts";
+import { isKeepPolicyFromChart } from "./resourcePolicy.ts";
+
+/**
+ * Whether uninstalling its release deletes the object. Unlike an upgrade, an uninstall reads `resource-policy` from the stored manifest, so
+ * the live annotation counts only if Helm owns it. Undefined if the object has no managedFields to tell.
+ * Counterpart in Go: `filterManifestsToKeep`.
+ */
+export function isDeletedByUninstall(liveObject: Value): boolean | undefined {
+  if (!isKeptByResourcePolicy(liveObject)) return true;
+  const isFromChart = isKeepPolicyFromChart(liveObject);
+  return isFromChart === undefined ? undefined : !isFromChart;
+}
+
+/**
+ * How a move to another namespace changes the fate of an old object. `successor` is what the same template renders now, and stands in for
+ * the stored manifest. Counterpart in Go: `buildRESTClientGetter` of helm-controller, which gives the uninstall the new default namespace.
+ */
+export function predictMoveOfRelease(
+  { release, newNamespace, advice }: ReleaseUninstall,
+  liveObject: Value,
+  successor: { readonly namespace: string | undefined } | undefined,
+): Partial<PrunePolicy> {
+  if (newNamespace === undefined || stringAt(liveObject, "metadata", "namespace") !== release.namespace) return {};
+  if (successor === undefined) return { race: "It stays behind if its template named no namespace" };
+  if (successor.namespace !== undefined) return {};
+  const isClaim = stringAt(liveObject, "kind") === "PersistentVolumeClaim";
+  return {
+    origin: `left over from release ${release.name}`,
+    notPrunedReason: `its template names no namespace, so the uninstall looks for it in ${newNamespace}`,
+    leftover: {
+      severity: "warning",
+      consequence: isClaim ? "The new claim starts empty" : "It stays beside the new one",
+      advice: `${advice}. Otherwise ${isClaim ? "copy its data, and " : ""}delete it by hand`,
+    },
+  };
+}

@@ -1,0 +1,81 @@
+/** What a helmfile sets for all of its releases: repositories, defaults, bases and locked versions. */
+import path from "node:path";
+import { listAt, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isWithin } from "../../../io/files/findFiles.ts";
+import type { Repository } from "../../../io/files/index/declarations.ts";
+import { type LocatedValue, locateValue, parseIfValid } from "../../render/locatedValues.ts";
+import { throwRenderErrorAt } from "../../render/refusals.ts";
+import type { UnitWorkspace } from "../discovery.ts";
+import { itemsAt, mergeLocatedValues, parseLocatedObjects } from "../locatedFields.ts";
+import { restoreStringScalars } from "./writtenText.ts";
+
+export const helmfileBuildAdvice = "Run: helmfile build --embed-values | kubectl ownership check --helmfile -";
+
+export interface HelmfileState {
+  /** The base folder of the helmfile's relative paths. */
+  readonly folder: string;
+  /** Whether the helmfile is the output of `helmfile build`, in which `{{` is text. */
+  readonly isBuildOutput: boolean;
+  /** The helmfile's documents and bases, merged. */
+  readonly settings: LocatedValue;
+  /** The entries of the releases that helmfile deploys. */
+  readonly releases: readonly LocatedValue[];
+  readonly chartRepositories: readonly Value[];
+  readonly lockFile: { readonly name: string; readonly entries: readonly Value[] } | undefined;
+}
+
+export async function readHelmfileState(document: LocatedValue, workspace: UnitWorkspace): Promise<HelmfileState> {
+  const { file, value } = locateValue(document);
+  const { top } = workspace.repository;
+  const text = workspace.getFileText(document);
+  const originalFile = [...text.slice(0, value.start).matchAll(/^# {2}Source: (.*)$/gm)].at(-1)?.[1];
+  const helmfilePath = originalFile === undefined ? file : path.resolve(top, originalFile);
+  const folder = path.dirname(helmfilePath);
+  const layers: LocatedValue[] = [];
+  let releases = itemsAt(document, "releases");
+  for (const layer of originalFile === undefined ? parseUntemplatedYaml(file, text, document) : []) {
+    const firstLayerIndex = layers.length;
+    for (const base of itemsAt(layer, "bases")) {
+      const baseFile = path.resolve(folder, String(base.value));
+      layers.push(...parseUntemplatedYaml(baseFile, await workspace.readText(baseFile, top), base));
+    }
+    layers.push(layer);
+    // A document's releases add to those of its bases, and replace those of earlier documents.
+    const documentReleases = layers.slice(firstLayerIndex).flatMap((part) => itemsAt(part, "releases"));
+    if (documentReleases.length > 0) releases = documentReleases;
+  }
+  if (originalFile !== undefined) layers.push(document);
+  const settings = layers.reduce(mergeLocatedValues, document);
+  const lockName = stringAt(settings.value, "lockFilePath") || `${path.basename(helmfilePath).replace(/\.ya?ml(?:\.gotmpl)?$/, "")}.lock`;
+  const lockFile = path.resolve(folder, lockName);
+  const lockText = isWithin(lockFile, top) ? await workspace.readText(lockFile, top) : undefined;
+  const lockEntries = itemsAt(parseLocatedObjects(lockFile, lockText ?? "")[0], "dependencies").map(
+    (entry) => restoreStringScalars(entry).value,
+  );
+  const lock = lockText === undefined ? undefined : { name: path.basename(lockFile), entries: lockEntries };
+  const repositories = layers.flatMap((layer) => listAt(layer.value, "repositories"));
+  return { folder, isBuildOutput: originalFile !== undefined, settings, releases, chartRepositories: repositories, lockFile: lock };
+}
+
+function parseUntemplatedYaml(file: string, text: string | undefined, errorLocation: LocatedValue): readonly LocatedValue[] {
+  // Template control flow (`if`, `range`) can be written in YAML comments, where it would not cause a parse error.
+  const isPlain = text !== undefined && !/# ?\{\{-? ?(?:if|range)\b/.test(text);
+  const documents = isPlain ? parseIfValid(() => parseLocatedObjects(file, text)) : undefined;
+  const reason = `${path.basename(file)} is not a plain YAML file of this repository, and helmfile is never run`;
+  return documents ?? throwRenderErrorAt(errorLocation, reason, helmfileBuildAdvice, "plugin");
+}
+
+/** Substitutes `{{ .Release.Name }}` and `{{ .Release.Namespace }}`, which is all that most release templates use. */
+export function expandReleasePlaceholders(text: string, release: Value): string {
+  return text.replace(
+    /\{\{ ?\.Release\.(Name|Namespace) ?\}\}/g,
+    (placeholder, field: string) => stringAt(release, field.toLowerCase())?.slice(0, 253) ?? placeholder,
+  );
+}
+
+export async function findLocalChart(chart: string, baseFolder: string, { exists, top }: Repository): Promise<string | undefined> {
+  const folder = path.resolve(baseFolder, chart);
+  return chart !== "" && isWithin(folder, top) && (await exists(chart.endsWith(".tgz") ? folder : path.join(folder, "Chart.yaml")))
+    ? folder
+    : undefined;
+}

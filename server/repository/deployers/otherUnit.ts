@@ -1,0 +1,82 @@
+/** Finds another unit that applies the same object, by the tracking labels and annotations of all deployers. */
+import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { getEntryTime } from "../../../shared/ownership/appliers/applierEvidence.ts";
+import type { LiveLookupResult, LiveObject, OtherUnit } from "../../../shared/ownership/snapshot.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { type Deployer, type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";
+import { fluxHelmRelease } from "./flux/helmRelease.ts";
+import { composeReleaseName } from "./flux/helmReleaseDiscovery.ts";
+import { helmCliDeployer } from "./helm/command.ts";
+import { deployers, findDeployer } from "./registry.ts";
+
+/** Names the other unit, such as "Application shop"; undefined if no other unit tracks the object. */
+export function findOtherTrackingUnit(config: DeployerConfig, live: LiveObject): OtherUnit | undefined {
+  const [unitDeployer, unitIdentity] = [findDeployer(config), config.controller ?? config.release];
+  if (unitDeployer === undefined || unitIdentity === undefined) return undefined;
+  // Flux's helm-controller and the helm command may act on one and the same release.
+  const trackingRelease = helmCliDeployer.findTrackingOwner(live.object, {});
+  const isOwnRelease =
+    trackingRelease !== undefined && config.release !== undefined && isSameTrackingOwner(trackingRelease, config.release);
+
+  for (const deployer of deployers) {
+    const tracker = deployer.findTrackingOwner(live.object, deployer === unitDeployer ? config : {});
+    if (tracker === undefined) continue;
+    const isHelm = isReleaseDeployer(deployer);
+    // A tool's labels stay on an object after it moves to another tool, so they count only if that tool wrote more recently than this
+    // unit's deployer.
+    const isOtherUnit =
+      deployer === unitDeployer
+        ? !isSameTrackingOwner(tracker, unitIdentity)
+        : !(isHelm && isOwnRelease) && findLastWriteTime(deployer, live) > findLastWriteTime(unitDeployer, live);
+    const namespacePrefix = tracker.name === unitIdentity.name && tracker.namespace !== undefined ? `${tracker.namespace}/` : "";
+    if (!isOtherUnit) continue;
+    const { keepAnnotation } = deployer.getPrunePolicy({}, null);
+    const areTwoReleases = isHelm && !isOwnRelease && isReleaseDeployer(unitDeployer);
+    const name = `${deployer.kind ?? "release"} ${namespacePrefix}${tracker.name}`;
+    return { name, keepAnnotation, ...(areTwoReleases && { release: "other" }) };
+  }
+  return isOwnRelease && unitDeployer === fluxHelmRelease ? findManualUpgrade(live) : undefined;
+}
+
+function isReleaseDeployer({ manager }: Deployer): boolean {
+  return helmCliDeployer.matchesApplier({ manager, with: "server-side" });
+}
+
+/** Without an earlier write of Flux, the helm command is a former deployer, whose release Flux is about to take over. */
+function findManualUpgrade(live: LiveObject): OtherUnit | undefined {
+  const fluxTime = findLastWriteTime(fluxHelmRelease, live);
+  if (fluxTime === 0 || findLastWriteTime(helmCliDeployer, live) <= fluxTime) return undefined;
+  return { name: "the helm command", keepAnnotation: helmCliDeployer.getPrunePolicy({}, null).keepAnnotation, release: "same" };
+}
+
+/** The HelmRelease that a live object's labels name. */
+export function findLabelledHelmRelease(liveObject: Value): ObjectKey | undefined {
+  const { name, namespace } = fluxHelmRelease.findTrackingOwner(liveObject, {}) ?? {};
+  return name && namespace ? fluxHelmRelease.getControllerKey?.({ name, namespace }) : undefined;
+}
+
+/**
+ * Whether a HelmRelease upgrades this release. Its labels outlive it, so where it cannot be read, Flux must be the last to have written
+ * `member`, an object of the release.
+ */
+export function isStillUpgrading(answer: LiveLookupResult, release: TrackingOwner, member: LiveObject): boolean {
+  if (
+    answer.state === "pending" ||
+    (["absent", "noSuchKind"].includes(answer.state) && "source" in answer && answer.source.from === "cluster")
+  )
+    return false;
+  if (!("live" in answer)) {
+    const hasFluxEntry = member.managedFields.some(({ manager }) => manager === fluxHelmRelease.manager);
+    return hasFluxEntry && findLastWriteTime(fluxHelmRelease, member) >= findLastWriteTime(helmCliDeployer, member);
+  }
+  const helmRelease = answer.live.object;
+  const [releaseName, targetNamespace] = ["releaseName", "targetNamespace"].map((key) => stringAt(helmRelease, "spec", key));
+  const name = composeReleaseName(stringAt(helmRelease, "metadata", "name") ?? "", releaseName, targetNamespace);
+  return name === release.name && valueAt(helmRelease, "spec", "suspend") !== true;
+}
+
+function findLastWriteTime(deployer: Deployer, { managedFields }: LiveObject): number {
+  return managedFields
+    .filter(({ manager, subresource }) => subresource === "" && deployer.matchesApplier({ manager, with: "server-side" }))
+    .reduce((newestTime, entry) => Math.max(newestTime, getEntryTime(entry)), 0);
+}

@@ -1,0 +1,101 @@
+/** Resolves who applies an object and by which policy. Precedence: the user's configuration, the unit's deployer, then managedFields. */
+
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
+import type { MajorityApplier } from "../../../shared/ownership/appliers/folderVotes.ts";
+import type { ApplyPolicy, PrunedObject, PrunePolicy } from "../../../shared/ownership/applyPolicy.ts";
+import { forcesConflicts } from "../../../shared/ownership/managers.ts";
+import type { Applier } from "../../../shared/ownership/snapshot.ts";
+import { type ApplyRequest, type Deployer, type DeployerConfig, describeController, isSameTrackingOwner } from "./deployer.ts";
+import { helmCliDeployer } from "./helm/command.ts";
+import { predictRemovalOfHook, type RunningHook } from "./helm/hooks.ts";
+import { predictMoveOfRelease } from "./helm/uninstall.ts";
+import { findDeployer, findDeployerOfApplier, hasCascadingDeletion } from "./registry.ts";
+
+/**
+ * Returns the unit's deployer as the applier; undefined if the unit has none. It takes precedence over another tool that managedFields name
+ * (`recordedApplier`). `getMajorityApplier` is called only for an object that the deployer has not applied yet.
+ */
+export function findUnitApplier(
+  request: ApplyRequest,
+  recordedApplier: Applier,
+  getMajorityApplier: () => MajorityApplier | undefined,
+): Applier | undefined {
+  const { controller, release, lastRelease, live } = request;
+  const deployer = findDeployer(request) ?? (lastRelease && helmCliDeployer);
+  if (deployer === undefined) return undefined;
+  // If another Helm release owns the object, its managedFields say nothing about this release's apply method.
+  const trackingRelease = deployer === helmCliDeployer && live !== undefined ? deployer.findTrackingOwner(live.object, request) : undefined;
+  const isOtherRelease = trackingRelease !== undefined && !isSameTrackingOwner(trackingRelease, release ?? trackingRelease);
+  if (recordedApplier.decided && deployer.matchesApplier(recordedApplier) && !recordedApplier.isMethodAssumed && !isOtherRelease)
+    return recordedApplier;
+  const vote = getMajorityApplier();
+  const neighbourApplier = vote !== undefined && deployer.matchesApplier(vote) ? vote : undefined;
+  const manager = neighbourApplier?.manager ?? deployer.manager;
+  const { method } = deployer.chooseApply(request, neighbourApplier?.with);
+  const evidence =
+    controller === undefined
+      ? `because it is part of the release ${release?.name ?? "that was given"}`
+      : `because ${describeController(controller)} applies its ${release === undefined ? "folder" : "chart"}`;
+  return { decided: true, manager, with: method, force: forcesConflicts(manager, method), inferred: true, evidence };
+}
+
+/** Adjusts an applier for the deployer's options and the object's annotations. An apply method that the user configured is kept. */
+export function adjustApplierForDeployer(applier: Applier, request: ApplyRequest, isMethodConfigured: boolean): Applier {
+  const deployer = findDeployerOfApplier(applier);
+  if (deployer === undefined || !applier.decided) return applier;
+  const deployerRequest = restrictRequestToDeployer(deployer, request);
+  const choice = deployer.chooseApply(deployerRequest, applier.with);
+  if (choice.skipReason !== undefined) return { decided: false, ask: false, candidates: [], isExempt: true, evidence: choice.skipReason };
+  const method = isMethodConfigured ? applier.with : choice.method;
+  const isForced = method === "server-side" && choice.isForced === true;
+  if (method === applier.with) return isForced ? { ...applier, force: true } : applier;
+  // Server-side apply uses the deployer's fixed field manager name. Its other names come from its user agent.
+  const manager = method === "server-side" && applier.inferred ? deployer.manager : applier.manager;
+  return { ...applier, manager, with: method, force: isForced || forcesConflicts(manager, method) };
+}
+
+/** Returns the apply policy of the deployer that applies the object; undefined if no known deployer does. */
+export function resolveApplyPolicy(applier: Applier, request: ApplyRequest): ApplyPolicy | undefined {
+  const deployer = findDeployerOfApplier(applier);
+  if (deployer === undefined || !applier.decided) return undefined;
+  return deployer.policy(restrictRequestToDeployer(deployer, request), applier.with);
+}
+
+/** What the unit renders in place of a removed object: another object, or a Helm hook of the same name, which `running` describes if it runs. */
+interface Replacement {
+  readonly successor?: { readonly namespace: string | undefined } | undefined;
+  readonly hook?: { readonly running: RunningHook | undefined } | undefined;
+}
+
+/** Determines whether the deployer prunes or keeps each live object that was removed from its unit. */
+export function resolvePrunedObjects(
+  config: DeployerConfig,
+  objects: readonly Value[],
+  { successor, hook }: Replacement = {},
+): readonly PrunedObject[] {
+  const [deployer, uninstall] = [findDeployer(config), config.decision?.uninstall];
+  if (deployer === undefined) return [];
+  const predictPruning = (liveObject: Value): PrunePolicy => {
+    const policy = deployer.getPrunePolicy(config, liveObject);
+    if (uninstall !== undefined) return { ...policy, ...predictMoveOfRelease(uninstall, liveObject, successor) };
+    return { ...policy, ...(hook && predictRemovalOfHook(policy, liveObject, hook.running)) };
+  };
+  return objects.map((liveObject) => {
+    const policy = predictPruning(liveObject);
+    const [key = "", value = ""] = policy.keepAnnotation.split(": ");
+    const annotatedObject = policy.keepsManualAnnotation && withValueAtKeyPath(liveObject, ["metadata", "annotations", key], value);
+    return {
+      ...policy,
+      ...(annotatedObject && { isKeptIfAnnotated: predictPruning(annotatedObject).notPrunedReason !== undefined }),
+      live: liveObject,
+      cascades: hasCascadingDeletion(liveObject),
+    };
+  });
+}
+
+/** Removes the unit's deployer configuration from the request if the user named a different tool as the applier. */
+function restrictRequestToDeployer(deployer: Deployer, request: ApplyRequest): ApplyRequest {
+  const { manifest, live, release, lastRelease } = request;
+  return findDeployer(request) === deployer ? request : { manifest, live, release, lastRelease };
+}

@@ -1,0 +1,64 @@
+/** The inputs and outputs of the `Deployer` stages that precede the objects of a release: `preflight` and `hooks`. */
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { FindingStatement, Severity } from "../../../shared/ownership/finding.ts";
+import type { ApplyMethod, LiveLookupResult, LiveSource } from "../../../shared/ownership/snapshot.ts";
+import type { ObjectKey, ReleaseRevision } from "../../io/cluster/ports.ts";
+import type { Release } from "../render/helm/release.ts";
+import type { Rendering } from "../render/model.ts";
+import type { UnitRule } from "../../checks/rules/rule.ts";
+import type { SourceLocation } from "./applyUnit.ts";
+
+export interface PreflightRequest {
+  readonly release: Release;
+  readonly rendering: Rendering;
+  /** Where the release's live objects were read; undefined if none was. */
+  readonly source: LiveSource | undefined;
+  /** See `UpgradeFlags.passed`. */
+  readonly passedFlags: readonly string[];
+  /** How Helm last applied the release; undefined if it is new, or if that is not known. */
+  readonly lastMethod: ApplyMethod | undefined;
+  /** Undefined if the release's Secrets could not be listed. */
+  readonly revisions: readonly ReleaseRevision[] | undefined;
+  /** One object of the last release for each API version and kind that the cluster does not serve. */
+  readonly unservedObjects: readonly ObjectKey[];
+  /** The CRDs of the chart's `crds/` folders that this upgrade does not apply. */
+  readonly skippedCrds: readonly SkippedCrd[];
+  /** Lists the live objects that the chart renders or has dropped. Lazy, because only a blocked release needs them. */
+  listLiveObjects(): readonly LiveReleaseObject[];
+}
+
+export interface LiveReleaseObject {
+  readonly live: Value;
+  /** Undefined if the chart no longer renders the object. */
+  readonly rendered: Value | undefined;
+  /** The object in the last deployed revision. */
+  readonly released: Value | "absent" | "unread";
+}
+
+export interface SkippedCrd {
+  readonly key: ObjectKey;
+  readonly value: Value;
+  /** The whole text of the CRD's file. */
+  readonly text: string;
+  readonly live: LiveLookupResult;
+}
+
+/** Without a location, the finding is reported where the unit is declared. */
+export interface PreflightFinding extends FindingStatement, Partial<SourceLocation> {
+  readonly rule: UnitRule;
+  readonly severity?: Severity;
+}
+
+export interface HookRequest {
+  readonly key: ObjectKey;
+  readonly manifest: Value;
+  /** Undefined if no object of the hook's name is known to exist. */
+  readonly liveObject: Value | undefined;
+  readonly method: ApplyMethod;
+  readonly release: Pick<Release, "name" | "namespace"> | undefined;
+}
+
+export interface HookRun {
+  readonly action: "create" | "update" | "replace" | "delete" | "fail";
+  readonly finding?: PreflightFinding;
+}

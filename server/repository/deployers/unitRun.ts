@@ -1,0 +1,105 @@
+/** The inputs and outputs of `Deployer.run`. */
+
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { ComparisonError } from "../../../shared/ownership/comparison/comparisonError.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { PreflightFinding } from "./preflight.ts";
+
+/** What the decide stage needs to know of one manifest. */
+export interface ComparisonFacts {
+  /** The result of the deployer's own comparison with the live object. */
+  readonly state: "same" | "differs" | "fails" | "unknown";
+  readonly error?: ComparisonError;
+  /** Whether the deployer still sees a difference after it has applied the object. */
+  readonly differsAfterApply: boolean;
+  /** Whether that difference appears only once the unit that the object declares is applied. */
+  readonly differsAfterOwnSync: boolean;
+  /** Why it may see one all the same, as a clause about the object. */
+  readonly settlingRisk?: string | undefined;
+  readonly hasHookAnnotation: boolean;
+  /** Whether the manifest changes a field that the comparison ignores, and nothing else. */
+  readonly hasIgnoredEdit: boolean;
+  /** Set if a client cannot build a request for the object, so that even a client-side dry run fails. */
+  readonly isUnsendable?: true;
+  /** Set on the first object of a chart that is rendered here although its schema rejects the values. */
+  readonly hasRejectedValues?: true;
+  /** Undefined if the kind's scope is not known. */
+  readonly isNamespaced: boolean | undefined;
+  readonly annotations: Value | undefined;
+  /** The group and kind that a CRD defines, as in "example.com/Widget". */
+  readonly definedKind?: string;
+}
+
+/** One object of a unit, with its predicted action. */
+export interface ApplyStep {
+  readonly object: ObjectKey;
+  readonly action: string;
+  /** `removal`: a live object that the unit no longer has. Its action says whether it is pruned. */
+  readonly role: "member" | "hook" | "removal";
+  /** Set if the action may not come true. */
+  readonly isUncertain: boolean;
+  /** Whether the cluster is known to have the object. */
+  readonly exists: boolean;
+  /** Whether another manager has written to the object. An edited list key shows no conflict, so any write counts. */
+  readonly mayHaveDrifted: boolean;
+  /** See `ObjectOutcome`. */
+  readonly hasCorrectedDrift: boolean;
+  readonly overwrittenControllers?: string | undefined;
+  /** Whether the cluster lacks the object's kind. */
+  readonly isKindMissing: boolean;
+  /** The other unit that tracks the live object, such as "Application shop". */
+  readonly sharedWith: string | undefined;
+  /** Undefined for a removal, and for an object that another tool is configured to apply. */
+  readonly facts: ComparisonFacts | undefined;
+  getLiveObject(): Value | undefined;
+}
+
+export interface UnitSteps {
+  readonly name: string;
+  readonly steps: readonly ApplyStep[];
+  /** Whether the steps include every object that the unit sends. */
+  readonly hasAllObjects: boolean;
+  /** Whether anything else was not checked, such as deletions. */
+  readonly hasGaps: boolean;
+  readonly failsToBuild: boolean;
+  /** Whether a chart makes the controller object, and may make others that the repository index does not show. */
+  readonly isFromChart: boolean;
+  /** See `Rendering.assumesHelmEnabled`. */
+  readonly assumesHelmEnabled?: boolean;
+  /** See `Rendering.editedHooks`. */
+  readonly editedHooks?: readonly string[] | undefined;
+  /** The time of the prediction, in epoch milliseconds. */
+  readonly now: number;
+}
+
+/** What becomes of an object's predicted action. */
+export type Fate =
+  /** A deployer that compares first sends the object. */
+  | { readonly when: "now"; readonly cause: "sync" }
+  /** It sees nothing to do, or does not get that far. No change is left over. */
+  | { readonly when: "never"; readonly cause: "in-sync" | "sync-stopped" }
+  /** The same with a change left over; or the unit does not start; or a failure stops it first. */
+  | { readonly when: "later"; readonly cause: "in-sync" | "sync-stopped" | "not-started" | "suspended" | "failure" }
+  /** The chart has an edit of the object, and its version has not changed. */
+  | { readonly when: "later"; readonly cause: "unreleased" }
+  /** `condition` says what decides, unless the findings do. */
+  | { readonly when: "maybe"; readonly cause: "race"; readonly condition?: string }
+  /** The release is upgraded with other templates than the predicted ones. */
+  | { readonly when: "unknown"; readonly cause: "unpackaged" }
+  /** The apply fails unless the unit `by` has deleted the live object by then. */
+  | { readonly when: "unknown"; readonly cause: "fails-while-live"; readonly by: string };
+
+export type StepFinding = PreflightFinding & { readonly step?: ApplyStep };
+
+export function isChange({ action }: Pick<ApplyStep, "action">): boolean {
+  return ["create", "update", "replace", "delete", "fail"].includes(action);
+}
+
+export function isCertainFailure({ action, isUncertain }: ApplyStep): boolean {
+  return action === "fail" && !isUncertain;
+}
+
+/** The fate of a step that the apply does not reach. A step that fails by itself is still reported as failing now. */
+export function stopByFailure({ action }: ApplyStep): Fate | undefined {
+  return action === "fail" ? undefined : { when: "later", cause: "failure" };
+}

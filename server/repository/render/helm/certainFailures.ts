@@ -1,0 +1,98 @@
+/** Decides whether the real Helm fails as our isolated run did, and finds the value that makes a chart refuse. */
+import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
+import { kubePatchInputName } from "../../../../shared/ownership/renderFacts.ts";
+import { locateKey } from "../locatedValues.ts";
+import type { RenderProblem } from "../model.ts";
+import { getChartFileText } from "./chartFiles.ts";
+import { findTemplatesInHelmError, toHelmRenderError } from "./failures.ts";
+import type { HelmFailure, HelmInputs } from "./model.ts";
+import { findValueReferences, listOpenBlocks, listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
+import type { UnknownChartInput } from "./unknownInputs.ts";
+import { type ChartValueNode, findEffectiveChartValue, mayBeSetByFlag, toReleaseKeyPath } from "./values.ts";
+
+/** Errors of templates and values that do not depend on Helm's version. */
+const templateErrorPattern =
+  /nil pointer evaluating|can't evaluate field|wrong type for value|parse error (?:at|on)|no template ".{1,200}" associated/;
+const versionDependentPattern = /function "\w+" not defined|HelmVersion|\bhelm (?:version|v?\d)/i;
+/** Text in values that something replaces before the real Helm sees it: variables, SOPS, vals and argocd-vault-plugin. */
+const unresolvedValuePattern = /\$\{|\$ARGOCD_|ENC\[|\bref\+\w+:|<path:/;
+
+/** `relaxedFailure` is that of the last retry, in which the checks that read unknown inputs were disabled. */
+export function judgeHelmFailure(
+  failure: HelmFailure,
+  relaxedFailure: HelmFailure,
+  inputs: HelmInputs,
+  unknownInputs: readonly UnknownChartInput[],
+): RenderProblem {
+  const problem = toHelmRenderError(failure, inputs).refusal;
+  const [error, relaxedError] = [readError(failure), readError(relaxedFailure)];
+  if (problem.code !== "failed" || error !== relaxedError || versionDependentPattern.test(error)) return problem;
+  const quotedError = problem.message.replace(/^helm says: /, "");
+  if (error.includes("chart requires kubeVersion"))
+    return inputs.capabilities.kubeVersion === undefined
+      ? problem
+      : { ...problem, failure: { detail: quotedError }, nextStep: "Use a version of the chart that supports this cluster" };
+  if (error.includes("library charts are not installable"))
+    return { ...problem, failure: { detail: quotedError }, nextStep: "Deploy a chart that depends on it, or remove type: library" };
+  const unparsableLayer = inputs.layers.find(({ name }) => error.includes(`failed to parse ${name}`));
+  if (unparsableLayer !== undefined) {
+    const line = Number(/yaml: line (\d{1,9})/.exec(error)?.[1] ?? 1) - 1;
+    const start = createLineIndex(unparsableLayer.text).offsetAt({ line, column: 0 });
+    return hasUnresolvedValues(inputs) || unparsableLayer.text.includes("{{")
+      ? problem
+      : { ...problem, range: { start, end: start }, failure: { detail: quotedError } };
+  }
+  if (hasUnresolvedValues(inputs)) return problem;
+  const hasUnknownValues = inputs.layers.some(({ unknown }) => unknown !== undefined);
+  const failingTemplates = new Set(findTemplatesInHelmError(error, inputs.chart).map((template) => template?.name));
+
+  if (error.includes("execution error at (")) {
+    const value = findRejectedValue(error, inputs);
+    // Tracing misses some ways to read a value, so with unread values only a check of a known one is trusted.
+    if (hasUnknownValues && value === undefined) return problem;
+    const detail = quotedError.replace(/^execution error at \([^)]*\): /, "").replace(/\.$/, "");
+    const isGuard = inputs.lookups?.edits.some(({ name }) => failingTemplates.has(name)) === true;
+    return {
+      ...problem,
+      ...(value && locateKey(value.locatedValue)),
+      ...(isGuard
+        ? { failure: { detail, isGuard }, nextStep: "Do what the chart asks before you upgrade" }
+        : { failure: { detail }, nextStep: value === undefined ? "Set the values that the chart asks for" : "Change or remove the value" }),
+    };
+  }
+  // A patch number that is only printed cannot make a template fail.
+  const readsUnknownInput = unknownInputs.some(
+    (input) => input.name !== kubePatchInputName && input.bodies.some(({ name }) => failingTemplates.has(name)),
+  );
+  return templateErrorPattern.test(error) && !hasUnknownValues && !readsUnknownInput
+    ? { ...problem, failure: { detail: quotedError }, nextStep: "Correct the template, or the values that it reads" }
+    : problem;
+}
+
+export function hasUnresolvedValues({ layers, release }: Pick<HelmInputs, "layers" | "release">): boolean {
+  const userTexts = layers.flatMap(({ scope, content }) => (scope === undefined ? content : []));
+  return [...userTexts, ...release.flags].some((text) => unresolvedValuePattern.test(text));
+}
+
+/** Returns Helm's error without columns, which the edits of a retry shift. */
+function readError({ stderr }: HelmFailure): string {
+  return stderr.slice(Math.max(0, stderr.search(/^Error: /m))).replace(/(:\d{1,9}):\d{1,9}/g, "$1");
+}
+
+/** Finds a value that the user sets and that the failing line, or else a condition around it, reads. */
+function findRejectedValue(error: string, { chart, layers, release }: HelmInputs): ChartValueNode | undefined {
+  const [template] = findTemplatesInHelmError(error, chart);
+  if (template === undefined) return undefined;
+  const lines = createLineIndex(getChartFileText(template.file));
+  const getLine = ({ start }: TemplateAction): number => lines.positionAt(start).line + 1;
+  const readers = listTemplateActions(template.file).filter((action) => getLine(action) === template.line);
+  const innermostBlock =
+    listOpenBlocks(listTemplateActions(template.file).filter((action) => getLine(action) < template.line)).at(-1) ?? [];
+  // `required` fails on its own argument, whichever condition leads to it.
+  const conditions = readers.some(({ code }) => /\brequired\b/.test(code)) ? [] : innermostBlock.slice(-1);
+  return [...readers, ...conditions]
+    .flatMap(({ code }) => findValueReferences(code))
+    .map((keys) => toReleaseKeyPath(template.scope, keys))
+    .map((keys) => (keys.length === 0 || mayBeSetByFlag(release, keys) ? undefined : findEffectiveChartValue(layers, keys)))
+    .find((value) => value !== undefined && value.layer.scope === undefined && value.layer.file !== "");
+}

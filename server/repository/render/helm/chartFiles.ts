@@ -1,0 +1,158 @@
+/**
+ * Reads the files of charts into memory, with their packed subcharts unpacked.
+ * Invariant: only regular files are read that the read policy allows in the given root; unsaved texts win over the disk.
+ */
+import path from "node:path";
+import { memoize } from "../../../../shared/fieldpath/collections.ts";
+import { createSemaphore } from "../../../io/async/semaphore.ts";
+import { findReadRefusal, type GitSource, type ReadRefusal } from "../../../io/files/readPolicy.ts";
+import { type DirectoryEntry, getErrorCode, listFolder, readRegularFile, statPath } from "../../../io/files/regularFile.ts";
+import { decodeText } from "../../../io/files/textEncoding.ts";
+import { packTgzArchive, unpackTgzArchive } from "../../../io/remoteSources/archive.ts";
+import { describeReadError } from "../kustomize/inputFiles.ts";
+import { RenderError, type RenderProblem } from "../model.ts";
+import { throwRenderError, toReadProblem } from "../refusals.ts";
+
+export interface ChartFile {
+  /** The file's absolute path. For a file in an archive, the archive's path followed by the name inside it. */
+  readonly file: string;
+  readonly content: Buffer;
+  readonly isPacked?: true;
+}
+
+/**
+ * A chart's files, keyed by slash-separated path within the chart. A packed subchart appears as a folder named after its archive:
+ * `charts/db-1.0.0.tgz/values.yaml`.
+ */
+export type ChartFiles = ReadonlyMap<string, ChartFile>;
+
+export const getChartFileText: (file: ChartFile) => string = memoize(({ content }) => decodeText(content));
+
+/** Reads chart files, counting all reads against one limit on their number and total size. Its methods throw `RenderError`. */
+export interface ChartReader {
+  /** Reads a folder or an archive. */
+  readChart(location: string, root: string): Promise<ChartFiles>;
+  readFile(file: string, root: string): Promise<ChartFile>;
+  /** The files that were left out of the charts read so far, if a template may depend on them. */
+  readonly omissions: ReadonlyMap<string, ReadRefusal>;
+}
+
+const maxFiles = 10_000;
+const maxBytes = 64 * 1024 * 1024;
+const maxDepth = 16;
+const ignoredNames: ReadonlySet<string> = new Set([".git", "node_modules"]);
+const packedSubchartPattern = /(?:^|\/)charts\/[^/_.][^/]*\.tgz(?=\/|$)/;
+/** The files of a chart or subchart that Helm uses even if no template reads `.Files`. */
+const renderedFilePattern = /(?:^|\/)(?:templates\/|crds\/|(?:Chart|requirements|values)\.yaml$|values\.schema\.json$|\.helmignore$)/;
+
+export function createChartReader(unsavedTexts: ReadonlyMap<string, string> = new Map(), gitSource?: GitSource): ChartReader {
+  const readSemaphore = createSemaphore(16);
+  const usage = { files: 0, bytes: 0 };
+  const omissions = new Map<string, ReadRefusal>();
+
+  function countAgainstLimits(file: string, size: number): void {
+    usage.files++;
+    usage.bytes += size;
+    if (usage.files > maxFiles || usage.bytes > maxBytes)
+      throwChartFileError("tooLarge", file, "is in a chart with too many or too large files");
+  }
+
+  async function readChartFile(file: string): Promise<ChartFile> {
+    const unsavedText = file.endsWith(".tgz") ? undefined : unsavedTexts.get(file);
+    if (unsavedText !== undefined) return { file, content: Buffer.from(unsavedText) };
+    // Count the size before reading, since all files together may not fit into memory.
+    countAgainstLimits(file, (await runDiskOperation(file, () => statPath(file))).size);
+    return { file, content: await readSemaphore.run(() => runDiskOperation(file, () => readRegularFile(file, maxBytes))) };
+  }
+
+  async function readChart(location: string, root: string): Promise<ChartFiles> {
+    const chartFiles = new Map<string, ChartFile>();
+    const refusalsByName = new Map<string, ReadRefusal>();
+
+    async function addOrUnpackFile(name: string, entry: ChartFile, depth: number): Promise<void> {
+      if (!isArchive(name)) return void chartFiles.set(name, entry);
+      if (depth > maxDepth) throwChartFileError("tooLarge", location, "nests its subcharts too deeply");
+      const archive = await readSemaphore.run(() => unpackTgzArchive(entry.content, { maxBytes: maxBytes - usage.bytes, maxFiles }));
+      if ("problem" in archive) throwChartFileError("broken", entry.file, archive.problem);
+      for (const [packedName, content] of archive.files) {
+        const pathInArchive = packedName.slice(packedName.indexOf("/") + 1);
+        countAgainstLimits(entry.file, content.length);
+        await addOrUnpackFile(
+          path.posix.join(name, pathInArchive),
+          { file: path.join(entry.file, pathInArchive), content, isPacked: true },
+          depth + 1,
+        );
+      }
+    }
+
+    async function visitPath(file: string, name: string, depth: number, entry?: DirectoryEntry): Promise<void> {
+      const scope = { root, gitSource, isOptional: name !== "" && name !== "Chart.yaml", isChartArchive: isArchive(name) };
+      const refusal = await readSemaphore.run(() => runDiskOperation(file, () => findReadRefusal(file, scope)));
+      if (refusal !== undefined && refusal.cause !== "ignored") throwRenderError(toReadProblem(refusal, file));
+      // An ignored folder is entered, since it may hold downloaded charts.
+      const mayEnter = !entry?.isFile() && (refusal === undefined || !entry?.isSymbolicLink());
+      if (!mayEnter || !(await runDiskOperation(file, () => statPath(file))).isDirectory()) {
+        if (refusal === undefined) return addOrUnpackFile(name, await readChartFile(file), depth);
+        if (!scope.isOptional) throwRenderError(toReadProblem(refusal, file));
+        countAgainstLimits(file, 0);
+        return void refusalsByName.set(name, refusal);
+      }
+      if (depth > maxDepth) throwChartFileError("tooLarge", file, "lies too deep in the chart");
+      countAgainstLimits(file, 0);
+      const entries = (await runDiskOperation(file, () => listFolder(file))).filter((entry) => !ignoredNames.has(entry.name));
+      await Promise.all(
+        entries.map((child) => visitPath(path.join(file, child.name), path.posix.join(name, child.name), depth + 1, child)),
+      );
+    }
+
+    await runDiskOperation(location, () => statPath(location));
+    await visitPath(location, "", 0);
+    if (!chartFiles.has("Chart.yaml")) throwChartFileError("broken", location, "has no Chart.yaml");
+    const readsFiles =
+      refusalsByName.size > 0 && [...chartFiles.values()].some(({ content, isPacked }) => !isPacked && content.includes(".Files"));
+    for (const [name, refusal] of [...refusalsByName].sort(([a], [b]) => (a < b ? -1 : 1)))
+      if (renderedFilePattern.test(name) || (readsFiles && !/(?:Chart|requirements)\.lock$/.test(name)))
+        omissions.set(path.join(location, name), refusal);
+    return new Map([...chartFiles].sort(([a], [b]) => (a < b ? -1 : 1)));
+  }
+
+  return {
+    readChart,
+    omissions,
+    async readFile(file, root) {
+      // The user may give the helm command a values file from anywhere.
+      const isGiven = gitSource === undefined && unsavedTexts.has(file);
+      const refusal = isGiven ? undefined : await runDiskOperation(file, () => findReadRefusal(file, { root, gitSource }));
+      if (refusal !== undefined) throwRenderError(toReadProblem(refusal, file));
+      return readChartFile(file);
+    },
+  };
+}
+
+/** Packs subcharts again for Helm, which would apply the parent's .helmignore to them as folders. */
+export function packSubcharts(files: ReadonlyMap<string, string | Buffer>): ReadonlyMap<string, string | Buffer> {
+  const packedFiles = new Map<string, string | Buffer>();
+  const filesByArchive = new Map<string, Map<string, string | Buffer>>();
+  for (const [name, content] of files) {
+    const match = packedSubchartPattern.exec(name);
+    const archive = match === null ? undefined : name.slice(0, match.index + match[0].length);
+    if (archive === undefined) packedFiles.set(name, content);
+    else filesByArchive.set(archive, (filesByArchive.get(archive) ?? new Map()).set(`chart${name.slice(archive.length)}`, content));
+  }
+  for (const [name, contents] of filesByArchive) packedFiles.set(name, packTgzArchive(packSubcharts(contents)));
+  return packedFiles;
+}
+
+function isArchive(name: string): boolean {
+  return name === "" || (name.endsWith(".tgz") && packedSubchartPattern.test(name.split("/").slice(-2).join("/")));
+}
+
+function runDiskOperation<T>(file: string, operation: () => Promise<T>): Promise<T> {
+  return operation().catch((error: unknown) =>
+    throwChartFileError("broken", file, getErrorCode(error) === "ENOTFILE" ? "is not a regular file" : describeReadError(error)),
+  );
+}
+
+function throwChartFileError(code: RenderProblem["code"], file: string, reason: string): never {
+  throw new RenderError(code, `${path.basename(file)} ${reason}`, file);
+}

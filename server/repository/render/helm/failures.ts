@@ -1,0 +1,84 @@
+/** Turns Helm's errors into messages about the user's files. */
+import path from "node:path";
+import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
+import { maskSecretsInError } from "../maskError.ts";
+import { type FileRange, RenderError, type RenderProblem } from "../model.ts";
+import { type Chart, findTemplate, type ScopedChartFile } from "./chart.ts";
+import { getChartFileText } from "./chartFiles.ts";
+import type { HelmFailure, HelmInputs } from "./model.ts";
+import { listNonSecretChartTexts, listSecretValues } from "./secretValues.ts";
+
+const maxMessageLength = 400;
+const maxErrorTextLength = 4_000;
+
+export function toHelmRenderError({ stderr, notRunReason }: HelmFailure, inputs: HelmInputs): RenderError {
+  const location = locateHelmFailure(stderr, inputs);
+  if (notRunReason !== undefined) return new RenderError("kubectl", notRunReason, location);
+  const isKubeVersionGuessed = stderr.includes("requires kubeVersion") && inputs.capabilities.kubeVersion === undefined;
+  const nextStep = isKubeVersionGuessed ? "Connect to the cluster, or pass --kube-version" : undefined;
+  const { message, shortMessage } = explainHelmFailure(stderr, inputs);
+  return new RenderError("failed", message, location, { nextStep, shortMessage });
+}
+
+export function explainHelmFailure(stderr: string, inputs: HelmInputs): Pick<RenderProblem, "message" | "shortMessage"> {
+  const { layers } = inputs;
+  const [, missingSubcharts] = /missing in charts\/ directory: (.*)/.exec(stderr) ?? [];
+  if (missingSubcharts !== undefined)
+    return { message: `charts/ lacks ${missingSubcharts}, and nothing is fetched: run "helm dependency build" first` };
+  if (stderr.includes("unknown flag: --skip-schema-validation")) return { message: "this needs Helm 3.16 or newer" };
+  if (layers.some(({ storedRelease }) => storedRelease !== undefined) && !stderr.includes("Error: chart requires kubeVersion"))
+    return { message: `helm fails with the stored values: ${describeFailureWithoutQuoting(stderr)}` };
+  // Drop everything before "Error:", since Helm's warnings can quote values.
+  const start = stderr.search(/^Error: /m);
+  const text = (start < 0 ? (stderr.trim().split("\n").at(-1) ?? "") : stderr.slice(start + "Error: ".length))
+    .replace("Use --debug flag to render out invalid YAML", "")
+    .split(/\s+/)
+    .map((word) => word.replace(/^.*field-ownership-\w{6}[\\/](?:chart[\\/])?/, ""))
+    .join(" ")
+    .replace(/values\d{3}\.yaml/g, (name) => path.basename(layers.find((layer) => layer.name === name)?.file ?? name))
+    .replace(/dependency\d+\.tgz/g, "a dependency")
+    .replace(/(?:\.\/)?\bchart\.tgz|\.\/chart\b/g, "the chart")
+    .trim();
+  const message = maskSecretsInError(
+    text.length > maxErrorTextLength ? text.slice(0, text.lastIndexOf(" ", maxErrorTextLength) + 1) : text,
+    listSecretValues(inputs),
+    listNonSecretChartTexts(inputs),
+  );
+  if (message === "") return { message: "helm failed without a message" };
+  const excerpt =
+    message.length > maxMessageLength ? `${message.slice(0, maxMessageLength / 2)} … ${message.slice(-maxMessageLength / 2)}` : message;
+  return { message: `helm says: ${excerpt}`, shortMessage: "helm fails" };
+}
+
+/**
+ * Describes a failure without quoting Helm's message, which may contain stored values. With `--reuse-values`, the usual cause is a value
+ * that only the new chart version defines.
+ */
+function describeFailureWithoutQuoting(stderr: string): string {
+  const [, missingValueKey] = /at <\$?\.Values\.([.\w]{1,200})>:\s{1,20}nil pointer/.exec(stderr) ?? [];
+  return missingValueKey === undefined
+    ? "its message may quote them, so see it with helm upgrade --dry-run=server"
+    : `they lack ${missingValueKey}`;
+}
+
+/** Finds the templates that Helm's error message names, each with its line number, or 1 if none is given. Undefined if the chart lacks it. */
+export function findTemplatesInHelmError(stderr: string, chart: Chart): readonly (TemplateInError | undefined)[] {
+  return stderr.split(/[\s()"]/).flatMap((word) => {
+    const [printedName = "", line] = word.split(":");
+    if (!printedName.includes("/templates/")) return [];
+    const template = findTemplate(chart, printedName);
+    return template && { ...template, line: Number(line) || 1 };
+  });
+}
+
+type TemplateInError = ScopedChartFile & { readonly line: number };
+
+function locateHelmFailure(stderr: string, { chart, layers }: HelmInputs): FileRange {
+  const layer = layers.find(({ name, file, scope }) => scope === undefined && file !== "" && stderr.includes(name));
+  if (layer !== undefined) return { file: layer.file, range: { start: 0, end: 0 } };
+  const [template] = findTemplatesInHelmError(stderr, chart);
+  if (template === undefined || template.scope.isReadOnly) return (template?.scope ?? chart).declaredAt;
+  const lines = createLineIndex(getChartFileText(template.file));
+  const start = lines.offsetAt({ line: template.line - 1, column: 0 });
+  return { file: template.file.file, range: { start, end: start + lines.lineText(template.line - 1).length } };
+}

@@ -1,0 +1,93 @@
+/**
+ * Lists the chart values that may switch a field off, by reading the conditions around the template lines with its key. They are guesses,
+ * which the caller confirms by rendering.
+ */
+import { isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import type { ChartSwitch } from "../model.ts";
+import { findChartScopesOfFile } from "./chart.ts";
+import type { ChartFile } from "./chartFiles.ts";
+import type { HelmInputs } from "./model.ts";
+import { listOpenBlocks, listTemplateActions, parseTemplate, type TemplateAction } from "./templateSyntax.ts";
+import { findEffectiveChartValue, toReleaseKeyPath } from "./values.ts";
+
+type ChartInputs = Pick<HelmInputs, "chart" | "templates" | "layers">;
+type Keys = readonly string[];
+
+const [maxLines, maxConditions, maxReferences, maxValueKeys, maxValueDepth] = [50, 6, 200, 20_000, 8];
+
+/** Lists the switches for the template lines that print `key`, those of the innermost conditions first. */
+export function listFieldSwitches(inputs: ChartInputs, key: string): readonly ChartSwitch[] {
+  const { chart, templates, layers } = inputs;
+  const knownKeyPaths = listKnownKeyPaths(inputs);
+  const guardedLines = [...templates].flatMap(([name, file]) => listConditionsOfKey(file, key).map((conditions) => ({ name, conditions })));
+  const references = guardedLines
+    .slice(0, maxLines)
+    .flatMap(({ name, conditions }) =>
+      conditions.flatMap((condition, depth) =>
+        [condition, ...listIncludedActions(inputs, condition)].flatMap(({ code }) =>
+          listReferences(code).map((keys) => ({ name, depth, keys })),
+        ),
+      ),
+    );
+  const keyPaths = references
+    .sort((a, b) => a.depth - b.depth)
+    .slice(0, maxReferences)
+    .flatMap(({ name, keys }): readonly Keys[] => {
+      if (keys.includes("Values"))
+        return findChartScopesOfFile(chart, name).map((scope) => toReleaseKeyPath(scope, keys.slice(keys.indexOf("Values") + 1)));
+      // Under `with`, or through a variable, a template names only the end of a key path.
+      return knownKeyPaths.filter((knownKeys) => keys.every((part, index) => part === knownKeys.at(index - keys.length)));
+    });
+  return [...new Map(keyPaths.map((keys) => [JSON.stringify(keys), keys])).values()].flatMap((keys) => {
+    const value = findEffectiveChartValue(layers, keys)?.locatedValue.value;
+    return keys.length === 0 || isMap(value) ? [] : [{ keys, value: invertCondition(value) }];
+  });
+}
+
+function invertCondition(value: Value | undefined): boolean | null {
+  if (typeof value === "boolean") return !value;
+  return value === undefined || value === null || value === "" ? true : null;
+}
+
+/** For each line that prints the key, the conditions of its blocks, innermost first. */
+function listConditionsOfKey(file: ChartFile, key: string): readonly (readonly TemplateAction[])[] {
+  const keyOffsets = parseTemplate(file).flatMap(({ start, textWithActionsBlanked }) => {
+    const column = textWithActionsBlanked.indexOf(`${key}:`);
+    return column >= 0 && /^[\s-]*$/.test(textWithActionsBlanked.slice(0, column)) ? start + column : [];
+  });
+  return keyOffsets.slice(0, maxLines).map((keyOffset) =>
+    listOpenBlocks(listTemplateActions(file).filter(({ start }) => start < keyOffset))
+      .slice(-maxConditions)
+      .flatMap((block) => block.slice(0, maxConditions))
+      .reverse(),
+  );
+}
+
+/** The first actions of the named template that a condition includes. */
+function listIncludedActions({ templates }: ChartInputs, { text }: TemplateAction): readonly TemplateAction[] {
+  const name = /\binclude ("[^"]{1,200}")/.exec(text)?.[1];
+  for (const file of name === undefined ? [] : templates.values()) {
+    const actions = listTemplateActions(file);
+    const index = actions.findIndex((action) => action.text.includes(`define ${name}`));
+    if (index >= 0) return actions.slice(index + 1, index + 1 + maxConditions);
+  }
+  return [];
+}
+
+/** The field chains of template code: `$ctx.autoscaling.enabled` gives autoscaling and enabled. */
+function listReferences(code: string): readonly Keys[] {
+  return [...code.matchAll(/\.[\w.]{1,300}/g)]
+    .map(([chain]) => chain.split(".").filter((part) => part !== ""))
+    .filter(({ length }) => length > 0);
+}
+
+function listKnownKeyPaths({ layers }: ChartInputs): readonly Keys[] {
+  const keyPaths: Keys[] = [];
+  const visit = (value: Value, keys: Keys): void => {
+    if (keyPaths.length >= maxValueKeys) return;
+    keyPaths.push(keys);
+    if (isMap(value) && keys.length < maxValueDepth) for (const [key, child] of value) visit(child, [...keys, key]);
+  };
+  for (const layer of layers) for (const { value } of layer.documents()) visit(value, layer.scope?.valuesPath ?? []);
+  return keyPaths;
+}

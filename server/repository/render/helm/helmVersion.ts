@@ -1,0 +1,48 @@
+/** Chooses the Helm that renders a chart, and finds out its major version. Helm 3 and 4 render some templates differently. */
+import path from "node:path";
+import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
+import type { UnknownTemplateInput } from "../../../../shared/ownership/renderFacts.ts";
+import type { DeployersHelm } from "../../../io/cluster/ports.ts";
+import { LRUCache } from "../../../io/caching/lruCache.ts";
+import { findProgramOutsideRoots } from "../../../io/files/programs/findProgram.ts";
+import { findTool, type Tool, toolPathEnvVariables } from "../../../io/files/programs/findTool.ts";
+import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
+
+/** The program that stands in for the usual one, or else the input that is unknown because none has the deployer's major version. */
+export type HelmChoice = { readonly program?: string; readonly mismatch?: Pick<UnknownTemplateInput, "name" | "nextStep"> };
+
+const majorByPath = new LRUCache<string, Promise<number | undefined>>({ max: 16 });
+
+/** A program that the user has named is never replaced, and none from the workspace is run. */
+export async function chooseHelm({ tool, major }: DeployersHelm, options: IsolationOptions): Promise<HelmChoice> {
+  const { env = process.env, roots } = options;
+  const ownMajor = await findHelmMajor(options);
+  if (ownMajor === major) return {};
+  const isNamed = Boolean(env[toolPathEnvVariables.helm]);
+  const folders = isNamed ? [] : (env.PATH ?? env.Path ?? "").split(path.delimiter);
+  const programs = [`helm${major}`, "helm"].flatMap((name) =>
+    folders.flatMap((folder) => findProgramOutsideRoots(name, roots, { PATHEXT: env.PATHEXT, PATH: folder }) ?? []),
+  );
+  for (const program of programs) if ((await findHelmMajor(withHelmProgram(options, program))) === major) return { program };
+  if (ownMajor === undefined) return {};
+  const nextStep = isNamed
+    ? `Name a Helm ${major} in ${toolPathEnvVariables.helm} or fieldOwnership.tools.helm`
+    : `Put Helm ${major} on the PATH, as helm${major}`;
+  return { mismatch: { name: `the Helm version: ${tool} has Helm ${major}, and this check Helm ${ownMajor}`, nextStep } };
+}
+
+export function withHelmProgram(options: IsolationOptions, program: string | undefined): IsolationOptions {
+  return program === undefined ? options : { ...options, env: { ...(options.env ?? process.env), [toolPathEnvVariables.helm]: program } };
+}
+
+export async function findHelmMajor(options: IsolationOptions): Promise<number | undefined> {
+  const tool = await findTool("helm", options);
+  if ("problem" in tool) return undefined;
+  return getOrCompute(majorByPath, tool.path, () => readMajor(tool));
+}
+
+async function readMajor(tool: Tool): Promise<number | undefined> {
+  const result = await withPrivateFolder(new Map(), (folder) => runIsolated(tool, ["version", "--short"], folder));
+  const [, major] = "output" in result ? (/^v(\d)\./.exec(result.output.toString("utf8", 0, 10)) ?? []) : [];
+  return major === undefined ? undefined : Number(major);
+}

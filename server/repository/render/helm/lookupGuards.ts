@@ -1,0 +1,53 @@
+/** Finds a `fail` or `required` that depends on an unanswered `lookup`. The real upgrade may stop there, although the chart renders here. */
+
+import { collectReachable } from "../../../../shared/fieldpath/collections.ts";
+import { findTemplate } from "./chart.ts";
+import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
+import type { ObjectWithUnknownInputs } from "./probe.ts";
+import type { TaintedTemplateBody } from "./taint.ts";
+import type { TemplateAction } from "./templateSyntax.ts";
+import { listLookupTaintedBodies, lookupCallPattern, replaceInActions, type UnknownChartInput } from "./unknownInputs.ts";
+
+export interface LookupGuard {
+  /** The template's name in the chart. */
+  readonly template: string;
+  readonly action: TemplateAction;
+}
+
+export async function findLookupGuard(
+  inputs: HelmInputs,
+  taintedInputs: readonly UnknownChartInput[],
+  objects: readonly ObjectWithUnknownInputs[],
+  edits: TemplateEdits,
+  runHelm: HelmRunner,
+): Promise<LookupGuard | undefined> {
+  const bodies = listLookupTaintedBodies(taintedInputs);
+  // A demand for an existing password is judged by the keys of the live Secret instead.
+  const passwordTemplates = new Set(
+    objects
+      .filter(({ unknownInputs }) => unknownInputs?.some(({ requiredSecretKeys }) => requiredSecretKeys !== undefined))
+      .map(({ template }) => findTemplate(inputs.chart, template)?.name),
+  );
+  const passwordBodies = listWithIncludes(bodies.filter(({ name, isTopLevel }) => isTopLevel && passwordTemplates.has(name)));
+  const guards = bodies.flatMap((body) => {
+    const action = passwordBodies.has(body) ? undefined : [...body.actions].find(mayStopRendering);
+    return action === undefined ? [] : { body, template: body.name, action };
+  });
+  if (guards.length === 0) return undefined;
+  const trapEdits = replaceInActions([...listWithIncludes(guards.map(({ body }) => body))], lookupCallPattern, "fail");
+  // Without edits, the `lookup` is in a value that the template passes to `tpl`.
+  if (trapEdits.length === 0) return guards[0];
+  const result = await runHelm({ edits: [...trapEdits, ...edits] });
+  if ("output" in result) return undefined;
+  return guards.findLast(({ template }) => result.stderr.includes(`/${template}:`)) ?? guards[0];
+}
+
+/** `required` counts only if it may test the result of the `lookup`. A missing value fails here as well. */
+function mayStopRendering({ code }: TemplateAction): boolean {
+  if (/(?<![\w.$])fail\b/.test(code)) return true;
+  return /(?<![\w.$])required\b/.test(code) && /\blookup\b|\$\w/.test(code) && !code.includes(".Values.");
+}
+
+function listWithIncludes(bodies: readonly TaintedTemplateBody[]): ReadonlySet<TaintedTemplateBody> {
+  return collectReachable(bodies, (body) => body.includedTemplates);
+}

@@ -1,0 +1,162 @@
+/**
+ * Answers a chart's `lookup` calls without giving Helm a cluster. Each call is rewritten to read from a table of answers. Helm runs until a
+ * call misses its table, the object is read, and Helm runs again. A call that cannot be answered stays as written, and its result unknown.
+ */
+import { parseJson } from "../../../../shared/fieldpath/json.ts";
+import { isList, isMap, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { getChartFileText } from "./chartFiles.ts";
+import type { AnsweredLookups, HelmInputs, HelmResult, HelmRunChanges, TemplateEdits } from "./model.ts";
+import { listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
+import { disableFailCalls, lookupCallPattern } from "./unknownInputs.ts";
+
+/** The arguments of `lookup`. An empty name asks for a list. */
+export type LookupRequest = Readonly<Record<"apiVersion" | "kind" | "namespace" | "name", string>>;
+
+/** Returns what `lookup` returns, which is an empty map for an absent object. Undefined if that is unknown or may not be shown. */
+export type LookupReader = (request: LookupRequest) => Promise<Value | undefined>;
+
+/** The answer for an API version that the cluster does not serve, on which Helm fails. For a missing kind of a served one it does not. */
+export const unservedApiAnswer = "unserved";
+/** An empty map, as after the CRD is installed. Its spelling tells it from other answers. */
+const unservedApiCode = "(dict )";
+
+export interface LookupResolution {
+  readonly lookups: AnsweredLookups;
+  /** Each request that the chart made, with its answer as template code. */
+  readonly answers: readonly LookupAnswer[];
+}
+
+interface LookupCall {
+  /** The template's name in the chart. */
+  readonly name: string;
+  readonly action: TemplateAction;
+  /** The offsets of the word `lookup`, and of the end of its arguments. */
+  readonly start: number;
+  readonly end: number;
+}
+
+interface LookupAnswer {
+  readonly callIndex: number;
+  /** The call's arguments, as Helm's `toJson` prints them. */
+  readonly key: string;
+  readonly code: string | undefined;
+}
+
+/** Each request costs a run of Helm. A chart that makes more gets no answers at all. */
+const maxRequests = 20;
+const maxAnswerLength = 1024 * 1024;
+const missPattern = /own-lookup:(\d{1,9}):([\w+/=]{1,4000}):/;
+
+/**
+ * Finds and answers the requests of a chart; undefined if it has no call to answer. `previous` is the result for the same inputs, and is
+ * returned without running Helm if its answers still hold.
+ */
+export async function resolveLookups(
+  inputs: HelmInputs,
+  read: LookupReader,
+  runHelm: (inputs: HelmInputs, changes: HelmRunChanges) => Promise<HelmResult>,
+  previous: LookupResolution | undefined,
+): Promise<LookupResolution | undefined> {
+  const calls = inputs.release.operation === "template" ? [] : listAnswerableCalls(inputs);
+  if (calls.length === 0) return undefined;
+  if (previous !== undefined) {
+    const isCurrent = await Promise.all(previous.answers.map(async ({ key, code }) => (await readAnswer(key, read)) === code));
+    if (isCurrent.every(Boolean)) return previous;
+  }
+  const answers: LookupAnswer[] = [];
+  // `fail` is disabled so that the calls after it are reached too.
+  const edits = disableFailCalls(inputs);
+  while (answers.length <= maxRequests) {
+    const result = await runHelm({ ...inputs, lookups: rewriteCalls(inputs, calls, answers, "reportMisses") }, { edits });
+    if ("output" in result) return { answers, lookups: rewriteCalls(inputs, calls, answers, "all") };
+    const [, callIndex, encodedKey] = missPattern.exec(result.stderr) ?? [];
+    if (encodedKey === undefined) return { answers, lookups: rewriteCalls(inputs, calls, answers, "reached") };
+    const key = Buffer.from(encodedKey, "base64").toString();
+    answers.push({ callIndex: Number(callIndex), key, code: await readAnswer(key, read) });
+  }
+  return { answers, lookups: { edits: [], actions: new Set() } };
+}
+
+/** Lists the calls, except those that name Secrets. Most calls do, and they are never answered. */
+function listAnswerableCalls({ templates }: HelmInputs): readonly LookupCall[] {
+  return [...templates].flatMap(([name, file]) =>
+    (file.content.includes("lookup") ? listTemplateActions(file) : []).flatMap((action) => {
+      const matches = [...action.code.matchAll(lookupCallPattern)];
+      if (matches.length > maxRequests || matches.some(({ index }) => /^lookup +"v1" +"Secret"/.test(action.text.slice(index)))) return [];
+      const { start, code } = action;
+      return matches.map(({ index }) => ({ name, action, start: start + index, end: start + findCommandEnd(code, index) }));
+    }),
+  );
+}
+
+/** Finds where the command that starts at `start` ends: at a pipe, a closing parenthesis or the end of the action. */
+function findCommandEnd(code: string, start: number): number {
+  const actionEnd = code.length - (/\s-\}\}$/.test(code.slice(-4)) ? 4 : 2);
+  let depth = 0;
+  for (let offset = start; offset < actionEnd; offset++) {
+    if (depth === 0 && (code[offset] === "|" || code[offset] === ")")) return offset;
+    depth += code[offset] === "(" ? 1 : code[offset] === ")" ? -1 : 0;
+  }
+  return actionEnd;
+}
+
+async function readAnswer(key: string, read: LookupReader): Promise<string | undefined> {
+  const { value } = parseJson(key);
+  const [apiVersion, kind, namespace, name, extra] = isList(value) ? value : [];
+  if (typeof apiVersion !== "string" || typeof kind !== "string" || typeof namespace !== "string" || typeof name !== "string")
+    return undefined;
+  const answer = extra === undefined ? await read({ apiVersion, kind, namespace, name }).catch(() => undefined) : undefined;
+  if (answer === unservedApiAnswer) return unservedApiCode;
+  const code = answer === undefined ? undefined : printTemplateValue(answer);
+  return code !== undefined && code.length <= maxAnswerLength ? code : undefined;
+}
+
+/** Prints a value as template code. `fromJson` would turn integers into floats, which compare and print differently. */
+function printTemplateValue(value: Value): string {
+  if (isMap(value)) return `(dict${[...value].map(([key, child]) => ` ${JSON.stringify(key)} ${printTemplateValue(child)}`).join("")})`;
+  if (isList(value)) return `(list${value.map((item) => ` ${printTemplateValue(item)}`).join("")})`;
+  if (typeof value === "bigint" || Number.isSafeInteger(value)) return `(int64 ${value})`;
+  return value === null ? "nil" : JSON.stringify(value);
+}
+
+/**
+ * Rewrites the calls whose requests were all answered. With `reportMisses`, any other request fails the run and names itself. `reached`
+ * leaves out the calls without a request, for when Helm stopped before its end.
+ */
+function rewriteCalls(
+  { templates }: HelmInputs,
+  calls: readonly LookupCall[],
+  answers: readonly LookupAnswer[],
+  mode: "reportMisses" | "all" | "reached",
+): AnsweredLookups {
+  const unansweredActions = new Set<TemplateAction>();
+  const edits = calls.flatMap(({ name, action, start, end }, index): TemplateEdits => {
+    const ownAnswers = answers.filter(({ callIndex }) => callIndex === index);
+    if (ownAnswers.some(({ code }) => code === undefined) || (mode === "reached" && ownAnswers.length === 0)) {
+      unansweredActions.add(action);
+      return [];
+    }
+    const table = `(dict${ownAnswers.map(({ key, code }) => ` ${JSON.stringify(key)} ${code}`).join("")})`;
+    const helperName = `"own.lookup.${index}"`;
+    const readTable = (check: string): TemplateEdits => [
+      { name, start, end: start + "lookup".length, text: "list" },
+      { name, start: end, end, text: ` | toJson${check} | get ${table} | default (dict) ` },
+    ];
+    const file = templates.get(name);
+    if (mode !== "reportMisses" || file === undefined) return readTable("");
+    const isKnown = `has . (list${ownAnswers.map(({ key }) => ` ${JSON.stringify(key)}`).join("")})`;
+    const helper = `{{ define ${helperName} }}{{ if ${isKnown} }}{{ . }}{{ else }}{{ fail (print "own-lookup:${index}:" (b64enc .) ":") }}{{ end }}{{ end }}`;
+    const fileEnd = getChartFileText(file).length;
+    return [...readTable(` | include ${helperName}`), { name, start: fileEnd, end: fileEnd, text: helper }];
+  });
+  const actions = new Set(calls.flatMap(({ name, action }) => (unansweredActions.has(action) ? [] : `${action.start} ${name}`)));
+  return { edits, actions, unserved: findUnservedLookup(calls, answers) };
+}
+
+function findUnservedLookup(calls: readonly LookupCall[], answers: readonly LookupAnswer[]): AnsweredLookups["unserved"] {
+  const answer = answers.find(({ code }) => code === unservedApiCode);
+  const call = answer && calls[answer.callIndex];
+  if (answer === undefined || call === undefined) return undefined;
+  const [apiVersion = "", kind = ""] = stringsAt(parseJson(answer.key).value);
+  return { apiVersion, kind, template: call.name, range: { start: call.start, end: call.end } };
+}

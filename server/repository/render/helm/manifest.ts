@@ -1,0 +1,286 @@
+/** Renders the objects of a release and determines what is unknown about them offline. An ordinary chart needs only one run of Helm. */
+
+import { stringAt } from "../../../../shared/fieldpath/value.ts";
+import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
+import type { Range } from "../../../../shared/manifest/model.ts";
+import { evaluateYaml } from "../../../../shared/yaml/evaluate.ts";
+import { type FileRange, type IdleHook, RenderError, type Rendering, type RenderProblem } from "../model.ts";
+import { throwRenderError } from "../refusals.ts";
+import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
+import { type Chart, type ChartScope, findChartScopesOfFile, findTemplate, isManifestTemplate, listChartFilesInFolder } from "./chart.ts";
+import { type ChartFile, getChartFileText } from "./chartFiles.ts";
+import { explainHelmFailure, toHelmRenderError } from "./failures.ts";
+import { outlineIdleHooks } from "./hookOutlines.ts";
+import { selectHooks } from "./hooks.ts";
+import { createTemplateSourceLocator } from "./locator.ts";
+import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
+import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
+import { markUnknownFields, type ObjectWithUnknownInputs, runHelmWithMarkers } from "./probe.ts";
+import { maskSecretStoredValues } from "./storedValues.ts";
+import type { TaintedTemplateBody } from "./taint.ts";
+import {
+  describeValuesOrigin,
+  disableFailAndRequiredCalls,
+  disableLookupValidations,
+  disableUpgradeValidations,
+  findUnknownInputs,
+  stubLookups,
+  type UnknownChartInput,
+} from "./unknownInputs.ts";
+import { isValuesSchemaFailure, isValuesSchemaFile, makeOfflineSchema, parseValuesSchemaViolations } from "./valuesSchema.ts";
+import { type HelmObject, parseHelmOutput } from "./yaml.ts";
+
+export interface ReleaseManifest extends RenderedOutput {
+  readonly objects: readonly ObjectWithUnknownInputs[];
+  readonly idleHooks: readonly IdleHook[];
+  readonly hookOutlines: NonNullable<Rendering["hookOutlines"]>;
+}
+
+interface RenderedOutput extends Required<Pick<Rendering, "errors" | "leftOut" | "notes">> {
+  readonly output: string;
+  readonly crds?: readonly string[];
+  /** The template edits that were needed to render the chart offline. Every later run of Helm needs them too. */
+  readonly edits: TemplateEdits;
+}
+
+/** Renders a release's objects and marks the fields that depend on unknown inputs. Throws `RenderError` if Helm fails. */
+export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): Promise<ReleaseManifest> {
+  const candidateInputs = findUnknownInputs(inputs);
+  const rendering = renderOutput(inputs, candidateInputs, runHelm).then((result) => {
+    const { output, notes, idleHooks } = selectHooks(result.output, inputs.release);
+    const locatedHooks = idleHooks.map((hook) => toIdleHook(inputs.chart, hook));
+    return {
+      ...result,
+      output,
+      notes: [...result.notes, ...notes],
+      idleHooks: locatedHooks,
+      printedHooks: idleHooks,
+      ...parseHelmOutput(output),
+    };
+  });
+  const objectsPromise = rendering.then(({ objects }) => objects);
+  const [{ objects, unparsableTemplates, printedHooks, ...renderedOutput }, probe] = await Promise.all([
+    rendering,
+    runAlongsideFirstHelmRun(inputs, rendering, runHelm, (run) => runHelmWithMarkers(inputs, candidateInputs, run, objectsPromise)),
+    objectsPromise,
+  ]);
+  if (inputs.release.refusesDuplicateKeys) throwIfDuplicateKey(objects, inputs);
+  const probedObjects = maskSecretStoredValues(markUnknownFields(objects, probe, inputs), inputs.layers);
+  const { declaredAt } = inputs.chart;
+  const guard = await findLookupGuard(inputs, probe.taintedInputs, probedObjects, renderedOutput.edits, runHelm);
+  return {
+    ...renderedOutput,
+    objects: probedObjects,
+    hookOutlines: outlineIdleHooks(printedHooks, inputs.chart, probe),
+    leftOut: [
+      ...renderedOutput.leftOut,
+      ...unparsableTemplates.map((template) => createRenderGap(declaredAt, `the output of ${template} cannot be parsed`)),
+      ...listConditionalObjectGaps(inputs, probe.taintedInputs, probedObjects),
+      ...(guard === undefined || renderedOutput.leftOut.length > 0 ? [] : [createLookupGuardGap(inputs, guard)]),
+      ...reportUnservedLookup(inputs),
+    ],
+  };
+}
+
+/** These hooks are not traced, so the annotation is searched for in the template's text. */
+function toIdleHook(chart: Chart, { locatedValue: { value }, template }: HelmObject): IdleHook {
+  const [apiVersion = "", kind = ""] = ["apiVersion", "kind"].map((key) => stringAt(value, key));
+  const [namespace, name = ""] = ["namespace", "name"].map((key) => stringAt(value, "metadata", key));
+  const source = findTemplate(chart, template);
+  const start = source === undefined ? -1 : getChartFileText(source.file).search(/helm\.sh\/hook(?!-)/);
+  const annotationRange = start < 0 ? { start: 0, end: 0 } : { start, end: start + hookAnnotation.length };
+  const { file, range } = locateInTemplate(chart, source?.name ?? "", annotationRange);
+  return { key: { apiVersion, kind, namespace, name }, file, range };
+}
+
+function createLookupGuardGap({ chart }: HelmInputs, { template, action }: LookupGuard): RenderProblem {
+  const { name, ...location } = locateInTemplate(chart, template, { start: action.start, end: action.end });
+  return { ...createRenderGap(location, `Helm may fail: a check in ${name} depends on a lookup that was not answered`), kinds: [] };
+}
+
+/** The failure is certain unless an unknown input may keep the real Helm from reaching the call. */
+function reportUnservedLookup(inputs: HelmInputs): readonly RenderProblem[] {
+  const { chart, lookups, layers } = inputs;
+  if (lookups?.unserved === undefined) return [];
+  const { apiVersion, kind, template, range } = lookups.unserved;
+  const { name, ...location } = locateInTemplate(chart, template, range);
+  const detail = `${name} looks up ${kind} in ${apiVersion}, which the cluster does not serve`;
+  const [group = ""] = apiVersion.split("/");
+  const isInChartCrds = [...listChartFilesInFolder(chart, "crds/").values()].some(({ content }) => content.includes(`.${group}`));
+  const mayBeSkipped =
+    chart.leftOut.length > 0 ||
+    hasUnresolvedValues(inputs) ||
+    layers.some(({ unknown }) => unknown !== undefined) ||
+    findUnknownInputs(inputs).some((input) => input.kind === "lookup" && input.bodies.some((body) => body.name === template));
+  const gap = createRenderGap(
+    location,
+    `Helm may fail: ${detail}`,
+    "Install its CRD first, or guard the lookup with .Capabilities.APIVersions.Has",
+  );
+  const failure = { detail, isGuard: true, missingKind: { apiVersion, kind, isInChartCrds } } as const;
+  return [{ ...gap, kinds: [], ...(isInChartCrds && { isUpgradeOnly: true }), ...(!mayBeSkipped && { failure }) }];
+}
+
+/** A place in a packed or fetched chart is reported where that chart is declared. `name` counts from the template's own chart. */
+function locateInTemplate(chart: Chart, template: string, range: Range): FileRange & { readonly name: string } {
+  const [[scope], file] = [findChartScopesOfFile(chart, template), chart.files.get(template)];
+  const location = file === undefined || scope?.isReadOnly ? (scope ?? chart).declaredAt : { file: file.file, range };
+  return { ...location, name: template.slice(scope?.folder.length) };
+}
+
+/** The template edits for the first run of Helm. `ReleaseManifest.edits` has more only if that run fails. */
+function listInitialTemplateEdits(inputs: HelmInputs): TemplateEdits {
+  return disableLookupValidations(findUnknownInputs(inputs));
+}
+
+/** Starts further runs of Helm without waiting for the first. They are repeated if it turns out to need more than the initial edits. */
+export async function runAlongsideFirstHelmRun<T>(
+  inputs: HelmInputs,
+  firstRun: Promise<Pick<ReleaseManifest, "edits">>,
+  runHelm: HelmRunner,
+  work: (run: HelmRunner) => Promise<T>,
+): Promise<T> {
+  const runWithEdits = (edits: TemplateEdits): Promise<T> =>
+    work((changes) => runHelm({ ...changes, edits: [...(changes.edits ?? []), ...edits] }));
+  const initialEdits = listInitialTemplateEdits(inputs);
+  const [{ edits }, result] = await Promise.all([firstRun, runWithEdits(initialEdits)]);
+  return edits.length === initialEdits.length ? result : runWithEdits(edits);
+}
+
+async function renderOutput(inputs: HelmInputs, taintedInputs: readonly UnknownChartInput[], runHelm: HelmRunner): Promise<RenderedOutput> {
+  const run: HelmRunner = (changes) => runHelm({ ...changes, listsExtras: true });
+  const { chart, release, layers } = inputs;
+  const schemas = release.skipSchemaValidation ? [] : [...chart.files].filter(([name]) => isValuesSchemaFile(name));
+  const validatesSchema = schemas.length > 0 && layers.every((layer) => layer.unknown === undefined);
+  const notes: string[] = [];
+  if (schemas.length > 0 && !validatesSchema) notes.push("values.schema.json was not checked: some values are unknown");
+  else if (schemas.some(([, file]) => !makeOfflineSchema(file).isComplete))
+    notes.push("values.schema.json was not fully checked: the schemas that it refers to are not fetched");
+
+  const edits = listInitialTemplateEdits(inputs);
+  let result = await run({ edits, validatesSchema });
+  let errors: RenderedOutput["errors"] = [];
+  if ("stderr" in result && validatesSchema && isValuesSchemaFailure(result.stderr)) {
+    errors = parseValuesSchemaViolations(result.stderr, inputs);
+    if (errors.length === 0) notes.push("values.schema.json was not checked: Helm cannot use it offline");
+    const unvalidatedResult = await run({ edits });
+    const [firstError] = errors;
+    if ("stderr" in unvalidatedResult && firstError !== undefined) {
+      const { message, file, range } = firstError;
+      const problem = { code: "failed", message, file, range, nextStep: "Correct or remove the value" } as const;
+      throwRenderError(hasUnresolvedValues(inputs) ? problem : { ...problem, failure: {} });
+    }
+    result = unvalidatedResult;
+  }
+  if ("output" in result) return { ...result, edits, errors, notes, leftOut: [] };
+  if (result.notRunReason !== undefined) throw toHelmRenderError(result, inputs);
+
+  // Helm may have failed only because an input is unknown offline. Retry with fewer checks: if that works, the objects are checked and the
+  // failure is reported as a gap.
+  const demandsPassword = /password|secret|credential/i.test(result.stderr) && (release.operation ?? "upgrade") === "upgrade";
+  const installLikeEdits = [...edits, ...(demandsPassword ? disableUpgradeValidations(inputs) : [])];
+  const disabledCheckEdits = disableFailAndRequiredCalls(taintedInputs.flatMap(({ bodies }) => bodies));
+  const relaxedEdits = [...installLikeEdits, ...disabledCheckEdits];
+  const lookupStubEdits = stubLookups(taintedInputs);
+  const attempts = [
+    ...(installLikeEdits.length > edits.length ? [installLikeEdits] : []),
+    ...(disabledCheckEdits.length > 0 ? [relaxedEdits] : []),
+    ...(lookupStubEdits.length > 0 ? [[...relaxedEdits, ...lookupStubEdits]] : []),
+  ];
+  let lastFailure = result;
+  for (const attemptEdits of attempts) {
+    const retryResult = await run({ edits: attemptEdits });
+    if ("stderr" in retryResult) {
+      lastFailure = retryResult;
+      continue;
+    }
+    const reason =
+      attemptEdits === installLikeEdits ? "the upgrade may fail" : "the chart demands something that is only known at apply time";
+    const gap = createRenderGap(chart.declaredAt, `${reason}; ${explainHelmFailure(result.stderr, inputs).message}`);
+    const leftOut = [{ ...gap, kinds: [], ...(attemptEdits === installLikeEdits && { isUpgradeOnly: true as const }) }];
+    return { ...retryResult, edits: attemptEdits, errors, notes, leftOut };
+  }
+  return throwRenderError(judgeHelmFailure(result, lastFailure, inputs, taintedInputs));
+}
+
+/** One gap for each unknown input that may add or remove objects. */
+function listConditionalObjectGaps(
+  { chart, layers }: HelmInputs,
+  taintedInputs: readonly UnknownChartInput[],
+  objects: ReleaseManifest["objects"],
+): readonly RenderProblem[] {
+  const origins = objects.map(({ template, unknownInputs = [] }) => ({ ...findTemplate(chart, template), unknownInputs }));
+  const renderedScopes = new Set(origins.map(({ scope }) => scope));
+
+  /**
+   * Whether all of a template's conditional objects were rendered. If so, no gap is needed, since each object itself reports that the real
+   * apply may omit it.
+   */
+  function areAllObjectsRendered(
+    { name, conditionalObjectLines, allActions }: TaintedTemplateBody,
+    scope: ChartScope,
+    input: string,
+  ): boolean {
+    const renderedObjects = origins.filter(
+      (origin) =>
+        origin.name === name &&
+        origin.scope === scope &&
+        origin.unknownInputs.some((unknownInput) => unknownInput.name === input && unknownInput.decidesExistence),
+    );
+    const isCountable =
+      [...conditionalObjectLines].every(({ textWithActionsBlanked }) => textWithActionsBlanked.startsWith("kind:")) &&
+      !allActions().some(({ code }) => /\brange\b/.test(code));
+    return isCountable && renderedObjects.length === conditionalObjectLines.size;
+  }
+
+  const unreadValuesSources = layers.flatMap(({ unknown: values }) =>
+    values && values.paths === undefined ? describeValuesOrigin(values.unknown) : [],
+  );
+  return taintedInputs.flatMap(({ name, nextStep, bodies }) => {
+    if (unreadValuesSources.includes(name))
+      return createRenderGap(chart.declaredAt, `${name} are not read, and may change what the chart renders`, nextStep);
+    const conditionalTemplates = bodies.flatMap((body) => {
+      const { name: template, isTopLevel, conditionalObjectLines } = body;
+      const [line] = conditionalObjectLines;
+      if (!isTopLevel || line === undefined || !isManifestTemplate(template)) return [];
+      const scope = findChartScopesOfFile(chart, template).find(
+        (candidate) => (!candidate.canBeDisabledByValues || renderedScopes.has(candidate)) && !areAllObjectsRendered(body, candidate, name),
+      );
+      const file = chart.files.get(template);
+      return scope && file ? { template, line, scope, file } : [];
+    });
+    if (conditionalTemplates[0] === undefined) return [];
+    const { template, line, scope, file } = conditionalTemplates[0];
+    const location = scope.isReadOnly ? scope.declaredAt : { file: file.file, range: { start: line.start, end: line.end } };
+    const gap = createRenderGap(location, `objects may be left out: ${template.slice(scope.folder.length)} depends on ${name}`, nextStep);
+    const kinds = conditionalTemplates.flatMap((conditionalTemplate) =>
+      conditionalTemplate.line.textWithActionsBlanked.startsWith("kind:") ? listKinds(conditionalTemplate.file) : "",
+    );
+    return kinds.every((kind) => /^\w+$/.test(kind) && !kind.endsWith("List")) ? { ...gap, kinds } : gap;
+  });
+}
+
+/** Lists a template's kinds as written, template actions included. */
+function listKinds(template: ChartFile): readonly string[] {
+  return [...getChartFileText(template).matchAll(/^kind:(.*)/gm)].map(([, kind = ""]) => kind.trim());
+}
+
+function createRenderGap({ file, range }: FileRange, message: string, nextStep?: string): RenderProblem {
+  return { code: "helm", message, file, range, nextStep: nextStep ?? "Compare with helm upgrade --dry-run=server" };
+}
+
+/** Helm keeps the last of two equal keys, but a post-renderer that is built on kustomize refuses the whole output. */
+function throwIfDuplicateKey(objects: readonly HelmObject[], inputs: HelmInputs): void {
+  for (const { locatedValue, template } of objects) {
+    const [duplicate] = evaluateYaml(locatedValue.node).overriddenKeys;
+    if (duplicate === undefined) continue;
+    const found = findTemplate(inputs.chart, template);
+    const templateFile = found?.scope.isReadOnly ? undefined : found?.file;
+    const start = templateFile === undefined ? -1 : getChartFileText(templateFile).indexOf(`${duplicate.name}:`);
+    const { file, value } = createTemplateSourceLocator(inputs)(template).locateLine();
+    const range = start < 0 || file !== templateFile?.file ? value : { start, end: start + duplicate.name.length };
+    const message = `${template} renders the key ${duplicate.name} twice, which Flux's post-rendering refuses`;
+    const nextStep = "Remove one of the two from the template or from the values";
+    throw new RenderError("failed", message, { file, range }, { nextStep, failure: {} });
+  }
+}

@@ -1,0 +1,58 @@
+/** The types that the steps of rendering a chart share. */
+
+import type { Range } from "../../../../shared/manifest/model.ts";
+import type { HelmCapabilities } from "../../../io/cluster/ports.ts";
+import type { Chart } from "./chart.ts";
+import type { ChartFiles } from "./chartFiles.ts";
+import type { Release } from "./release.ts";
+import type { TextReplacement } from "./templateSyntax.ts";
+import type { ValuesLayer } from "./values.ts";
+
+/** Everything that decides Helm's output. */
+export interface HelmInputs {
+  readonly release: Release;
+  readonly chart: Chart;
+  /** The templates of the chart and its subcharts. */
+  readonly templates: ChartFiles;
+  readonly layers: readonly ValuesLayer[];
+  readonly capabilities: HelmCapabilities;
+  readonly lookups?: AnsweredLookups | undefined;
+}
+
+/** The edits that make `lookup` calls return their answers, and the actions in which no other `lookup` remains. */
+export interface AnsweredLookups {
+  readonly edits: TemplateEdits;
+  /** Each as `OFFSET TEMPLATE`. */
+  readonly actions: ReadonlySet<string>;
+  /** The first call that asks for an API version which the cluster does not serve. */
+  readonly unserved?: UnservedLookup | undefined;
+}
+
+export interface UnservedLookup extends Record<"apiVersion" | "kind" | "template", string> {
+  readonly range: Range;
+}
+
+/** Text replacements in a chart's templates. Each has the file's name within the chart, and offsets into the original text. */
+export type TemplateEdits = readonly (TextReplacement & { readonly name: string })[];
+
+/** The changes made to the temporary copy of the chart and its values for one run of Helm. */
+export interface HelmRunChanges {
+  readonly edits?: TemplateEdits;
+  /** Replacement contents for values files, keyed by the name of their layer. */
+  readonly values?: ReadonlyMap<string, string>;
+  /** Whether Helm checks the values against the charts' schemas. */
+  readonly validatesSchema?: boolean;
+  /** Whether Helm also prints `crds/` and hooks. They can be megabytes, so only the first run asks for them. */
+  readonly listsExtras?: boolean;
+}
+
+/** Helm's output, or its failure. `crds` holds the `crds/` files of the enabled charts, unless they are left in `output`. */
+export type HelmResult = { readonly output: string; readonly crds?: readonly string[] } | HelmFailure;
+
+export interface HelmFailure {
+  readonly stderr: string;
+  /** Why Helm did not start or did not finish. */
+  readonly notRunReason?: string;
+}
+
+export type HelmRunner = (changes: HelmRunChanges) => Promise<HelmResult>;

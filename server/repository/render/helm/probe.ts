@@ -1,0 +1,221 @@
+/**
+ * Runs Helm a second time to find the fields that the real apply may render differently. Random values differ between the two runs, and in
+ * the second run each template line that depends on an unknown input gets a marker comment.
+ */
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { isList, isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { randomInputName, type UnknownTemplateInput } from "../../../../shared/ownership/renderFacts.ts";
+import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
+import type { RenderedObject } from "../model.ts";
+import { findTemplate, isManifestTemplate } from "./chart.ts";
+import { getChartFileText } from "./chartFiles.ts";
+import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
+import { listTemplateActions } from "./templateSyntax.ts";
+import {
+  findBodiesValidatingLookups,
+  findValuesWithTemplateCode,
+  replaceLookupsWithFail,
+  type UnknownChartInput,
+} from "./unknownInputs.ts";
+import { unknownValuePlaceholder } from "./values.ts";
+import { type HelmObject, matchObjectsAcrossRuns, parseHelmOutput, readRestOfFieldLine } from "./yaml.ts";
+
+export type ObjectWithUnknownInputs = Pick<RenderedObject, "value" | "unknownInputs"> & Pick<HelmObject, "template">;
+
+const randomCallPattern = /(?<![\w.$])(?:rand[A-Z]\w+|gen[A-Z]\w+|uuidv4|htpasswd|bcrypt|encryptAES|shuffle)\b/;
+const markerCommentPattern = /[#+_]own(value|children)(\d+)/g;
+const identityPointers: ReadonlySet<string> = new Set(["/kind", "/metadata", "/metadata/name", "/metadata/namespace"]);
+
+/** The result of running Helm with marker comments. */
+export interface MarkerRunResult {
+  /** The unknown inputs that the chart reaches. A marker comment holds an index into this list. */
+  readonly taintedInputs: readonly UnknownChartInput[];
+  /** Undefined if no second run was needed, or if it failed. */
+  readonly output: string | undefined;
+  readonly areMarkersUsable: boolean;
+  readonly hasRandomValues: boolean;
+}
+
+/** Runs beside the first run of Helm, and waits for its `objects` only if they decide whether another run is needed. */
+export async function runHelmWithMarkers(
+  inputs: HelmInputs,
+  candidateInputs: readonly UnknownChartInput[],
+  run: HelmRunner,
+  objects: Promise<readonly HelmObject[]>,
+): Promise<MarkerRunResult> {
+  const taintedInputs = await dropUnreachedLookup(inputs, candidateInputs, run);
+  const isRandom = usesRandomValues(inputs);
+  const createMarkers = (isRendered: (template: string) => boolean): TemplateEdits => [
+    ...taintedInputs.flatMap(({ bodies }, index) =>
+      bodies
+        .filter(({ name, isTopLevel }) => !isTopLevel || isRendered(name))
+        .flatMap(({ name, taintedLines }) =>
+          [...taintedLines].map(([{ commentOffset }, extent]) => ({
+            name,
+            start: commentOffset,
+            end: commentOffset,
+            text: ` #own${extent}${index};`,
+          })),
+        ),
+    ),
+    ...markChartVersion(inputs, taintedInputs),
+  ];
+  const runWith = async (edits: TemplateEdits): Promise<string | undefined> => {
+    const result = await run({ edits });
+    return "output" in result ? result.output : undefined;
+  };
+
+  const earlyEdits = isRandom || createMarkers(() => false).length > 0 ? createMarkers(isManifestTemplate) : undefined;
+  const earlyOutput = earlyEdits && (await runWith(earlyEdits));
+  if (earlyOutput !== undefined) return { taintedInputs, hasRandomValues: isRandom, output: earlyOutput, areMarkersUsable: true };
+
+  const renderedTemplates = new Set((await objects).map(({ template }) => findTemplate(inputs.chart, template)?.name));
+  const edits = createMarkers((template) => renderedTemplates.has(template));
+  const markedOutput = edits.length > 0 && edits.length !== earlyEdits?.length ? await runWith(edits) : undefined;
+  const output = markedOutput ?? (isRandom ? await runWith([]) : undefined);
+  return { taintedInputs, hasRandomValues: isRandom, output, areMarkersUsable: edits.length === 0 || markedOutput !== undefined };
+}
+
+/** If a `lookup` would make whole objects unknown, spends one run of Helm to check whether the chart reaches it at all. */
+async function dropUnreachedLookup(
+  inputs: HelmInputs,
+  taintedInputs: readonly UnknownChartInput[],
+  run: HelmRunner,
+): Promise<readonly UnknownChartInput[]> {
+  const lookup = taintedInputs.find(({ kind }) => kind === "lookup");
+  const affectsObjects = lookup?.bodies.some(
+    (body) =>
+      body.isTopLevel && isManifestTemplate(body.name) && (body.conditionalObjectLines.size > 0 || body.topLevelTaintExtent === "value"),
+  );
+  const trapEdits = affectsObjects ? replaceLookupsWithFail(inputs) : undefined;
+  const isUnreached = trapEdits !== undefined && "output" in (await run({ edits: trapEdits }));
+  return isUnreached ? taintedInputs.filter((input) => input !== lookup) : taintedInputs;
+}
+
+/** Compares the objects with the probe's output, and returns each with its fields that depend on unknown inputs. */
+export function markUnknownFields(
+  objects: readonly HelmObject[],
+  probe: MarkerRunResult,
+  inputs: HelmInputs,
+): readonly ObjectWithUnknownInputs[] {
+  const { taintedInputs, output, areMarkersUsable, hasRandomValues } = probe;
+  const topLevelBodiesPerInput = taintedInputs.map(
+    ({ bodies }) => new Map(bodies.filter((body) => body.isTopLevel).map((body) => [body.name, body])),
+  );
+  const counterparts = output === undefined ? objects : matchObjectsAcrossRuns(objects, parseHelmOutput(output, objects).objects);
+  const hasUnknownValueKeys = inputs.layers.some((layer) => layer.unknown !== undefined && layer.unknown.paths === undefined);
+
+  const bodiesWithLookupChecks = findBodiesValidatingLookups(taintedInputs);
+
+  return objects.map((object, index) => {
+    const [counterpart, template] = [counterparts[index], findTemplate(inputs.chart, object.template)];
+    const bodiesPerInput = topLevelBodiesPerInput.map((bodies) => bodies.get(template?.name ?? ""));
+    const dependentFieldsPerInput = taintedInputs.map(({ name, kind }, inputIndex): InputDependentFields => {
+      const body = bodiesPerInput[inputIndex];
+      const isUntraced = body?.hasTaintedOutput === true && (!areMarkersUsable || counterpart === undefined);
+      const mayBeDisabled = kind === "values" && hasUnknownValueKeys && template?.scope.canBeDisabledByValues === true;
+      const isWholeObject = isUntraced || mayBeDisabled || body?.topLevelTaintExtent === "value";
+      return { name, fields: isWholeObject ? [""] : [], incomplete: body?.topLevelTaintExtent === "children" ? [""] : [] };
+    });
+    const randomValueFields: InputDependentFields = { name: randomInputName, fields: [], incomplete: [] };
+    const randomFields = hasRandomValues ? randomValueFields : undefined;
+    const value =
+      counterpart === undefined || counterpart === object
+        ? object.locatedValue.value
+        : compareWithMarkerRun(object.locatedValue.value, counterpart, dependentFieldsPerInput, randomFields);
+    const unknownInputs = [...dependentFieldsPerInput, randomValueFields]
+      .map((input, inputIndex): UnknownTemplateInput => {
+        const body = bodiesPerInput[inputIndex];
+        const kind = taintedInputs[inputIndex]?.kind;
+        const demandedKeys = body && bodiesWithLookupChecks.has(body) ? listSecretKeys(value, input.fields) : [];
+        return {
+          ...input,
+          ...(input.name === inputs.release.helm?.mismatch?.name && inputs.release.helm.mismatch),
+          ...(input.fields.some((field) => field === "" || identityPointers.has(field)) && { fields: [""], incomplete: [] }),
+          ...(input.fields.includes("/kind") && kind === "lookup" && { decidesExistence: true }),
+          ...((kind === "lookup" || kind === "time") && { isVolatile: true }),
+          ...(demandedKeys.length > 0 && { requiredSecretKeys: demandedKeys }),
+        };
+      })
+      .filter(({ fields, incomplete }) => fields.length + incomplete.length > 0);
+    return { value, template: object.template, ...(unknownInputs.length > 0 && { unknownInputs }) };
+  });
+}
+
+function listSecretKeys(object: Value, fields: readonly string[]): NonNullable<UnknownTemplateInput["requiredSecretKeys"]> {
+  if (stringAt(object, "kind") !== "Secret") return [];
+  return ["data", "stringData"].flatMap((section) =>
+    [...([valueAt(object, section)].find(isMap) ?? [])].flatMap(([key, value]) =>
+      fields.includes(appendToPointer(`/${section}`, key))
+        ? { key, isGenerated: value === unknownValuePlaceholder || value === btoa(unknownValuePlaceholder) }
+        : [],
+    ),
+  );
+}
+
+/**
+ * Appends a marker to the chart's version as SemVer build metadata, so that the fields that print the version are found like those with a
+ * marker comment.
+ */
+function markChartVersion({ chart }: HelmInputs, taintedInputs: readonly UnknownChartInput[]): TemplateEdits {
+  const index = taintedInputs.findIndex(({ kind }) => kind === "chartVersion");
+  const file = index < 0 ? undefined : chart.files.get("Chart.yaml");
+  const match = file && /^(version: *["']?[\w.-]+)(?:\+[\w.-]*)?/m.exec(getChartFileText(file));
+  return match
+    ? [{ name: "Chart.yaml", start: match.index, end: match.index + match[0].length, text: `${match[1]}+ownvalue${index}` }]
+    : [];
+}
+
+interface InputDependentFields extends UnknownTemplateInput {
+  readonly fields: string[];
+  readonly incomplete: string[];
+}
+
+/**
+ * Compares an object from the two runs and returns it with a placeholder for each random value. Adds fields with a marker comment to
+ * `dependentFieldsPerInput`, and other random fields to `randomValueFields`.
+ */
+function compareWithMarkerRun(
+  object: Value,
+  markerRunObject: HelmObject,
+  dependentFieldsPerInput: readonly InputDependentFields[],
+  randomValueFields: InputDependentFields | undefined,
+): Value {
+  function recordMarkers(text: string, pointer: string): boolean {
+    const matches = [...text.matchAll(markerCommentPattern)];
+    for (const [, extent, inputIndex] of matches)
+      dependentFieldsPerInput[Number(inputIndex)]?.[extent === "value" ? "fields" : "incomplete"].push(pointer);
+    return matches.length > 0;
+  }
+
+  function compareValue(value: Value, secondRunValue: LocatedValue | undefined, pointer: string): Value {
+    if (secondRunValue === undefined) return value;
+    const hasMarker = pointer !== "" && recordMarkers(readRestOfFieldLine(markerRunObject.text, secondRunValue), pointer);
+    if (isMap(value) && isMap(secondRunValue.value)) {
+      const fields = getFields(secondRunValue);
+      return new Map([...value].map(([key, child]) => [key, compareValue(child, fields.get(key), appendToPointer(pointer, key))]));
+    }
+    if (isList(value) && isList(secondRunValue.value)) {
+      const items = listItems(secondRunValue);
+      return value.map((item, index) => compareValue(item, items[index], `${pointer}/${index}`));
+    }
+    if (equalValues(value, secondRunValue.value) || recordMarkers(String(secondRunValue.value), pointer)) return value;
+    if (randomValueFields !== undefined) {
+      if (!hasMarker) randomValueFields.fields.push(pointer);
+      return unknownValuePlaceholder;
+    }
+    // The value differs because a marker comment went into a checksum or an encoding.
+    dependentFieldsPerInput[0]?.fields.push(pointer);
+    return value;
+  }
+  return compareValue(object, markerRunObject.locatedValue, "");
+}
+
+function usesRandomValues(inputs: HelmInputs): boolean {
+  const hasRandomCall = (text: string): boolean => randomCallPattern.test(text);
+  const isUsedInTemplates = [...inputs.templates.values()].some(
+    (file) => hasRandomCall(getChartFileText(file)) && listTemplateActions(file).some(({ code }) => hasRandomCall(code)),
+  );
+  return isUsedInTemplates || findValuesWithTemplateCode(inputs, hasRandomCall).length > 0;
+}

@@ -1,0 +1,118 @@
+/** A release is a chart with its name, namespace and values: the arguments of `helm upgrade --install`, as plain data. */
+
+import type { HelmCapabilities } from "../../../io/cluster/ports.ts";
+import type { DeployerObject } from "../../../io/files/index/gitOps.ts";
+import type { ResolvedProjectConfig } from "../../../io/files/projectConfig.ts";
+import type { RemoteSource } from "../../../io/remoteSources/model.ts";
+import type { LocatedValue } from "../locatedValues.ts";
+import type { ChartIdentity, FileRange } from "../model.ts";
+import type { HelmChoice } from "./helmVersion.ts";
+
+export interface Release {
+  /** The absolute path of the chart's folder or `.tgz`. With `remote`, its folder within that source: "" unless it is a Git repository. */
+  readonly chart: string;
+  readonly remote?: RemoteChart;
+  /** The sources of values, in the order of Helm's `--values` flags: later entries override earlier ones. */
+  readonly values: readonly ValuesSource[];
+  /** `--set` and similar flags, passed to Helm unchanged. They win over `values`. */
+  readonly flags: readonly string[];
+  /**
+   * Helm's `--reset-values`, `--reuse-values` or `--reset-then-reuse-values`. By default, the last release's values are reused only if the
+   * upgrade has no values.
+   */
+  readonly valuesPolicy?: "reset" | "reuse" | "reset-then-reuse";
+  readonly upgradeFlags?: UpgradeFlags;
+  readonly name: string;
+  readonly namespace: string;
+  /**
+   * The Helm command to simulate; by default `upgrade`, or `install` if the release is known not to exist. Argo CD and kustomize run
+   * `template`, where `.Release.IsInstall` is true and `lookup` finds nothing.
+   */
+  readonly operation?: "upgrade" | "install" | "template";
+  /** True if the objects in `crds/` are applied along with the templates. */
+  readonly includeCrds?: boolean;
+  /** What an upgrade does with `crds/`, as set by Flux's option. Helm itself skips them. */
+  readonly upgradesCrds?: "create" | "replace";
+  /** A first install leaves `crds/` out, as with `--skip-crds`. */
+  readonly skipsCrds?: boolean;
+  /** The hooks that a tool which only templates the chart takes from it: all, or those of an install or upgrade. */
+  readonly includeHooks?: boolean | "deploying";
+  /** The deployer passes the cluster's version without a vendor's suffix, and some of its versions also without the patch number. */
+  readonly hasUnknownKubePatch?: boolean;
+  /** The operations that run no hooks, as with `--no-hooks`. */
+  readonly skipsHooksOn?: readonly ("install" | "upgrade")[];
+  /** The output passes through a post-renderer that refuses duplicate keys, as Flux's always does. */
+  readonly refusesDuplicateKeys?: boolean;
+  readonly skipSchemaValidation?: boolean;
+  /** The chart's own values.yaml is ignored, as with Flux's `valuesFiles`. */
+  readonly replacesDefaults?: boolean;
+  /** Flux appends a digest or a revision to the chart's version, so `.Chart.Version` is unknown. */
+  readonly hasUnknownVersion?: boolean;
+  /** Set after rendering, by a deployer that upgrades only if this differs from the last release. */
+  readonly identity?: ChartIdentity;
+  /** Set by the renderer, if it is known which Helm the deployer has. */
+  readonly helm?: HelmChoice;
+  /** Overrides the cluster's capabilities. */
+  readonly capabilities?: HelmCapabilities;
+  /**
+   * For a release declared in `.field-ownership.yaml`, the settings that the file gives it. They may differ between releases of one chart.
+   */
+  readonly rules?: ResolvedProjectConfig;
+  /** The Flux or Argo CD object that declares the release. */
+  readonly deployer?: DeployerObject;
+}
+
+/** Whether a first install creates the missing CRDs of `crds/`. */
+export function installsCrds({ operation, skipsCrds }: Release): boolean {
+  return operation !== "template" && skipsCrds !== true;
+}
+
+/** The flags of `helm upgrade` that change how the rendered objects are applied. */
+export interface UpgradeFlags {
+  readonly takeOwnership?: boolean;
+  readonly createNamespace?: boolean;
+  readonly forceConflicts?: boolean;
+  /** Undefined for `--server-side=auto`, which keeps the method of the last release. */
+  readonly serverSide?: boolean | undefined;
+  /** The flags of the command line that some Helm refuses, such as "--force". */
+  readonly passed?: readonly string[];
+}
+
+export interface RemoteChart {
+  readonly source: RemoteSource;
+  /** The line that declares the chart's version, or else its name. Findings caused only by the chart's own content are reported here. */
+  readonly declaredAt: DeclarationLocation;
+}
+
+/** A location in one of the user's files. */
+export interface DeclarationLocation extends FileRange {
+  /** The whole text of the file. */
+  readonly text: string;
+}
+
+/** One source of a release's values. A string is the absolute path of a values file. */
+export type ValuesSource = string | ChartValuesFile | InlineValues | UnknownValues;
+
+/** A values file that comes with the chart. */
+interface ChartValuesFile {
+  /** Relative to the chart's folder. */
+  readonly inChart: string;
+  readonly optional?: boolean;
+}
+
+/** Values that are a part of another file, such as a HelmRelease. */
+export interface InlineValues {
+  readonly part: LocatedValue;
+  /** The whole text of the file that contains the values. */
+  readonly text: string;
+}
+
+/** Values that exist at apply time but are not read here. */
+export interface UnknownValues {
+  /** Where the values come from, as in "values from the Secret db". */
+  readonly unknown: string;
+  /** The key paths that these values set; absent if they may set any key. */
+  readonly paths?: readonly (readonly string[])[];
+  /** Advice to the user on how to make the values available to the check. */
+  readonly nextStep?: string;
+}

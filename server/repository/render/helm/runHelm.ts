@@ -1,0 +1,100 @@
+/**
+ * Runs `helm template` once. Invariant: Helm sees only temporary copies of the files that were read. It fetches nothing and contacts no
+ * cluster.
+ */
+
+import { groupBy } from "../../../../shared/fieldpath/collections.ts";
+import { findTool } from "../../../io/files/programs/findTool.ts";
+import { packTgzArchive } from "../../../io/remoteSources/archive.ts";
+import { describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
+import { createCapabilityFlags, hideUnservedApiVersions } from "./capabilities.ts";
+import { type Chart, findTemplate } from "./chart.ts";
+import { getChartFileText, packSubcharts } from "./chartFiles.ts";
+import { withHelmProgram } from "./helmVersion.ts";
+import { plansHooks } from "./hooks.ts";
+import type { HelmInputs, HelmResult, HelmRunChanges } from "./model.ts";
+import { stdinLayerName } from "./storedValues.ts";
+import { editTemplate } from "./templateSyntax.ts";
+import { isValuesSchemaFile, makeOfflineSchema } from "./valuesSchema.ts";
+
+/** Runs Helm and returns its output or its failure. The promise rejects only if the signal aborts. */
+export async function runHelm(inputs: HelmInputs, changes: HelmRunChanges, options: IsolationOptions): Promise<HelmResult> {
+  const { signal, maxMs } = options;
+  const tool = await findTool("helm", withHelmProgram(options, inputs.release.helm?.program));
+  if ("problem" in tool) return { stderr: "", notRunReason: tool.problem };
+  const args = createArguments(inputs, changes);
+  const stdinText = changes.values?.get(stdinLayerName) ?? inputs.layers.find(({ name }) => name === stdinLayerName)?.content;
+  const result = await withPrivateFolder(createHelmInputFiles(inputs, changes), (folder) =>
+    runIsolated(tool, args, folder, { ...options, input: stdinText }),
+  );
+  signal?.throwIfAborted();
+  if ("unusable" in result) return { stderr: "", notRunReason: result.unusable };
+  if (result.failureCode !== undefined) return { stderr: "", notRunReason: `helm ${describeProgramFailure(result.failureCode, maxMs)}` };
+  if (result.exitCode !== 0) return { stderr: result.stderr };
+  return inputs.release.includeCrds ? { output: result.output.toString("utf8") } : separateCrdFiles(result.output, inputs.chart);
+}
+
+function createArguments(inputs: HelmInputs, { validatesSchema, listsExtras }: HelmRunChanges): readonly string[] {
+  const { operation = "upgrade", includeCrds, includeHooks, namespace, flags, name } = inputs.release;
+  return [
+    "template",
+    ...(operation === "upgrade" ? ["--is-upgrade"] : []),
+    ...(includeCrds || listsExtras ? ["--include-crds"] : []),
+    ...(includeHooks || listsExtras || plansHooks(inputs.release) ? [] : ["--no-hooks"]),
+    ...(validatesSchema ? [] : ["--skip-schema-validation"]),
+    `--namespace=${namespace}`,
+    ...createCapabilityFlags(inputs),
+    ...inputs.layers.flatMap((layer) => (layer.name.startsWith("chart/") ? [] : `--values=${layer.name}`)),
+    ...flags,
+    ...["--", name, isPassedAsArchive(inputs) ? "./chart.tgz" : "./chart"],
+  ];
+}
+
+function createHelmInputFiles(
+  inputs: HelmInputs,
+  { edits = [], values, validatesSchema }: HelmRunChanges,
+): ReadonlyMap<string, string | Buffer> {
+  // Of overlapping edits the first wins, so an answered `lookup` is not replaced by a stub or a trap.
+  const editsByFile = groupBy([...(inputs.lookups?.edits ?? []), ...hideUnservedApiVersions(inputs), ...edits], ({ name }) => name);
+  const copies = new Map<string, string | Buffer>();
+  for (const [name, file] of inputs.chart.files) {
+    const fileEdits = editsByFile.get(name);
+    if (!isValuesSchemaFile(name))
+      copies.set(`chart/${name}`, fileEdits === undefined ? file.content : editTemplate(getChartFileText(file), fileEdits));
+    else if (validatesSchema) copies.set(`chart/${name}`, makeOfflineSchema(file).text);
+  }
+  for (const { name, content } of inputs.layers) if (name !== stdinLayerName) copies.set(name, values?.get(name) ?? content);
+  const files = [...packSubcharts(copies)];
+  if (!isPassedAsArchive(inputs)) return new Map(files);
+  const archive = packTgzArchive(new Map(files.filter(([name]) => name.startsWith("chart/"))));
+  return new Map([...files.filter(([name]) => !name.startsWith("chart/")), ["chart.tgz", archive]]);
+}
+
+/**
+ * Whether the chart is passed to Helm as one archive, which is much cheaper to write. A chart folder is passed as a folder, so that its
+ * .helmignore applies.
+ */
+function isPassedAsArchive({ release: { chart, remote } }: HelmInputs): boolean {
+  return remote?.source.kind === "chart" || chart.endsWith(".tgz");
+}
+
+const byteOrderMark = Buffer.from("\uFEFF");
+
+/**
+ * Splits off the `crds/` files, which Helm prints first and verbatim. They are taken from the output because only Helm knows which subcharts
+ * are enabled, and are not parsed because that can take seconds. Each is skipped by its byte length, since it may contain `# Source:`
+ * comments of its own.
+ */
+function separateCrdFiles(output: Buffer, chart: Chart): HelmResult {
+  const crds = new Set<string>();
+  let remainingOutput = output;
+  for (;;) {
+    const [header = "", printedName = ""] = /^---\n# Source: (.*)\n/.exec(remainingOutput.toString("utf8", 0, 4096)) ?? [];
+    const { name, scope, file } = findTemplate(chart, printedName.replaceAll("\\", "/")) ?? {};
+    if (file === undefined || !name?.startsWith(`${scope?.folder}crds/`))
+      return { output: remainingOutput.toString("utf8"), crds: [...crds] };
+    crds.add(getChartFileText(file));
+    const bomLength = file.content.subarray(0, byteOrderMark.length).equals(byteOrderMark) ? byteOrderMark.length : 0;
+    remainingOutput = remainingOutput.subarray(Buffer.byteLength(header) + file.content.length - bomLength + 1);
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * Adds the stored values that `helm upgrade` reuses from the last release. Counterpart in Go: `Upgrade.reuseValues`.
+ * Invariant: stored values may be secret, so they reach Helm through stdin, and no rendered field reveals one that was only in a Secret.
+ */
+
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
+import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { isList, isMap, listScalars, mergeValues, type Value } from "../../../../shared/fieldpath/value.ts";
+import { parseDocumentTrees } from "../../../../shared/manifest/documents.ts";
+import { hasSecretKind } from "../../../../shared/ownership/secrets.ts";
+import type { StoredRelease } from "../../../io/cluster/ports.ts";
+import type { Rendering } from "../model.ts";
+import type { RenderContext } from "../renderer.ts";
+import type { ObjectWithUnknownInputs } from "./probe.ts";
+import type { Release } from "./release.ts";
+import { findEffectiveChartValue, startsWithKeys, unknownValuePlaceholder, type ValuesLayer } from "./values.ts";
+import { parseChartYamlFile, parseHelmOutput } from "./yaml.ts";
+
+/** The name of the values layer that is passed on stdin, as in `--values=-`. */
+export const stdinLayerName = "-";
+
+/** Adds the stored values between the charts' defaults and the user's values, if the upgrade reuses them. */
+export async function addStoredValues(
+  release: Release,
+  layers: readonly ValuesLayer[],
+  readLastRelease: RenderContext["readLastRelease"],
+): Promise<{ readonly layers: readonly ValuesLayer[] } & Pick<Rendering, "storedValues" | "droppedValues">> {
+  const { valuesPolicy: policy, flags } = release;
+  const defaultLayers = layers.filter(({ name }) => name.startsWith("chart/"));
+  const userLayers = layers.slice(defaultLayers.length);
+  const isEmpty = (layer: ValuesLayer): boolean =>
+    !layer.unknown &&
+    layer.documents().every(({ value }) => isMap(value) && !value.size) &&
+    parseDocumentTrees(layer.content).error === undefined;
+  // Argo CD and kustomize have no release, and Flux resets its values.
+  if ((release.operation ?? "upgrade") !== "upgrade" || release.deployer !== undefined || policy === "reset") return { layers };
+
+  const lastRelease = await readLastRelease?.(release);
+  if (policy === undefined && (flags.length > 0 || !userLayers.every(isEmpty))) {
+    if (lastRelease?.values === undefined) return userLayers.every(isEmpty) ? { layers, storedValues: "discarded" } : { layers };
+    return { layers, droppedValues: listDroppedValues(lastRelease.values.supplied, release, layers) };
+  }
+  if (lastRelease?.values === undefined) {
+    // `null` is what "helm get values" prints for a release that has no values.
+    if (policy === undefined)
+      return userLayers.some(({ text }) => text.trim() === "null") ? { layers } : { layers, storedValues: "unread" };
+    const unknownValues = { unknown: "the last release", nextStep: "Read them with --read-release" };
+    return { layers: [...defaultLayers, { ...createLayer("stored.yaml", new Map()), unknown: unknownValues }, ...userLayers] };
+  }
+  const { supplied, chartDefaults } = lastRelease.values;
+  if (policy !== "reuse" && supplied.size === 0) return { layers };
+  const storedLayer = {
+    ...createLayer(stdinLayerName, policy === "reuse" ? mergeValues(chartDefaults, supplied) : supplied),
+    storedRelease: lastRelease,
+  };
+  // With --reuse-values, the last chart's values.yaml replaces that of the new one.
+  const keptDefaultLayers = defaultLayers.map((layer) =>
+    policy === "reuse" && layer.scope?.folder === "" ? createLayer(layer.name, new Map()) : layer,
+  );
+  return { layers: [...keptDefaultLayers, storedLayer, ...userLayers], storedValues: "read" };
+}
+
+function createLayer(name: string, values: Value): ValuesLayer {
+  const content = printJson(values);
+  const file = { file: "", content: Buffer.from(content) };
+  return { name, content, file: "", text: "", documents: () => parseChartYamlFile(file) };
+}
+
+/** Shorter values are not treated as secret, since they match other text by chance. */
+const minSecretLength = 4;
+/** The limit on the characters searched for stored values. Beyond it, every text that the last release did not show counts as secret. */
+const maxSearchedCharacters = 1_000_000_000;
+
+/**
+ * Replaces a rendered field with a placeholder if it would reveal a stored value that the last release had only in Secrets, or did not
+ * render at all. Map entries whose keys would reveal one become one placeholder entry, so that the object does not count as unchanged.
+ */
+export function maskSecretStoredValues(
+  objects: readonly ObjectWithUnknownInputs[],
+  layers: readonly ValuesLayer[],
+): readonly ObjectWithUnknownInputs[] {
+  const lastRelease = layers.find(({ storedRelease }) => storedRelease !== undefined)?.storedRelease;
+  if (lastRelease === undefined) return objects;
+  const lastObjects = parseHelmOutput(lastRelease.manifest).objects.map(({ locatedValue }) => locatedValue.value);
+  const publicValues = lastObjects.flatMap((object) => (hasSecretKind(object) ? [] : listScalarTexts(object)));
+  const revealsSecret = createRevealsSecretPredicate(lastRelease, publicValues);
+  const isSecretKey = createRevealsSecretPredicate(lastRelease, [...publicValues, ...lastObjects.flatMap(listNestedMapKeys)]);
+  return objects.map((object) => {
+    const hiddenPointers: string[] = [];
+    const incompletePointers: string[] = [];
+    function hideSecrets(value: Value, pointer: string): Value {
+      if (isMap(value)) {
+        const shownEntries = [...value].filter(([key]) => !isSecretKey(key));
+        const map = new Map(shownEntries.map(([key, child]) => [key, hideSecrets(child, appendToPointer(pointer, key))]));
+        if (map.size === value.size) return map;
+        incompletePointers.push(pointer);
+        hiddenPointers.push(appendToPointer(pointer, unknownValuePlaceholder));
+        return map.set(unknownValuePlaceholder, unknownValuePlaceholder);
+      }
+      if (isList(value)) return value.map((item, index) => hideSecrets(item, `${pointer}/${index}`));
+      if (!listScalarTexts(value).some(revealsSecret)) return value;
+      hiddenPointers.push(pointer);
+      return unknownValuePlaceholder;
+    }
+    const value = hasSecretKind(object.value) ? object.value : hideSecrets(object.value, "");
+    const input = { name: "a stored value that may be secret", fields: hiddenPointers, incomplete: incompletePointers };
+    return hiddenPointers.length === 0 ? object : { ...object, value, unknownInputs: [...(object.unknownInputs ?? []), input] };
+  });
+}
+
+/** `shownTexts`: what the last release shows to anyone who may read its objects. */
+function createRevealsSecretPredicate({ values }: StoredRelease, shownTexts: readonly string[]): (text: string) => boolean {
+  const publicTexts = new Set(shownTexts);
+  const joinedPublicTexts = [...publicTexts].join("\n");
+  // Also search for each value's lines, JSON escape and base64 form, since templates indent, quote and encode values.
+  const encodedForms = listScalarTexts(values?.supplied ?? null).flatMap((text) =>
+    text.length < minSecretLength ? [] : [...text.split("\n"), JSON.stringify(text).slice(1, -1), Buffer.from(text).toString("base64")],
+  );
+  const candidates = [...new Set(encodedForms.map((form) => form.trim()))].filter(
+    (form) => form.length >= minSecretLength && !publicTexts.has(form),
+  );
+  let searchedCharacters = 0;
+  const isOverLimit = (text: string): boolean => {
+    searchedCharacters += text.length;
+    return searchedCharacters > maxSearchedCharacters;
+  };
+  return (text) =>
+    !publicTexts.has(text) &&
+    candidates.some(
+      (candidate) =>
+        isOverLimit(text) || (text.includes(candidate) && (isOverLimit(joinedPublicTexts) || !joinedPublicTexts.includes(candidate))),
+    );
+}
+
+function listScalarTexts(value: Value): readonly string[] {
+  return listScalars(value).flatMap((scalar) => (typeof scalar === "boolean" ? [] : String(scalar)));
+}
+
+function listNestedMapKeys(value: Value): readonly string[] {
+  if (isMap(value)) return [...value].flatMap(([key, child]) => [key, ...listNestedMapKeys(child)]);
+  return isList(value) ? value.flatMap(listNestedMapKeys) : [];
+}
+
+/**
+ * Lists the stored values that an upgrade with other values discards, as dotted key paths and never with their values. A value that equals
+ * the chart's default is no loss.
+ */
+function listDroppedValues(storedValues: Value, { flags }: Release, layers: readonly ValuesLayer[]): readonly string[] {
+  const userLayers = layers.filter(({ name }) => !name.startsWith("chart/"));
+  const flagPaths = flags.flatMap(listKeyPathsOfFlag);
+
+  function visit(storedValue: Value, keys: readonly string[]): readonly (readonly string[])[] {
+    const givenValue = findEffectiveChartValue(userLayers, keys)?.locatedValue.value;
+    const isMerged = isMap(storedValue) && (givenValue === undefined || isMap(givenValue) || keys.length === 0);
+    if ((givenValue !== undefined && !isMerged) || flagPaths.some((flagPath) => startsWithKeys(keys, flagPath))) return [];
+    const newValue = findEffectiveChartValue(layers, keys)?.locatedValue.value;
+    const isPartlySet = flagPaths.some((flagPath) => startsWithKeys(flagPath, keys));
+    if (!isMerged) return isPartlySet || equalValues(newValue ?? null, storedValue) ? [] : [keys];
+    const droppedPaths = [...storedValue].flatMap(([key, child]) => visit(child, [...keys, key]));
+    // Below a key that neither the chart nor the user has, the keys are the release's own data.
+    return droppedPaths.length > 0 && keys.length > 0 && newValue === undefined && !isPartlySet ? [keys] : droppedPaths;
+  }
+  return visit(storedValues, []).map((keys) => keys.join("."));
+}
+
+/** The key paths that `--set` or one of its variants assigns. A path ends at its first list index. */
+function listKeyPathsOfFlag(flag: string): readonly (readonly string[])[] {
+  const argument = flag.slice(flag.indexOf("=") + 1);
+  // Helm 4 also takes a whole JSON object. It is not parsed, so it may set anything.
+  if (argument.trimStart().startsWith("{")) return [[]];
+  return (flag.startsWith("--set-literal") ? [argument] : argument.split(/(?<!\\),/)).flatMap((assignment) => {
+    const [dottedKeys = ""] = assignment.split(/[=[]/, 1);
+    return assignment.includes("=") ? [dottedKeys.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."))] : [];
+  });
+}

@@ -1,0 +1,264 @@
+/** The inputs that a chart gets at apply time and that an offline render lacks, each with the template lines that depend on it. */
+
+import { collectReachable, groupByEachKey, memoize } from "../../../../shared/fieldpath/collections.ts";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
+import { isMap } from "../../../../shared/fieldpath/value.ts";
+import { chartDigestInputName, kubePatchInputName } from "../../../../shared/ownership/renderFacts.ts";
+import { findChartScopesOfFile } from "./chart.ts";
+import { getChartFileText } from "./chartFiles.ts";
+import type { HelmInputs, TemplateEdits } from "./model.ts";
+import { analyzeTaint, type TaintedTemplateBody, type TemplateActionPredicate } from "./taint.ts";
+import { findValueReferences, listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
+import {
+  type ChartValueNode,
+  findEffectiveChartValue,
+  getChildValuesByKey,
+  getValueKeyPath,
+  listRootValues,
+  mayBeSetByFlag,
+  startsWithKeys,
+  toReleaseKeyPath,
+  unknownValuePlaceholder,
+} from "./values.ts";
+
+export interface UnknownChartInput {
+  readonly kind: "lookup" | "capabilities" | "time" | "chartVersion" | "values";
+  /** The input's description in messages, worded to follow "depends on". */
+  readonly name: string;
+  readonly nextStep?: string | undefined;
+  readonly bodies: readonly TaintedTemplateBody[];
+}
+
+export const lookupCallPattern: RegExp = /(?<![\w.$])lookup\b/g;
+const failCallPattern = /(?<![\w.$])fail\b/g;
+
+export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInput[] = memoize((inputs) => {
+  const { release, capabilities, layers, templates, chart } = inputs;
+  const taintedInputs: UnknownChartInput[] = [];
+
+  function createReadsValuesPredicate(test: (keys: readonly string[]) => boolean): TemplateActionPredicate {
+    return ({ code }, name) =>
+      findValueReferences(code).some((keys) => findChartScopesOfFile(chart, name).some((scope) => test(toReleaseKeyPath(scope, keys))));
+  }
+
+  const areValuesKnown = layers.every((layer) => layer.unknown === undefined);
+  const isConditionFalse: TemplateActionPredicate = (action, name) =>
+    areValuesKnown &&
+    findValuesRequiredTruthy(action).some(
+      (keys) =>
+        !mayBeSetByFlag(release, keys) &&
+        findChartScopesOfFile(chart, name).every(
+          (scope) => findEffectiveChartValue(layers, toReleaseKeyPath(scope, keys))?.locatedValue.value === false,
+        ),
+    );
+
+  function addInputIfUsed(pattern: RegExp, input: Omit<UnknownChartInput, "bodies">): void {
+    const matches = (text: string): boolean => text.search(pattern) >= 0;
+    const isUsedIn: TemplateActionPredicate = (action, name) =>
+      matches(action.code) && !(input.kind === "lookup" && inputs.lookups?.actions.has(`${action.start} ${name}`));
+    const templatedValuePaths = findValuesWithTemplateCode(inputs, matches);
+    const isUsed = [...templates].some(
+      ([name, file]) => matches(getChartFileText(file)) && listTemplateActions(file).some((action) => isUsedIn(action, name)),
+    );
+    if (!isUsed && templatedValuePaths.length === 0) return;
+    const readsTemplatedValue = createReadsValuesPredicate((keys) =>
+      templatedValuePaths.some((valuePath) => doKeyPathsOverlap(valuePath, keys)),
+    );
+    const isTaintSource: TemplateActionPredicate = (action, name) =>
+      isUsedIn(action, name) || (templatedValuePaths.length > 0 && readsTemplatedValue(action, name));
+    taintedInputs.push({ ...input, bodies: analyzeTaint(templates, isTaintSource, isConditionFalse) });
+  }
+
+  if (release.operation !== "template")
+    addInputIfUsed(lookupCallPattern, { kind: "lookup", name: "what the chart looks up in the cluster" });
+  if ((release.operation ?? "upgrade") === "upgrade")
+    addInputIfUsed(/\.Release\.Revision\b/, { kind: "time", name: "the release's revision" });
+  // No taint analysis is needed: probe.ts finds the dependent fields by rendering with a different chart version.
+  if (release.hasUnknownVersion) taintedInputs.push({ kind: "chartVersion", name: chartDigestInputName, bodies: [] });
+  addInputIfUsed(/(?<![\w.$])now\b/, { kind: "time", name: "the time of the apply" });
+  if (release.helm?.mismatch)
+    addInputIfUsed(/\.HelmVersion\b|\bto(?:Yaml|Json) \$?\.Chart(?![.\w])/, { kind: "capabilities", ...release.helm.mismatch });
+  if (capabilities.kubeVersion === undefined)
+    addInputIfUsed(/\.KubeVersion\b/, {
+      kind: "capabilities",
+      name: "the cluster's version",
+      nextStep: "Connect to the cluster, or pass --kube-version",
+    });
+  // A comparison of versions rarely depends on the patch number, so only an action that just prints the version counts.
+  else if (release.hasUnknownKubePatch)
+    addInputIfUsed(/(?:^|\{\{)[-\s]{0,9}\$?\.Capabilities\.KubeVersion(?:\.(?:Git)?Version)?(?: ?\| ?s?quote)?[-\s]{0,9}(?:$|\}\})/, {
+      kind: "capabilities",
+      name: kubePatchInputName,
+    });
+  if (capabilities.apiVersions === undefined)
+    addInputIfUsed(/\.APIVersions\b/, {
+      kind: "capabilities",
+      name: "the cluster's API versions",
+      nextStep: "Connect to the cluster, or pass --api-versions",
+    });
+
+  for (const [index, { unknown }] of layers.entries()) {
+    if (unknown === undefined) continue;
+    const isOverridden = (keys: readonly string[]): boolean =>
+      !isMap(findEffectiveChartValue(layers.slice(index + 1), keys)?.locatedValue.value ?? new Map());
+    const readsUnknownValue = createReadsValuesPredicate(
+      (keys) => (unknown.paths ?? [[]]).some((unknownPath) => doKeyPathsOverlap(unknownPath, keys)) && !isOverridden(keys),
+    );
+    // `tpl` renders a string as a template, which may read any value.
+    const isTaintSource: TemplateActionPredicate = (action, name) =>
+      readsUnknownValue(action, name) || (/\btpl\b/.test(action.code) && unknown.paths === undefined);
+    taintedInputs.push({
+      kind: "values",
+      name: describeValuesOrigin(unknown.unknown),
+      nextStep: unknown.nextStep,
+      bodies: analyzeTaint(templates, isTaintSource),
+    });
+  }
+  return taintedInputs;
+});
+
+/** The values that must be true for a condition to hold: its only operand, or those of an outermost `and`. */
+function findValuesRequiredTruthy({ code }: TemplateAction): readonly (readonly string[])[] {
+  const operands = /^\{\{-? *if (and [^|]*|\$?\.Values[.\w]+ *-?)\}\}$/.exec(code)?.[1] ?? "";
+  let depth = 0;
+  return operands
+    .replace(/\((\$?\.Values[.\w]+)\)/g, " $1 ")
+    .split(/([()])/)
+    .flatMap((segment) => {
+      depth += segment === "(" ? 1 : segment === ")" ? -1 : 0;
+      return depth === 0 ? findValueReferences(segment) : [];
+    });
+}
+
+export function describeValuesOrigin(origin: string): string {
+  return origin.startsWith("values ") ? origin : `values from ${origin}`;
+}
+
+function doKeyPathsOverlap(keys: readonly string[], otherKeys: readonly string[]): boolean {
+  return startsWithKeys(keys, otherKeys) || startsWithKeys(otherKeys, keys);
+}
+
+/** Finds the key paths of values that contain a matching template action. A chart may pass such values to `tpl`. */
+export function findValuesWithTemplateCode({ layers }: HelmInputs, matches: (text: string) => boolean): readonly (readonly string[])[] {
+  const hasAction = (text: string): boolean =>
+    text.split("{{").some((afterBraces, index) => index > 0 && matches(afterBraces.split("}}", 1)[0] ?? ""));
+  const visit = (value: ChartValueNode): readonly (readonly string[])[] => {
+    if (isMap(value.locatedValue.value)) return [...getChildValuesByKey(value).values()].flatMap(visit);
+    return hasAction(printJson(value.locatedValue.value)) ? [toReleaseKeyPath(value.layer.scope, getValueKeyPath(value))] : [];
+  };
+  return layers
+    .filter(({ content }) => hasAction(content))
+    .flatMap(listRootValues)
+    .flatMap(visit);
+}
+
+type ActionsInTemplate = { readonly name: string; readonly actions: Iterable<TemplateAction> };
+
+/** Edits that replace the matches of a global pattern in these actions. */
+export function replaceInActions(bodies: readonly ActionsInTemplate[], pattern: RegExp, text: string): TemplateEdits {
+  return bodies.flatMap(({ name, actions }) =>
+    [...actions].flatMap(({ start, code }) =>
+      [...code.matchAll(pattern)].map(({ index, 0: match }) => ({ name, start: start + index, end: start + index + match.length, text })),
+    ),
+  );
+}
+
+function listAllActions({ templates }: HelmInputs): readonly ActionsInTemplate[] {
+  return [...templates].map(([name, file]) => ({ name, actions: listTemplateActions(file) }));
+}
+
+/** Disables the `fail` and `required` calls among these actions. */
+export function disableFailAndRequiredCalls(bodies: readonly ActionsInTemplate[]): TemplateEdits {
+  return [
+    ...replaceInActions(bodies, failCallPattern, 'and ""'),
+    ...replaceInActions(bodies, /(?<![\w.$])required +(?:" *"|\([^()]{0,500}\)|\$\w+)/g, `default "${unknownValuePlaceholder}"`),
+  ];
+}
+
+/** Disables the `fail` and `required` calls next to a `lookup`, which fail only because `lookup` finds nothing offline. */
+export function disableLookupValidations(taintedInputs: readonly UnknownChartInput[]): TemplateEdits {
+  return listLookupTaintedBodies(taintedInputs).flatMap(disableLookupValidationsInBody);
+}
+
+export function listLookupTaintedBodies(taintedInputs: readonly UnknownChartInput[]): readonly TaintedTemplateBody[] {
+  return taintedInputs.find(({ kind }) => kind === "lookup")?.bodies ?? [];
+}
+
+function disableLookupValidationsInBody(body: TaintedTemplateBody): TemplateEdits {
+  if (![...body.actions].some(({ code }) => code.search(lookupCallPattern) >= 0)) return [];
+  // For an upgrade-only helper that only validates, disable this call rather than the helper itself, which must keep failing for its other
+  // callers.
+  const upgradeHelpers = [...body.includedTemplates].filter(({ allActions }) =>
+    allActions().some(({ code }) => code.includes(".IsUpgrade")),
+  );
+  const skippedHelperNames = new Set(upgradeHelpers.filter(isValidationOnlyTemplate).map(({ definedName }) => definedName));
+  const skippedIncludes = [...body.actions].filter(({ text }) =>
+    skippedHelperNames.has(/^\{\{-? *include "([^"]*)"/.exec(text)?.[1] ?? ""),
+  );
+  const printingHelpers = upgradeHelpers.filter((helper) => !isValidationOnlyTemplate(helper));
+  return [
+    ...skippedIncludes.flatMap((action) =>
+      replaceInActions([{ name: body.name, actions: [action] }], /\binclude\b/g, 'and ""').slice(0, 1),
+    ),
+    ...disableFailAndRequiredCalls([body, ...printingHelpers.map(({ name, allActions }) => ({ name, actions: allActions() }))]),
+  ];
+}
+
+function isValidationOnlyTemplate({ allActions, hasLiteralText }: TaintedTemplateBody): boolean {
+  return !hasLiteralText && allActions().every(({ hasOutput, code }) => !hasOutput || code.search(failCallPattern) >= 0);
+}
+
+/**
+ * Finds the templates that reach a `fail` or `required` call next to a `lookup`. The real upgrade runs those checks and may fail on them.
+ */
+export function findBodiesValidatingLookups(taintedInputs: readonly UnknownChartInput[]): ReadonlySet<TaintedTemplateBody> {
+  const bodies = listLookupTaintedBodies(taintedInputs);
+  const callersByBody = groupByEachKey(bodies, ({ includedTemplates }) => includedTemplates);
+  const checkingBodies = bodies.filter((body) => disableLookupValidationsInBody(body).length > 0);
+  return collectReachable(checkingBodies, (body) => callersByBody.get(body) ?? []);
+}
+
+/** Disables the `fail` and `required` calls that depend on `.Release.IsUpgrade` or `.Release.IsInstall`. */
+export function disableUpgradeValidations({ templates }: HelmInputs): TemplateEdits {
+  return disableFailAndRequiredCalls(analyzeTaint(templates, ({ code }) => /\.Release\.Is(?:Upgrade|Install)\b/.test(code)));
+}
+
+/** Disables all `fail` calls for traced runs, since a chart that validates its values would reject the sentinels. */
+export function disableFailCalls(inputs: HelmInputs): TemplateEdits {
+  return replaceInActions(listAllActions(inputs), failCallPattern, 'and ""');
+}
+
+/**
+ * Returns edits that make the render fail if it reaches a `lookup`. Undefined if the values contain a `lookup`, since that one cannot be
+ * edited.
+ */
+export function replaceLookupsWithFail(inputs: HelmInputs): TemplateEdits | undefined {
+  if (findValuesWithTemplateCode(inputs, (text) => text.search(lookupCallPattern) >= 0).length > 0) return undefined;
+  return replaceInActions(listAllActions(inputs), lookupCallPattern, "fail");
+}
+
+/** Makes `lookup` find a stub, for templates that read its result without testing it. */
+export function stubLookups(taintedInputs: readonly UnknownChartInput[]): TemplateEdits {
+  return listLookupTaintedBodies(taintedInputs).flatMap((body) =>
+    replaceInActions([body], lookupCallPattern, createLookupStub(body.actions)),
+  );
+}
+
+/**
+ * Builds a replacement for `lookup` that returns a stub object with every key that these actions mention. It uses `or`, which returns the
+ * stub and ignores the original arguments.
+ */
+function createLookupStub(actions: ReadonlySet<TemplateAction>): string {
+  const keys = new Set(
+    [...actions].flatMap(({ text }) => [...text.matchAll(/\.(\w+)|"([\w./-]{1,253})"/g)].map(([, field, key]) => field ?? key)),
+  );
+  const mapAllKeysTo = (value: string): Record<string, string> => Object.fromEntries([...keys].slice(0, 200).map((key) => [key, value]));
+  const stringStubs = mapAllKeysTo("unknown");
+  const stub = {
+    data: mapAllKeysTo(btoa("unknown")),
+    metadata: { ...stringStubs, labels: stringStubs, annotations: stringStubs },
+    spec: stringStubs,
+    status: stringStubs,
+  };
+  return `or (fromJson ${JSON.stringify(JSON.stringify(stub))})`;
+}

@@ -1,0 +1,109 @@
+/** Lets Helm validate values against values.schema.json without following the schema's references to other files or hosts. */
+import { memoize } from "../../../../shared/fieldpath/collections.ts";
+import { splitJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { locateKey } from "../locatedValues.ts";
+import type { Rendering } from "../model.ts";
+import type { ChartFile } from "./chartFiles.ts";
+import type { HelmInputs } from "./model.ts";
+import { findEffectiveChartValue } from "./values.ts";
+
+export interface OfflineSchema {
+  /** The schema without external references. It accepts every value that the original schema accepts. */
+  readonly text: string;
+  readonly isComplete: boolean;
+}
+
+/** Whether the file is a values.schema.json. The match is case-insensitive, as some file systems are. */
+export function isValuesSchemaFile(name: string): boolean {
+  return /(?:^|\/)values\.schema\.json$/i.test(name);
+}
+
+const builtInDraftPattern = /^https?:\/\/json-schema\.org\/(?:draft-0[467]\/|draft\/(?:2019-09|2020-12)\/)?schema#?$/;
+const referenceKeywords: ReadonlySet<string> = new Set(["$ref", "$dynamicRef", "$recursiveRef"]);
+/** Under these keywords, loosening a subschema can make the whole schema stricter, so removing a reference is not safe. */
+const nonMonotonicKeywords: ReadonlySet<string> = new Set([
+  "not",
+  "oneOf",
+  "if",
+  "maxContains",
+  "unevaluatedProperties",
+  "unevaluatedItems",
+]);
+
+export const makeOfflineSchema: (file: ChartFile) => OfflineSchema = memoize(({ content }) => {
+  let [isComplete, isMonotonic] = [true, true];
+  const sanitize = (key: string, value: unknown): unknown => {
+    if (nonMonotonicKeywords.has(key)) isMonotonic = false;
+    if (typeof value !== "string") return value;
+    const isExternal = (referenceKeywords.has(key) && !value.startsWith("#")) || (key === "$schema" && !builtInDraftPattern.test(value));
+    if (isExternal) isComplete = false;
+    // Remove `$id` and `id` too, since they change the base URL against which local references are resolved.
+    return isExternal || key === "$id" || key === "id" ? undefined : value;
+  };
+  try {
+    const text = JSON.stringify(JSON.parse(content.toString("utf8")), sanitize);
+    return { text: isComplete || isMonotonic ? text : "{}", isComplete };
+  } catch {
+    return { text: "{}", isComplete: false };
+  }
+});
+
+export function isValuesSchemaFailure(stderr: string): boolean {
+  return stderr.includes("values don't meet the specifications") || /^- at '/m.test(stderr);
+}
+
+/** Parses the schema violations that Helm printed, and locates each at the value in the user's files. */
+export function parseValuesSchemaViolations(stderr: string, { chart, layers }: HelmInputs): NonNullable<Rendering["errors"]> {
+  let subchartKeys: readonly string[] = [];
+  return stderr.split("\n").flatMap((line, lineIndex, lines) => {
+    if (/^[\w.-]+:$/.test(line)) subchartKeys = chart.scopes.find(({ valuesPath }) => `${valuesPath.at(-1)}:` === line)?.valuesPath ?? [];
+    // Before 3.18.5, Helm prints dotted paths.
+    const [, jsonPointer, dottedPath, problem] = /^- (?:at '([^']*)'|([^\s:]+)): (.*)$/.exec(findReasonLine(lines, lineIndex)) ?? [];
+    if (problem === undefined) return [];
+    const keysInChart = jsonPointer === undefined ? (dottedPath ?? "").split(".") : splitJsonPointer(jsonPointer);
+    const unexpectedKey = /^additional propert(?:y|ies) '?([^' ]+)/i.exec(problem)?.[1];
+    const keys = [
+      ...subchartKeys,
+      ...keysInChart.filter((key) => key !== "(root)"),
+      ...(unexpectedKey === undefined ? [] : [unexpectedKey]),
+    ];
+    const editableLayers = layers.filter(({ scope }) => scope?.isReadOnly !== true);
+    const nearestValue = keys.flatMap((_, index) => findEffectiveChartValue(editableLayers, keys.slice(0, index + 1)) ?? []).at(-1);
+    const { file, range } = nearestValue && !nearestValue.layer.storedRelease ? locateKey(nearestValue.locatedValue) : chart.declaredAt;
+    const subject = keys.length === 0 ? "the values" : keys.join(".");
+    return {
+      keys,
+      message: `values.schema.json rejects ${subject} (${unexpectedKey === undefined ? describeSchemaViolation(problem) : "no such value"})`,
+      file,
+      range,
+    };
+  });
+}
+
+/** Below a line such as "'oneOf' failed", Helm indents the reasons. The one about the deepest value is the most specific. */
+function findReasonLine(lines: readonly string[], index: number): string {
+  const line = lines[index] ?? "";
+  let end = index + 1;
+  while (line.startsWith("- at ") && /^ +- at '/.test(lines[end] ?? "")) end++;
+  const reasons = lines.slice(index + 1, end).flatMap((reason) => (/': (?:validation|'\w+') failed/.test(reason) ? [] : reason.trim()));
+  const measureDepth = (reason: string): number => (reason.split("'")[1] ?? "").split("/").length;
+  return reasons.sort((a, b) => measureDepth(b) - measureDepth(a))[0] ?? line;
+}
+
+/**
+ * Describes a schema violation without the offending value, which may be a password. Only messages that never quote the value are passed on
+ * unchanged.
+ */
+function describeSchemaViolation(problem: string): string {
+  if (/^(?:got \w+, want |missing propert|value must be |Invalid type\.|\S+ is required$|\S+ must be one of)/.test(problem))
+    return problem.slice(0, 200);
+  if (/^(?:false schema|'\w+' failed[, \w]*)$/.test(problem)) return problem === "false schema" ? "not allowed here" : problem;
+  const [, format] = / is not valid ([\w-]{1,30})(?::|$)/.exec(problem) ?? [];
+  if (format !== undefined) return `not a valid ${format}`;
+  const [, keyword, limit] = /^(\w+): got [^ ]+ want (.*)$/.exec(problem) ?? [];
+  return keyword !== undefined
+    ? `${keyword} is ${limit}`
+    : /does not match pattern/i.test(problem)
+      ? "does not match the pattern"
+      : "invalid value";
+}

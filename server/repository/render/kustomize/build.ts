@@ -1,0 +1,88 @@
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { maskSecretsInError } from "../maskError.ts";
+import { RenderError, type RenderedObject } from "../model.ts";
+import { throwRenderError } from "../refusals.ts";
+import type { RenderContext } from "../renderer.ts";
+import type { QueueBuild } from "./buildQueue.ts";
+import { explainCertainFailure } from "./certainFailures.ts";
+import { collectFieldsUsedInSelectors, createSanitizedTree, type KustomizeFiles } from "./copies.ts";
+import { restoreFileNames } from "./errorText.ts";
+import { containsOnlyCrds, renderCrdFiles } from "./inProcess.ts";
+import { type KustomizeLayer, listKustomizeLayers } from "./layerModel.ts";
+import { countMergeableObjects } from "./mergedTrees.ts";
+import { locateByOriginAnnotation, locateObjectsByKindAndName } from "./origins.ts";
+import type { KustomizeOutput, KustomizeRunOptions } from "./runKustomize.ts";
+import { listNonSecretObjectNames, listSecretTexts } from "./secretTexts.ts";
+import { createSentinels } from "./sentinels.ts";
+import { reuseOrBuild } from "./sharedOutputs.ts";
+import { attachFieldSources } from "./sources.ts";
+
+export interface KustomizeBuild {
+  /** Runs kustomize without sentinels. Rejects with `RenderError`, whose message names files relative to `repositoryRoot`. */
+  runWithoutSentinels(repositoryRoot: string): Promise<readonly Value[]>;
+  /**
+   * Finds where each object begins in the source files, without another run of kustomize. Undefined if the objects' names are ambiguous.
+   */
+  locateObjects(plainObjects: Promise<readonly Value[]>): Promise<readonly RenderedObject[] | undefined>;
+  /** Finds where each field is written, by building a copy with sentinels in parallel with the plain build. */
+  locateFields(plainObjects: Promise<readonly Value[]>): Promise<readonly RenderedObject[]>;
+}
+
+/** `digest` stands for all that the tree was read from, wherever its repository lies. */
+export function createKustomizeBuild(
+  root: KustomizeLayer,
+  queueBuild: QueueBuild,
+  options: KustomizeRunOptions & Pick<RenderContext, "sharedOutputs" | "trace">,
+  digest: string,
+): KustomizeBuild {
+  const layers = [...listKustomizeLayers(root)];
+  const crds = renderCrdFiles(root, options.trace === undefined);
+  const isOmittedFromCopy = crds === undefined ? (): boolean => false : containsOnlyCrds;
+  const objectCount = countMergeableObjects(layers, isOmittedFromCopy);
+
+  const build = (variant: string, copy: KustomizeFiles): Promise<KustomizeOutput> =>
+    reuseOrBuild(options.sharedOutputs, `${digest} ${variant}`, () => queueBuild(copy, objectCount, options));
+
+  async function runWithSentinels(addsSentinelKeys: boolean) {
+    const sentinels = createSentinels({ addsSentinelKeys, ...collectFieldsUsedInSelectors(layers) });
+    return { sentinels, ...(await build(`traced ${addsSentinelKeys}`, createSanitizedTree(root, isOmittedFromCopy, sentinels))) };
+  }
+
+  async function runWithOrigins() {
+    const copy = createSanitizedTree(root, isOmittedFromCopy, "origins");
+    return { findOriginal: copy.findOriginal, ...(await queueBuild(copy, undefined, options)) };
+  }
+
+  async function locateFields(plainObjects: Promise<readonly Value[]>): Promise<readonly RenderedObject[]> {
+    const [objects, firstAttempt] = await Promise.all([plainObjects, runWithSentinels(true)]);
+    // Some transformers reject the sentinel keys added to maps, so retry without them.
+    const tracedBuild = "objects" in firstAttempt ? firstAttempt : await runWithSentinels(false);
+    if ("objects" in tracedBuild) return attachFieldSources(objects, tracedBuild.objects, tracedBuild.sentinels, layers);
+    const annotated = await runWithOrigins();
+    return locateByOriginAnnotation(objects, "objects" in annotated ? annotated.objects : [], annotated.findOriginal, root);
+  }
+
+  return {
+    async runWithoutSentinels(repositoryRoot) {
+      const plainOutput = await build("plain", createSanitizedTree(root, isOmittedFromCopy));
+      if ("objects" in plainOutput) return plainOutput.objects;
+      // The plain copy concatenates files, so build the copy with origin annotations, which keeps them separate, to learn which file is
+      // broken.
+      const perFileOutput = /object\d+\.yaml/.test(plainOutput.problem) ? await runWithOrigins() : plainOutput;
+      if (root.isComponent && !plainOutput.isToolUnavailable)
+        throw new RenderError("failed", "no kustomization uses this component", root.file);
+      const { problem, shortProblem } = "problem" in perFileOutput ? perFileOutput : plainOutput;
+      const secrets = plainOutput.isToolUnavailable ? [] : listSecretTexts(layers);
+      const maskedError = maskSecretsInError(problem, secrets, listNonSecretObjectNames(layers));
+      const code = plainOutput.isToolUnavailable ? "kubectl" : "failed";
+      const message = restoreFileNames(maskedError, layers, repositoryRoot);
+      const { refusal } = new RenderError(code, message, root.file, { shortMessage: shortProblem });
+      return throwRenderError({ ...refusal, ...explainCertainFailure(maskedError, layers) });
+    },
+    async locateObjects(plainObjects) {
+      const matchedObjects = locateObjectsByKindAndName(await plainObjects, layers);
+      return matchedObjects && [...(crds ?? []), ...matchedObjects];
+    },
+    locateFields: async (plainObjects) => [...(crds ?? []), ...(await locateFields(plainObjects))],
+  };
+}

@@ -1,0 +1,114 @@
+/**
+ * Stands in for generator plugins, which are never run. The known ones only decrypt the files that they list. Of any other nothing is known,
+ * so the rest is built without it.
+ */
+import { isList, isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { type LocatedValue, locateValueOnly, parseInlineDocuments } from "../locatedValues.ts";
+import { RenderError, type RenderedObject, type RenderProblem } from "../model.ts";
+import { isInlinePatch, parseGeneratorFileEntry } from "./kustomizationFields.ts";
+import type { ReferencedFile } from "./layerModel.ts";
+import { listExternalReferences } from "./localPart.ts";
+
+/** Reads a file that a kustomization or its generator names. Throws `RenderError`. */
+type ReadInput = (name: string, role: "yaml" | "raw") => Promise<ReferencedFile>;
+
+/** Fails as kustomize does without plugins, if an entry of `generators`, `transformers` or `validators` configures one. */
+export async function refusePlugin(entry: LocatedValue, tool: string, readInput: ReadInput): Promise<void> {
+  const isPlugin = (config: Value): boolean => /^(?!builtin$)[\w./-]+$/.test(stringAt(config, "apiVersion") ?? "");
+  const plugin = (await readConfigs(entry, readInput))?.find(({ value }) => isPlugin(value))?.value;
+  const kind = stringAt(plugin, "kind");
+  if (plugin === undefined || kind === undefined) return;
+  const nextStep =
+    listEncryptedSources(plugin) === undefined
+      ? "Commit the plugin's output, and list that under resources"
+      : "List the encrypted files under resources or secretGenerator, and set spec.decryption in the Flux Kustomization";
+  const message = `${tool} runs no kustomize plugins, and ${kind.slice(0, 100)} is one`;
+  throw new RenderError("broken", message, locateValueOnly(entry), { nextStep, failure: {} });
+}
+
+async function readConfigs(entry: LocatedValue, readInput: ReadInput): Promise<readonly LocatedValue[] | undefined> {
+  if (isInlinePatch(entry.value)) return parseInlineDocuments(entry);
+  return (await readInput(String(entry.value), "yaml").catch(ignoreRenderError))?.documents;
+}
+
+function ignoreRenderError(error: unknown): undefined {
+  if (!(error instanceof RenderError)) throw error;
+}
+
+/** Returns, for an entry of `generators`, the files that can be built as resources in its place, and what is missing then. */
+export async function replaceGenerator(entry: LocatedValue, readInput: ReadInput): Promise<readonly (ReferencedFile | RenderProblem)[]> {
+  const describeUnknown = (name: string): RenderProblem => ({
+    code: "plugin",
+    message: `the generator ${name.slice(0, 100)} is a plugin, which is never run, so objects and deletions may be missing`,
+    ...locateValueOnly(entry),
+  });
+  const configs = await readConfigs(entry, readInput);
+  if (configs === undefined) return [describeUnknown(String(entry.value))];
+  const results: (ReferencedFile | RenderProblem)[] = [];
+  for (const { value: config } of configs) {
+    const sources = listEncryptedSources(config);
+    if (sources === undefined) results.push(describeUnknown(stringAt(config, "kind") ?? "without a kind"));
+    for (const { name, secret } of sources ?? []) {
+      const input = await readInput(name, secret === undefined ? "yaml" : "raw").catch(ignoreRenderError);
+      if (input === undefined) results.push(describeUnknown(`that reads ${name}`));
+      else if (!isEncrypted(input))
+        results.push(describePlainFile(name, stringAt(config, "kind") ?? "", entry), ...(secret === undefined ? [input] : []));
+      else if (secret === undefined && input.documents.every(({ value }) => canBuildEncrypted(value))) results.push(input);
+      else {
+        const message = `${secret === undefined ? name : `Secret ${secret}`} is encrypted with SOPS`;
+        const isSecret =
+          secret !== undefined || input.documents.every(({ value }) => /^(?:Secret$|ENC\[)/.test(stringAt(value, "kind") ?? ""));
+        results.push({ code: "encrypted", message, file: input.file, range: { start: 0, end: 0 }, ...(isSecret && { kinds: ["Secret"] }) });
+      }
+    }
+  }
+  return results;
+}
+
+/** SOPS always writes an encrypted checksum, in any format. In a manifest it lies below the key `sops`. */
+function isEncrypted({ text, documents }: ReferencedFile): boolean {
+  return text.includes("ENC[") && (documents.length === 0 || documents.some(({ value }) => isMap(valueAt(value, "sops"))));
+}
+
+/** The problem is reported at the generator, since a code frame of the file would show its secrets. */
+function describePlainFile(name: string, generatorKind: string, entry: LocatedValue): RenderProblem {
+  return {
+    code: "broken",
+    message: `${name} is not encrypted with SOPS, so ${generatorKind} cannot decrypt it`,
+    nextStep: "Encrypt it with sops --encrypt --in-place. If it was pushed, Git has its secrets as plain text: replace them",
+    failure: {},
+    ...locateValueOnly(entry),
+  };
+}
+
+/** The files that KSOPS or SopsSecretGenerator decrypts: manifests, or the data of `secret`. Undefined for any other generator. */
+function listEncryptedSources(config: Value): readonly { readonly name: string; readonly secret?: string }[] | undefined {
+  const listData = (generator: Value) =>
+    ["files", "binaryFiles", "envs"]
+      .flatMap((key) => stringsAt(generator, key))
+      .map((source) => ({ name: parseGeneratorFileEntry(source).path, secret: stringAt(generator, "metadata", "name") ?? "" }));
+  if (stringAt(config, "kind") === "SopsSecretGenerator") return listData(config);
+  if (stringAt(config, "kind") !== "ksops" || !isList(valueAt(config, "files") ?? [])) return undefined;
+  return [...stringsAt(config, "files").map((name) => ({ name })), ...listAt(config, "secretFrom").flatMap(listData)];
+}
+
+/** Whether the object's identity is readable, and kustomize neither hashes nor merges it, which it does only for a generator's output. */
+function canBuildEncrypted(object: Value): boolean {
+  const annotations = valueAt(object, "metadata", "annotations");
+  const identity = [["apiVersion"], ["kind"], ["metadata", "name"]].map((keys) => stringAt(object, ...keys) ?? "ENC[");
+  return (
+    isMap(valueAt(object, "sops")) &&
+    ![...identity, stringAt(object, "metadata", "namespace")].some((text) => text?.startsWith("ENC[")) &&
+    !(isMap(annotations) && [...annotations.keys()].some((key) => key.startsWith("kustomize.config.k8s.io/")))
+  );
+}
+
+/** Marks the references to objects that the build lacks as unknown, since kustomize gives a generated object a prefix or a hash. */
+export function markGeneratedReferences(objects: readonly RenderedObject[]): readonly RenderedObject[] {
+  const builtNames = new Set(objects.map(({ value }) => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`));
+  return objects.map((object) => {
+    const fields = listExternalReferences(object.value, builtNames).map(({ pointer }) => pointer);
+    const input = { name: "a generator plugin", fields, incomplete: [] };
+    return fields.length === 0 ? object : { ...object, unknownInputs: [...(object.unknownInputs ?? []), input] };
+  });
+}

@@ -1,0 +1,185 @@
+/** Renders `helmCharts` with our own Helm renderer; kustomize gets only the objects. Counterpart in Go: `HelmChartInflationGenerator`. */
+import path from "node:path";
+import { asMap, isMap, stringAt, stringsAt, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
+import { isWithin } from "../../../io/files/findFiles.ts";
+import { pathExists } from "../../../io/files/git/repository.ts";
+import type { Release, ValuesSource } from "../helm/release.ts";
+import type { ChartOptions } from "../helm/renderer.ts";
+import { assembleLocatedMap, getFields, type LocatedValue, listItems, locateValue, locateValueOnly } from "../locatedValues.ts";
+import type { FieldSource, RenderedObject, Rendering } from "../model.ts";
+import { readVersionField, throwRenderError, throwRenderErrorAt } from "../refusals.ts";
+import type { Renderer } from "../renderer.ts";
+import { createInMemoryManifestFile, type InMemoryManifestFile } from "./generatedFile.ts";
+import type { DeployerBuildOptions } from "./layerModel.ts";
+import { locateDeclaration } from "./sources.ts";
+
+/** One entry of `helmCharts`. */
+export interface HelmChartsEntry {
+  readonly entry: LocatedValue;
+  /** The text of the kustomization that contains the entry. */
+  readonly text: string;
+  /** The folder that holds local charts. */
+  readonly chartHome: string;
+  /** The root of the repository or fetched checkout that contains the kustomization. */
+  readonly top: string;
+  /** The `namespace` of the entry's kustomization, or of the nearest including kustomization that sets one. */
+  readonly namespace: string | undefined;
+  /** Returns the path of a values file, after checking that kustomize may read it. */
+  resolveValuesFile(name: LocatedValue): Promise<string>;
+}
+
+export interface ChartInflater {
+  hasInflated(): boolean;
+  /** Renders a chart into an in-memory file of objects for kustomize. Throws `RenderError`. */
+  inflate(entry: HelmChartsEntry): Promise<InMemoryManifestFile>;
+  /** Maps the built objects back to the charts' files, and adds what the charts left out. */
+  restoreChartSources(rendering: Rendering): Rendering;
+}
+
+/** Since kustomize 5.8, `namespace` leaves objects with this annotation alone. */
+const helmGeneratedAnnotation = "internal.config.kubernetes.io/helm-generated";
+const maxHelmCharts = 100;
+
+export function createChartInflater(
+  helm: Renderer<Release, ChartOptions>,
+  options: ChartOptions & { readonly overrides?: DeployerBuildOptions },
+): ChartInflater {
+  const { overrides, ...helmOptions } = options;
+  const restorers: ((builtRendering: Rendering) => Rendering)[] = [];
+  let chartCount = 0;
+  return {
+    hasInflated: () => restorers.length > 0,
+    async inflate(chart) {
+      const { entry, top } = chart;
+      if (overrides !== undefined && !overrides.inflatesCharts)
+        throwRenderErrorAt(entry, "its deployer does not support helmCharts", "Deploy the chart as a release of its own", "helm");
+      if (++chartCount > maxHelmCharts)
+        throwRenderErrorAt(entry, `it has more than ${maxHelmCharts} helmCharts`, "Check its bases one by one", "tooLarge");
+      const release = await toRelease(chart, overrides);
+      const rendering = await helm.render(release, { ...helmOptions, top });
+      if (rendering.refusal !== undefined) throwRenderError(rendering.refusal);
+      const isSkipped = ({ value }: RenderedObject): boolean =>
+        valueAt(entry.value, "skipTests") === true && /\btest\b/.test(stringAt(value, "metadata", "annotations", "helm.sh/hook") ?? "");
+      const chartEntry = { file: entry.text.file, value: entry.value };
+      const objects = rendering.objects
+        .filter((object) => !isSkipped(object))
+        .map((object) => ({
+          ...relocatePulledChartSources(object, release, entry),
+          chartEntry,
+          value: setHelmGeneratedAnnotation(object.value, true),
+        }));
+      const entryPosition = entry.text.getLineIndex().positionAt(locateValue(entry).value.start);
+      const generatedFile = createInMemoryManifestFile(`${entry.text.file}:${entryPosition.line + 1}:${entryPosition.column + 1}`, objects);
+      restorers.push((builtRendering) => restoreSourcesOfChart(builtRendering, rendering, generatedFile));
+      return generatedFile;
+    },
+    restoreChartSources: (builtRendering) => restorers.reduce((rendering, restore) => restore(rendering), builtRendering),
+  };
+}
+
+function restoreSourcesOfChart(builtRendering: Rendering, rendering: Rendering, generatedFile: InMemoryManifestFile): Rendering {
+  const { files, leftOut, errors, notes } = rendering;
+  return {
+    ...builtRendering,
+    objects: builtRendering.objects.map((object) =>
+      generatedFile.restoreOriginalSources({ ...object, value: setHelmGeneratedAnnotation(object.value, false) }),
+    ),
+    files: new Map([...builtRendering.files, ...files].filter(([file]) => file !== generatedFile.file)),
+    ...(leftOut && { leftOut: [...(builtRendering.leftOut ?? []), ...leftOut] }),
+    ...(errors && { errors: [...(builtRendering.errors ?? []), ...errors] }),
+    ...(notes && { notes: [...(builtRendering.notes ?? []), ...notes] }),
+  };
+}
+
+/**
+ * Converts a `helmCharts` entry to a release. `overrides` is set if a deployer runs the build. Hooks are then left out, since the deployer
+ * runs them itself.
+ */
+async function toRelease(chart: HelmChartsEntry, overrides: DeployerBuildOptions | undefined): Promise<Release> {
+  const { value } = chart.entry;
+  const [kubeVersion, apiVersions] = [stringAt(value, "kubeVersion"), stringsAt(value, "apiVersions")];
+  const name = stringAt(value, "releaseName") || stringAt(value, "nameTemplate") || "release-name";
+  if (name.includes("{{") || valueAt(value, "devel") === true)
+    throwRenderErrorAt(chart.entry, "nameTemplate and devel are not modelled", "Set releaseName and version", "helm");
+  return {
+    ...(await locateChart(chart)),
+    name,
+    namespace: stringAt(value, "namespace") || chart.namespace || "default",
+    values: await listValuesSources(chart),
+    flags: [],
+    operation: "template",
+    includeCrds: valueAt(value, "includeCRDs") === true,
+    includeHooks: overrides === undefined && valueAt(value, "skipHooks") !== true,
+    // Without a kubeVersion, the cluster's is used instead of the default of whichever Helm runs the real build.
+    ...(!overrides?.passesCapabilities && { capabilities: { apiVersions, ...(kubeVersion && { kubeVersion }) } }),
+  };
+}
+
+/**
+ * Locates an entry's chart: in `chartHome` if it is there, for example from an earlier pull by kustomize, and otherwise in its remote
+ * repository.
+ */
+async function locateChart({ entry, text, chartHome }: HelmChartsEntry): Promise<Pick<Release, "chart" | "remote">> {
+  const fields = getFields(entry);
+  const [chart = "", repository] = ["name", "repo"].map((key) => String(fields.get(key)?.value ?? ""));
+  const version = readVersionField(fields.get("version"));
+  const folder = path.join(chartHome, repository && version ? `${chart}-${version}` : "", chart);
+  if (await pathExists(path.join(folder, "Chart.yaml"))) return { chart: folder };
+  if (!repository)
+    throwRenderErrorAt(
+      entry,
+      `the chart ${chart} is not in ${path.basename(chartHome)}/ and has no repo`,
+      "Add repo, or correct helmGlobals.chartHome",
+      "helm",
+    );
+  const declaredAt = { ...locateValueOnly(fields.get("version") ?? fields.get("name") ?? entry), text };
+  return { chart: "", remote: { source: { kind: "chart", repository, chart, ...(version && { version }) }, declaredAt } };
+}
+
+async function listValuesSources({ entry, text, resolveValuesFile }: HelmChartsEntry): Promise<readonly ValuesSource[]> {
+  const fields = getFields(entry);
+  const [valuesFile, valuesInline, additionalFiles] = ["valuesFile", "valuesInline", "additionalValuesFiles"].map((key) => fields.get(key));
+  const mainValuesPaths = valuesFile?.value ? [await resolveValuesFile(valuesFile)] : [];
+  const additionalPaths = await Promise.all(listItems(additionalFiles).map(resolveValuesFile));
+  if (valuesInline === undefined || getFields(valuesInline).size === 0) return [...mainValuesPaths, ...additionalPaths];
+  const mergeMode = stringAt(entry.value, "valuesMerge");
+  if (mergeMode === "replace") return [{ part: valuesInline, text }, ...additionalPaths];
+  const inlineSource = { part: withoutNulls(valuesInline), text };
+  return mergeMode === "merge"
+    ? [inlineSource, mainValuesPaths[0] ?? { inChart: "values.yaml" }, ...additionalPaths]
+    : [...mainValuesPaths, inlineSource, ...additionalPaths];
+}
+
+/** Removes null values. kustomize drops them when it merges `valuesInline`, so they never unset a default of the chart. */
+function withoutNulls(locatedValue: LocatedValue): LocatedValue {
+  const fields = [...getFields(locatedValue)].filter(([, { value }]) => value !== null);
+  return isMap(locatedValue.value)
+    ? assembleLocatedMap(new Map(fields.map(([key, field]) => [key, withoutNulls(field)])), locatedValue)
+    : locatedValue;
+}
+
+/** Adds or removes the `helm-generated` annotation. Removal is needed because older versions of kustomize leave it on the object. */
+function setHelmGeneratedAnnotation(object: Value, isMarked: boolean): Value {
+  const metadata = valueAt(object, "metadata");
+  const oldAnnotations = asMap(valueAt(metadata, "annotations"));
+  if (!isMap(object) || !isMap(metadata) || oldAnnotations.has(helmGeneratedAnnotation) === isMarked) return object;
+  const annotations = withEntry(oldAnnotations, helmGeneratedAnnotation, isMarked ? "true" : undefined);
+  return withEntry(object, "metadata", withEntry(metadata, "annotations", annotations.size > 0 ? annotations : undefined));
+}
+
+/**
+ * kustomize keeps the charts that it pulls in `chartHome`. They are downloads, so no finding or fix may point into them.
+ * Relocates the fields that come only from a pulled chart to the `version` line of its `helmCharts` entry, as is done for a fetched chart.
+ */
+function relocatePulledChartSources(object: RenderedObject, { chart, remote }: Release, entry: LocatedValue): RenderedObject {
+  if (remote !== undefined || !stringAt(entry.value, "repo")) return object;
+  const fields = getFields(entry);
+  const declaration = locateDeclaration(locateValueOnly(fields.get("version") ?? fields.get("name") ?? entry));
+  const relocateSource = (source: FieldSource): FieldSource => {
+    const { chartValue, writtenBy = source } = source;
+    // Keep a source that counts as the user's values: the entry may name a file inside the chart as its values file.
+    if (!isWithin(source.file, chart) || chartValue?.isChartDefault === false) return source;
+    return { ...declaration, writtenBy, ...(chartValue && { chartValue }) };
+  };
+  return { ...object, sources: new Map([...object.sources].map(([field, source]) => [field, relocateSource(source)])) };
+}

@@ -1,0 +1,166 @@
+/** Reads the files that kustomizations reference: regular files of bounded size that the read policy allows. */
+
+import path from "node:path";
+import { getOrCompute, memoize } from "../../../../shared/fieldpath/collections.ts";
+import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { splitDocuments } from "../../../../shared/manifest/documents.ts";
+import type { MapNode } from "../../../../shared/yaml/node.ts";
+import { LRUCache } from "../../../io/caching/lruCache.ts";
+import { createSemaphore } from "../../../io/async/semaphore.ts";
+import { isWithin } from "../../../io/files/findFiles.ts";
+import { findReadRefusal } from "../../../io/files/readPolicy.ts";
+import { findStats, getErrorCode, readRegularFile, resolveRealPath } from "../../../io/files/regularFile.ts";
+import { decodeText } from "../../../io/files/textEncoding.ts";
+import {
+  type LocatedValue,
+  listFieldsAt,
+  listItems,
+  locateValueOnly,
+  locateWholeFile,
+  parseLocatedDocuments,
+  refuseLockedFile,
+} from "../locatedValues.ts";
+import { type CertainFailure, RenderError, type RenderProblem } from "../model.ts";
+import { throwRenderError, toReadProblem } from "../refusals.ts";
+import type { KustomizeReadOptions, ReferencedFile } from "./layerModel.ts";
+
+export interface KustomizeInputReader {
+  /** The texts of all files that were read. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** Reads a file. `referrer` is the kustomization entry that references it, where errors are reported. Throws `RenderError`. */
+  read(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<ReferencedFile>;
+  /** Adds a file that exists only in memory. */
+  addInMemoryFile(file: string, text: string): ReferencedFile;
+  /** Resolves symlinks in the path of a folder in the repository, since kustomize resolves `..` from the real location. */
+  resolveSymlinks(folder: string): Promise<string>;
+}
+
+const maxInputFiles = 10_000;
+export const maxInputBytes: number = 32 * 1024 * 1024;
+const maxExpandedValues = 1_000_000;
+
+/** Creates the reader for one build. `findFetchedRoot` returns the checkout that a fetched file must stay inside. */
+export async function createKustomizeInputReader(
+  { top, gitSource, open = new Map<string, string>() }: KustomizeReadOptions,
+  findFetchedRoot: (file: string) => string | undefined,
+): Promise<KustomizeInputReader> {
+  const realRepositoryRoot = await resolveRealPath(top).catch(() => top);
+  const texts = new Map<string, string>();
+  const readCache = new Map<string, Promise<ReferencedFile>>();
+  // Limits concurrent reads. Time spent waiting here does not count against the disk timeout.
+  const readSemaphore = createSemaphore(8);
+  let [totalBytes, totalValues] = [0, 0];
+
+  async function readInputFile(file: string, isYaml: boolean, referrer: LocatedValue | undefined): Promise<ReferencedFile> {
+    const unsavedText = open.get(file);
+    const scope = { root: findFetchedRoot(file) ?? top, gitSource };
+    const onReadError = (error: unknown): never => throwReadError(error, referrer, file);
+    const refusal = await findReadRefusal(file, scope).catch(onReadError);
+    if (refusal !== undefined) throwRenderError(toReadProblem(refusal, file, referrer));
+    const content = unsavedText === undefined ? await readRegularFile(file, maxInputBytes).catch(onReadError) : Buffer.from(unsavedText);
+    totalBytes += content.length;
+    if (totalBytes > maxInputBytes || readCache.size > maxInputFiles)
+      throwInputError("tooLarge", "the files of this kustomization are too many or too large", referrer ?? file);
+    const text = unsavedText ?? decodeText(content);
+    texts.set(file, text);
+    refuseLockedFile(file, text);
+    const documents = isYaml ? parseInput(file, text) : [];
+    for (const { value } of documents) totalValues += countExpandedYamlValues(value, maxExpandedValues - totalValues);
+    if (totalValues >= maxExpandedValues) throwInputError("tooLarge", "with its aliases this file is too large", file);
+    return { file, content, text, documents };
+  }
+
+  return {
+    texts,
+    read: (file, isYaml, referrer) =>
+      getOrCompute(readCache, `${isYaml} ${file}`, () => readSemaphore.run(() => readInputFile(file, isYaml, referrer))),
+    addInMemoryFile(file, text) {
+      texts.set(file, text);
+      return { file, content: Buffer.from(text), text, documents: parseLocatedDocuments(text, locateWholeFile(file, text)) };
+    },
+    async resolveSymlinks(folder) {
+      const realPath = isWithin(folder, top) ? await resolveRealPath(folder).catch(() => undefined) : undefined;
+      return realPath !== undefined && isWithin(realPath, realRepositoryRoot)
+        ? path.join(top, path.relative(realRepositoryRoot, realPath))
+        : folder;
+    },
+  };
+}
+
+const minSharedLength = 32 * 1024;
+interface SharedParse {
+  readonly text: string;
+  readonly documents: readonly LocatedValue[];
+}
+
+/** The parses of large files, for as long as a rendering holds a document. Every cluster of a repository builds the same bundles of CRDs. */
+const sharedParses = new LRUCache<string, WeakRef<SharedParse>>({ max: 256 });
+const parseByDocument = new WeakMap<LocatedValue, SharedParse>();
+
+function parseInput(file: string, text: string): readonly LocatedValue[] {
+  const earlier = sharedParses.get(file)?.deref();
+  if (earlier?.text === text) return earlier.documents;
+  const parse = { text, documents: parseLocatedDocuments(text, locateWholeFile(file, text)) };
+  if (text.length < minSharedLength) return parse.documents;
+  for (const document of parse.documents) parseByDocument.set(document, parse);
+  sharedParses.set(file, new WeakRef(parse));
+  return parse.documents;
+}
+
+/**
+ * Drops the syntax trees of the schemas of a CRD in a large file, which take five times the memory of their values. The document is parsed
+ * again if a field in them has to be located.
+ */
+export function releaseSchemaTrees(document: LocatedValue): void {
+  const text = parseByDocument.get(document)?.text;
+  if (text === undefined) return;
+  const { file, range } = locateValueOnly(document);
+  const reparse = memoize(({ node: root }: LocatedValue) => {
+    const source = splitDocuments(text).findLast(({ start }) => start <= range.start)?.text ?? "";
+    const documents = parseLocatedDocuments(source, locateWholeFile(file, source));
+    return documents.filter(({ node }) => node.start === root.start).flatMap(listSchemaNodes);
+  });
+  for (const [index, node] of listSchemaNodes(document).entries())
+    Object.defineProperty(node, "entries", { get: () => reparse(document)[index]?.entries });
+}
+
+function listSchemaNodes(crd: LocatedValue): readonly MapNode[] {
+  const schemas = listItems(listFieldsAt(crd, "spec").get("versions")).map((version) =>
+    listFieldsAt(version, "schema").get("openAPIV3Schema"),
+  );
+  return schemas.flatMap((schema) => (schema?.node.kind === "map" ? schema.node : []));
+}
+
+/** `at` is the entry at which the error is reported, or else a file. */
+export function throwInputError(code: RenderProblem["code"], reason: string, at: LocatedValue | string, failure?: CertainFailure): never {
+  const nextStep = failure?.missingPath && "Restore it, or correct the entry";
+  throw new RenderError(code, reason, typeof at === "string" ? at : locateValueOnly(at), { nextStep, failure });
+}
+
+export function throwReadError(error: unknown, referrer: LocatedValue | undefined, file: string): never {
+  const failure = isMissingFileError(error) ? { missingPath: file } : undefined;
+  throwInputError("broken", `${path.basename(file)} ${describeReadError(error)}`, referrer ?? file, failure);
+}
+
+function isMissingFileError(error: unknown): boolean {
+  return ["ENOENT", "ENOTDIR"].includes(getErrorCode(error));
+}
+
+/** Describes a read error, as a phrase that follows the file name. */
+export function describeReadError(error: unknown): string {
+  const code = getErrorCode(error);
+  if (isMissingFileError(error)) return "is not there";
+  return code === "EFBIG" ? "is too large" : `cannot be read (${code})`;
+}
+
+export async function isFile(file: string): Promise<boolean> {
+  return (await findStats(file))?.isDirectory() === false;
+}
+
+/** Counts values with aliases expanded, stopping at `limit`. */
+export function countExpandedYamlValues(value: Value, limit: number): number {
+  let count = 1;
+  if (isMap(value) || isList(value))
+    for (const item of value.values()) if (count < limit) count += countExpandedYamlValues(item, limit - count);
+  return count;
+}

@@ -1,0 +1,111 @@
+/**
+ * Merges the copies of several kustomizations into one, so that one run of kustomize builds them all. Starting kustomize and loading its
+ * schemas costs ten times as much as building a usual application.
+ *
+ * Invariant: each member gets the objects, in the order, that a run of its own gives. After a member is built, a last transformer
+ * prefixes its namespaces with its number. What kustomize still does at the top (name hashes, name references, sorting) works within one
+ * namespace and ignores the namespace's name. `countMergeableObjects` excludes whatever reaches across namespaces.
+ */
+
+import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
+import { isMap, someString, stringAt, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
+import type { LocatedValue } from "../locatedValues.ts";
+import type { KustomizeFiles } from "./copies.ts";
+import { isClusterScoped } from "./inProcess.ts";
+import { isSafeText } from "./knownShapes.ts";
+import { isLayer, type KustomizeLayer, listEntries, type ReferencedFile } from "./layerModel.ts";
+
+const marker = "ownmember";
+const markedNamespace = new RegExp(`^${marker}(\\d+)-(.*)$`, "s");
+
+/** The fields that count only at the top of a build, or affect all of it. */
+const buildWideFields: readonly string[] = ["sortOptions", "buildMetadata", "openapi", "vars", "configurations", "crds"];
+
+/** How many objects a tree has, or undefined if it needs a run of its own. `layers` begins with the root. */
+export function countMergeableObjects(
+  layers: readonly KustomizeLayer[],
+  isOmittedFromCopy: (documents: ReferencedFile["documents"]) => boolean,
+): number | undefined {
+  const objects = layers
+    .flatMap(({ resources }) => resources)
+    .flatMap((resource) => (isLayer(resource) || isOmittedFromCopy(resource.documents) ? [] : resource.documents))
+    .map(({ value }) => value);
+  const hasPlainNamespace = (object: Value): boolean =>
+    valueAt(object, "metadata", "namespace") === undefined || Boolean(stringAt(object, "metadata", "namespace"));
+  if (layers[0]?.isComponent || !layers.every(isMergeableLayer)) return undefined;
+  if (!objects.every((object) => staysInNamespace(object) && hasPlainNamespace(object))) return undefined;
+  return objects.length + layers.flatMap(({ fields }) => listEntries(fields, "configMapGenerator", "secretGenerator")).length;
+}
+
+/** A patch could set an empty namespace, which looks like none once it has the prefix. */
+function isMergeableLayer({ fields, inputs }: KustomizeLayer): boolean {
+  const patchTexts = [
+    ...["patches", "patchesJson6902", "replacements"].map((name) => printJson(fields.get(name)?.value ?? null)),
+    ...[...inputs.values()].flatMap(({ documents, text }) => (documents.some(isPatchList) ? text : [])),
+  ];
+  return !buildWideFields.some((name) => fields.has(name)) && !patchTexts.some((text) => /metadata[./]namespace/.test(text));
+}
+
+function isPatchList({ value }: LocatedValue): boolean {
+  return stringAt(value, "kind") === undefined;
+}
+
+/** Whether an object can neither name objects of another namespace nor be named by them. A local object would do so unseen. */
+function staysInNamespace(object: Value): boolean {
+  return (
+    !isClusterScoped(object) &&
+    !/(?:Binding|List|WebhookConfiguration|^Node|^Namespace)$/.test(stringAt(object, "kind") ?? "List") &&
+    valueAt(object, "metadata", "annotations", "config.kubernetes.io/local-config") === undefined
+  );
+}
+
+export function mergeTrees(members: readonly KustomizeFiles[]): KustomizeFiles {
+  const files = new Map<string, string | Buffer>();
+  const folders = members.map((member, index) => {
+    const folder = `${marker}${index}`;
+    const transformer = {
+      apiVersion: "builtin",
+      kind: "PrefixTransformer",
+      metadata: { name: marker },
+      prefix: `${folder}-`,
+      fieldSpecs: [{ path: "metadata/namespace", create: true }],
+    };
+    files.set(`${folder}/kustomization.yaml`, JSON.stringify({ resources: [member.folder], transformers: [JSON.stringify(transformer)] }));
+    for (const [name, content] of member.files) files.set(`${folder}/${name}`, content);
+    return folder;
+  });
+  return { folder: ".", files: files.set("kustomization.yaml", JSON.stringify({ resources: folders })) };
+}
+
+/** The index of the member that an error of kustomize names. */
+export function findFailingMember(stderr: string): number | undefined {
+  const [, index] = new RegExp(`${marker}(\\d+)`).exec(stderr) ?? [];
+  return index === undefined ? undefined : Number(index);
+}
+
+/** Splits the output of a merged build by member. A member whose result may differ from that of its own run is left out. */
+export function splitObjects(objects: readonly Value[]): ReadonlyMap<number, readonly Value[]> {
+  const objectsByMember = new Map<number, Value[]>();
+  for (const object of objects) {
+    const metadata = valueAt(object, "metadata");
+    const [, member, namespace = ""] = markedNamespace.exec(stringAt(metadata, "namespace") ?? "") ?? [];
+    // A patch has changed a kind, so the members may have seen each other.
+    if (member === undefined || !isMap(object) || !isMap(metadata) || !staysInNamespace(object)) return new Map();
+    const restoredMetadata = withEntry(metadata, "namespace", namespace || undefined);
+    getOrCompute(objectsByMember, Number(member), (): Value[] => []).push(new Map(object).set("metadata", restoredMetadata));
+  }
+  return new Map([...objectsByMember].filter(([, memberObjects]) => isUnaffectedByPrefix(memberObjects)));
+}
+
+function isUnaffectedByPrefix(objects: readonly Value[]): boolean {
+  const namespaces = new Set(objects.map((object) => stringAt(object, "metadata", "namespace")));
+  return (
+    // kustomize takes no namespace for `default`, but only without the prefix.
+    !(namespaces.has(undefined) && namespaces.has("default")) &&
+    // The prefix turns any scalar into a string, and an unusual first character sorts differently.
+    [...namespaces].every((namespace) => namespace === undefined || (/^[a-z$]/.test(namespace) && isSafeText(namespace))) &&
+    // A YAML alias of the namespace would have the prefix too.
+    !someString(objects, (text) => text.includes(marker))
+  );
+}

@@ -1,0 +1,148 @@
+/**
+ * Renders a kustomization into objects, with the source location of each field.
+ * Invariants: kustomize sees only sanitized copies, never the user's folder; it runs only in trusted workspaces, and only if
+ * in-process rendering is not enough.
+ */
+
+import { createHash } from "node:crypto";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { createLatestResultCache } from "../../../io/caching/lruCache.ts";
+import { formatKindAndName } from "../../../io/files/index/indexedFile.ts";
+import { createChartRenderer } from "../helm/renderer.ts";
+import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../model.ts";
+import { addRenderOmissions, throwRenderError, toRenderProblem, withoutCertainty } from "../refusals.ts";
+import type { RenderContext, Renderer } from "../renderer.ts";
+import type { IsolationOptions } from "../runIsolated.ts";
+import { createKustomizeBuild } from "./build.ts";
+import { createBuildQueue } from "./buildQueue.ts";
+import { markGeneratedReferences } from "./generators.ts";
+import { createChartInflater } from "./helmCharts.ts";
+import { renderWithoutKustomize } from "./inProcess.ts";
+import { type KustomizeLayer, type KustomizeReadOptions, listKustomizeLayers } from "./layerModel.ts";
+import { type ExternalInputs, type KustomizationTree, readKustomizationTree } from "./layers.ts";
+import { extractTreeWithoutRemotes, listExternalReferences } from "./localPart.ts";
+import { createRemoteResourceResolver } from "./remoteEntries.ts";
+import { mapFieldSourcesAsWritten } from "./sources.ts";
+
+export interface KustomizeRenderOptions extends KustomizeReadOptions, RenderContext, Omit<IsolationOptions, "signal"> {
+  /** Distinguishes cached builds of the same folder that use different overrides. */
+  readonly cacheKey?: string;
+  /** Whether the workspace is trusted. No program is run until it is. */
+  readonly trusted: boolean;
+}
+
+/** Creates the kustomize renderer. The source that it renders is the path of a kustomization's folder. */
+export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptions> {
+  const getPlainBuild = createLatestResultCache<readonly Value[]>();
+  const getLocatedBuild = createLatestResultCache<readonly RenderedObject[]>();
+  const helm = createChartRenderer();
+  const queueBuild = createBuildQueue();
+
+  async function renderTree(folder: string, options: KustomizeRenderOptions, external: ExternalInputs): Promise<Rendering> {
+    const tree = await readKustomizationTree(folder, options, external);
+    const [firstGap] = tree.generatorGaps;
+    if (firstGap === undefined) return buildTree(folder, options, tree);
+    // The build may fail only because a patch or replacement misses a generated object.
+    const rendering = await buildTree(folder, options, tree).catch((error: unknown) => {
+      if (error instanceof RenderError && error.refusal.code === "failed") throwRenderError(firstGap);
+      throw error;
+    });
+    return addRenderOmissions({ ...rendering, objects: markGeneratedReferences(rendering.objects) }, tree.generatorGaps);
+  }
+
+  async function buildTree(
+    folder: string,
+    options: KustomizeRenderOptions,
+    { root, files, leftOut }: KustomizationTree,
+  ): Promise<Rendering> {
+    const toRendering = (objects: readonly RenderedObject[], extraGaps: readonly RenderProblem[] = []): Rendering => ({
+      objects,
+      files,
+      // Gaps caused by a missing remote base inherit its next step, since fetching the base resolves them too.
+      ...(leftOut && {
+        leftOut: [leftOut.refusal, ...extraGaps.map((gap) => ({ ...leftOut.refusal, ...gap, code: leftOut.refusal.code }))],
+      }),
+    });
+    const inProcessObjects = renderWithoutKustomize(root, options.trace === undefined);
+    const treeWithoutRemotes = leftOut === undefined || inProcessObjects !== undefined ? undefined : extractTreeWithoutRemotes(root);
+    if (leftOut !== undefined && (inProcessObjects ?? []).length === 0 && treeWithoutRemotes === undefined) throw leftOut;
+    if (inProcessObjects !== undefined) return toRendering(inProcessObjects);
+    if (!options.trusted)
+      throw new RenderError("kubectl", "this kustomization needs kubectl, which runs in trusted workspaces only", root.file);
+    const rootToBuild = treeWithoutRemotes?.root ?? root;
+    // Units that build a folder without deployer edits share one cached build.
+    const buildKey = root.isEditedByDeployer ? `${folder}\n${options.cacheKey}` : folder;
+    const { trace = "fields", top } = options;
+    const digest = hashBuildInputs([...listKustomizeLayers(root)], files, top);
+    const buildAndLocate = (depth: typeof trace): Promise<readonly RenderedObject[]> =>
+      getLocatedBuild(`${buildKey}\n${depth}`, digest, async () => {
+        const build = createKustomizeBuild(rootToBuild, queueBuild, options, digest);
+        const plainObjects = getPlainBuild(buildKey, digest, () => build.runWithoutSentinels(top));
+        return depth === "fields"
+          ? build.locateFields(plainObjects)
+          : ((await build.locateObjects(plainObjects)) ?? buildAndLocate("fields"));
+      });
+    const objectsPromise = buildAndLocate(trace);
+    if (treeWithoutRemotes === undefined) return toRendering(await objectsPromise);
+    const objects = await objectsPromise.catch((error: unknown) => {
+      throw error instanceof RenderError && error.refusal.code === "failed" ? leftOut : error;
+    });
+    // The built names, since references have the same prefixes and hashes.
+    const localNames = new Set(objects.map(({ value }) => formatKindAndName(value)));
+    const gaps = objects.map((object) => explainRemoteDependency(object, localNames));
+    const certainObjects = objects.filter((_, index) => gaps[index] === undefined);
+    if (certainObjects.length === 0) throw leftOut;
+    return toRendering(certainObjects, [...treeWithoutRemotes.leftOut, ...gaps.filter((gap) => gap !== undefined)]);
+  }
+
+  return {
+    async render(folder, options) {
+      const [remotes, charts] = [createRemoteResourceResolver(options), createChartInflater(helm, options)];
+      const toRefusedRendering = (error: unknown): Rendering => {
+        const problem = toRenderProblem(error);
+        // A chart may render other objects for the real cluster, and kustomize may accept those.
+        const isUncertain = problem.code === "failed" && charts.hasInflated();
+        return { objects: [], files: new Map(), refusal: isUncertain ? withoutCertainty(problem) : problem };
+      };
+      return remotes.relocateFetchedSources(
+        await renderTree(folder, options, { remoteResolver: remotes, charts }).then(charts.restoreChartSources, toRefusedRendering),
+      );
+    },
+  };
+}
+
+/** Whether any local objects can be rendered without the remote resources. */
+export function canRenderWithoutRemotes(root: KustomizeLayer): boolean {
+  return (renderWithoutKustomize(root) ?? []).length > 0 || extractTreeWithoutRemotes(root) !== undefined;
+}
+
+/** Explains why an object's rendering is uncertain, if it depends on a remote object. */
+function explainRemoteDependency({ value, sources }: RenderedObject, localNames: ReadonlySet<string>): RenderProblem | undefined {
+  const [name, source] = [listExternalReferences(value, localNames)[0]?.name, sources.get("")];
+  if (name === undefined) return undefined;
+  // Without the name, reports fold the many objects that have this gap.
+  const message = `it names a ${name.split(" ")[0]} that may come from elsewhere under another name`;
+  return { code: "remote", message, file: source?.file ?? "", range: source?.value ?? { start: 0, end: 0 } };
+}
+
+/**
+ * Hashes everything that a build depends on: the input files and the deployer's edits to the root kustomization. Paths count from `top`,
+ * so that the digest is the same in another revision's folder.
+ */
+function hashBuildInputs(layers: readonly KustomizeLayer[], files: ReadonlyMap<string, string>, top: string): string {
+  const shorten = (file: string): string => (file.startsWith(top) ? `.${file.slice(top.length)}` : file);
+  const hash = createHash("sha256");
+  // A symbolic link can change which files a kustomization gets, while all of them are still read.
+  for (const { file, resources, components, inputs } of layers)
+    hash.update(JSON.stringify([{ file }, ...resources, ...components, ...inputs.values()].map((part) => shorten(part.file))));
+  for (const [file, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1))) hash.update(`${shorten(file)}\0${text.length}\0${text}`);
+  // Hash the raw bytes too, since inputs may be binary.
+  for (const { inputs } of layers)
+    for (const { file, content } of inputs.values()) hash.update(`${shorten(file)}\0${content.length}\0`).update(content);
+  for (const [name, field] of layers[0]?.fields ?? []) {
+    const positions = Array.from(mapFieldSourcesAsWritten(field).values(), ({ file, value }) => [shorten(file), value.start]);
+    hash.update(JSON.stringify([name, printJson(field.value), positions]));
+  }
+  return hash.digest("base64");
+}

@@ -1,0 +1,52 @@
+/** Runs the user's `kubectl kustomize` or `kustomize` on a sanitized copy. */
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
+import { findTool, type ToolName, type ToolSearchOptions, toolPathEnvVariables } from "../../../io/files/programs/findTool.ts";
+import { describeLastStderrLine, describeProgramFailure, type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";
+import type { KustomizeFiles } from "./copies.ts";
+import { findRootCause } from "./errorText.ts";
+
+export interface KustomizeRunOptions extends IsolationOptions, Pick<ToolSearchOptions, "top"> {}
+
+/**
+ * The objects as kustomize prints them, or why there are none. `isComplete` is false if a part of the output is unreadable.
+ * `shortProblem` is set if `problem` quotes the tool's error. `stderr` may hold Secret values, and is never shown.
+ */
+export type KustomizeOutput =
+  | { readonly objects: readonly Value[]; readonly isComplete: boolean }
+  | { readonly problem: string; readonly shortProblem?: string; readonly stderr?: string; readonly isToolUnavailable: boolean };
+
+export async function runKustomize(copy: KustomizeFiles, options: KustomizeRunOptions): Promise<KustomizeOutput> {
+  const buildOutput = await withPrivateFolder(copy.files, (folder) => runFirstWorkingTool(folder, copy.folder, options));
+  return "unusable" in buildOutput ? { problem: buildOutput.unusable, isToolUnavailable: true } : buildOutput;
+}
+
+async function runFirstWorkingTool(folder: string, layerFolder: string, options: KustomizeRunOptions): Promise<KustomizeOutput> {
+  const { env = process.env, maxMs } = options;
+  const toolNames: readonly ToolName[] = env[toolPathEnvVariables.kustomize] ? ["kustomize"] : ["kubectl", "kustomize"];
+  const advice = `install one, or name it in ${toolPathEnvVariables.kubectl} or the setting fieldOwnership.tools.kubectl`;
+  let lastFailure: KustomizeOutput = { problem: `neither kubectl nor kustomize was found in PATH: ${advice}`, isToolUnavailable: true };
+  for (const name of toolNames) {
+    const tool = await findTool(name, options);
+    if ("problem" in tool) {
+      if (tool.isConfigured) return { problem: tool.problem, isToolUnavailable: true };
+      continue;
+    }
+    const args = [name === "kubectl" ? "kustomize" : "build", layerFolder];
+    const { output, stderr, exitCode, failureCode } = await runIsolated(tool, args, folder, options);
+    if (exitCode === 0 && failureCode === undefined) {
+      const { documents, error } = readDocumentsAsKubectl(output.toString("utf8"));
+      return { objects: documents, isComplete: error === undefined };
+    }
+    const rootCause = findRootCause(stderr);
+    lastFailure = {
+      problem: `${name} ${describeProgramFailure(failureCode, maxMs) ?? describeLastStderrLine(rootCause)}`,
+      ...(failureCode === undefined && rootCause.trim() !== "" && { shortProblem: `${name} fails` }),
+      stderr,
+      isToolUnavailable: failureCode !== undefined,
+    };
+    // Do not try the next program after an error in the kustomization itself, since kubectl and kustomize would report the same.
+    if (failureCode === undefined && /\berror: |^Error: /im.test(stderr) && !/unknown command/.test(stderr)) return lastFailure;
+  }
+  return lastFailure;
+}

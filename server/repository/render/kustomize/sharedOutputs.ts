@@ -1,0 +1,23 @@
+/** Lets the base and the head of a change, and an open file, build only once where they read the same files. */
+import { LRUCache } from "../../../io/caching/lruCache.ts";
+import type { KustomizeOutput } from "./runKustomize.ts";
+
+export type SharedKustomizeOutputs = LRUCache<string, Promise<KustomizeOutput>>;
+
+/** They ask for a build at about the same time, so the latest few are enough. */
+export function createSharedKustomizeOutputs(): SharedKustomizeOutputs {
+  return new LRUCache({ max: 16 });
+}
+
+/** `key` stands for all inputs of the build. An error is not shared, since it names the files of one copy. */
+export async function reuseOrBuild(
+  outputs: SharedKustomizeOutputs | undefined,
+  key: string,
+  build: () => Promise<KustomizeOutput>,
+): Promise<KustomizeOutput> {
+  const earlierOutput = outputs?.get(key);
+  if (earlierOutput !== undefined) return earlierOutput.then((output) => ("objects" in output ? output : build()), build);
+  const output = build();
+  outputs?.set(key, output);
+  return output;
+}

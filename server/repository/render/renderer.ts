@@ -1,0 +1,36 @@
+/** The interface that kustomize and Helm rendering share. */
+
+import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
+import type { HelmCapabilities, StoredRelease } from "../../io/cluster/ports.ts";
+import type { GitSource } from "../../io/files/readPolicy.ts";
+import type { RemoteSourceResolver } from "../../io/remoteSources/model.ts";
+import type { SharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";
+import type { Rendering } from "./model.ts";
+
+export interface Renderer<Source, Options extends RenderContext> {
+  /** Reads the source's files on each call, and reuses the last result while they are unchanged. Runs offline. */
+  render(source: Source, options: Options): Promise<Rendering>;
+}
+
+/** The options that may differ between two renders of the same unit. */
+export interface RenderContext {
+  /** The texts of unsaved files by absolute path. They take precedence over the files on disk. */
+  readonly open?: ReadonlyMap<string, string>;
+  /**
+   * How much to trace to the sources; by default all of it. `fields` may leave the schemas of CRDs to `locateInSchema`. `objects` locates
+   * only where each object begins (the source of pointer ""), which needs just one run of the tool.
+   */
+  readonly trace?: "objects" | "fields";
+  /** Set if a deployer gets the files from Git, which limits what may be read. */
+  readonly gitSource?: GitSource | undefined;
+  /** Aborting stops the child processes. */
+  readonly signal?: AbortSignal;
+  /** Resolves remote charts and bases. If absent, they are not checked. */
+  readonly sources?: RemoteSourceResolver;
+  /** The results of kustomize that the renderers of several revisions share. */
+  readonly sharedOutputs?: SharedKustomizeOutputs;
+  /** Fetches the target cluster's version and API versions. Called only for a chart that depends on them, or that a controller may render. */
+  readonly capabilities?: () => Promise<HelmCapabilities>;
+  /** Reads the last Helm release with its values, if the user allows that. Called only for an upgrade that reuses those values. */
+  readonly readLastRelease?: (release: HelmRelease) => Promise<StoredRelease | undefined>;
+}

@@ -1,0 +1,123 @@
+/** Runs the user's kubectl or helm on copies in a private folder, without credentials or network, within limits of time, memory and output. */
+import { readdir } from "node:fs/promises";
+import os from "node:os";
+import path from "node:path";
+import { createSemaphore } from "../../io/async/semaphore.ts";
+import type { Tool, ToolSearchOptions } from "../../io/files/programs/findTool.ts";
+import {
+  createFailedStartResult,
+  hasSucceeded,
+  type ProgramOptions,
+  type ProgramResult,
+  runProgram,
+} from "../../io/files/programs/runProgram.ts";
+import { getErrorCode } from "../../io/files/regularFile.ts";
+import { withTemporaryFolder, writeFiles } from "../../io/files/temporaryFolder.ts";
+import { createIsolatedEnvironment, createWrapperEnvironment } from "./isolatedEnvironment.ts";
+
+export interface IsolationOptions extends Pick<ToolSearchOptions, "roots" | "env">, Pick<ProgramOptions, "signal"> {
+  readonly maxMs?: number;
+}
+
+type RunOptions = Pick<IsolationOptions, "signal" | "maxMs"> & Pick<ProgramOptions, "input">;
+
+const defaultTimeoutMs = 60_000;
+const maxOutputBytes = 64 * 1024 * 1024;
+/** The virtual memory limit of kubectl and helm. It is generous because Go programs reserve far more than they use. */
+const maxMemoryKiB = 3 * 1024 * 1024;
+/** The CPU time limit of kubectl and helm. Unlike wall-clock time, CPU time does not depend on machine load. */
+const maxCpuSeconds = 10;
+
+/** Limits the number of concurrent kustomize and Helm processes, counted together. */
+const processSlots = createSemaphore(os.availableParallelism());
+/**
+ * Limits concurrent temporary folders. There are more than process slots so that inputs can be copied while other renders run, without
+ * copying a whole monorepo at once.
+ */
+const folderSlots = createSemaphore(4 * os.availableParallelism());
+/** Whether a tool is a wrapper that cannot start without the user's PATH or home folder. Probed after its first failure. */
+const isWrapperByTool = new WeakMap<Tool, Promise<boolean>>();
+
+/** Runs `work` in a temporary folder with these files. Calls must not nest. */
+export async function withPrivateFolder<T>(
+  files: ReadonlyMap<string, string | Buffer>,
+  work: (folder: string) => Promise<T>,
+): Promise<T | { readonly unusable: string }> {
+  try {
+    return await folderSlots.run(() => withTemporaryFolder((folder) => writeFiles(files, folder).then(() => work(folder))));
+  } catch (error) {
+    return { unusable: `the folder for temporary files cannot be used (${getErrorCode(error)})` };
+  }
+}
+
+/** Runs a tool in `folder` once a process slot is free. If the signal aborts, the result's `failure` is `ABORT_ERR`. */
+export async function runIsolated(tool: Tool, args: readonly string[], folder: string, options: RunOptions = {}): Promise<ProgramResult> {
+  const releaseSlot = await processSlots.acquire(options.signal);
+  if (releaseSlot === undefined) return createFailedStartResult("ABORT_ERR");
+  try {
+    if (!(await isWrapperByTool.get(tool))) {
+      const result = await runWithLimits(tool, args, folder, createIsolatedEnvironment(folder), options);
+      if (result.exitCode === 0 || result.failureCode !== undefined) return result;
+      if (!isWrapperByTool.has(tool)) isWrapperByTool.set(tool, detectWrapperScript(tool));
+      if (!(await isWrapperByTool.get(tool))) return result;
+    }
+    // A wrapper may call a version manager, which would obey configuration copied from the workspace.
+    if ((await readdir(folder)).some((name) => /^\.(?:tool-versions|prototools|config)$|^\.?(?:mise|aqua)\b/i.test(name)))
+      return createFailedStartResult("EPERM");
+    return await runWithLimits(tool, args, folder, createWrapperEnvironment(folder, tool.env), options);
+  } finally {
+    releaseSlot();
+  }
+}
+
+/**
+ * Whether the tool's `version` command fails in the isolated environment. It uses no workspace input, so a failing render cannot get the
+ * less restricted wrapper environment.
+ */
+function detectWrapperScript(tool: Tool): Promise<boolean> {
+  const args = tool.name === "kubectl" ? ["version", "--client"] : ["version"];
+  return withTemporaryFolder(async (folder) => {
+    const result = await runWithLimits(tool, args, folder, createIsolatedEnvironment(folder), {});
+    return result.failureCode === undefined && !hasSucceeded(result);
+  });
+}
+
+function runWithLimits(
+  tool: Tool,
+  args: readonly string[],
+  cwd: string,
+  env: NodeJS.ProcessEnv,
+  options: RunOptions,
+): Promise<ProgramResult> {
+  const { maxMs = defaultTimeoutMs, signal, input } = options;
+  return runProgram(...addResourceLimits(tool.path, args), { cwd, env, maxMs, maxBytes: maxOutputBytes, signal, input });
+}
+
+/** Limits CPU time and memory through the shell, since a few template lines can use any amount. macOS has no memory limit. */
+function addResourceLimits(program: string, args: readonly string[]): [string, readonly string[]] {
+  if (process.platform === "win32") return [program, args];
+  const memoryLimitCommand = process.platform === "linux" ? `ulimit -v ${maxMemoryKiB} && ` : "";
+  return ["/bin/sh", ["-c", `${memoryLimitCommand}ulimit -t ${maxCpuSeconds} && exec "$0" "$@"`, program, ...args]];
+}
+
+/** Describes why a program did not finish; undefined if it did. */
+export function describeProgramFailure(failure: string | undefined, maxMs: number = defaultTimeoutMs): string | undefined {
+  if (failure === undefined) return undefined;
+  if (failure === "ETIMEDOUT") return `did not end within ${maxMs / 1000} s`;
+  return failure === "EFBIG" ? "printed more than 64 MiB" : `did not run to its end (${failure})`;
+}
+
+/** Describes a tool's error from the last line of its stderr, which has the root cause. Paths of the temporary folder are removed. */
+export function describeLastStderrLine(stderr: string): string {
+  // kubectl's logger closes an error of several lines with a line that has only ">".
+  const lastLine =
+    stderr
+      .split("\n")
+      .findLast((line) => !["", ">"].includes(line.trim()))
+      ?.trim() ?? "";
+  if (lastLine === "") return "said nothing";
+  const fullReason = lastLine.replace(/^error: |^.*"command failed" err=/i, "");
+  // Truncate at a word boundary, because secret masking recognizes only whole words.
+  const reason = fullReason.length > 300 ? fullReason.slice(-300).replace(/^\S*\s?/, "") : fullReason;
+  return `says: ${reason.replaceAll(`${os.tmpdir()}${path.sep}`, "").replace(/field-ownership-\w{6}[\\/]/g, "")}`;
+}

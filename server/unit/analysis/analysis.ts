@@ -1,0 +1,321 @@
+/**
+ * Computes findings for open files in derived steps: each object's applier, its other facts, then the rule results. A keystroke
+ * recomputes one document. Snapshots are large, so only those of recently analyzed documents are cached.
+ * Cross-document results (the folder's applier vote, the apply set) are published after every document is analyzed; computing
+ * them on demand would block a hover on a long file. Work runs in time slices so that other requests are served in between.
+ */
+
+import { isDeepStrictEqual } from "node:util";
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
+import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getObjectNameWithoutContext } from "../../../shared/ownership/words.ts";
+import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
+import { LRUCache } from "../../io/caching/lruCache.ts";
+import { createPerDocumentCache, deferredParseMinLength, isComparedWithLive } from "../openFiles/documentCache.ts";
+import type { LocatedObject, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
+import { isValidDespiteSyntaxErrors } from "../openFiles/unfinished.ts";
+import type { ObjectOutcome } from "../types/plan.ts";
+import { checkSnapshot } from "../../checks/rules/check.ts";
+import { sameObjectTwice } from "../../checks/rules/deployment/sameObjectTwice.ts";
+import {
+  type ApplySet,
+  buildApplySet,
+  collectApplySetIds,
+  type DuplicateObject,
+  emptyApplySet,
+  isSameApplySet,
+  type ObjectLocation,
+} from "./applySet.ts";
+import { summarizeOutcome } from "./objectOutcome.ts";
+import {
+  buildSnapshot,
+  collectSnapshotFacts,
+  isSameFacts,
+  resolveObjectApplier,
+  type SnapshotDependencies,
+  type SnapshotFacts,
+} from "./snapshots.ts";
+
+/** The analysis of one YAML document. Offsets are relative to the document. */
+export interface DocumentAnalysis {
+  readonly findings: readonly DocumentFinding[];
+  /** Each object's outcome, by its index in the document; undefined for a saved live object. */
+  readonly outcomes: readonly (ObjectOutcome | undefined)[];
+  /** True if none of the document's objects exist in the cluster. */
+  readonly isAbsent: boolean;
+}
+
+export interface DocumentFinding {
+  readonly finding: Finding;
+  readonly objectIndex: number;
+  /** Where the object is first declared, for a finding about a duplicate. `uri` is set if that is in another file. */
+  readonly firstOccurrence?: ObjectLocation & { readonly uri?: string };
+}
+
+export interface FileAnalyzer {
+  /** Analyzes a file's changes without blocking the event loop, so that later queries hit the cache. */
+  bringUpToDate(file: OpenFile): Promise<void>;
+  /** Call when a file closes, to drop cached data that may belong to it. */
+  onFileClosed(): void;
+  /** Returns the analysis of each document in the file. */
+  getFileAnalysis(file: OpenFile): readonly DocumentAnalysis[];
+  /** Analyzes one document without touching the others. */
+  getDocumentAnalysis(file: OpenFile, document: YamlDocument): DocumentAnalysis;
+  /** A token whose identity changes whenever any result for the file may have changed. */
+  dependencies(file: OpenFile): unknown;
+  listObjects(file: OpenFile, document: YamlDocument): readonly LocatedObject[];
+  /** Returns the object's snapshot, or undefined if the object is not compared with a live object. */
+  getSnapshot(object: LocatedObject): Snapshot | undefined;
+  /** Returns a snapshot per object in the document, including objects whose name is not yet known. */
+  getSnapshots(file: OpenFile, document: YamlDocument): readonly (Snapshot | undefined)[];
+}
+
+/** The derived values of one document. */
+interface DerivedDocument {
+  readonly snapshotFacts: Derived<readonly (SnapshotFacts | undefined)[]>;
+  readonly analysis: Derived<DocumentAnalysis>;
+}
+
+/** The apply set shared by all files of one command. */
+interface SharedApplySet {
+  readonly computedApplySet: Derived<ApplySet>;
+  readonly publishedApplySet: GraphInput<ApplySet>;
+  /** The in-progress scan that summarizes all documents of the apply set. Its files share one scan. */
+  pendingScan: Promise<boolean> | undefined;
+}
+
+/** How long a slice of work may keep other requests waiting. */
+const timeSliceMs = 10;
+const maxLoggedReasons = 1_000;
+
+/** A build that `isPartial` holds only part of its unit, and is not analyzed together with other files. */
+export function createFileAnalyzer(sources: SnapshotDependencies, isPartial: (file: OpenFile) => boolean): FileAnalyzer {
+  const { graph, documentCache, appliers, openFiles } = sources;
+  const { applySetMode, keepsSnapshots = false } = sources.options;
+  const derivedByDocument = new WeakMap<YamlDocument, DerivedDocument>();
+  /** The last logged reason why each object was not checked, to avoid repeating it. */
+  const loggedReasons = new LRUCache<string, string>({ max: maxLoggedReasons });
+  const snapshotCache = createPerDocumentCache<DocumentAnalysis, readonly (Snapshot | undefined)[]>(
+    keepsSnapshots,
+    (_, snapshots) => snapshots.find(Boolean)?.document.text.length ?? 0,
+  );
+  const nextSliceByFile = new Map<OpenFile, Promise<void>>();
+  let sliceDeadline = 0;
+
+  function listObjects(file: OpenFile, document: YamlDocument): readonly LocatedObject[] {
+    const { objects, objectRanges } = documentCache.summary(document);
+    return objects.map((summary, objectIndex) => {
+      const range = objectRanges[objectIndex] ?? { start: 0, end: 0 };
+      return { file, yamlDocument: document, objectIndex, summary, range };
+    });
+  }
+
+  /** The derived values of one file: its analyses per document and combined. */
+  const deriveFile = memoize((file: OpenFile) => {
+    const documentAnalyses = graph.derived(() => file.parts.map((part) => getDerivedDocument(file, part).analysis), hasSameElements);
+    const allAnalyses = graph.derived(() => documentAnalyses.get().map((analysis) => analysis.get()), hasSameElements);
+    return { documentAnalyses, allAnalyses };
+  });
+
+  const deriveChangeToken = memoize((file: OpenFile) =>
+    graph.derived<readonly unknown[]>(
+      () => [file.role, file.configWarnings, sources.pruning.getRemovals(file), deriveFile(file).allAnalyses.get()],
+      hasSameElements,
+    ),
+  );
+
+  /** Returns a document's derived values. They are keyed by its last valid parse, so that it keeps its results while the user types. */
+  function getDerivedDocument(file: OpenFile, document: YamlDocument): DerivedDocument {
+    const analyzedDocument = documentCache.getDocumentToAnalyze(document);
+    return getOrCompute(derivedByDocument, analyzedDocument, () => deriveDocument(file, analyzedDocument));
+  }
+
+  function deriveDocument(file: OpenFile, document: YamlDocument): DerivedDocument {
+    const resolvedAppliers = graph.derived(
+      () => listObjects(file, document).map((object) => resolveObjectApplier(sources, object)),
+      isSameJson,
+    );
+    const facts = graph.derived(
+      () => {
+        const applySet = getSharedApplySet(file).publishedApplySet.get();
+        return listObjects(file, document).map((object, objectIndex) => {
+          const applier = resolvedAppliers.get()[objectIndex];
+          return applier && collectSnapshotFacts(sources, object, applier, applySet);
+        });
+      },
+      (before, after) =>
+        before.length === after.length && before.every((objectFacts, objectIndex) => isSameFacts(objectFacts, after[objectIndex])),
+    );
+    return { snapshotFacts: facts, analysis: graph.derived(() => analyzeDocument(file, document, facts.get())) };
+  }
+
+  // Memoized, because thousands of files may filter the same list.
+  const withoutPartialBuilds = memoize((files: readonly OpenFile[]) => files.filter((file) => !isPartial(file)));
+  /** Returns the files that are checked together with `file`, including itself. */
+  const listFilesCheckedWith = (file: OpenFile): readonly OpenFile[] =>
+    applySetMode === undefined || isPartial(file) ? [file] : withoutPartialBuilds(openFiles.listInSameCluster(file));
+  const getSharedApplySet = (file: OpenFile): SharedApplySet => deriveApplySet(listFilesCheckedWith(file)[0] ?? file);
+
+  /** Files that are applied together share one state, keyed by the first file. */
+  const deriveApplySet = memoize((firstFile: OpenFile): SharedApplySet => {
+    const getGroup = () => ({ files: listFilesCheckedWith(firstFile), documentCache, isSingleCommand: applySetMode === "applied" });
+    const applySetIds = graph.derived(() => collectApplySetIds(getGroup()), isDeepStrictEqual);
+    return {
+      computedApplySet: graph.derived(() => buildApplySet(applySetIds.get(), getGroup()), isSameApplySet),
+      publishedApplySet: graph.input(emptyApplySet, isSameApplySet),
+      pendingScan: undefined,
+    };
+  });
+
+  function buildSnapshots(
+    file: OpenFile,
+    document: YamlDocument,
+    facts: readonly (SnapshotFacts | undefined)[],
+  ): readonly (Snapshot | undefined)[] {
+    return listObjects(file, document).map((object, objectIndex) => {
+      const objectFacts = facts[objectIndex];
+      return objectFacts && buildSnapshot(sources, object, objectFacts);
+    });
+  }
+
+  function analyzeDocument(file: OpenFile, document: YamlDocument, facts: readonly (SnapshotFacts | undefined)[]): DocumentAnalysis {
+    const { gaps } = document;
+    const objectSnapshots = buildSnapshots(file, document, facts);
+    const findings = objectSnapshots.flatMap((snapshot, objectIndex) => {
+      if (snapshot === undefined) return [];
+      const validFindings = checkSnapshot(snapshot).filter(
+        (finding) => gaps === undefined || isValidDespiteSyntaxErrors(snapshot, finding, gaps),
+      );
+      return validFindings.map((finding) => toDocumentFinding(finding, file, objectIndex, facts[objectIndex]?.duplicate));
+    });
+    for (const snapshot of objectSnapshots) if (snapshot !== undefined) logNotChecked(file, snapshot);
+    const isAbsent = objectSnapshots.every((snapshot) => snapshot?.live.state === "absent");
+    const indexesWithErrors = new Set(findings.filter(({ finding }) => finding.severity === "error").map(({ objectIndex }) => objectIndex));
+    const outcomes = objectSnapshots.map(
+      (snapshot, objectIndex) => snapshot && summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
+    );
+    const documentAnalysis = { findings, outcomes, isAbsent };
+    snapshotCache.set(documentAnalysis, objectSnapshots);
+    return documentAnalysis;
+  }
+
+  /** Logs why an object has no prediction, for troubleshooting. */
+  function logNotChecked({ uri, path = uri }: OpenFile, snapshot: Snapshot): void {
+    const { live } = snapshot;
+    if (live.state === "pending") return;
+    const { verdict, uncertain } = getFinalApplyOutcome(snapshot);
+    // Leave out a stale object's age, which would produce a new log line every minute.
+    const failure = live.state === "live" ? live.stale : "message" in live ? live : undefined;
+    const reasons = failure !== undefined ? [failure.message] : verdict === "undecided" ? uncertain : [];
+    const objectKey = `${uri}\n${getObjectNameWithoutContext(snapshot)}`;
+    const reasonText = reasons.join("; ");
+    if (reasonText !== "" && reasonText !== loggedReasons.get(objectKey))
+      sources.log("info", `${path}: ${getObjectNameWithoutContext(snapshot)} is not checked: ${reasonText}`);
+    loggedReasons.set(objectKey, reasonText);
+  }
+
+  function getSnapshots(file: OpenFile, document: YamlDocument): readonly (Snapshot | undefined)[] {
+    const { snapshotFacts, analysis } = getDerivedDocument(file, document);
+    return getOrCompute(snapshotCache, analysis.get(), () =>
+      buildSnapshots(file, documentCache.getDocumentToAnalyze(document), snapshotFacts.get()),
+    );
+  }
+
+  /**
+   * Yields to the event loop. All callers for one file share the next time slice; with one slice each, N callers would delay a response by
+   * N slices.
+   */
+  function waitForNextSlice(file: OpenFile): Promise<void> {
+    return getOrCompute(nextSliceByFile, file, async () => {
+      await new Promise((resolve) => setImmediate(resolve));
+      nextSliceByFile.delete(file);
+      sliceDeadline = performance.now() + timeSliceMs;
+    });
+  }
+
+  /** Runs the steps in time slices. Returns false if an edit made the work obsolete. */
+  async function runInTimeSlices(file: OpenFile, steps: Iterable<void>): Promise<boolean> {
+    const { version } = file;
+    for (const _ of steps) {
+      if (performance.now() < sliceDeadline) continue;
+      await waitForNextSlice(file);
+      if (!Object.is(file.version, version)) return false;
+    }
+    return true;
+  }
+
+  function* analyzeInSteps(file: OpenFile): Iterable<void> {
+    // Analyze each document right after parsing it. Building the full list first would parse most documents twice.
+    for (const document of file.parts)
+      if (document.lastValidParse === undefined) yield void getDerivedDocument(file, document).analysis.get();
+    for (const analysis of deriveFile(file).documentAnalyses.get()) if (!analysis.isFresh()) yield void analysis.get();
+  }
+
+  function* summarizeInSteps(files: readonly OpenFile[]): Iterable<void> {
+    for (const { parts } of files)
+      for (const document of parts) if (document.summary === undefined) yield void documentCache.summary(document);
+  }
+
+  /** Publishes cross-document results. Returns false if an edit made them obsolete. */
+  async function publishCrossDocumentResults(file: OpenFile): Promise<boolean> {
+    const sharedApplySet = getSharedApplySet(file);
+    if (!sharedApplySet.computedApplySet.isFresh()) {
+      sharedApplySet.pendingScan ??= runInTimeSlices(file, summarizeInSteps(listFilesCheckedWith(file))).finally(() => {
+        sharedApplySet.pendingScan = undefined;
+      });
+      if (!(await sharedApplySet.pendingScan)) return false;
+    }
+    sharedApplySet.publishedApplySet.set(sharedApplySet.computedApplySet.get());
+    appliers.countApplierVotes(file);
+    return true;
+  }
+
+  return {
+    listObjects,
+    getSnapshots,
+    onFileClosed: () => snapshotCache.clear(),
+    getFileAnalysis: (file) => deriveFile(file).allAnalyses.get(),
+    getDocumentAnalysis: (file, part) => getDerivedDocument(file, part).analysis.get(),
+    dependencies: (file) => deriveChangeToken(file).get(),
+    getSnapshot: ({ file, yamlDocument, objectIndex, summary }) =>
+      isComparedWithLive(summary, file.role) ? getSnapshots(file, yamlDocument)[objectIndex] : undefined,
+    async bringUpToDate(file) {
+      do {
+        if (file.parts.some((part) => part.text.length > deferredParseMinLength && part.summary === undefined))
+          await waitForDebounce(file, sources.debounceMs);
+        // Compute findings while each document is still parsed, then redo those that depend on cross-document results.
+      } while (
+        !(await runInTimeSlices(file, analyzeInSteps(file))) ||
+        !(await publishCrossDocumentResults(file)) ||
+        !(await runInTimeSlices(file, analyzeInSteps(file))) ||
+        (needsMergeBase(deriveFile(file).allAnalyses.get()) && (await sources.history.readCommits(file)))
+      );
+    },
+  };
+}
+
+/** The findings whose words or fixes depend on what the user changed. Only they are worth running git for. */
+const codesNeedingMergeBase = new Set(["apply-conflict", "replaces-list", "takes-over", "image-rollback", "ignored-field", "ignored-edit"]);
+
+/** Memoized, because every query of a file asks. */
+const needsMergeBase = memoize((analyses: readonly DocumentAnalysis[]): boolean =>
+  analyses.some(({ findings }) => findings.length > 0 && findings.some(({ finding }) => codesNeedingMergeBase.has(finding.code))),
+);
+
+function toDocumentFinding(finding: Finding, file: OpenFile, objectIndex: number, duplicate: DuplicateObject | undefined): DocumentFinding {
+  if (duplicate === undefined || finding.code !== sameObjectTwice.code) return { finding, objectIndex };
+  const { firstOccurrence } = duplicate;
+  const { uri } = firstOccurrence.file;
+  return { finding, objectIndex, firstOccurrence: { ...firstOccurrence, ...(firstOccurrence.file !== file && { uri }) } };
+}
+
+/** Resolves once the file has not been edited for `debounceMs`. */
+async function waitForDebounce(file: OpenFile, debounceMs: number): Promise<void> {
+  for (;;) {
+    const remainingMs = file.editedAt + debounceMs - performance.now();
+    if (remainingMs <= 0) return;
+    await new Promise((resolve) => setTimeout(resolve, remainingMs));
+  }
+}

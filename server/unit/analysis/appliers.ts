@@ -1,0 +1,199 @@
+/**
+ * Infers which field manager applies each object of the open files. An object's own managedFields decide first. Objects that they leave
+ * undecided fall back on a vote among the decided objects of the same folder, so there is no circular dependency.
+ */
+
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
+import { chooseApplier } from "../../../shared/ownership/appliers/applier.ts";
+import { createFolderApplierTally, type MajorityApplier } from "../../../shared/ownership/appliers/folderVotes.ts";
+import { inferApplier, inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
+import { type Applier, getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import { type Derived, hasSameElements } from "../../io/caching/graph.ts";
+import { findTrackingController, getControllerKey, readDeployerConfig, readLiveController } from "../../repository/deployers/deployedBy.ts";
+import { adjustApplierForDeployer, findUnitApplier } from "../../repository/deployers/policy.ts";
+import { isComparedWithLive } from "../openFiles/documentCache.ts";
+import type { LocatedObject, ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { SessionSources } from "../liveState/sources.ts";
+import type { PlacementResolver } from "./placements.ts";
+
+export interface ApplierResolver {
+  resolve(object: LocatedObject): Applier;
+  /** Returns the Flux or Argo CD object that applies the object, if there is exactly one candidate. */
+  findDeployer(file: OpenFile, answer: LiveLookupResult): DeployerObject | undefined;
+  /** Recounts a file's votes after all its objects are analyzed. Until then the previous count applies. */
+  countApplierVotes(file: OpenFile): void;
+  /** Call on save: drops cached appliers of objects that the file no longer contains. */
+  forgetRemovedObjects(file: OpenFile): void;
+  /** Call on close. The file's vote is kept while its folder has open files, so that their results don't change. */
+  onFileClosed(file: OpenFile, openFiles: readonly OpenFile[]): void;
+  /** Removes the vote of a file that no longer exists. */
+  removeApplierVote(file: OpenFile): void;
+  /** Resets all inferences after a switch to another cluster. */
+  reset(): void;
+}
+
+interface InferredApplier {
+  readonly applier: Applier;
+  /** A cache key for the live object's field managers; undefined while there is no live object. */
+  readonly managersKey: string | undefined;
+}
+
+export function createApplierResolver(sources: SessionSources, placements: PlacementResolver): ApplierResolver {
+  const { graph, live, kinds, releases, documentCache } = sources;
+  const getInferenceCache = memoize((_: OpenFile) => new Map<string, Derived<InferredApplier>>());
+  const voteStateByFolder = new Map<string, ReturnType<typeof createFolderVoteState>>();
+  const closedFiles = new WeakSet<OpenFile>();
+
+  function createFolderVoteState() {
+    // Ignore the vote count: it only appears in a message, and opening any file would otherwise invalidate all others.
+    const isSameVote = (before: MajorityApplier | undefined, after: MajorityApplier | undefined): boolean =>
+      before?.manager === after?.manager && before?.with === after?.with && before?.isClearMajority === after?.isClearMajority;
+    return {
+      votes: createFolderApplierTally(),
+      byFile: new Map<string, readonly Applier[]>(),
+      vote: graph.input<MajorityApplier | undefined>(undefined, isSameVote),
+    };
+  }
+
+  const getFolderVoteState = (file: OpenFile) => getOrCompute(voteStateByFolder, getFolderKey(file), createFolderVoteState);
+
+  /**
+   * Infers the applier from the object's own managedFields. Uses the saved text and is cached until the live object's managers
+   * change, so that the result doesn't flicker during typing.
+   */
+  function inferFromManagedFields(file: OpenFile, { id, key }: ObjectSummary): Applier {
+    const inference = getOrCompute(getInferenceCache(file), id, () =>
+      graph.derived<InferredApplier>((previous) => {
+        const answer = live.answer(file.target, key);
+        const managersKey = getManagersKey(answer);
+        if (previous?.applier.decided === true && previous.managersKey === managersKey) return previous;
+        return { applier: inferObjectApplier(file, { id, key }, answer, undefined), managersKey };
+      }),
+    );
+    return inference.get().applier;
+  }
+
+  function inferObjectApplier(
+    file: OpenFile,
+    { id, key }: Pick<ObjectSummary, "id" | "key">,
+    answer: LiveLookupResult,
+    vote: MajorityApplier | undefined,
+  ): Applier {
+    const isLive = answer.state === "live" || answer.state === "ownersUnknown";
+    // Without a live object, inference does not read the manifest, so skip parsing it.
+    const savedManifests = isLive ? documentCache.findObjectValues(file.savedParts, id) : [null];
+    const kind = kinds.getKindInfo(file.target, key.apiVersion, key.kind);
+    return inferApplier({
+      manifestObjects: savedManifests.length > 0 ? savedManifests : documentCache.findObjectValues(file.parts, id),
+      live: isLive ? answer.live : undefined,
+      kind,
+      isNamespaceAssumed: kind.namespaced && (key.namespace ?? file.target.namespace) === undefined,
+      names: file.names,
+      vote,
+    });
+  }
+
+  const deriveApplierVotes = memoize((file: OpenFile) =>
+    graph.derived<readonly Applier[]>(() => {
+      const objects = documentCache.listObjects(file).flat();
+      const voters = objects.filter((object) => isComparedWithLive(object, file.role) && !belongsToOtherRelease(file, object));
+      return [...new Set(voters.map((object) => inferFromManagedFields(file, object)))];
+    }, hasSameElements),
+  );
+
+  function belongsToOtherRelease({ unit, target }: OpenFile, { key }: ObjectSummary): boolean {
+    if (unit?.source.kind !== "chart") return false;
+    const owningRelease = readReleaseAnnotations(getUpToDateLiveObject(live.answer(target, key)));
+    return owningRelease !== undefined && owningRelease.name !== unit.source.release.name;
+  }
+
+  function findDeployer(file: OpenFile, answer: LiveLookupResult): DeployerObject | undefined {
+    const [deployers, { target }] = [placements.listPossibleDeployers(file), file];
+    const object = "live" in answer ? answer.live.object : undefined;
+    const isInCluster = (deployer: DeployerObject): boolean => readLiveController(live, target, deployer) !== undefined;
+    const trackingDeployer = findTrackingController(deployers, object);
+    if (trackingDeployer !== undefined) return trackingDeployer;
+    // If only one of the candidate deployers exists in this cluster, it applies the object, even if another deployer applied it last.
+    const deployersInCluster = deployers.filter(isInCluster);
+    // So does a file's only deployer if the commit creates it, as when it is renamed.
+    const [onlyKey] = deployers.length === 1 ? deployers.map(getControllerKey) : [];
+    if (onlyKey !== undefined && live.answer(target, onlyKey).state === "absent") return deployers[0];
+    return deployersInCluster.length === 1 ? deployersInCluster[0] : findTrackingController(deployersInCluster, object);
+  }
+
+  function replaceVotes(file: OpenFile, newAppliers: readonly Applier[]): void {
+    const { votes, byFile, vote } = getFolderVoteState(file);
+    const oldAppliers = byFile.get(file.uri) ?? [];
+    if (oldAppliers === newAppliers) return;
+    for (const applier of oldAppliers) votes.remove(applier);
+    for (const applier of newAppliers) votes.add(applier);
+    byFile.set(file.uri, newAppliers);
+    vote.set(votes.getMajority());
+  }
+
+  return {
+    findDeployer,
+    resolve({ file, yamlDocument, objectIndex, summary }) {
+      const answer = live.answer(file.target, summary.key);
+      const deployer = findDeployer(file, answer);
+      const applierFromEntries = inferFromManagedFields(file, summary);
+      const manifest = documentCache.document(yamlDocument).objects[objectIndex]?.value ?? null;
+      const config = releases.complete(readDeployerConfig(live, file, deployer), { target: file.target, key: summary.key });
+      const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
+      // Helm has no kubectl-style client-side apply, so a file configured as client-side means `helm template | kubectl apply`.
+      const isPipedToKubectl = deployer === undefined && file.applier.with === "client-side";
+      const detectedApplier =
+        (isPipedToKubectl ? undefined : findUnitApplier(request, applierFromEntries, () => getFolderVoteState(file).vote.get())) ??
+        applierFromEntries;
+      const vote = detectedApplier.decided ? undefined : getFolderVoteState(file).vote.get();
+      const createdBy = detectedApplier.decided ? undefined : detectedApplier.createdBy;
+      // The base of a change was applied as a first apply, which leaves no record in an object that has only a name.
+      const isBareInBase = answer.state === "live" && isSimulated(answer) && answer.live.managedFields.length === 0;
+      const isFirstApply = !detectedApplier.decided && (answer.state === "absent" || createdBy !== undefined || isBareInBase);
+      const inferredApplier = isFirstApply
+        ? inferApplierForFirstApply(vote, createdBy)
+        : vote === undefined
+          ? detectedApplier
+          : inferObjectApplier(file, summary, answer, vote);
+      const directives = { ...file.head, ...summary.directives };
+      const isPlainFile =
+        file.path !== undefined && file.rendered === undefined && deployer === undefined && config.lastRelease === undefined;
+      const chosenApplier = chooseApplier(directives, file.applier, inferredApplier, isPlainFile);
+      const isMethodConfigured = directives.applyWith !== undefined || file.applier.with !== undefined;
+      return adjustApplierForDeployer(chosenApplier, request, isMethodConfigured);
+    },
+    countApplierVotes(file) {
+      if (!closedFiles.has(file)) replaceVotes(file, deriveApplierVotes(file).get());
+    },
+    forgetRemovedObjects(file) {
+      const declaredIds = new Set(documentCache.listSummaries([...file.savedParts, ...file.parts]).map(({ id }) => id));
+      for (const id of getInferenceCache(file).keys()) if (!declaredIds.has(id)) getInferenceCache(file).delete(id);
+    },
+    onFileClosed(file, openFiles) {
+      closedFiles.add(file);
+      if (!openFiles.some((openFile) => getFolderKey(openFile) === getFolderKey(file))) voteStateByFolder.delete(getFolderKey(file));
+    },
+    removeApplierVote(file) {
+      closedFiles.add(file);
+      replaceVotes(file, []);
+    },
+    reset() {
+      for (const { vote } of voteStateByFolder.values()) vote.set(undefined);
+      voteStateByFolder.clear();
+    },
+  };
+}
+
+/** A cache key for the live object's managers. Omits timestamps and fields, which change with every write. */
+function getManagersKey(answer: LiveLookupResult): string | undefined {
+  if (answer.state !== "live") return undefined;
+  const managerKeys = answer.live.managedFields.map(({ manager, operation, subresource }) => `${manager}/${operation}/${subresource}`);
+  return managerKeys.sort().join("\n");
+}
+
+/** Returns the key that groups files for the vote: their folder. A file without a path forms a group of its own. */
+function getFolderKey({ path, uri }: OpenFile): string {
+  return path === undefined ? uri : path.replace(/[^\\/]*$/, "");
+}

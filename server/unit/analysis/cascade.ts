@@ -1,0 +1,90 @@
+/** Finds cascading deletions: deleting a deployer's object can delete everything that it deployed, including further deployer objects. */
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
+import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
+import { indexObjectKeys } from "../../repository/deployers/inventory.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { findCascadingDeletion, hasCascadingDeletion, isApplicationSet } from "../../repository/deployers/registry.ts";
+import type { LiveObjectStore } from "../liveState/liveStore.ts";
+import type { RemovedObject } from "./removalFindings.ts";
+
+export interface CascadedRemovals {
+  /** The objects deleted by cascade. Each has the source location of the removal that causes it. */
+  readonly objects: readonly RemovedObject[];
+  /** The keys of the objects that the caller must read from the cluster. Their live state may reveal more cascaded objects. */
+  readonly keysToRead: readonly ObjectKey[];
+  readonly gap: NotCheckedReason | undefined;
+}
+
+/** Limits on following a cascade, since every object in it is read from the cluster. */
+const [maxObjects, maxRounds] = [5_000, 10];
+
+/** Finds the objects that `removals` delete by cascade. `renderedKeys` are the unit's current objects, which it adopts before it prunes. */
+export function findCascadedRemovals(
+  live: Pick<LiveObjectStore, "answer">,
+  target: ClusterTarget,
+  removals: readonly RemovedObject[],
+  renderedKeys: readonly ObjectKey[],
+): CascadedRemovals {
+  const deletions = removals.filter(({ notPrunedReason }) => notPrunedReason === undefined);
+  const directCount = deletions.length;
+  const seenIds = new Set(deletions.map(({ key }) => getObjectId(key)));
+  const adoptedKeys = indexObjectKeys(directCount === 0 ? [] : renderedKeys);
+  const keysToRead: ObjectKey[] = [];
+  const incompleteOwners = new Set<string>();
+  const unlistedGenerators: { name: string; managedCount: number }[] = [];
+  for (const { key: ownerKey, live: owner, file, range, race } of deletions) {
+    const cascade = findCascadingDeletion(owner);
+    if (cascade === undefined) continue;
+    const ownerName = formatObjectKey(ownerKey);
+    if (cascade.managedObjectKeys === undefined) incompleteOwners.add(ownerName);
+    if (cascade.managedObjectKeys === undefined && isApplicationSet(owner))
+      unlistedGenerators.push({ name: ownerKey.name, managedCount: cascade.managedCount ?? 0 });
+    for (const key of cascade.managedObjectKeys ?? []) {
+      if (seenIds.has(getObjectId(key)) || (!cascade.ignoresTracking && adoptedKeys.has(key))) continue;
+      const answer = keysToRead.length < maxObjects ? live.answer(target, key) : undefined;
+      if (answer !== undefined) keysToRead.push(key);
+      const object = answer && getUpToDateLiveObject(answer);
+      if (object === undefined && answer?.state !== "absent" && answer?.state !== "noSuchKind") incompleteOwners.add(ownerName);
+      if (object === undefined || answer === undefined || !("source" in answer)) continue;
+      if (stringAt(object, "metadata", "deletionTimestamp") !== undefined) continue;
+      const isDeleted = cascade.deletesObject(object);
+      if (isDeleted === undefined) incompleteOwners.add(ownerName);
+      if (!isDeleted) continue;
+      seenIds.add(getObjectId(key));
+      deletions.push({
+        ...cascade.policy,
+        unit: ownerName,
+        owner: ownerKey,
+        notPrunedReason: undefined,
+        cause: `it goes with ${ownerName}`,
+        cascades: hasCascadingDeletion(object),
+        ...(race && { race }),
+        ...{ key, live: object, source: answer.source, successor: undefined, file, ...(range && { range }) },
+      });
+    }
+  }
+  const gap: NotCheckedReason = {
+    cause: "unknown-input",
+    reason: `not all objects that go with ${formatList([...incompleteOwners])} are known`,
+    nextStep: "Look for volumes and other data among them before you apply",
+    ...(unlistedGenerators.length === incompleteOwners.size && { unlistedGenerators }),
+  };
+  return { objects: deletions.slice(directCount), keysToRead, gap: incompleteOwners.size === 0 ? undefined : gap };
+}
+
+/** Alternates between listing objects and reading the new ones, until no more appear or `maxRounds` is reached. */
+export async function readUntilNoNewObjects<T>(
+  listObjects: () => readonly T[],
+  readObjects: (objects: readonly T[]) => Promise<unknown>,
+): Promise<void> {
+  const readIds = new Set<string>();
+  for (let round = 0; round < maxRounds; round++) {
+    const unreadObjects = listObjects().filter((object) => !readIds.has(JSON.stringify(object)));
+    if (unreadObjects.length === 0) return;
+    for (const object of unreadObjects) readIds.add(JSON.stringify(object));
+    await readObjects(unreadObjects);
+  }
+}

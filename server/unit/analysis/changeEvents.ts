@@ -1,0 +1,95 @@
+/** Notifies listeners of files whose results changed since they were last delivered. */
+
+import type { OpenFile } from "../openFiles/openFile.ts";
+import type { SessionSources } from "../liveState/sources.ts";
+import type { FileAnalyzer } from "./analysis.ts";
+
+export interface ChangeEvents {
+  listen(listener: (uris: readonly string[]) => void): () => void;
+  /** Records that the file's current results were delivered. */
+  markDelivered(file: OpenFile): void;
+  /** Call on edit. No event is needed, since the editor requests fresh results itself. */
+  onFileEdited(file: OpenFile): void;
+  /** Tells the editor to query a file again although its findings are the same, as after a dry run. */
+  notify(uri: string): void;
+  /** Like `notify`, but after a delay. Does nothing if one is already scheduled for the file. */
+  notifyLater(uri: string, delayMs: number): void;
+  dispose(): void;
+}
+
+/** Changes within this window are batched into one event. */
+const batchMs = 15;
+
+export function createChangeEvents(sources: SessionSources, analysis: FileAnalyzer, waitForDiskReads: () => Promise<void>): ChangeEvents {
+  const listeners = new Set<(uris: readonly string[]) => void>();
+  /** The dependencies of each file's last delivered results. Files that were never queried need no event. */
+  const deliveredDependencies = new WeakMap<OpenFile, unknown>();
+  const changedUris = new Set<string>();
+  const delayTimersByUri = new Map<string, ReturnType<typeof setTimeout>>();
+  let batchTimer: ReturnType<typeof setTimeout> | undefined;
+  let [isEmitting, isOutdated, isDisposed] = [false, false, false];
+
+  async function emitChanges(): Promise<void> {
+    isEmitting = true;
+    do {
+      isOutdated = false;
+      await waitForDiskReads();
+      for (const file of sources.openFiles.listAll()) {
+        await analysis.bringUpToDate(file);
+        if (!deliveredDependencies.has(file)) continue;
+        const dependencies = analysis.dependencies(file);
+        if (deliveredDependencies.get(file) !== dependencies) changedUris.add(file.uri);
+        deliveredDependencies.set(file, dependencies);
+      }
+      const uris = [...changedUris];
+      changedUris.clear();
+      if (uris.length > 0) for (const listener of listeners) listener(uris);
+    } while (isOutdated && !isDisposed);
+    isEmitting = false;
+  }
+
+  function scheduleEmit(): void {
+    isOutdated = true;
+    if (listeners.size === 0 || isEmitting || isDisposed) return;
+    batchTimer ??= setTimeout(() => {
+      batchTimer = undefined;
+      void emitChanges();
+    }, batchMs);
+  }
+  const unsubscribe = sources.graph.onChange(scheduleEmit);
+
+  function notify(uri: string): void {
+    changedUris.add(uri);
+    scheduleEmit();
+  }
+
+  return {
+    notify,
+    listen(listener) {
+      listeners.add(listener);
+      scheduleEmit();
+      return () => listeners.delete(listener);
+    },
+    markDelivered(file) {
+      const dependencies = analysis.dependencies(file);
+      // Results delivered earlier for this file are now outdated.
+      if (deliveredDependencies.has(file) && deliveredDependencies.get(file) !== dependencies) notify(file.uri);
+      deliveredDependencies.set(file, dependencies);
+    },
+    onFileEdited: (file) => void deliveredDependencies.delete(file),
+    notifyLater(uri, delayMs) {
+      if (delayTimersByUri.has(uri)) return;
+      const delayTimer = setTimeout(() => {
+        delayTimersByUri.delete(uri);
+        notify(uri);
+      }, delayMs);
+      delayTimersByUri.set(uri, delayTimer);
+    },
+    dispose() {
+      isDisposed = true;
+      unsubscribe();
+      for (const pendingTimer of [batchTimer, ...delayTimersByUri.values()]) clearTimeout(pendingTimer);
+      listeners.clear();
+    },
+  };
+}

@@ -1,0 +1,103 @@
+/** Collects what a deployer that compares before it applies needs to know of one object. */
+
+import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
+import { isMap, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { findMetadataTypeError } from "../../../shared/manifest/kubectlValues.ts";
+import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { compareAsDeployer } from "../../../shared/ownership/comparison/compareAsDeployer.ts";
+import { findComparisonError } from "../../../shared/ownership/comparison/comparisonError.ts";
+import { isDiscardedField, listRemainingDifferences } from "../../../shared/ownership/comparison/settling.ts";
+import { findSettlingRisk, listComparedRandomFields } from "../../../shared/ownership/comparison/settlingRisk.ts";
+import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
+import { lacksRequiredNamespace } from "../../../shared/ownership/outcome.ts";
+import { predict } from "../../../shared/ownership/predict.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { deployers, isApplication, projectKind } from "../../repository/deployers/registry.ts";
+import type { ComparisonFacts } from "../../repository/deployers/unitRun.ts";
+import type { ObjectOutcome, PlanAction } from "../types/plan.ts";
+import { listIgnoredEdits } from "../../checks/rules/deployment/ignoredEdit.ts";
+
+/** Undefined for an object that has a name, and is neither a hook nor compared by its deployer before the apply. */
+export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): ComparisonFacts | undefined {
+  const { object, kind } = snapshot;
+  const hasHookAnnotation = describeHelmOrArgoHook(object.value) !== undefined;
+  // No live object ever matches a manifest without a name.
+  const isUnnamed = object.name === undefined;
+  if (!snapshot.policy?.comparison?.decidesApply && !hasHookAnnotation && !isUnnamed) return undefined;
+  const isUnsendable = findMetadataTypeError(object.value) !== undefined || lacksRequiredNamespace(snapshot);
+  const hasRejectedValues = (snapshot.renderFacts?.rejections ?? []).length > 0;
+  const error = findComparisonError(snapshot);
+  const differences = action === "fail" ? [] : listRemainingDifferences(snapshot);
+  const [group, definedKind] = [stringAt(object.value, "spec", "group"), stringAt(object.value, "spec", "names", "kind")];
+  return {
+    state: isUnsendable || isUnnamed || hasRejectedValues ? "differs" : error !== undefined ? "fails" : chooseState(snapshot, action),
+    ...(error && { error }),
+    differsAfterApply: action !== "fail" && (isUnnamed || differences.length > 0),
+    differsAfterOwnSync: action === "update" && differences.length > 0 && differences.every(({ path }) => isDiscardedField(snapshot, path)),
+    settlingRisk: action === "fail" ? undefined : findSettlingRisk(snapshot)?.reason,
+    hasHookAnnotation,
+    hasIgnoredEdit: listIgnoredEdits(snapshot).length > 0 || (action === "update" && isStillHook(snapshot)),
+    ...(isUnsendable && { isUnsendable }),
+    ...(hasRejectedValues && { hasRejectedValues }),
+    isNamespaced: kind.schemaSource === "deduced" ? undefined : kind.namespaced,
+    annotations: valueAt(object.value, "metadata", "annotations"),
+    ...(object.kind === "CustomResourceDefinition" && { definedKind: `${group}/${definedKind}` }),
+  };
+}
+
+/** Returns the `specs` of an object that declares a unit, or is its project. A masked value must not reach a renderer. */
+export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, "specs" | "storedData"> {
+  const { object, live } = snapshot;
+  if (object.kind === "ConfigMap") return collectStoredData(snapshot);
+  const declaresUnit = deployers.some(({ kind }) => kind === object.kind);
+  const isProject = object.kind === projectKind;
+  if (!(declaresUnit || isProject) || object.hasMaskedValues || containsPlaceholder(object)) return {};
+  const after = valueAt(predict(snapshot).result?.object, "spec");
+  if (isProject || isApplication(object.value)) return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after } };
+  // The plan of any other unit is that of its written spec, even if that is applied later. Only what others keep in it is added.
+  const written = valueAt(object.value, "spec");
+  const isKept = (key: string): boolean =>
+    // The decide stage tells a suspension in the cluster from a written one.
+    key !== "suspend" &&
+    predict(snapshot).result?.managedFields.some(
+      ({ manager, fields }) =>
+        snapshot.applier.decided && manager !== snapshot.applier.manager && hasAtOrBelow(fields, fieldPath("spec", key)),
+    ) === true;
+  const keptFields = isMap(after) ? [...after].filter(([key]) => isKept(key)) : [];
+  if (keptFields.length === 0 || !isMap(written)) return {};
+  const spec = new Map([...written, ...keptFields]);
+  return { specs: { before: spec, after: spec } };
+}
+
+/** A ConfigMap keeps the keys of other managers, and all its data if its deployer only creates it. */
+function collectStoredData(snapshot: Snapshot): Pick<ObjectOutcome, "storedData"> {
+  const { object, live, applier } = snapshot;
+  const [written, liveData] = [object.value, getUpToDateLiveObject(live)].map((value) => valueAt(value, "data"));
+  if (!isMap(liveData) || object.hasMaskedValues) return {};
+  if (!applier.decided) return applier.isExempt ? { storedData: liveData } : {};
+  const keptEntries = [...liveData].filter(
+    ([key]) => valueAt(written, key) === undefined && valueAt(predict(snapshot).result?.object, "data", key) !== undefined,
+  );
+  return keptEntries.length === 0 ? {} : { storedData: new Map([...(isMap(written) ? written : []), ...keptEntries]) };
+}
+
+/** Combines the comparison with the predicted apply, which also accounts for unknown template inputs and for validation. */
+function chooseState(snapshot: Snapshot, action: PlanAction): ComparisonFacts["state"] {
+  const { applier, live, policy, renderFacts } = snapshot;
+  const state = compareAsDeployer(snapshot)?.state ?? "unknown";
+  if (live.state === "absent" || (live.state === "noSuchKind" && live.source.from === "cluster")) return "differs";
+  const repeatsDryRun = policy?.comparison?.method === "dry-run" && applier.decided && applier.with === "server-side";
+  if (action === "fail") return repeatsDryRun && live.state === "live" && state !== "same" ? "fails" : state;
+  if (action === "notChecked") return "unknown";
+  if (isStillHook(snapshot)) return "same";
+  if (state === "same" || listRemainingDifferences(snapshot).length > 0) return state;
+  if (action === "unchanged")
+    return renderFacts?.unknownInputs !== undefined || policy?.comparison?.reportedState === "same" ? "same" : state;
+  return listComparedRandomFields(snapshot).length > 0 ? "differs" : state;
+}
+
+/** The deployer leaves hooks out of its comparison, and asks the live object. So removing the annotation is no difference. */
+function isStillHook({ live }: Snapshot): boolean {
+  return live.state === "live" && describeHelmOrArgoHook(live.live.object) !== undefined;
+}

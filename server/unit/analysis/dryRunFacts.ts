@@ -1,0 +1,29 @@
+/** Keeps what dry runs have shown, so that the rules see it while the object's text and live state are those that were tried. */
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { IncrementalGraph } from "../../io/caching/graph.ts";
+import type { LocatedObject } from "../openFiles/openFile.ts";
+import type { SavedObjectOrLiveAnswer } from "../liveState/liveStore.ts";
+
+export interface DryRunFactStore {
+  get(object: LocatedObject, live: SavedObjectOrLiveAnswer): Snapshot["dryRun"];
+  set(object: LocatedObject, live: SavedObjectOrLiveAnswer, facts: Snapshot["dryRun"]): void;
+}
+
+export function createDryRunFactStore(graph: IncrementalGraph): DryRunFactStore {
+  type Entry = { readonly live: SavedObjectOrLiveAnswer; readonly facts: Snapshot["dryRun"] };
+  const entriesByDocument = new WeakMap<LocatedObject["yamlDocument"], Map<number, Entry>>();
+  const dependency = graph.createExternalInput();
+  return {
+    get({ yamlDocument, objectIndex }, live) {
+      dependency.trackRead();
+      const entry = entriesByDocument.get(yamlDocument)?.get(objectIndex);
+      return entry?.live === live ? entry.facts : undefined;
+    },
+    set({ yamlDocument, objectIndex }, live, facts) {
+      const entries = entriesByDocument.get(yamlDocument) ?? new Map<number, Entry>();
+      if (facts === undefined && !entries.has(objectIndex)) return;
+      entriesByDocument.set(yamlDocument, entries.set(objectIndex, { live, facts }));
+      dependency.markChanged();
+    },
+  };
+}

@@ -1,0 +1,163 @@
+/** The fixes of a file's findings, with offsets in the whole file. */
+
+import { isDeepStrictEqual } from "node:util";
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
+import { type Range, rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
+import { hasSecretValues } from "../../../shared/manifest/writtenText.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { formatCount } from "../../../shared/ownership/words.ts";
+import { LRUCache } from "../../io/caching/lruCache.ts";
+import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
+import type { FindingToFix, SavedFile } from "../../checks/fixes/fix.ts";
+import { fixAll } from "../../checks/fixes/fixAll.ts";
+import { listSimulatedFixes } from "../../checks/fixes/fixes.ts";
+import { simulateEdits } from "../../checks/fixes/simulate.ts";
+import type { LocatedFinding, LocatedFix } from "../types/session.ts";
+import type { FileAnalyzer } from "./analysis.ts";
+import { listObjects } from "./fileObjects.ts";
+import { indexFindings, locateDocumentFindings, locateFix } from "./locations.ts";
+
+/** The maximum number of findings whose fixes are listed in one menu. */
+const maxFindingsPerMenu = 50;
+
+/**
+ * A budget of characters to parse per fix menu. Simulating a fix reparses its document, so longer documents get fixes for fewer findings.
+ */
+const maxSimulatedChars = 500_000;
+
+/** Whether applying the file would conflict, in which case a fix may offer a command that names the file. */
+export function hasConflict(analysis: FileAnalyzer, file: OpenFile): boolean {
+  return analysis.getFileAnalysis(file).some(({ outcomes }) => outcomes.some((outcome) => outcome?.verdict === "conflict"));
+}
+
+/**
+ * Returns the distinct fixes for the findings in a range. `savedSource` is how a suggested command refers to the file; undefined if the
+ * text is unsaved.
+ */
+export function listFixesInRange(
+  analysis: FileAnalyzer,
+  file: OpenFile,
+  range: Range,
+  savedSource: SavedFile["source"] | undefined,
+  listFixOffers: typeof listSimulatedFixes = listSimulatedFixes,
+): readonly LocatedFix[] {
+  const fixesByKey = new Map<string, LocatedFix>();
+  const documentAnalyses = analysis.getFileAnalysis(file);
+  const getSavedFile = memoize((_: OpenFile) => describeFileForCommand(analysis, file, savedSource));
+  const listConflictSnapshots = (): readonly Snapshot[] =>
+    file.parts
+      .filter((_, index) => documentAnalyses[index]?.outcomes.some((outcome) => outcome?.verdict === "conflict"))
+      .slice(0, maxFindingsPerMenu)
+      .flatMap((document) => analysis.getSnapshots(file, document).filter((snapshot) => snapshot !== undefined));
+  const context = { file: () => getSavedFile(file), listConflictingSnapshots: listConflictSnapshots, simulate: simulateEditsCached };
+  for (const [index, document] of file.parts.entries()) {
+    if (!rangesTouch({ start: document.start, end: document.start + document.text.length }, range)) continue;
+    const documentFindings = locateDocumentFindings(documentAnalyses[index], document, index);
+    const findingsByKey = indexFindings(documentFindings);
+    const maxFindings = Math.min(maxFindingsPerMenu, Math.ceil(maxSimulatedChars / document.text.length));
+    const findingsInRange = documentFindings.filter((finding) => rangesTouch(finding.range, range)).slice(0, maxFindings);
+    for (const target of findingsInRange.length === 0 ? [] : listFixTargets(analysis, file, document, findingsInRange)) {
+      for (const offer of listFixOffers({ ...target, ...context })) {
+        const fix = locateFix(file, document, offer, findingsByKey);
+        fixesByKey.set(JSON.stringify([fix.title, fix.edits, fix.copies]), fix);
+      }
+    }
+  }
+  return [...fixesByKey.values()];
+}
+
+/** Returns a file's safe fixes, grouped by document. */
+export function listSafeFixes(analysis: FileAnalyzer, file: OpenFile, isExplicit: boolean): readonly LocatedFix[] {
+  const documentAnalyses = analysis.getFileAnalysis(file);
+  return file.parts.flatMap(
+    (document, index) =>
+      findSafeFix(analysis, file, index, locateDocumentFindings(documentAnalyses[index], document, index), isExplicit) ?? [],
+  );
+}
+
+/** Returns the safe fix for the given findings of one document. */
+export function findSafeFix(
+  analysis: FileAnalyzer,
+  file: OpenFile,
+  documentIndex: number,
+  findings: readonly LocatedFinding[],
+  isExplicit: boolean,
+): LocatedFix | undefined {
+  const yamlDocument = file.parts[documentIndex];
+  if (yamlDocument === undefined || findings.length === 0) return undefined;
+  const fix = fixAll(listFixTargets(analysis, file, yamlDocument, findings), isExplicit);
+  return fix && locateFix(file, yamlDocument, { ...fix, id: "fix-all", title: "", preferred: true }, indexFindings(findings));
+}
+
+/** Merges fixes into one; undefined if there are none. */
+export function mergeFixes(fixes: readonly LocatedFix[]): LocatedFix | undefined {
+  const [firstFix] = fixes;
+  // One fix can resolve several findings, and is then proposed by each of them.
+  const findings = [...new Set(fixes.flatMap((fix) => fix.findings))];
+  const title = `Fix all that is safe (${formatCount(findings.length, "finding")})`;
+  return firstFix && { ...firstFix, title, findings, edits: fixes.flatMap(({ edits }) => edits) };
+}
+
+function listFixTargets(
+  analysis: FileAnalyzer,
+  file: OpenFile,
+  document: YamlDocument,
+  findings: readonly LocatedFinding[],
+): readonly FindingToFix[] {
+  // Never edit an unfinished document or compute edits from it.
+  if (document.lastValidParse != null) return [];
+  const snapshots = analysis.getSnapshots(file, document);
+  return findings.flatMap(({ code, path, ordinal, item }) => {
+    const snapshot = snapshots[item];
+    return snapshot === undefined ? [] : [{ code, path, ordinal, snapshot }];
+  });
+}
+
+/**
+ * Describes the file for use in a command; undefined if it is unsaved, is applied with other files, or has content other than
+ * objects to apply.
+ */
+function describeFileForCommand(analysis: FileAnalyzer, file: OpenFile, source: SavedFile["source"] | undefined): SavedFile | undefined {
+  const isAppliedAlone = file.role.kind === "manifest" && file.role.listedBy === undefined;
+  const cannotBeNamed = source === undefined || !isAppliedAlone || file.parts.length > maxFindingsPerMenu || file.parts.some(isUnparsable);
+  const locatedObjects = cannotBeNamed ? [] : listObjects(analysis, file);
+  const snapshots = locatedObjects.flatMap((object) => analysis.getSnapshot(object) ?? []);
+  return source === undefined || snapshots.length === 0 || snapshots.length < locatedObjects.length
+    ? undefined
+    : { source, objects: snapshots };
+}
+
+/** Whether a YAML document is half-typed or broken. kubectl stops at such a document and applies nothing after it. */
+function isUnparsable({ lastValidParse, summary }: YamlDocument): boolean {
+  return lastValidParse != null || summary?.kind === "broken";
+}
+
+/** A finding has few fixes that edit the text. */
+const maxSimulations = 4;
+const maxTextLength = 50_000;
+
+interface CachedFixSimulation {
+  readonly context: unknown;
+  readonly snapshotAfterEdits: Snapshot | undefined;
+}
+
+const simulationsByText = new LRUCache<string, CachedFixSimulation>({ max: maxSimulations });
+
+/**
+ * Returns the snapshot after the edits, cached across keystrokes. The editor asks for fixes after each keystroke in a conflicting value, and
+ * removing the field or using the live value gives the same text every time. Findings are memoized by identity, so a hit also saves the rules.
+ */
+export function simulateEditsCached(snapshot: Snapshot, edits: readonly TextEdit[]): Snapshot | undefined {
+  const { document, object, earlier, committed, ...otherInputs } = snapshot;
+  // A Secret's text must not outlive its file.
+  if (hasSecretValues(object) || document.objects.length > 1 || document.text.length > maxTextLength)
+    return simulateEdits([snapshot], edits)?.[0];
+  const text = applyEdits(document.text, edits);
+  const context = [otherInputs, earlier?.(), committed?.(), object.substituted];
+  const cachedSimulation = simulationsByText.get(text);
+  if (cachedSimulation !== undefined && isDeepStrictEqual(cachedSimulation.context, context)) return cachedSimulation.snapshotAfterEdits;
+  const result = simulateEdits([snapshot], edits)?.[0];
+  simulationsByText.set(text, { context, snapshotAfterEdits: result });
+  return result;
+}

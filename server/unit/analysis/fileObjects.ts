@@ -1,0 +1,24 @@
+/** The objects and findings of a whole file, across its YAML documents. */
+
+import { containsOffset } from "../../../shared/manifest/model.ts";
+import { findDocumentAt, type LocatedObject, type OpenFile } from "../openFiles/openFile.ts";
+import type { LocatedFinding } from "../types/session.ts";
+import type { FileAnalyzer } from "./analysis.ts";
+import { locateDocumentFindings } from "./locations.ts";
+
+export function listObjects(analysis: FileAnalyzer, file: OpenFile): readonly LocatedObject[] {
+  return file.parts.flatMap((document) => analysis.listObjects(file, document));
+}
+
+/** Returns the object at an offset. In a single-object document, any offset matches. */
+export function findObjectAt(analysis: FileAnalyzer, file: OpenFile, offset: number): LocatedObject | undefined {
+  const document = findDocumentAt(file, offset);
+  if (document === undefined) return undefined;
+  const objects = analysis.listObjects(file, document);
+  return objects.length === 1 ? objects[0] : objects.find(({ range }) => containsOffset(range, offset - document.start));
+}
+
+export function listObjectFindings(analysis: FileAnalyzer, file: OpenFile): readonly LocatedFinding[] {
+  const documentAnalyses = analysis.getFileAnalysis(file);
+  return file.parts.flatMap((document, index) => locateDocumentFindings(documentAnalyses[index], document, index));
+}

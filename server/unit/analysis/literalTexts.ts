@@ -1,0 +1,17 @@
+/** Gathers the evidence that text which looks like a placeholder is sent as it is written. */
+
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import type { ManifestObject } from "../../../shared/manifest/model.ts";
+import { collectTexts, containsPlaceholder, mayHavePlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { readLastAppliedObject } from "../../../shared/ownership/owners.ts";
+import type { LiveLookupResult, LiveObject } from "../../../shared/ownership/snapshot.ts";
+import { unknownValuePlaceholder } from "../../repository/render/helm/values.ts";
+
+/** `isFinal`: the object is rendered as its deployer sends it, so no later step can substitute anything. */
+export function withLiteralTexts(object: ManifestObject, answer: LiveLookupResult, isFinal: boolean): ManifestObject {
+  if (!mayHavePlaceholder(object)) return object;
+  if (isFinal && !object.source.text.includes(unknownValuePlaceholder)) return { ...object, literalTexts: "all" };
+  return "live" in answer && containsPlaceholder(object) ? { ...object, literalTexts: collectAppliedTexts(answer.live) } : object;
+}
+
+const collectAppliedTexts = memoize((live: LiveObject) => collectTexts([live.object, readLastAppliedObject(live) ?? null]));

@@ -1,0 +1,234 @@
+/** What an apply does to one object, in a form small enough to keep for every object after its snapshot is dropped. */
+
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { difference, intersection, isEmpty, iteratePaths } from "../../../shared/fieldpath/set.ts";
+import { isHelmManager } from "../../../shared/manifest/helmMetadata.ts";
+import { areControllers } from "../../../shared/ownership/controllers.ts";
+import { findReplacedSecretName } from "../../../shared/ownership/externalSecrets.ts";
+import { measureChangeExtent } from "../../../shared/ownership/fields/changedFields.ts";
+import { describeRemovals, findPossibleHelm3ReplicaResets, isPartialManifest } from "../../../shared/ownership/fields/droppedFields.ts";
+import { unknownRemovalCaveat } from "../../../shared/ownership/fields/excludedFields.ts";
+import { unknownLastReleaseCaveat } from "../../../shared/ownership/fields/unpatchedFields.ts";
+import { isAppliedClientSide } from "../../../shared/ownership/migration.ts";
+import {
+  type FinalApplyOutcome,
+  findOutdatedCrdCaveat,
+  findPendingCrdCaveat,
+  getFinalApplyOutcome,
+  isRecreatedByDeployer,
+  listRefusedFields,
+  pendingCrdAdvice,
+} from "../../../shared/ownership/outcome.ts";
+import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners.ts";
+import { listOverwrittenFields, predict } from "../../../shared/ownership/predict.ts";
+import { unknownMembershipCaveat } from "../../../shared/ownership/releaseOwnership.ts";
+import type { LiveLookupResult, LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { findMissingRequiredSecretKey } from "../../../shared/ownership/unknownInputs.ts";
+import { findUnservedVersionOfRelease, listFieldsHelm3MayRemove } from "../../../shared/ownership/unreadRelease.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
+import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/writes/driftCorrection.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
+import { adviseOnOtherCluster } from "../../repository/deployers/destination.ts";
+import { describeApplierOfObject } from "../../checks/printers/applierText.ts";
+import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
+import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../liveState/releases.ts";
+import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../types/plan.ts";
+import { doesAnyRuleReportFailure } from "../../checks/rules/check.ts";
+import { listRefusedRedefinitions } from "../../checks/rules/deployment/sameObjectTwice.ts";
+import { findUndeployedReason } from "../../checks/rules/deployment/undeployedFile.ts";
+import { collectComparisonFacts, collectControllerSpecs } from "./comparisonFacts.ts";
+
+/** Summarizes what an apply does to one object. `isFullyParsed` is false if syntax errors made the parser skip parts of the document. */
+export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, hasError: boolean): ObjectOutcome {
+  const { applier, live, kind } = snapshot;
+  const isRedefinitionRefused = listRefusedRedefinitions(snapshot).length > 0;
+  const outcome: FinalApplyOutcome = isRedefinitionRefused
+    ? { verdict: "refused", serverMessage: undefined, uncertain: [] }
+    : getFinalApplyOutcome(snapshot);
+  // Without a live object to compare with, the only verdict that can be predicted is that the API server rejects the manifest.
+  const isVerdictKnown = outcome.verdict === "refused" || live.state === "live" || live.state === "absent";
+  const verdict = isVerdictKnown && isFullyParsed ? outcome.verdict : undefined;
+  const undeployed = verdict === "refused" ? undefined : findUndeployedReason(snapshot);
+  const action = undeployed === undefined ? choosePlanAction(snapshot, verdict) : "outOfScope";
+  const release = findHelm3ReleaseOfObject(snapshot);
+  const readableRelease = findHelmReleaseOfObject(snapshot);
+  const missingKey = findMissingRequiredSecretKey(snapshot);
+  const [possibleReset] = release === undefined ? [] : describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot));
+  return {
+    action,
+    ...(action === "fail" && !hasError && doesAnyRuleReportFailure(snapshot) && { isFailureWaived: true }),
+    verdict,
+    ...(action === "fail" && isRecreatedByDeployer(snapshot) && predict(snapshot).verdict !== "refused" && { isDeletedFirst: true }),
+    // After a move to another namespace, only the chart shows what is deleted.
+    ...(snapshot.reinstall &&
+      snapshot.reinstall.newNamespace === undefined && {
+        uninstalledKeys: snapshot.reinstall.deletedObjects.flatMap(({ key, live }) => (live ? key : [])),
+      }),
+    ...((action === "update" ? hasCorrectedDrift(snapshot) : action === "fail" && failsDriftCheck(snapshot)) && {
+      hasCorrectedDrift: true,
+    }),
+    ...(action === "update" && snapshot.policy?.pauseReason === "no upgrade" && nameOverwrittenControllers(snapshot)),
+    ...(action === "fail" && !isRedefinitionRefused && canBeCreatedAnew(snapshot) && { failsOnlyWhileLive: true }),
+    ...measureExtent(snapshot, action),
+    comparison: collectComparisonFacts(snapshot, action),
+    ...collectControllerSpecs(snapshot),
+    ...(snapshot.sharedWith && { sharedWith: snapshot.sharedWith.name }),
+    caveats: action === "fail" || action === "notChecked" ? [] : listCaveats(snapshot, action, possibleReset),
+    applier,
+    appliedBy: describeApplierOfObject(snapshot),
+    canMigrate: live.state === "live" && isAppliedClientSide(live.live),
+    live: toLiveStatus(live),
+    readableRelease,
+    ...(readableRelease && { otherWrites: classifyNonHelmWrites(snapshot) }),
+    ...(missingKey !== undefined && { missingKey }),
+    schemaSource: kind.schemaSource,
+    serverMessage: outcome.serverMessage,
+    notJudged: action === "notChecked" ? outcome.uncertain : [],
+    ...(action === "notChecked" && { notChecked: isFullyParsed ? explainNotChecked(snapshot, outcome.uncertain) : unparsedReason }),
+    ...(undeployed && { notChecked: { cause: "undeployed", reason: undeployed.reason, nextStep: undeployed.advice } }),
+    ...(release && { release: { ...release, ...(possibleReset !== undefined && { mayReset: possibleReset }) } }),
+  };
+}
+
+/** Only asked for a deployer's objects, since only another unit of its commit can delete one in time. */
+function canBeCreatedAnew(snapshot: Snapshot): boolean {
+  const { live, policy } = snapshot;
+  if (live.state !== "live" || policy === undefined) return false;
+  return getFinalApplyOutcome({ ...snapshot, live: { state: "absent", source: live.source } }).verdict === "creates";
+}
+
+const unparsedReason: NotCheckedReason = { cause: "invalid-input", reason: "its text does not parse", nextStep: "Correct its syntax" };
+const noExtent: ApplyExtent = { conflicts: 0, errors: 0, fields: 0 };
+
+function measureExtent(snapshot: Snapshot, action: PlanAction): Pick<ObjectOutcome, "extent" | "restartsPods"> {
+  if (action === "fail") {
+    const errors = getFinalApplyOutcome(snapshot).verdict === "refused" ? listRefusedFields(snapshot).length : 0;
+    return { extent: { ...noExtent, errors, conflicts: predict(snapshot).conflicts.length } };
+  }
+  // If the manifest is only part of the object, skip the count: fields declared elsewhere would wrongly count as removed.
+  const change = action !== "update" || isPartialManifest(snapshot) ? undefined : measureChangeExtent(snapshot);
+  return change === undefined
+    ? { extent: noExtent }
+    : { extent: { ...noExtent, fields: change.fields }, ...(change.rollsOut && { restartsPods: true }) };
+}
+
+const readReleaseAdvice = "Read it with --read-release, or from the status bar";
+
+function listCaveats(snapshot: Snapshot, action: PlanAction, possibleReset: string | undefined): readonly NotCheckedReason[] {
+  const caveats: NotCheckedReason[] = [];
+  const { kind, live, object } = snapshot;
+  if (possibleReset !== undefined)
+    caveats.push({
+      cause: "unknown-input",
+      reason: `Helm 3 may also ${possibleReset}, if its last release set them`,
+      nextStep: readReleaseAdvice,
+    });
+  const [removablePath] = listFieldsHelm3MayRemove(snapshot, action === "update");
+  const unservedVersion = findUnservedVersionOfRelease(snapshot);
+  const releaseQuestions = [
+    removablePath === undefined ? [] : `Helm 3 deletes ${formatShortFieldPath(removablePath)} if its last release had it`,
+    unservedVersion === undefined ? [] : `the upgrade fails if Helm's last release still has ${unservedVersion}`,
+  ];
+  for (const question of releaseQuestions.flat())
+    caveats.push({ cause: "unknown-input", reason: `${question}, and that release was not read`, nextStep: readReleaseAdvice });
+  // Without a schema, a conflict inside a list goes unnoticed. That takes a change, and a list in which another manager owns items.
+  if (action === "update" && kind.schemaSource === "deduced" && live.state === "live" && hasForeignListItems(snapshot, live.live))
+    caveats.push({
+      cause: "no-schema",
+      reason: `its lists may conflict: no schema found for ${object.kind}`,
+      nextStep: "Provide its CustomResourceDefinition",
+    });
+  return [...caveats, ...describeUnreadSecret(snapshot)];
+}
+
+function describeUnreadSecret({ replacedSecret, object }: Snapshot): readonly NotCheckedReason[] {
+  if (replacedSecret === undefined || replacedSecret.state === "absent" || getUpToDateLiveObject(replacedSecret) !== undefined) return [];
+  return [
+    {
+      cause: getGapCauseOfRead(replacedSecret),
+      kinds: ["Secret"],
+      reason: `it deletes any other keys of Secret ${findReplacedSecretName(object.value)}, which could not be read`,
+      nextStep: "Check that this Secret is new, or accept this with --out-of-scope Secret",
+    },
+  ];
+}
+
+/** Names the controllers whose values the apply overwrites. */
+function nameOverwrittenControllers(snapshot: Snapshot): Pick<ObjectOutcome, "overwrittenControllers"> {
+  const managers = listOverwrittenFields(snapshot).flatMap((field) => (areControllers(snapshot, field.managers) ? field.managers : []));
+  return managers.length === 0 ? {} : { overwrittenControllers: formatOwnerNames(snapshot, managers) };
+}
+
+function hasForeignListItems(snapshot: Snapshot, { managedFields }: LiveObject): boolean {
+  const ownEntry = findAppliersManagedFieldsEntry(snapshot);
+  const isInSentList = (path: FieldPath): boolean => {
+    const itemIndex = path.findIndex(({ kind }) => kind !== "field");
+    return itemIndex >= 0 && valueAtPath(snapshot.object.value, path.slice(0, itemIndex), snapshot.kind.type) !== undefined;
+  };
+  return managedFields.some(
+    (entry) => entry !== ownEntry && entry.subresource !== "status" && [...iteratePaths(entry.fields)].some(isInSentList),
+  );
+}
+
+function classifyNonHelmWrites(snapshot: Snapshot): ObjectOutcome["otherWrites"] {
+  const { live, applier, object, kind } = snapshot;
+  const entries = live.state === "live" ? live.live.managedFields : [];
+  const otherEntries = entries.filter((entry) => entry.subresource !== "status" && !isHelmManager(entry.manager));
+  if (otherEntries.length === 0) return undefined;
+  // Only a server-side apply records every field that it sends.
+  const ownEntry = applier.decided && applier.with === "server-side" ? findAppliersManagedFieldsEntry(snapshot) : undefined;
+  const lostFields = ownEntry && difference(computeAppliedLeafFields([object.value], kind), ownEntry.fields);
+  return lostFields && otherEntries.some(({ fields }) => !isEmpty(intersection(lostFields, fields))) ? "displaced" : "elsewhere";
+}
+
+function toLiveStatus(answer: LiveLookupResult): LiveStatus {
+  if (!("live" in answer)) return answer;
+  return { state: answer.state, source: answer.source, ...(answer.state === "live" && answer.stale && { stale: answer.stale }) };
+}
+
+function choosePlanAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"]): PlanAction {
+  if (verdict === "conflict" || verdict === "refused") return "fail";
+  if (verdict === "creates") return "create";
+  if (verdict !== "changes" && verdict !== "unchanged") return "notChecked";
+  if (isRecreatedByDeployer(snapshot)) return "replace";
+  return verdict === "changes" ? "update" : "unchanged";
+}
+
+function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string[]): NotCheckedReason {
+  const { live, applier, kind, object, policy, renderFacts } = snapshot;
+  const reason = uncertainReasons[0] ?? "the result cannot be predicted";
+  const cause = getGapCauseOfRead(live);
+  if (!applier.decided && applier.isForOtherCluster)
+    return { cause: "other-target", reason: applier.evidence, nextStep: adviseOnOtherCluster({ evidence: "destination" }) };
+  if (live.state === "ownersUnknown") return { cause, reason, nextStep: "Save the live object again with --show-managed-fields" };
+  if (live.state === "off" && live.nextStep !== undefined) return { cause, reason: live.message, nextStep: live.nextStep };
+  if (live.state === "off" || live.state === "untrusted")
+    return { cause, reason, nextStep: "Connect to its cluster, or save its live object" };
+  if (live.state === "pending") return { cause, reason: "its live object has not been read yet", nextStep: "Check it again" };
+  if ("message" in live) return { cause, reason: live.message, nextStep: "Check that kubectl can get this object" };
+  if (findPendingCrdCaveat(snapshot) !== undefined) return { cause: "other-files", reason, nextStep: pendingCrdAdvice };
+  if (findOutdatedCrdCaveat(snapshot) !== undefined)
+    return {
+      cause: "no-schema",
+      reason,
+      nextStep: `Check again once "kubectl explain ${object.kind} --api-version ${object.apiVersion}" works`,
+    };
+  if ([unknownLastReleaseCaveat, unknownRemovalCaveat, unknownMembershipCaveat].includes(reason))
+    return { cause: "unknown-input", reason, nextStep: readReleaseAdvice };
+  if (!applier.decided) return { cause: "unknown-applier", reason, nextStep: "Name the field manager that applies it" };
+  if (policy?.unmodelled?.[0] !== undefined)
+    return { cause: "unsupported", reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };
+  if (kind.schemaSource === "deduced") return { cause: "no-schema", reason, nextStep: "Provide its CustomResourceDefinition" };
+  const inputStep = renderFacts?.unknownInputs?.find(({ name }) => reason.endsWith(name))?.nextStep;
+  if (inputStep !== undefined) return { cause: "unknown-input", reason, nextStep: inputStep };
+  // Suggest Helm's dry run: this tool's own would send the same rendering, with the same unknown fields.
+  if (policy?.tool === "Helm" && renderFacts?.unknownInputs)
+    return { cause: "unknown-input", reason, nextStep: "Compare with helm upgrade --dry-run=server" };
+  return {
+    cause: live.state === "live" && live.stale !== undefined ? "stale" : "unknown-input",
+    reason,
+    nextStep: "Run a server-side dry run",
+  };
+}

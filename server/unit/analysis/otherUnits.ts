@@ -1,0 +1,103 @@
+/**
+ * Finds the release, Kustomization, HelmRelease or Application of another tool that has deployed an object, and whether it still lists it.
+ * Nothing is read for an object that only its own deployer has applied.
+ * Invariant: a unit that is not found is `unknown`, never gone, because Flux and Argo CD can deploy from another cluster.
+ */
+
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { type HelmRelease, isHelmManager } from "../../../shared/manifest/helmMetadata.ts";
+import { type Applier, getUpToDateLiveObject, type LiveObject, type OtherDeployerUnit } from "../../../shared/ownership/snapshot.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { Deployer, TrackingOwner } from "../../repository/deployers/deployer.ts";
+import { helmCliDeployer } from "../../repository/deployers/helm/command.ts";
+import { indexObjectKeys } from "../../repository/deployers/inventory.ts";
+import { deployers, findCascadingDeletion, findDeployer, findDeployerOfApplier } from "../../repository/deployers/registry.ts";
+import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
+import type { SessionSources } from "../liveState/sources.ts";
+import type { ApplierResolver } from "./appliers.ts";
+
+interface TrackingUnit {
+  readonly deployer: Deployer;
+  readonly owner: TrackingOwner;
+  readonly managers: readonly string[];
+}
+
+/** The units that the object's tracking metadata names, if their tool has an entry in it and is not `ownTool`. */
+function listTrackingUnits(live: LiveObject, ownTool: Deployer | undefined): readonly TrackingUnit[] {
+  const managers = new Set(live.managedFields.flatMap(({ manager, subresource }) => (subresource === "" ? manager : [])));
+  return [...groupBy(managers, findTool)].flatMap(([deployer, toolManagers]) => {
+    // Helm's annotations name the release of the last tool that embeds Helm, which is the applier's own if it is one.
+    const isOwnRelease = deployer === helmCliDeployer && isHelmManager(ownTool?.manager ?? "");
+    const owner = deployer === undefined || deployer === ownTool || isOwnRelease ? undefined : deployer.findTrackingOwner(live.object, {});
+    return deployer === undefined || owner === undefined ? [] : { deployer, owner, managers: toolManagers };
+  });
+}
+
+function findTool(manager: string): Deployer | undefined {
+  return deployers.find((deployer) => deployer.matchesApplier({ manager, with: "server-side" }));
+}
+
+export function findOtherUnits(
+  sources: SessionSources,
+  object: LocatedObject,
+  live: LiveObject,
+  applier: Applier,
+): readonly OtherDeployerUnit[] {
+  if (!applier.decided) return [];
+  return listTrackingUnits(live, findDeployerOfApplier(applier)).map((unit) => ({
+    name: `${unit.deployer.kind ?? "release"} ${unit.owner.name}`,
+    managers: unit.managers,
+    presence: findPresence(sources, object, unit),
+    retirementStep: unit.deployer.migrationAdvice.retirementStep,
+  }));
+}
+
+function findPresence(
+  { live, releases }: SessionSources,
+  { file, summary }: LocatedObject,
+  unit: TrackingUnit,
+): OtherDeployerUnit["presence"] {
+  const controllerKey = unit.deployer.getControllerKey?.(unit.owner);
+  if (controllerKey === undefined) {
+    const release = toRelease(unit);
+    const lastRevision = release && releases.getRevisions(file.target, release)?.at(-1);
+    return lastRevision === undefined || lastRevision.status === "uninstalled" ? "unknown" : "exists";
+  }
+  const controller = getUpToDateLiveObject(live.answer(file.target, controllerKey));
+  if (controller === undefined) return "unknown";
+  const inventory = unit.deployer.inventory?.(controller) ?? findCascadingDeletion(controller)?.managedObjectKeys;
+  if (inventory === undefined) return "exists";
+  return indexObjectKeys(inventory).has(summary.key) ? "lists" : "unknown";
+}
+
+function toRelease({ deployer, owner: { name, namespace } }: TrackingUnit): HelmRelease | undefined {
+  return deployer.kind === undefined && namespace !== undefined ? { name, namespace } : undefined;
+}
+
+/** Limits the reads that a file's live objects can cause by naming units. */
+const maxUnitsPerFile = 20;
+
+/** Lists what `findOtherUnits` needs to be read, for the file's objects that were read from a cluster. */
+export function listOtherUnitReads(
+  { live, appliers }: SessionSources & { readonly appliers: ApplierResolver },
+  file: OpenFile,
+  objects: readonly LocatedObject[],
+): { readonly keys: readonly ObjectKey[]; readonly releases: readonly HelmRelease[] } {
+  const fileTool = findDeployer({
+    controller: file.deployers[0],
+    release: file.unit?.source.kind === "chart" ? file.unit.source.release : undefined,
+  });
+  const units = objects.flatMap((object) => {
+    const answer = live.stored(file.target, object.summary.key);
+    // Resolving the applier parses the manifest, so the usual case of no other tool is ruled out first.
+    if (!("state" in answer) || answer.state !== "live" || listTrackingUnits(answer.live, fileTool).length === 0) return [];
+    const applier = appliers.resolve(object);
+    return applier.decided ? listTrackingUnits(answer.live, findDeployerOfApplier(applier)) : [];
+  });
+  const unitsById = new Map(units.map((unit) => [JSON.stringify([unit.deployer.kind, unit.owner]), unit]));
+  const distinctUnits = [...unitsById.values()].slice(0, maxUnitsPerFile);
+  return {
+    keys: distinctUnits.flatMap(({ deployer, owner }) => deployer.getControllerKey?.(owner) ?? []),
+    releases: distinctUnits.flatMap((unit) => toRelease(unit) ?? []),
+  };
+}

@@ -1,0 +1,261 @@
+/**
+ * Finds the objects that a deployer would prune: those it applied earlier that its unit no longer contains. They are in no file, so the
+ * whole unit is rendered and compared with the deployer's inventory. Each missing object is then read from the cluster, since an annotation
+ * may protect it. Invariants: no other result waits for this work, and a folder is not rendered until its inventory is known.
+ */
+
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import type { GapCause } from "../../../shared/manifest/gapCause.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
+import { type Derived, isSameJson } from "../../io/caching/graph.ts";
+import type { ApplyUnit, NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
+import { isTrackedBy, readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
+import type { Deployer, TrackingOwner } from "../../repository/deployers/deployer.ts";
+import { diffInventory, type InventoryDiff, type RenderedObjectKey } from "../../repository/deployers/inventory.ts";
+import { resolvePrunedObjects } from "../../repository/deployers/policy.ts";
+import { findDeployer } from "../../repository/deployers/registry.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import { belongsToRelease, type Inventory } from "../liveState/inventories.ts";
+import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
+import type { SessionSources } from "../liveState/sources.ts";
+import { deletionLosesData } from "../../checks/rules/removals/removesObject.ts";
+import { type CascadedRemovals, findCascadedRemovals } from "./cascade.ts";
+import type { PlacementResolver } from "./placements.ts";
+import {
+  createRemovalFindings,
+  findHookOfSameName,
+  locateUntracedRemoval,
+  type RemovalFindings,
+  type RemovedObject,
+  type RenderedUnitSummary,
+  summarizeUnit,
+} from "./removalFindings.ts";
+
+export interface PruneAnalyzer extends RemovalFindings {
+  /** Renders a file's unit and reads its inventory, unless both are cached. */
+  render(file: OpenFile): Promise<void>;
+  /** Call when a text changed, in the editor or on disk. Returns whether anything must be rendered again. */
+  invalidate(): boolean;
+  /**
+   * Lists the objects that a file's unit no longer contains, and those deleted with them by cascade. The caller reads them from the
+   * cluster.
+   */
+  listPruneCandidates(file: OpenFile): readonly ClusterObjectKey[];
+  /**
+   * Returns what applying the file removes, as the same object while the content is unchanged. Undefined if no deployer applies the file.
+   */
+  getRemovals(file: OpenFile): Removals | undefined;
+  /** Returns the live objects that the given object replaces. */
+  listLiveObjectsReplacedBy(file: OpenFile, key: ObjectKey): readonly Value[];
+}
+
+export interface Removals {
+  /**
+   * The removals that each get a finding: objects missing from the unit but still in the cluster, and cascaded deletions that lose data.
+   */
+  readonly objects: readonly RemovedObject[];
+  /** The removals that get no finding: the remaining objects deleted by cascade, and generated objects that only get another hash. */
+  readonly expected: readonly RemovedObject[];
+  /** See `CascadedRemovals.keys`. */
+  readonly cascadeKeysToRead: readonly ObjectKey[];
+  /** Why the list of removals may be incomplete. */
+  readonly gaps: readonly NotCheckedReason[];
+}
+
+/** Renders a file's whole unit. Gives undefined if some objects cannot be rendered, and "unfinished" while a line is half typed. */
+export type RenderWholeUnit = (file: OpenFile, controller: DeployerObject | undefined) => Promise<RenderedUnit | "unfinished" | undefined>;
+
+/** One apply unit in one target cluster, whose inventory is compared with its rendering. */
+interface UnitInCluster {
+  readonly id: string;
+  readonly target: ClusterTarget;
+  readonly unit: ApplyUnit | undefined;
+  readonly deployer: Deployer;
+  readonly controller: DeployerObject | undefined;
+  /** The Helm release, if the inventory comes from Helm rather than from a controller. */
+  readonly release: TrackingOwner | undefined;
+  /** The namespace of the next release, if the deployer uninstalls `release` first. */
+  readonly newNamespace: string | undefined;
+}
+
+interface InventoryComparison extends UnitInCluster {
+  readonly inventory: Derived<Inventory>;
+  readonly diff: Derived<InventoryDiff>;
+  readonly removals: Derived<Removals>;
+}
+
+export function createPruneAnalyzer(sources: SessionSources, placements: PlacementResolver, renderUnit: RenderWholeUnit): PruneAnalyzer {
+  const { graph, live, inventories, documentCache } = sources;
+  const unitSummaries = graph.createInputTable<RenderedUnitSummary>(
+    (before, after) => before.findDisablingHelmValue === after.findDisablingHelmValue && isSameJson(before, after),
+  );
+  /** The running or finished render of each unit, by subject ID. The value is undefined once the render is out of date. */
+  const renderPromisesById = new Map<string, Promise<void> | undefined>();
+  /** Returns the cache of inventory comparisons for a controller, which all its files share, or for a file without a controller. */
+  const getComparisonCache = memoize((_: DeployerObject | OpenFile) => new Map<string, InventoryComparison>());
+
+  function createInventoryComparison(subject: UnitInCluster): InventoryComparison {
+    const { id, target, deployer, controller, release } = subject;
+    const renderedKeys = graph.derived(() => unitSummaries.get(id)?.objects, isSameJson);
+    const inventory = graph.derived<Inventory>(() => {
+      if (release !== undefined) return inventories.getForRelease(target, release, renderedKeys.get() ?? []);
+      return controller === undefined ? { appliedObjectKeys: [] } : inventories.getForController(target, deployer, controller);
+    }, isSameJson);
+    const diff = graph.derived<InventoryDiff>(() => {
+      // Helm puts an object without a namespace into the release's, which may differ from that of the uninstalled release.
+      const withNamespace = (key: RenderedObjectKey): RenderedObjectKey => ({ ...key, namespace: key.namespace ?? subject.newNamespace });
+      const [{ appliedObjectKeys }, objects] = [inventory.get(), renderedKeys.get()?.map(withNamespace)];
+      if (appliedObjectKeys.length === 0) return { missing: [] };
+      if (objects === undefined) return { missing: [], incompleteReason: "not all of the unit's objects are known" };
+      // Skip the kinds that were rendered incompletely: the plan already reports them as not checked.
+      const comparableKeys = appliedObjectKeys.filter(({ kind }) => !unitSummaries.get(id)?.partlyRenderedKinds.includes(kind));
+      const folderKind = unitSummaries.get(id)?.isSourceAssumed === false ? "folder" : "assumed folder";
+      return diffInventory(comparableKeys, objects, subject.unit?.source.kind === "chart" ? "chart" : folderKind);
+    }, isSameJson);
+    const removals = graph.derived(() => findRemovals(subject, inventory.get(), diff.get()), areSameRemovals);
+    return { ...subject, inventory, diff, removals };
+  }
+
+  function findRemovals(subject: UnitInCluster, inventory: Inventory, { missing, incompleteReason }: InventoryDiff): Removals {
+    const { target, deployer, controller, release } = subject;
+    const config = readDeployerConfig(live, subject, controller);
+    const summary = unitSummaries.get(subject.id);
+    const isTracked = (object: Value): boolean =>
+      release === undefined
+        ? controller !== undefined && isTrackedBy(controller, object, config.settings)
+        : belongsToRelease(release, object);
+    const unreadKeysByCause = new Map<GapCause, ObjectKey[]>();
+    const objects = missing.flatMap(({ key, successor, isRehashed }): readonly RemovedObject[] => {
+      if (isRehashed && summary?.hasEncryptedInput) return [];
+      const answer = live.answer(target, key);
+      const object = getUpToDateLiveObject(answer);
+      if (object === undefined && !isRehashed && answer.state !== "absent" && answer.state !== "noSuchKind")
+        getOrCompute(unreadKeysByCause, getGapCauseOfRead(answer), () => []).push(key);
+      if (object === undefined || summary === undefined || !("source" in answer)) return [];
+      if (stringAt(object, "metadata", "deletionTimestamp") !== undefined || !(inventory.ignoresTracking || isTracked(object))) return [];
+      const hook = findHookOfSameName(summary, key);
+      if (hook !== undefined) {
+        const { file, range } = hook;
+        // What a running hook does to an object that the upgrade keeps is the hook's own entry in the plan.
+        return resolvePrunedObjects(config, [object], { hook })
+          .filter(({ notPrunedReason }) => notPrunedReason === undefined || hook.running === undefined)
+          .map((pruned) => ({ ...pruned, file, ...(range && { range }), successor: undefined, key, source: answer.source }));
+      }
+      const cause = summary.findDisablingHelmValue?.(key);
+      const location = { ...(cause ?? locateUntracedRemoval(summary, object)), successor: cause === undefined ? successor : undefined };
+      const asRendered = successor && summary.objects.find(({ kind, name }) => kind === successor.kind && name === successor.name);
+      const removal = { ...location, ...(isRehashed && { isRehashed }), key, source: answer.source };
+      return resolvePrunedObjects(config, [object], { successor: asRendered }).map((pruned) => ({ ...pruned, ...removal }));
+    });
+    const isPruningEnabled = deployer.getPrunePolicy(config, null).notPrunedReason === undefined;
+    // All gaps are listed, so that putting one out of scope hides no other.
+    const gaps = isPruningEnabled
+      ? [...Array.from(unreadKeysByCause, describeUnreadObjects), inventory.gap, describeIncompleteDiff(incompleteReason)]
+      : [];
+    return mergeCascadedRemovals(objects, findCascadedRemovals(live, target, objects, summary?.objects ?? []), gaps);
+  }
+
+  function getInventoryComparison(file: OpenFile, controller: DeployerObject | undefined): InventoryComparison | undefined {
+    const { target, unit } = file;
+    const config = readDeployerConfig(live, file, controller);
+    const deployer = findDeployer(config);
+    if (deployer === undefined) return undefined;
+    const uninstalledRelease = config.decision?.uninstall?.release;
+    const release = deployer.inventory === undefined ? config.release && (uninstalledRelease ?? config.release) : undefined;
+    const newNamespace = uninstalledRelease && config.release?.namespace;
+    // Overlays can give one HelmRelease or Application different values, so each rendered chart is compared by itself.
+    const chartUnitId = unit?.source.kind === "chart" ? unit.id : "";
+    const id =
+      controller === undefined ? file.uri : [controller.file, deployer.kind, controller.namespace, controller.name, chartUnitId].join("\n");
+    const key = [getTargetId(target), release?.namespace, release?.name, newNamespace, chartUnitId].join("\n");
+    const subject = { id, target, unit, deployer, controller, release, newNamespace };
+    return getOrCompute(getComparisonCache(controller ?? file), key, () => createInventoryComparison(subject));
+  }
+
+  /**
+   * Picks a file's inventory comparison: that of the first candidate controller with a non-empty inventory in this cluster, or else of the
+   * first candidate.
+   */
+  const deriveInventoryComparison = memoize((file: OpenFile) =>
+    graph.derived(() => {
+      if (file.role.kind !== "manifest") return undefined;
+      const comparisons = (file.deployers.length > 0 ? placements.listPossibleDeployers(file) : [undefined]).flatMap(
+        (controller) => getInventoryComparison(file, controller) ?? [],
+      );
+      return comparisons.find(({ inventory }) => inventory.get().appliedObjectKeys.length > 0) ?? comparisons[0];
+    }),
+  );
+  const getRemovals = (file: OpenFile): Removals | undefined => deriveInventoryComparison(file).get()?.removals.get();
+
+  return {
+    getRemovals,
+    ...createRemovalFindings(documentCache, (file) => getRemovals(file)?.objects ?? []),
+    async render(file) {
+      const comparison = deriveInventoryComparison(file).get();
+      if (comparison === undefined) return;
+      const { id, target, controller, release, inventory } = comparison;
+      if (release === undefined && inventory.get().appliedObjectKeys.length === 0) return;
+      const renderPromise: Promise<void> =
+        renderPromisesById.get(id) ??
+        renderUnit(file, controller).then((renderedUnit) => {
+          if (renderPromisesById.get(id) !== renderPromise || renderedUnit === "unfinished") return;
+          if (renderedUnit === undefined) unitSummaries.delete(id);
+          else unitSummaries.set(id, summarizeUnit(renderedUnit));
+        });
+      renderPromisesById.set(id, renderPromise);
+      await renderPromise;
+      if (release !== undefined) await inventories.searchReleaseObjects(target, release, unitSummaries.get(id)?.objects ?? []);
+    },
+    invalidate() {
+      for (const id of renderPromisesById.keys()) renderPromisesById.set(id, undefined);
+      return renderPromisesById.size > 0;
+    },
+    listPruneCandidates(file) {
+      const keys = (deriveInventoryComparison(file).get()?.diff.get().missing ?? []).map(({ key }) => key);
+      return [...keys, ...(getRemovals(file)?.cascadeKeysToRead ?? [])].map((key) => ({ target: file.target, key }));
+    },
+    listLiveObjectsReplacedBy: (file, { kind, name, namespace }) =>
+      (getRemovals(file)?.objects ?? []).flatMap(({ successor, live }) =>
+        successor?.kind === kind && successor.name === name && (namespace === undefined || namespace === successor.namespace) ? [live] : [],
+      ),
+  };
+}
+
+export function mergeCascadedRemovals(
+  directRemovals: readonly RemovedObject[],
+  cascade: CascadedRemovals,
+  gaps: readonly (NotCheckedReason | undefined)[],
+): Removals {
+  const isExpected = ({ isRehashed, leftover }: RemovedObject): boolean => isRehashed === true && leftover === undefined;
+  return {
+    objects: [...directRemovals.filter((removal) => !isExpected(removal)), ...cascade.objects.filter(deletionLosesData)],
+    expected: [...cascade.objects.filter((removal) => !deletionLosesData(removal)), ...directRemovals.filter(isExpected)],
+    cascadeKeysToRead: cascade.keysToRead,
+    gaps: [...gaps, cascade.gap].filter((gap) => gap !== undefined),
+  };
+}
+
+function describeUnreadObjects([cause, keys]: readonly [GapCause, readonly ObjectKey[]]): NotCheckedReason {
+  return {
+    cause,
+    kinds: [...new Set(keys.map(({ kind }) => kind))],
+    reason: `${formatList(keys.map(formatObjectKey))}, no longer in the files, could not be read`,
+    nextStep: "Check with kubectl whether that still exists",
+  };
+}
+
+function describeIncompleteDiff(reason: string | undefined): NotCheckedReason | undefined {
+  return reason === undefined ? undefined : { cause: "unknown-input", reason, nextStep: "Compare with the deployer's own diff" };
+}
+
+function areSameRemovals(before: Removals, after: Removals): boolean {
+  const listLiveObjects = ({ objects, expected }: Removals): Value => [...objects, ...expected].map(({ live }) => live);
+  return isSameJson(before, after) && equalValues(listLiveObjects(before), listLiveObjects(after));
+}

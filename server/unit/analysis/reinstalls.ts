@@ -1,0 +1,52 @@
+/** Finds out whether the change to a deployer's own object, such as a HelmRelease, makes it uninstall its release. No chart is needed. */
+
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
+import { toControllerObject } from "../../repository/deployers/deployer.ts";
+import { findCascadingDeletion, findDeployer, reinstallingKinds } from "../../repository/deployers/registry.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import type { LiveObjectStore } from "../liveState/liveStore.ts";
+import type { SessionSources } from "../liveState/sources.ts";
+
+/** Only these kinds are read, since only they can hold data. */
+const kindsWithData: readonly string[] = [
+  "PersistentVolumeClaim",
+  "PersistentVolume",
+  "StatefulSet",
+  "Namespace",
+  "CustomResourceDefinition",
+];
+
+export function findReinstall(
+  live: Pick<LiveObjectStore, "answer">,
+  target: ClusterTarget,
+  key: ObjectKey,
+  manifest: Value,
+): Snapshot["reinstall"] {
+  if (!reinstallingKinds.includes(key.kind)) return undefined;
+  const controller = toControllerObject(manifest);
+  const decide = findDeployer({ controller })?.decide;
+  const liveController = decide && getUpToDateLiveObject(live.answer(target, key));
+  const decision = liveController && decide?.({ controller, liveController });
+  if (!liveController || !decision || decision.uninstall === undefined || decision.action !== "reinstall") return undefined;
+  const cascade = findCascadingDeletion(liveController);
+  const deletedObjects = (cascade?.managedObjectKeys ?? [])
+    .filter(({ kind }) => kindsWithData.includes(kind))
+    .flatMap((memberKey) => {
+      const answer = live.answer(target, memberKey);
+      const object = getUpToDateLiveObject(answer);
+      return answer.state === "absent" || (object !== undefined && cascade?.deletesObject(object) === false)
+        ? []
+        : { key: memberKey, live: object };
+    });
+  return { ...decision.uninstall, deletedObjects };
+}
+
+/** Lists the objects that must be read to say whether the file's reinstalls lose data. */
+export function listObjectsAtRisk({ live, documentCache }: SessionSources, file: OpenFile): readonly ObjectKey[] {
+  if (!reinstallingKinds.some((kind) => file.text.includes(kind))) return [];
+  return documentCache
+    .findManifests(file, ({ kind }) => reinstallingKinds.includes(kind))
+    .flatMap(({ key, value }) => findReinstall(live, file.target, key, value)?.deletedObjects.map((object) => object.key) ?? []);
+}

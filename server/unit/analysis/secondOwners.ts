@@ -1,0 +1,93 @@
+/**
+ * Looks up what shows a second owner outside a file's own objects: the Secret that an ExternalSecret takes over, a release's HelmRelease,
+ * and the manifests of other releases.
+ */
+
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { findNewlyReplacedSecretName, isExternalSecret } from "../../../shared/ownership/externalSecrets.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { type Derived, isSameJson } from "../../io/caching/graph.ts";
+import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
+import type { DeployerConfig, TrackingOwner } from "../../repository/deployers/deployer.ts";
+import { findLabelledHelmRelease, isStillUpgrading } from "../../repository/deployers/otherUnit.ts";
+import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
+import { belongsToRelease } from "../liveState/inventories.ts";
+import type { SessionSources } from "../liveState/sources.ts";
+
+/** The objects to read once those of the file have been. */
+export function listSecondOwnerReads(sources: SessionSources, file: OpenFile): readonly ObjectKey[] {
+  const externalSecrets = file.text.includes("ExternalSecret") ? sources.documentCache.findManifests(file, isExternalSecret) : [];
+  const secretKeys = externalSecrets.flatMap(({ key, value }) => findReplacedSecretKey(sources, file, key, value) ?? []);
+  const trace = findHelmReleaseTrace(sources, file);
+  return trace === undefined ? secretKeys : [...secretKeys, trace.helmReleaseKey];
+}
+
+/** No Secret is read for an ExternalSecret that has already written it. */
+function findReplacedSecretKey(
+  { live }: SessionSources,
+  file: OpenFile,
+  key: ObjectKey,
+  manifest: Value | undefined,
+): ObjectKey | undefined {
+  const name = findNewlyReplacedSecretName(manifest, getUpToDateLiveObject(live.answer(file.target, key)));
+  return name && /^[a-z0-9.-]+$/.test(name) ? { apiVersion: "v1", kind: "Secret", namespace: key.namespace, name } : undefined;
+}
+
+export type SecondOwnerFacts = Pick<Snapshot, "replacedSecret" | "upgradingHelmRelease" | "otherListingRelease">;
+
+export function collectSecondOwners(sources: SessionSources, object: LocatedObject, { release }: DeployerConfig): SecondOwnerFacts {
+  const { file, summary } = object;
+  return {
+    replacedSecret: findReplacedSecret(sources, object),
+    upgradingHelmRelease: findUpgradingHelmRelease(sources, object),
+    otherListingRelease: release && sources.releases.findOtherListingRelease(release, { target: file.target, key: summary.key })?.name,
+  };
+}
+
+function findReplacedSecret(sources: SessionSources, object: LocatedObject): Snapshot["replacedSecret"] {
+  const { file, yamlDocument, objectIndex, summary } = object;
+  if (!isExternalSecret(summary.key)) return undefined;
+  const key = findReplacedSecretKey(sources, file, summary.key, sources.documentCache.document(yamlDocument).objects[objectIndex]?.value);
+  return key && sources.live.answer(file.target, key);
+}
+
+/** Names the HelmRelease that also upgrades a release of the helm command. It concerns the whole release, so only one object gets it. */
+function findUpgradingHelmRelease(sources: SessionSources, { file, summary }: LocatedObject): string | undefined {
+  const trace = findHelmReleaseTrace(sources, file);
+  if (trace?.objectId !== summary.id) return undefined;
+  const { helmReleaseKey, release } = trace;
+  const answer = sources.live.answer(file.target, helmReleaseKey);
+  const liveObject = sources.live.answer(file.target, summary.key);
+  const isActive = "live" in liveObject && isStillUpgrading(answer, release, liveObject.live);
+  return isActive ? `HelmRelease ${helmReleaseKey.namespace}/${helmReleaseKey.name}` : undefined;
+}
+
+/** An object of a release that has the labels of a HelmRelease. */
+interface HelmReleaseTrace {
+  readonly objectId: string;
+  readonly release: TrackingOwner;
+  readonly helmReleaseKey: ObjectKey;
+}
+
+const tracesByFile = new WeakMap<OpenFile, Derived<HelmReleaseTrace | undefined>>();
+
+function findHelmReleaseTrace(sources: SessionSources, file: OpenFile): HelmReleaseTrace | undefined {
+  if (file.unit?.source.kind !== "chart" || file.deployers.length > 0) return undefined;
+  return getOrCompute(tracesByFile, file, () => sources.graph.derived(() => searchHelmReleaseTrace(sources, file), isSameJson)).get();
+}
+
+/** Flux labels every object of a release, so the first one that exists tells. */
+function searchHelmReleaseTrace({ live, documentCache }: SessionSources, file: OpenFile): HelmReleaseTrace | undefined {
+  const { release } = readDeployerConfig(live, file, undefined);
+  if (release === undefined) return undefined;
+  for (const part of file.parts)
+    for (const { id, key, hook } of documentCache.summary(part).objects) {
+      const liveObject = hook === undefined ? getUpToDateLiveObject(live.answer(file.target, key)) : undefined;
+      if (liveObject === undefined || !belongsToRelease(release, liveObject)) continue;
+      const helmReleaseKey = findLabelledHelmRelease(liveObject);
+      return helmReleaseKey && { objectId: id, release, helmReleaseKey };
+    }
+  return undefined;
+}

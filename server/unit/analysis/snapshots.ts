@@ -1,0 +1,358 @@
+/**
+ * Builds an object's snapshot, the immutable input of the rules. Its facts (every input except text, schema and settings) are
+ * small enough to cache per object, so that nothing is recomputed while they are unchanged.
+ */
+
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import type { ManifestObject } from "../../../shared/manifest/model.ts";
+import { type Applier, getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { formatAge } from "../../../shared/ownership/words.ts";
+import { getClusterLookupNamespace } from "../../../shared/ownership/writes/sentObject.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
+import { isSameDeployerConfig, readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
+import type { DeployerConfig } from "../../repository/deployers/deployer.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { findOtherTrackingUnit } from "../../repository/deployers/otherUnit.ts";
+import { findUnitApplier, resolveApplyPolicy, resolvePrunedObjects } from "../../repository/deployers/policy.ts";
+import { disablesSubstitution } from "../../repository/deployers/registry.ts";
+import { type DocumentCache, toKindId, toNamespaceId } from "../openFiles/documentCache.ts";
+import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
+import { isLiveDumpWithoutFindings } from "../liveState/dumps.ts";
+import type { LiveAnswerWithObject } from "../liveState/liveAnswers.ts";
+import type { LiveObjectStore, SavedObjectOrLiveAnswer } from "../liveState/liveStore.ts";
+import type { ReleaseHistory } from "../liveState/releaseHistory.ts";
+import type { SessionSources } from "../liveState/sources.ts";
+import { type ApplierResolver, createApplierResolver } from "./appliers.ts";
+import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } from "./applySet.ts";
+import { createDryRunFactStore, type DryRunFactStore } from "./dryRunFacts.ts";
+import { explainUncompared, getHookAnswer, isCreatedHook, withHookName } from "./hooks.ts";
+import { withLiteralTexts } from "./literalTexts.ts";
+import { findLiveCrd } from "./liveCrds.ts";
+import { findOtherUnits } from "./otherUnits.ts";
+import { createPlacementResolver } from "./placements.ts";
+import { collectPodPolicies, isSamePodPolicies, type PodPolicySources } from "./podPolicies.ts";
+import { createPruneAnalyzer, type RenderWholeUnit } from "./pruning.ts";
+import { findReinstall } from "./reinstalls.ts";
+import { collectSecondOwners, type SecondOwnerFacts } from "./secondOwners.ts";
+import { judgeStorageClass } from "./storageClasses.ts";
+
+export interface SnapshotDependencies extends PodPolicySources {
+  readonly appliers: ApplierResolver;
+  readonly dryRunFacts: DryRunFactStore;
+}
+
+export function createSnapshotDependencies(sources: SessionSources, renderUnit: RenderWholeUnit): SnapshotDependencies {
+  const placements = createPlacementResolver(sources);
+  return {
+    ...sources,
+    placements,
+    appliers: createApplierResolver(sources, placements),
+    pruning: createPruneAnalyzer(sources, placements, renderUnit),
+    dryRunFacts: createDryRunFactStore(sources.graph),
+  };
+}
+
+/** An object's applier, and the timestamps that its findings show as ages. */
+export interface ResolvedApplier {
+  readonly applier: Applier;
+  /** Index into the file's `deployers`; -1 if none is known to apply the object. */
+  readonly deployerIndex: number;
+  readonly timestamps: readonly (string | number)[];
+  readonly otherUnits?: Snapshot["otherUnits"];
+}
+
+export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProblem" | "podPolicies"> {
+  /** What the snapshot takes over as it is. Each is compared by identity. */
+  readonly plainInputs?: Pick<
+    Snapshot,
+    "precedesNamespace" | "definesKind" | "keepsLiveCrd" | "storageClass" | "dryRun" | "otherUnits" | "liveCrd"
+  > &
+    ReleaseHistory &
+    SecondOwnerFacts;
+  readonly config: DeployerConfig;
+  /** See `Snapshot.replaces`. */
+  readonly replaces?: readonly Value[];
+  /** Set if the cluster does not serve the object's kind yet, but the apply first installs its CRD, from a chart's `crds/` or an earlier unit. */
+  readonly installsCrdFirst?: true;
+  /** Set for a hook that is checked like a new object. */
+  readonly isHook?: true;
+  readonly storedLiveAnswer: SavedObjectOrLiveAnswer;
+  readonly duplicate: DuplicateObject | undefined;
+  /** When these facts were computed. */
+  readonly now: number;
+  /** The timestamps formatted as ages. Elapsed time invalidates the facts only when this text changes. */
+  readonly formattedAges: string;
+}
+
+/**
+ * Resolves an object's applier; undefined if the object is neither compared nor validated. Separate from the other facts because
+ * it needs the parsed text and the full live object, which a clock tick should not reload.
+ */
+export function resolveObjectApplier(sources: SnapshotDependencies, object: LocatedObject): ResolvedApplier | undefined {
+  const { live, appliers } = sources;
+  const { file, summary } = object;
+  if (isLiveDumpWithoutFindings(live, file, summary) || file.role.kind !== "manifest") return undefined;
+  const otherCluster = sources.placements.findOtherCluster(file);
+  const evidence = otherCluster?.reason ?? explainUncompared(sources, file, summary);
+  if (evidence !== undefined) {
+    const applier: Applier = { decided: false, ask: false, candidates: [], evidence, ...(otherCluster && { isForOtherCluster: true }) };
+    const hookApplier =
+      otherCluster === undefined && isCreatedHook(sources, file, summary) ? findHookApplier(sources, object, applier) : undefined;
+    return { applier: hookApplier ?? applier, deployerIndex: hookApplier === undefined ? -1 : 0, timestamps: [] };
+  }
+  const answer = live.answer(file.target, summary.key);
+  const deployer = appliers.findDeployer(file, answer);
+  const applier = appliers.resolve(object);
+  const otherUnits = "live" in answer ? findOtherUnits(sources, object, answer.live, applier) : [];
+  return {
+    applier,
+    ...(otherUnits.length > 0 && { otherUnits }),
+    deployerIndex: deployer === undefined ? -1 : file.deployers.indexOf(deployer),
+    timestamps: "live" in answer ? listShownTimestamps(answer) : [],
+  };
+}
+
+function findHookApplier(
+  sources: SessionSources,
+  { file, yamlDocument, objectIndex }: LocatedObject,
+  undecided: Applier,
+): Applier | undefined {
+  const manifest = sources.documentCache.document(yamlDocument).objects[objectIndex]?.value ?? null;
+  const config = readDeployerConfig(sources.live, file, file.deployers[0]);
+  return findUnitApplier({ ...config, manifest, live: undefined }, undecided, () => undefined);
+}
+
+/** Returns the deletion timestamp and, for an object that cannot be refreshed, the time it was read. */
+function listShownTimestamps({ live, readAt, ...answer }: LiveAnswerWithObject): readonly (string | number)[] {
+  const deletedAt = stringAt(live.object, "metadata", "deletionTimestamp");
+  return [...(deletedAt === undefined ? [] : [deletedAt]), ...(answer.state === "live" && answer.stale !== undefined ? [readAt] : [])];
+}
+
+export function collectSnapshotFacts(
+  sources: SnapshotDependencies,
+  object: LocatedObject,
+  { applier, deployerIndex, timestamps, otherUnits }: ResolvedApplier,
+  { duplicates, provided, beforeNamespace, podPolicies: declaredPolicies }: ApplySet,
+): SnapshotFacts {
+  const { live, crds, namespaces, pruning } = sources;
+  const now = sources.clock();
+  const { file, yamlDocument, objectIndex, summary } = object;
+  const { key } = summary;
+  const uncomparedReason = sources.placements.findOtherCluster(file)?.reason ?? explainUncompared(sources, file, summary);
+  const podPolicies = collectPodPolicies(sources, file, summary, declaredPolicies);
+  // A hook, or an object that is for another cluster or whose name is not yet known, can be validated but has no live object to compare with.
+  if (uncomparedReason !== undefined && !applier.decided) {
+    const storedLiveAnswer = { state: "off", message: uncomparedReason } as const;
+    return { applier, config: {}, storedLiveAnswer, duplicate: undefined, now, formattedAges: "", podPolicies };
+  }
+  const storedAnswer = live.stored(file.target, key);
+  const replacedObjects = pruning.listLiveObjectsReplacedBy(file, key);
+  const liveState = "state" in storedAnswer ? storedAnswer.state : "live";
+  // Don't report a missing namespace while it is unknown whether the workspace creates it.
+  const isNamespaceProvided = (name: string): boolean => provided.has(toNamespaceId(name)) || crds.hasNamespace(name) !== false;
+  const namespaceProblem = liveState === "absent" ? namespaces.findProblem({ target: file.target, key }, isNamespaceProvided) : undefined;
+  const precedesNamespace =
+    beforeNamespace.has(getIdInFile(file, summary)) && namespaces.findProblem({ target: file.target, key }, () => false) === "missing";
+  const isKindDefined = (): boolean =>
+    provided.has(toKindId(key.apiVersion, key.kind)) || crds.hasCrdForKind(key.apiVersion, key.kind) !== false;
+  const config = sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployerIndex]), { target: file.target, key });
+  return {
+    applier,
+    storedLiveAnswer: storedAnswer,
+    duplicate: duplicates.get(yamlDocument)?.get(objectIndex),
+    now,
+    formattedAges: timestamps.map((time) => formatAge(time, now)).join(),
+    config,
+    podPolicies,
+    plainInputs: {
+      dryRun: sources.dryRunFacts.get(object, storedAnswer),
+      liveCrd: findLiveCrd(sources, file, key),
+      storageClass: judgeStorageClass(sources, object),
+      ...(otherUnits && { otherUnits }),
+      ...findReleaseHistory(sources, file, config),
+      ...collectSecondOwners(sources, object, config),
+      ...(precedesNamespace && { precedesNamespace }),
+      ...(liveState === "noSuchKind" && isKindDefined() && !isCrdSkippedOnUpgrade(sources, object) && { definesKind: true }),
+      ...((liveState === "live" || liveState === "absent") && keepsLiveCrd(sources, object, applier, config) && { keepsLiveCrd: true }),
+    },
+    ...(uncomparedReason !== undefined && { isHook: true }),
+    ...(replacedObjects.length > 0 && { replaces: replacedObjects }),
+    ...(namespaceProblem !== undefined && { namespaceProblem }),
+    ...(liveState === "noSuchKind" &&
+      (crds.findKindAppliedEarlier(key.apiVersion, key.kind)?.isNew || (installsChartCrd(sources, object) && isKindDefined())) && {
+        installsCrdFirst: true,
+      }),
+  };
+}
+
+function findReleaseHistory({ releases }: SessionSources, { target }: OpenFile, { release }: DeployerConfig): ReleaseHistory {
+  return release?.namespace === undefined ? {} : releases.getHistory(target, { name: release.name, namespace: release.namespace });
+}
+
+/** Whether the object's CRD is one that only the first install applies, while the release already has live objects. */
+function isCrdSkippedOnUpgrade(sources: SnapshotDependencies, { file, summary }: LocatedObject): boolean {
+  return file.renderFacts?.[getObjectId(summary.key)]?.crdOnUpgrade === "skip" && hasLiveObjects(sources, file);
+}
+
+function installsChartCrd(sources: SnapshotDependencies, { file, summary }: LocatedObject): boolean {
+  const { crdOnUpgrade, isCrdInstalledByChart = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
+  return crdOnUpgrade !== undefined && (hasLiveObjects(sources, file) ? crdOnUpgrade !== "skip" : isCrdInstalledByChart);
+}
+
+/** Whether the apply leaves an existing CRD of the chart's `crds/` as it is. Of the first installs, only Helm 4's server-side one does not. */
+function keepsLiveCrd(sources: SnapshotDependencies, { file, summary }: LocatedObject, applier: Applier, config: DeployerConfig): boolean {
+  const { crdOnUpgrade, isCrdInstalledByChart = false } = file.renderFacts?.[getObjectId(summary.key)] ?? {};
+  if (crdOnUpgrade === undefined || crdOnUpgrade === "replace") return false;
+  // Applied server-side, Flux's policy Create overwrites a CRD that exists.
+  if (crdOnUpgrade === "create" && applier.decided && applier.with === "server-side") return false;
+  const isAppliedOnInstall = isCrdInstalledByChart && config.controller === undefined && applier.decided && applier.with === "server-side";
+  return !isAppliedOnInstall || hasLiveObjects(sources, file);
+}
+
+/** Hooks do not count, since they outlive their release. */
+export function hasLiveObjects({ live, documentCache }: SnapshotDependencies, file: OpenFile): boolean {
+  return file.parts.some((part) =>
+    documentCache.summary(part).objects.some(({ key, hook }) => hook === undefined && "live" in live.answer(file.target, key)),
+  );
+}
+
+export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | undefined): boolean {
+  if (a === undefined || b === undefined) return a === b;
+  return (
+    (a.storedLiveAnswer === b.storedLiveAnswer ||
+      ("state" in a.storedLiveAnswer && a.storedLiveAnswer.state === "off" && isSameJson(a.storedLiveAnswer, b.storedLiveAnswer))) &&
+    a.applier === b.applier &&
+    isSameDeployerConfig(a.config, b.config) &&
+    hasSameElements(a.replaces ?? [], b.replaces ?? []) &&
+    a.formattedAges === b.formattedAges &&
+    a.namespaceProblem === b.namespaceProblem &&
+    hasSameElements(Object.entries(a.plainInputs ?? {}).flat(), Object.entries(b.plainInputs ?? {}).flat()) &&
+    a.isHook === b.isHook &&
+    isSamePodPolicies(a.podPolicies, b.podPolicies) &&
+    a.installsCrdFirst === b.installsCrdFirst &&
+    isSameDuplicate(a.duplicate, b.duplicate)
+  );
+}
+
+export function buildSnapshot(
+  sources: SnapshotDependencies,
+  { file, yamlDocument, objectIndex, summary }: LocatedObject,
+  facts: SnapshotFacts,
+): Snapshot | undefined {
+  const { live, kinds, documentCache, history, options } = sources;
+  // A namespace from settings or `.field-ownership.yaml` is only a default. Only the `-n` flag can conflict with an object's own namespace.
+  const namespaceFlag = options.flags && !options.allowsAnyNamespace ? options.settings["cluster.namespace"] : "";
+  const document = documentCache.document(yamlDocument);
+  const writtenObject = document.objects[objectIndex];
+  if (writtenObject === undefined) return undefined;
+  const manifestObject = facts.isHook ? withHookName(writtenObject) : writtenObject;
+  const { levels, ignores, names, target, rendered } = file;
+  const { applier, duplicate, storedLiveAnswer, now } = facts;
+  const ownAnswer = "state" in storedLiveAnswer && storedLiveAnswer.state === "off" ? storedLiveAnswer : live.answer(target, summary.key);
+  const answer = facts.isHook ? getHookAnswer(sources, file, summary.key) : ownAnswer;
+  const renderFacts = file.renderFacts?.[getObjectId(summary.key)];
+  const effectiveAnswer: LiveLookupResult =
+    facts.installsCrdFirst && answer.state === "noSuchKind"
+      ? { state: "absent", source: answer.source }
+      : ignoreOwnersUnlessServerSide(answer, applier);
+  return {
+    document,
+    object:
+      renderFacts?.unsetVariables !== undefined || hasDeployerVariables(sources, file, manifestObject)
+        ? { ...manifestObject, substituted: true }
+        : withLiteralTexts(manifestObject, effectiveAnswer, rendered === "as deployed" && renderFacts?.unknownInputs === undefined),
+    kind: kinds.getKindInfo(target, manifestObject.apiVersion, manifestObject.kind),
+    live: effectiveAnswer,
+    applier,
+    earlier: () => history.getEarlierManifests(file, summary),
+    committed: () => history.getCommittedManifests(file, summary),
+    levels,
+    ignores,
+    names,
+    now,
+    ...facts.plainInputs,
+    ...(facts.isHook && { formerHook: getUpToDateLiveObject(ownAnswer) }),
+    ...(facts.podPolicies && { podPolicies: facts.podPolicies }),
+    ...resolveDeployerFields(facts, manifestObject.value, effectiveAnswer),
+    ...(rendered !== undefined && { rendered }),
+    ...(renderFacts !== undefined && { renderFacts }),
+    ...(duplicate !== undefined && { duplicates: findDuplicates(documentCache, file, duplicate) }),
+    ...(namespaceFlag !== "" && { namespaceFlag }),
+    ...findInLastRelease(sources, file, facts.config, summary.key, manifestObject.value),
+    ...(file.role.kind === "manifest" && file.role.undeployed && { undeployed: file.role.undeployed }),
+    reinstall: findReinstall(live, target, summary.key, manifestObject.value),
+    sharedWith:
+      "live" in effectiveAnswer
+        ? findOtherTrackingUnit(fallBackToOnlyController(live, file, facts.config), effectiveAnswer.live)
+        : undefined,
+  };
+}
+
+function findInLastRelease(
+  { releases }: SessionSources,
+  { target }: OpenFile,
+  { lastRelease, release }: DeployerConfig,
+  key: ObjectKey,
+  manifest: Value,
+): Pick<Snapshot, "released" | "isInLastRelease"> {
+  const releasedManifest = lastRelease?.findManifest(key);
+  if (releasedManifest !== undefined) return { released: releasedManifest, isInLastRelease: true };
+  // For an object that is not in the last release, Helm adopts it and uses the new manifest as the old one.
+  return lastRelease && releases.isManifestOf(target, release, lastRelease) ? { released: manifest, isInLastRelease: false } : {};
+}
+
+/**
+ * Falls back on the file's only controller if the config names none. A controller is not chosen as the deployer of an object that another
+ * controller tracks, but that is exactly the case of an object shared between units.
+ */
+function fallBackToOnlyController(live: LiveObjectStore, file: OpenFile, config: DeployerConfig): DeployerConfig {
+  return config.controller === undefined && file.deployers.length === 1 ? readDeployerConfig(live, file, file.deployers[0]) : config;
+}
+
+/** The parts of a snapshot that depend on the deployer. */
+function resolveDeployerFields(
+  { applier, config, replaces, namespaceProblem }: SnapshotFacts,
+  manifest: Value,
+  answer: LiveLookupResult,
+): Pick<Snapshot, "policy" | "possiblePolicies" | "replaces" | "namespaceProblem"> {
+  const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
+  const policy = resolveApplyPolicy(applier, request);
+  const createsNamespace =
+    namespaceProblem === "missing" && answer.state === "absent" && policy?.createdNamespace === getClusterLookupNamespace(answer.source);
+  return {
+    policy,
+    ...(!applier.decided &&
+      applier.possible && { possiblePolicies: applier.possible.map((possibleApplier) => resolveApplyPolicy(possibleApplier, request)) }),
+    ...(replaces !== undefined && {
+      replaces: resolvePrunedObjects(config, replaces, { successor: { namespace: stringAt(manifest, "metadata", "namespace") } }),
+    }),
+    ...(namespaceProblem !== undefined && !createsNamespace && { namespaceProblem }),
+  };
+}
+
+/** Client-side apply ignores ownership, so a saved object without managedFields is sufficient. */
+function ignoreOwnersUnlessServerSide(answer: LiveLookupResult, applier: Applier): LiveLookupResult {
+  const canIgnoreOwners = answer.state === "ownersUnknown" && applier.decided && applier.with !== "server-side";
+  return canIgnoreOwners ? { ...answer, state: "live" } : answer;
+}
+
+/** Whether a deployer replaces `${...}` variables in the object. An object can opt out of it. */
+function hasDeployerVariables(
+  { crds }: SnapshotDependencies,
+  { path }: OpenFile,
+  { source: { text }, range, value }: ManifestObject,
+): boolean {
+  if (path === undefined || !text.slice(range.start, range.end).includes("${")) return false;
+  return !disablesSubstitution(value) && crds.mayHaveSubstitutedVariables(path);
+}
+
+function findDuplicates(
+  documentCache: DocumentCache,
+  file: OpenFile,
+  { previousOccurrence, laterOccurrenceCount }: DuplicateObject,
+): NonNullable<Snapshot["duplicates"]> {
+  if (previousOccurrence === undefined) return { before: undefined, after: laterOccurrenceCount };
+  const value: Value = documentCache.document(previousOccurrence.document).objects[previousOccurrence.objectIndex]?.value ?? null;
+  return { before: value, after: laterOccurrenceCount, ...(previousOccurrence.file !== file && { beforeIn: previousOccurrence.file.uri }) };
+}

@@ -1,0 +1,62 @@
+/** Reports the render problems on which the real tool fails too. */
+
+import { valueAt } from "../../../shared/fieldpath/value.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { ApplyUnit, SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import type { UnitDecision } from "../../repository/deployers/deployer.ts";
+import type { UnitFindingDraft } from "../types/plan.ts";
+import type { RenderProblem } from "../../repository/render/model.ts";
+import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
+import { releaseBlocked } from "../../checks/rules/deployment/helmRelease.ts";
+
+export function listRenderProblems({ rendering }: RenderedUnit): readonly RenderProblem[] {
+  return [rendering.refusal ?? [], rendering.leftOut ?? []].flat();
+}
+
+/** Locates a problem in a file. One that names only a folder is reported where the unit is declared. */
+export function locateRenderProblem({ declaredAt }: ApplyUnit, { file, range }: RenderProblem): SourceLocation {
+  return /\.\w+$|Kustomization$/.test(file) ? { file, range } : declaredAt;
+}
+
+/** `isNamed` says whether the user asked for this unit, which matters for an overlay that nothing is known to deploy. */
+export function listBuildFailures(renderedUnit: RenderedUnit, isNamed = true, decision?: UnitDecision): readonly UnitFindingDraft[] {
+  const { unit, name, rendering } = renderedUnit;
+  const condition = findFailureCondition(unit, isNamed, decision);
+  return listRenderProblems(renderedUnit).flatMap((problem): UnitFindingDraft | readonly never[] => {
+    if (problem.failure === undefined) return [];
+    const { detail = problem.message } = problem.failure;
+    const { file, range } = locateRenderProblem(unit, problem);
+    return {
+      rule: problem.failure.isGuard ? releaseBlocked : buildFails,
+      unitName: name,
+      operation: nameOperation(renderedUnit),
+      ...(condition === undefined
+        ? { verdict: "fails", detail }
+        : { verdict: "failsIf", detail: `${condition}: ${detail}`, severity: "warning" }),
+      advice: problem.nextStep ?? "Correct this and check again",
+      file,
+      range: range.end > range.start ? range : widenToLine(rendering.files.get(file) ?? "", range.start),
+    };
+  });
+}
+
+function findFailureCondition(
+  { source, declaration, deployer, isBootstrap }: ApplyUnit,
+  isNamed: boolean,
+  decision: UnitDecision | undefined,
+): string | undefined {
+  if (decision?.cause === "suspended" || valueAt(deployer?.value, "spec", "suspend") === true) return "once it is resumed";
+  if (decision?.cause === "unchanged" && decision.isChartEditable) return "once the chart version or the values change";
+  return isNamed || declaration !== undefined || isBootstrap || source.kind === "chart" ? undefined : "if it is deployed";
+}
+
+function nameOperation({ unit, release }: RenderedUnit): UnitFindingDraft["operation"] {
+  if (unit.tool === "argo") return "Sync";
+  if (unit.source.kind !== "chart" || release?.operation === "template") return "Apply";
+  return release?.operation === "install" ? "Install" : "Upgrade";
+}
+
+/** An empty range has no visible squiggle. */
+function widenToLine(text: string, start: number): SourceLocation["range"] {
+  return { start, end: start + (/^[^\r\n]*/.exec(text.slice(start))?.[0].length ?? 0) };
+}

@@ -1,0 +1,140 @@
+/** The hidden open files that hold rendered text, so that the rules see what is really applied. */
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { isMap, stringAt, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
+import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.ts";
+import type { RenderFacts } from "../../../shared/ownership/renderFacts.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import { type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import type { FileApplyContext, OpenFiles } from "../openFiles/openFiles.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import { readObjectKey } from "../liveState/liveStore.ts";
+import { installsCrds } from "../../repository/render/helm/release.ts";
+import type { RenderedObject, Rendering } from "../../repository/render/model.ts";
+
+export const buildUriPrefix = "built:";
+export const partialBuildUriPrefix: string = `${buildUriPrefix}part:`;
+
+export const isBuildFile = ({ uri }: OpenFile): boolean => uri.startsWith(buildUriPrefix);
+
+export interface BuildFiles {
+  /** Opens the file for a rendering, or replaces its text. */
+  open(uri: string, renderedUnit: RenderedUnit): OpenFile;
+  remove(file: OpenFile): void;
+}
+
+export function createBuildFiles(graph: IncrementalGraph, openFiles: OpenFiles, onBuildUpdated: (file: OpenFile) => void): BuildFiles {
+  /** The deployer, unit, namespace and rules with which each build is applied. */
+  const applyContextByUri = graph.createInputTable<FileApplyContext>(
+    (before, after) =>
+      before.namespace === after.namespace &&
+      before.rendered === after.rendered &&
+      isSameJson([before.renderFacts, before.rules], [after.renderFacts, after.rules]) &&
+      before.unit?.id === after.unit?.id &&
+      isSameJson(getChartIdentity(before), getChartIdentity(after)) &&
+      isSameDeployer(before.deployer, after.deployer),
+  );
+
+  function open(uri: string, { path, deployer, release, rendering, unit }: RenderedUnit): OpenFile {
+    const text = serializeRendering(rendering);
+    const existingFile = openFiles.get(uri);
+    const renderMode = deployer === undefined || rendering.mayBeIncomplete ? "alone" : "as deployed";
+    applyContextByUri.set(uri, {
+      deployer,
+      unit,
+      namespace: unit.declaration && release?.namespace,
+      rules: release?.rules,
+      renderFacts: collectRenderFacts(rendering, release),
+      rendered: renderMode,
+    });
+    const file = existingFile ?? openFiles.add({ uri, path, text, version: 1 }, { kind: "manifest" }, () => applyContextByUri.get(uri));
+    if (existingFile?.text === text) return file;
+    showRendering(file, rendering, text);
+    onBuildUpdated(file);
+    return file;
+  }
+
+  return {
+    open,
+    remove({ uri }) {
+      openFiles.remove(uri);
+      applyContextByUri.delete(uri);
+    },
+  };
+}
+
+/** Gives a build's file the text of a rendering, and the values that it was printed from, which spares parsing it. */
+export function showRendering(file: OpenFile, rendering: Rendering, text: string = serializeRendering(rendering)): void {
+  if (file.text !== text) file.updateText(text, file.version + 1);
+  if (file.parts.length === rendering.objects.length)
+    for (const [index, yamlDocument] of file.parts.entries()) yamlDocument.printedValue = rendering.objects[index]?.value;
+}
+
+function isSameDeployer(before: DeployerObject | undefined, after: DeployerObject | undefined): boolean {
+  if (before === undefined || after === undefined) return before === after;
+  return (
+    isSameJson([before.file, before.ignoreLines], [after.file, after.ignoreLines]) &&
+    before.sameName.size === after.sameName.size &&
+    equalValues(before.value, after.value)
+  );
+}
+
+/** Serializes a rendering. Text is cached per object, since a keystroke leaves most objects unchanged. */
+export function serializeRendering(rendering: Rendering): string {
+  const serialize = (object: RenderedObject): string => `${recoverDirectiveComments(object, rendering)}${printLine(object.value)}`;
+  return rendering.objects.map((object) => getOrCompute(serializedTextByObject, object, () => serialize(object))).join("---\n");
+}
+
+/** `join` makes one flat string. The printer's own result is a tree of its pieces, which takes ten times the memory. */
+const printObject = memoize((object: ValueMap) => [printJson(object), ""].join("\n"));
+const printLine = (value: Value): string => (isMap(value) ? printObject(value) : `${printJson(value)}\n`);
+const serializedTextByObject = new WeakMap<RenderedObject, string>();
+
+/** Recovers an object's directive comments from its source file, since kustomize drops comments. */
+function recoverDirectiveComments({ sources }: RenderedObject, { files }: Rendering): string {
+  const source = sources.get("");
+  const text = source && files.get(source.file);
+  if (source === undefined || text === undefined) return "";
+  const documentStart = text.lastIndexOf("\n---", source.value.start - 1) + 1;
+  const { manager, applyWith } = {
+    ...parseDirectiveComments(text),
+    ...parseDirectiveComments(text.slice(documentStart, source.value.start)),
+  };
+  return [
+    ...(manager === undefined ? [] : [`# field-manager: ${manager}\n`]),
+    ...(applyWith === undefined ? [] : [`# apply-with: ${applyWith}\n`]),
+  ].join("");
+}
+
+/** A new chart version changes the deployer's decision, even if it renders the same objects. */
+function getChartIdentity({ unit }: FileApplyContext): unknown {
+  return unit?.source.kind === "chart" ? unit.source.release.identity : undefined;
+}
+
+/** Returns the render facts by object id, omitting objects that have none. Errors of the whole unit are attached to its first object. */
+function collectRenderFacts(
+  { objects, errors, crds = [] }: RenderedUnit["rendering"],
+  release: RenderedUnit["release"],
+): Readonly<Record<string, RenderFacts>> {
+  // Search the text instead of parsing it: the CRDs of large charts take seconds to parse.
+  const crdKindsAndGroups = new Set(
+    crds.flatMap((text) => [...text.matchAll(/[ {,]"?(?:kind|group)"?: ?["']?([\w.-]+)/g)].map(([, name]) => name)),
+  );
+  const entries = objects.flatMap(({ value, unknownInputs, unsetVariables }, index) => {
+    const facts: RenderFacts = {
+      ...(unknownInputs && { unknownInputs }),
+      ...(unsetVariables && { unsetVariables }),
+      ...(index === 0 && errors && { rejections: errors.map(({ keys, message }) => ({ keys, message })) }),
+      ...(crdKindsAndGroups.has(stringAt(value, "kind")) &&
+        crdKindsAndGroups.has(stringAt(value, "apiVersion")?.split("/")[0]) && {
+          crdOnUpgrade: release?.upgradesCrds ?? "skip",
+          ...(release && installsCrds(release) && { isCrdInstalledByChart: true }),
+        }),
+    };
+    return Object.keys(facts).length === 0 ? [] : [[getObjectId(readObjectKey(value)), facts] as const];
+  });
+  return Object.fromEntries(entries);
+}

@@ -1,0 +1,269 @@
+/** Keeps the units of the open files rendered. `sourceLocations.ts` maps the findings of a build back to its source files. */
+
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { parseDocumentTrees } from "../../../shared/manifest/documents.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { ObjectInCluster } from "../../repository/catalog/innerUnits.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import { isSameJson } from "../../io/caching/graph.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import { hasFieldSetInFile, type RenderedObject } from "../../repository/render/model.ts";
+import { applyEditToRendering } from "../../repository/render/typing.ts";
+import { buildUriPrefix, createBuildFiles, isBuildFile, partialBuildUriPrefix, showRendering } from "./buildFiles.ts";
+import { chooseOverlayByCluster } from "./clusterEvidence.ts";
+import {
+  areIdenticalUnits,
+  areSameUnits,
+  type BuildOpener,
+  type FileUnit,
+  isOwnUnit,
+  keepObjects,
+  listBuilds,
+  toCandidates,
+  toConfiguredUnits,
+  toOwnUnits,
+  type UnitBuild,
+} from "./fileUnits.ts";
+
+export type { UnitBuild };
+
+export interface UnitBuilds {
+  /** The file's units, its own first. A plain manifest has none of its own. */
+  listUnits(file: OpenFile): readonly FileUnit[];
+  /** The build of the unit that `applies` the file. */
+  getBuild(file: OpenFile): UnitBuild | undefined;
+  /** The values of the `overlay` setting that the user can choose from. */
+  listOverlayPaths(file: OpenFile): RenderedUnit["folders"];
+  /** Every build that reads the file, also those that `listUnits` rules out by their live objects. */
+  listAllBuilds(file: OpenFile): readonly UnitBuild[];
+  /** Whether the file is a source of a unit, even one that fails to render. */
+  isBuildSource(file: OpenFile): boolean;
+  /** The open source files of a build; empty for an ordinary file. */
+  listSourceFiles(buildFile: OpenFile): readonly OpenFile[];
+  /**
+   * Opens a build for a unit that the caller has already rendered. The build has only the objects that `isWanted` accepts, but `appliedBy`
+   * still returns all of them.
+   */
+  openPrerenderedBuild(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): OpenFile;
+  /** The build whose rendered text is in this file. */
+  findBuild(buildFile: OpenFile): UnitBuild | undefined;
+  /** Renders the changed units of the open files. Returns whether new builds were added. */
+  refresh(): Promise<boolean>;
+  /** Patches a file's new text into its last builds. */
+  onEdit(file: OpenFile): void;
+  /** Like `OpenFileUnitQueries.appliedBy`, using the editor's texts. Returns `unfinished` while a line is half typed. */
+  appliedBy(file: OpenFile, deployer: DeployerObject | undefined): Promise<RenderedUnit | "unfinished" | undefined>;
+  /** Whether this outdated build is kept because a half-typed line breaks rendering. No edit, command or dry run may be based on it. */
+  isStaleBuildKeptWhileTyping(buildFile: OpenFile): boolean;
+  /** Whether a build holds only part of its unit. Such a build is not analyzed together with other files. */
+  isPartial(buildFile: OpenFile): boolean;
+  /** Returns documents in priority order: in a long build, those from open source files come first. */
+  listDocumentsByPriority(file: OpenFile): readonly YamlDocument[];
+}
+
+/** `onBuildUpdated` is called when a build is added or changes. */
+export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (file: OpenFile) => void): UnitBuilds {
+  const { graph, openFiles, documentCache, live, placements, appliers } = sources;
+  const { renderings } = sources.options;
+  const buildFiles = createBuildFiles(graph, openFiles, onBuildUpdated);
+  const renderedUnitsByPath = graph.createInputTable<readonly FileUnit[]>(areSameUnits);
+  const overlayPathsByPath = graph.createInputTable<readonly string[]>(isSameJson);
+  const declaredUnitsByUri = graph.createInputTable<readonly ApplyUnit[]>(isSameJson);
+  const unindexedUnit = graph.input<ApplyUnit | undefined>(undefined, isSameJson);
+  let prerenderedBuild: { readonly build: UnitBuild; readonly complete: RenderedUnit } | undefined;
+  /** The texts of the open source files, cached until a file changes in the editor or on disk. */
+  let openTextsByPath: ReadonlyMap<string, string> | undefined;
+  let staleBuildFiles: ReadonlySet<OpenFile> = new Set();
+
+  const isSourceFile = (file: OpenFile): boolean => file.path !== undefined && !isBuildFile(file);
+  const isUnitInput = (file: OpenFile): boolean => isSourceFile(file) && renderings?.isUnitInput(file.path ?? "", file.role.kind) === true;
+  const listOpenSourceFiles = (): readonly OpenFile[] => openFiles.listAll().filter(isSourceFile);
+  /** Queries with the same map share their renderings. */
+  const getOpenTexts = (): ReadonlyMap<string, string> =>
+    (openTextsByPath ??= new Map(listOpenSourceFiles().map(({ path = "", text }) => [path, text])));
+  const findOpenFileUri = (path: string): string | undefined => listOpenSourceFiles().find((file) => file.path === path)?.uri;
+
+  function listRenderedUnits(file: OpenFile): readonly FileUnit[] {
+    // Read the table first to register the dependency: chart membership is not tracked in the graph.
+    const units = (isSourceFile(file) && renderedUnitsByPath.get(file.path ?? "")) || [];
+    return !units.some(isOwnUnit) || isUnitInput(file) ? units : units.filter((unit) => !isOwnUnit(unit));
+  }
+  const listAllBuilds = (file: OpenFile): readonly UnitBuild[] => listBuilds(listRenderedUnits(file));
+  const listSourceFiles = (buildFile: OpenFile): readonly OpenFile[] =>
+    isBuildFile(buildFile) ? openFiles.listAll().filter((file) => listAllBuilds(file).some((build) => build.file === buildFile)) : [];
+  const findBuild = (buildFile: OpenFile): UnitBuild | undefined =>
+    [prerenderedBuild?.build, ...listSourceFiles(buildFile).flatMap(listAllBuilds)].find((build) => build?.file === buildFile);
+
+  const listObjectsInCluster = ({ file, rendering }: UnitBuild): readonly ObjectInCluster[] =>
+    documentCache
+      .listSummaries(file.parts)
+      .map(({ key }, index) => ({ live: live.answer(file.target, key), value: rendering.objects[index]?.value ?? null }));
+
+  /** The file's own units, as far as the live objects tell: they confirm included overlays, and may single out one candidate. */
+  const deriveOwnUnits = memoize((file: OpenFile) =>
+    graph.derived<readonly FileUnit[]>(() => {
+      const ownUnits = listRenderedUnits(file).filter(isOwnUnit);
+      const outerUnits = ownUnits.filter(({ isAppliedAlone }) => isAppliedAlone === undefined);
+      const innerUnits = ownUnits.filter(({ build, isAppliedAlone }) => build && isAppliedAlone?.(listObjectsInCluster(build)));
+      const units = innerUnits.length === 0 ? outerUnits : toCandidates([...innerUnits, ...outerUnits]);
+      const candidates = listBuilds(units, "candidate");
+      const chosenIndex = chooseOverlayByCluster(
+        candidates.map((build) => ({
+          deployer: build.deployer,
+          objects: listObjectsInCluster(build),
+          isOtherCluster: placements.findOtherCluster(build.file) !== undefined,
+        })),
+      );
+      const build = candidates[chosenIndex ?? -1];
+      if (build === undefined) return units;
+      // The cluster cannot rule out an overlay that was not rendered.
+      const unrenderedUnits = units.flatMap(({ unit, failed }): FileUnit | readonly never[] =>
+        failed ? { relation: "candidate", unit, failed } : [],
+      );
+      return [{ relation: "applies", unit: build.unit, build }, ...unrenderedUnits];
+    }, areIdenticalUnits),
+  );
+
+  function listUnits(file: OpenFile): readonly FileUnit[] {
+    const renderedUnits = listRenderedUnits(file);
+    const units = [
+      ...(renderedUnits.some(isOwnUnit) ? deriveOwnUnits(file).get() : []),
+      ...renderedUnits.filter((unit) => !isOwnUnit(unit)),
+    ];
+    for (const unit of declaredUnitsByUri.get(file.uri) ?? [])
+      if (!units.some((other) => other.unit.id === unit.id)) units.push({ relation: "declares", unit });
+    const unit = unindexedUnit.get();
+    return unit === undefined ? units : [...units, { relation: "unindexed", unit }];
+  }
+
+  async function refresh(): Promise<boolean> {
+    if (renderings === undefined) return false;
+    unindexedUnit.set(renderings.findUnindexedUnits()[0]);
+    for (const { uri, path = "", text, role } of listOpenSourceFiles()) {
+      const units = role.kind === "savedLive" ? [] : await renderings.findUnitsDeclaredIn(path, text);
+      if (units.length === 0) declaredUnitsByUri.delete(uri);
+      else declaredUnitsByUri.set(uri, units);
+    }
+    const initiallyUnfinishedFiles = new Set(listOpenSourceFiles().filter(mayBeHalfTyped));
+    openTextsByPath = undefined;
+    const inputPaths = openFiles.listAll().flatMap((file) => (isUnitInput(file) && file.path) || []);
+    const lookupsByPath = await renderings.findUnitsByFile(getOpenTexts(), inputPaths);
+    const openSources = listOpenSourceFiles();
+    const configuredUnits = await renderings.findUnitsConfiguredBy(getOpenTexts());
+    const previouslyOpenFiles = new Set(openFiles.listAll());
+    const currentBuildsByUri = new Map<string, Pick<UnitBuild, "rendering" | "file">>();
+    const openBuild: BuildOpener = (renderedUnit, partOfPath) => {
+      const { release, unit } = renderedUnit;
+      const uri = partOfPath === undefined ? `${buildUriPrefix}${unit.id}` : `${partialBuildUriPrefix}${unit.id}#${partOfPath}`;
+      // The user may have typed while the unit was rendered.
+      const rendering =
+        currentBuildsByUri.get(uri)?.rendering ??
+        openSources.reduce((edited, { path = "", text }) => applyEditToRendering(edited, path, text), renderedUnit.rendering);
+      const file = currentBuildsByUri.get(uri)?.file ?? buildFiles.open(uri, { ...renderedUnit, rendering });
+      currentBuildsByUri.set(uri, { rendering, file });
+      const configPath = release?.remote && release.rules?.file;
+      const isConfigShown = configuredUnits.get(configPath ?? "")?.some((configuredUnit) => configuredUnit.unit.id === unit.id);
+      return { ...renderedUnit, rendering, file, findOpenFileUri, unopenedProjectConfigPath: isConfigShown ? undefined : configPath };
+    };
+    const unfinishedFiles = openSources.filter((file) => initiallyUnfinishedFiles.has(file) || mayBeHalfTyped(file));
+    const keptBuildFiles = new Set<OpenFile>();
+    /** Keeps the previous units if a half-typed line breaks rendering, so that findings don't vanish while the user types. */
+    const keepWhileTyping = (previousUnits: readonly FileUnit[], nextUnits: readonly FileUnit[]): readonly FileUnit[] => {
+      const previousBuilds = listBuilds(previousUnits);
+      const isBeingEdited = ({ rendering, file }: UnitBuild): boolean =>
+        unfinishedFiles.some(({ path = "" }) => rendering.files.has(path)) && openFiles.get(file.uri) === file;
+      if (listBuilds(nextUnits).length >= previousBuilds.length || !previousBuilds.some(isBeingEdited)) return nextUnits;
+      for (const { file } of previousBuilds) keptBuildFiles.add(file);
+      return previousUnits;
+    };
+    for (const file of openSources) {
+      const { path = "" } = file;
+      const [previousUnits, lookup] = [listRenderedUnits(file), lookupsByPath.get(path)];
+      const units = [
+        ...(lookup === undefined ? [] : keepWhileTyping(previousUnits.filter(isOwnUnit), toOwnUnits(lookup, path, openBuild))),
+        ...keepWhileTyping(
+          previousUnits.filter((unit) => !isOwnUnit(unit)),
+          toConfiguredUnits(configuredUnits.get(path) ?? [], path, openBuild),
+        ),
+      ];
+      if (units.length === 0) renderedUnitsByPath.delete(path);
+      else renderedUnitsByPath.set(path, units);
+      if (lookup === undefined) overlayPathsByPath.delete(path);
+      else overlayPathsByPath.set(path, lookup.folders);
+    }
+    staleBuildFiles = keptBuildFiles;
+    for (const file of openFiles.listAll()) {
+      if (!isBuildFile(file) || currentBuildsByUri.has(file.uri) || staleBuildFiles.has(file)) continue;
+      buildFiles.remove(file);
+      appliers.removeApplierVote(file);
+    }
+    return openFiles.listAll().some((file) => isBuildFile(file) && !previouslyOpenFiles.has(file));
+  }
+
+  return {
+    listUnits,
+    getBuild: (file) => listBuilds(listUnits(file), "applies")[0],
+    listOverlayPaths: (file) => overlayPathsByPath.get(file.path ?? "") ?? noPaths,
+    listAllBuilds,
+    isBuildSource: (file) => listRenderedUnits(file).some((unit) => isOwnUnit(unit) || unit.build !== undefined),
+    listSourceFiles,
+    refresh,
+    openPrerenderedBuild(completeUnit, isWanted) {
+      const filteredUnit = keepObjects(completeUnit, isWanted);
+      const file = buildFiles.open(`${buildUriPrefix}${completeUnit.unit.id}`, filteredUnit);
+      prerenderedBuild = { complete: completeUnit, build: { ...filteredUnit, file, findOpenFileUri } };
+      return file;
+    },
+    findBuild,
+    listDocumentsByPriority(file) {
+      const openOverlayInputs = listSourceFiles(file).filter(({ role }) => role.kind === "overlayInput");
+      const build = openOverlayInputs.flatMap(listAllBuilds).find((candidate) => candidate.file === file);
+      if (build === undefined) return file.parts;
+      const { objects } = build.rendering;
+      const isFromOpenInput = (index: number): boolean =>
+        openOverlayInputs.some(({ path = "" }) => hasFieldSetInFile(objects[index], path));
+      const priorityDocuments = new Set(file.parts.filter((_, index) => isFromOpenInput(index)));
+      return [...priorityDocuments, ...file.parts.filter((document) => !priorityDocuments.has(document))];
+    },
+    onEdit(file) {
+      openTextsByPath = undefined;
+      for (const { rendering: oldRendering, file: buildFile } of listAllBuilds(file)) {
+        const rendering = applyEditToRendering(oldRendering, file.path ?? "", file.text);
+        showRendering(buildFile, rendering);
+        const withRendering = (unit: FileUnit): FileUnit =>
+          unit.build?.file === buildFile ? { ...unit, build: { ...unit.build, rendering } } : unit;
+        for (const sourceFile of listSourceFiles(buildFile))
+          renderedUnitsByPath.set(sourceFile.path ?? "", listRenderedUnits(sourceFile).map(withRendering));
+      }
+    },
+    async appliedBy(file, deployer) {
+      if (prerenderedBuild !== undefined) return isRenderingComplete(prerenderedBuild.complete) ? prerenderedBuild.complete : undefined;
+      const build = findBuild(file);
+      if (build?.release !== undefined) return isRenderingComplete(build) ? build : undefined;
+      if (deployer === undefined) return undefined;
+      return (
+        (await renderings?.appliedBy(deployer, getOpenTexts())) ?? (listOpenSourceFiles().some(mayBeHalfTyped) ? "unfinished" : undefined)
+      );
+    },
+    isStaleBuildKeptWhileTyping: (buildFile) => staleBuildFiles.has(buildFile),
+    isPartial: ({ uri }) => uri.startsWith(partialBuildUriPrefix),
+  };
+}
+
+const noPaths: readonly string[] = [];
+
+/** Whether a rendering has all objects that its deployer applies, apart from omissions that are limited to known kinds. */
+function isRenderingComplete({ rendering: { leftOut = [], mayBeIncomplete } }: RenderedUnit): boolean {
+  return leftOut.every(({ kinds }) => kinds !== undefined) && mayBeIncomplete !== true;
+}
+
+/**
+ * Whether a file may be half typed: it has unsaved changes, and either an edited document doesn't parse or it is a template, which is never
+ * valid YAML.
+ */
+function mayBeHalfTyped(file: OpenFile): boolean {
+  const isBroken = ({ isEdited, text }: YamlDocument): boolean => isEdited && parseDocumentTrees(text).error !== undefined;
+  return (file.role.kind === "template" || file.parts.some(isBroken)) && !file.isSaved;
+}

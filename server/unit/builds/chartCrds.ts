@@ -1,0 +1,91 @@
+/**
+ * Finds the CRDs in a chart's `crds/` folders that an apply creates if the cluster lacks them. These CRDs are not part of the Helm release.
+ */
+
+import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { readCrdKindNames } from "../../../shared/schema/fromCrd.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { LRUCache } from "../../io/caching/lruCache.ts";
+import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
+import type { SkippedCrd } from "../../repository/deployers/preflight.ts";
+import { isComparedWithLive } from "../openFiles/documentCache.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import { parseCrds } from "../../io/files/index/customKinds.ts";
+import { readObjectKey } from "../liveState/liveStore.ts";
+import { installsCrds } from "../../repository/render/helm/release.ts";
+import type { UnitBuild } from "./builds.ts";
+
+export interface ChartCrd {
+  readonly key: ObjectKey;
+  readonly value: Value;
+  /** The release's objects that cannot be applied until the cluster has this CRD. */
+  readonly dependents: readonly ObjectKey[];
+}
+
+/**
+ * Lists the chart's CRDs that the apply may create or change. Unless Flux starts an upgrade, lists only those whose kinds the release needs
+ * and the cluster lacks, so that checking an installed release normally reads and parses no CRDs.
+ */
+export function listChartCrds(sources: SnapshotDependencies, build: UnitBuild): readonly ChartCrd[] {
+  const { file, release, rendering, omittedObjectCount } = build;
+  if (release === undefined || rendering.crds === undefined || omittedObjectCount) return [];
+  const liveAnswers = listLiveAnswers(sources, file);
+  const keysOfUnservedKinds = liveAnswers.filter(({ answer }) => answer.state === "noSuchKind").map(({ key }) => key);
+  const isInstalled = isReleaseInstalled(sources, file);
+  const isAbsent =
+    liveAnswers.length === 0 || keysOfUnservedKinds.length > 0 || liveAnswers.some(({ answer }) => answer.state === "absent");
+  const { action = release.identity?.isLocal ? "upgrade" : "nothing" } =
+    readDeployerConfig(sources.live, file, build.deployer).decision ?? {};
+  const listsAll = !isInstalled || action === "upgrade" || action === "reinstall";
+  if (
+    isInstalled ? release.upgradesCrds === undefined || !(listsAll || keysOfUnservedKinds.length > 0) : !isAbsent || !installsCrds(release)
+  )
+    return [];
+  return parseChartCrds(rendering.crds)
+    .map(({ key, value }) => {
+      const kinds = readCrdKindNames(value);
+      const dependents = keysOfUnservedKinds.filter((objectKey) =>
+        kinds.some(({ apiVersion, kind }) => objectKey.apiVersion === apiVersion && objectKey.kind === kind),
+      );
+      return { key, value, dependents };
+    })
+    .filter(({ dependents }) => listsAll || dependents.length > 0);
+}
+
+/** Lists the CRDs that an upgrade by the helm command leaves out, unless the user has chosen to skip them. */
+export function listSkippedChartCrds(sources: SnapshotDependencies, build: UnitBuild): readonly ParsedChartCrd[] {
+  const { file, release, rendering, omittedObjectCount } = build;
+  if (release === undefined || rendering.crds === undefined || omittedObjectCount) return [];
+  return release.deployer === undefined && installsCrds(release) && isReleaseInstalled(sources, file) ? parseChartCrds(rendering.crds) : [];
+}
+
+/** Hooks are left out, since they outlive their release. */
+function listLiveAnswers({ live, documentCache }: SnapshotDependencies, file: OpenFile) {
+  return documentCache
+    .listSummaries(file.parts)
+    .filter((object) => isComparedWithLive(object, file.role) && object.hook?.isForHelm !== true)
+    .map(({ key }) => ({ key, answer: live.answer(file.target, key) }));
+}
+
+function isReleaseInstalled(sources: SnapshotDependencies, file: OpenFile): boolean {
+  return (
+    listLiveAnswers(sources, file).some(({ answer }) => "live" in answer) || (sources.pruning.getRemovals(file)?.objects.length ?? 0) > 0
+  );
+}
+
+type ParsedChartCrd = Omit<SkippedCrd, "live">;
+
+/** Cached by text, since each edit of a value renders the chart again, and large CRDs take seconds to parse. */
+const crdsByText = new LRUCache<string, readonly ParsedChartCrd[]>({ max: 128 });
+
+export const parseChartCrds: (texts: readonly string[]) => readonly ParsedChartCrd[] = memoize((texts) => {
+  const crds = texts.flatMap((text) =>
+    getOrCompute(crdsByText, text, () =>
+      parseCrds(text, undefined).definitions.map(({ crd }) => ({ key: { ...readObjectKey(crd), namespace: undefined }, value: crd, text })),
+    ),
+  );
+  // Several subcharts may bring the same CRD.
+  return [...new Map(crds.map((crd) => [crd.key.name, crd])).values()];
+});

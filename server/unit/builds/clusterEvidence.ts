@@ -1,0 +1,115 @@
+/**
+ * Tells from live objects which of several variants a cluster runs, such as the overlays of one base. The editor and the command line both
+ * decide by these functions.
+ */
+import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import type { ObjectInCluster } from "../../repository/catalog/innerUnits.ts";
+import { isTrackedBy } from "../../repository/deployers/deployedBy.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+
+/** A unit's objects with their live state. */
+export interface UnitEvidence {
+  readonly deployer: DeployerObject | undefined;
+  /** Set if the deployer is known to be for another cluster. */
+  readonly isOtherCluster: boolean;
+  /** Set if applying the unit is known to change nothing. */
+  readonly isUpToDate?: boolean;
+  readonly objects: readonly ObjectInCluster[];
+}
+
+/**
+ * How a unit stands to another. `apart`: they do not apply the same live objects. `contradicted`: the cluster shows something of the other
+ * and nothing of this one. `confirmed`: it shows something that only this one has. `tied`: it tells them apart in neither way.
+ */
+export type Rivalry = "apart" | "contradicted" | "confirmed" | "tied";
+
+export function compareWithRival(unit: UnitEvidence, rival: UnitEvidence): Rivalry {
+  const [ownObjects, rivalObjects] = [indexLiveObjects(unit), indexLiveObjects(rival)];
+  const pairs = [...ownObjects].flatMap(([id, own]) => {
+    const other = rivalObjects.get(id);
+    return other === undefined ? [] : { own, other };
+  });
+  // Units that merely include a few common objects are different applications.
+  if (2 * pairs.length <= Math.min(listOwnObjects(unit).length, listOwnObjects(rival).length)) return "apart";
+  if (unit.isUpToDate || pairs.length < ownObjects.size) return "confirmed";
+  if (isTracked(unit) !== isTracked(rival)) {
+    if (isTracked(unit)) return "confirmed";
+    // Without a deployer of its own, the unit may be the rival's base, or how the rival was first installed.
+    if (unit.deployer !== undefined) return "contradicted";
+  }
+  const hasField = (test: (own: boolean | undefined, other: boolean | undefined) => boolean): boolean =>
+    pairs.some(({ own, other }) => {
+      const [ownFields, rivalFields] = [compareFields(own), compareFields(other)];
+      return [...ownFields.keys(), ...rivalFields.keys()].some((field) => test(ownFields.get(field), rivalFields.get(field)));
+    });
+  if (hasField((own, other) => own === true && other !== true)) return "confirmed";
+  if (hasField((own, other) => other === true && own !== true)) return "contradicted";
+  // The rival may be the plain base, to which this unit only adds fields.
+  const addsFields = hasField((own, other) => own === false && other === undefined);
+  return addsFields && !hasField((own, other) => other === false && own === undefined) ? "contradicted" : "tied";
+}
+
+/** Picks the only candidate that this cluster runs, among the units that use one file. Undefined if the cluster is inconclusive. */
+export function chooseOverlayByCluster(candidates: readonly UnitEvidence[]): number | undefined {
+  const possible = candidates.filter(({ isOtherCluster }) => !isOtherCluster);
+  const chooseOnly = (units: readonly UnitEvidence[]): number | undefined =>
+    units[0] !== undefined && units.length === 1 ? candidates.indexOf(units[0]) : undefined;
+  if (possible.length === 1 && candidates.length > 1) return chooseOnly(possible);
+  if (possible.some(isTracked)) return chooseOnly(possible.filter(isTracked));
+  const isLiveStateKnown = possible.every(
+    ({ objects }) => objects.length > 0 && objects.every(({ live }) => live.state === "live" || live.state === "absent"),
+  );
+  const existing = isLiveStateKnown ? possible.filter(({ objects }) => objects.some(({ live }) => live.state === "live")) : [];
+  return chooseOnly(
+    existing.filter((unit) => !existing.some((rival) => rival !== unit && compareWithRival(unit, rival) === "contradicted")),
+  );
+}
+
+function isTracked({ deployer, objects }: UnitEvidence): boolean {
+  return deployer !== undefined && objects.some(({ live }) => "live" in live && isTrackedBy(deployer, live.live.object));
+}
+
+/** Many units list the Namespace that they share, so it identifies none of them. */
+function listOwnObjects({ objects }: UnitEvidence): readonly ObjectInCluster[] {
+  return objects.filter(({ value }) => stringAt(value, "kind") !== "Namespace");
+}
+
+interface ManifestAndLive {
+  readonly manifest: Value;
+  readonly live: Value;
+}
+
+const indexLiveObjects = memoize((unit: UnitEvidence): ReadonlyMap<string, ManifestAndLive> => {
+  const entries = listOwnObjects(unit).flatMap(({ value, live: answer }) => {
+    if (!("live" in answer)) return [];
+    const live = answer.live.object;
+    const context = answer.source.from === "cluster" ? answer.source.context : "";
+    const id = [context, stringAt(live, "kind"), stringAt(live, "metadata", "namespace"), stringAt(live, "metadata", "name")].join("\n");
+    return [[id, { manifest: value, live }] as const];
+  });
+  return new Map(entries);
+});
+
+/** Maps each of a manifest's scalar fields to whether the live object has its value. */
+const compareFields = memoize(({ manifest, live }: ManifestAndLive): ReadonlyMap<string, boolean> => {
+  const matchesByField = new Map<string, boolean>();
+  function visit(field: string, value: Value, liveValue: Value | undefined): void {
+    if (matchesByField.size >= maxComparedFields || ignoredFields.has(field)) return;
+    if (isMap(value)) for (const [key, child] of value) visit(`${field}/${key}`, child, isMap(liveValue) ? liveValue.get(key) : undefined);
+    else if (isList(value)) {
+      const liveItems = new Map((isList(liveValue) ? liveValue : []).map((item, index) => [stringAt(item, "name") ?? index, item]));
+      for (const [index, item] of value.entries()) {
+        const key = stringAt(item, "name") ?? index;
+        visit(`${field}/${key}`, item, liveItems.get(key));
+      }
+    } else if (value !== null) matchesByField.set(field, liveValue !== undefined && equalValues(value, liveValue));
+  }
+  // The values of a live Secret are masked.
+  if (stringAt(manifest, "kind") !== "Secret") visit("", manifest, live);
+  return matchesByField;
+});
+
+const maxComparedFields = 5_000;
+const ignoredFields: ReadonlySet<string> = new Set(["/status", "/metadata/namespace"]);

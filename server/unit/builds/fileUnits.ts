@@ -1,0 +1,141 @@
+/** The units of an open file: those that apply it, and those that it configures or declares. */
+
+import type { RenderedInnerUnit, RenderedUnit, UnitLookup } from "../../repository/catalog/renderings.ts";
+import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
+import { type ApplyUnit, createFilesUnit } from "../../repository/deployers/applyUnit.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import { hasFieldSetInFile, type RenderedObject } from "../../repository/render/model.ts";
+import { serializeRendering } from "./buildFiles.ts";
+
+export interface UnitBuild extends RenderedUnit {
+  /** The hidden file that holds the rendered text. */
+  readonly file: OpenFile;
+  /** Returns the URI of the open file at a path. */
+  readonly findOpenFileUri: (path: string) => string | undefined;
+  /**
+   * The path of the `.field-ownership.yaml` that sets the chart's version, if the editor does not show that file's findings. They are then
+   * shown in the values files.
+   */
+  readonly unopenedProjectConfigPath?: string | undefined;
+}
+
+/**
+ * - `applies`: the unit applies the file.
+ * - `candidate`: it is one of several that may. Its build has only the objects that the file contributes to.
+ * - `configures`: a Flux or Argo CD object or a release entry in the file sets fields of the unit's objects.
+ * - `declares`: the file names the unit, whose objects are in other files. It is not rendered.
+ * - `unindexed`: it stands for a path that the repository index left out, where any file may have an unknown unit.
+ */
+export type UnitRelation = "applies" | "candidate" | "configures" | "declares" | "unindexed";
+
+/** A unit without `build` is a gap in the file's plans. */
+export interface FileUnit extends Partial<Pick<RenderedInnerUnit, "isAppliedAlone">> {
+  readonly unit: ApplyUnit;
+  readonly relation: UnitRelation;
+  readonly build?: UnitBuild;
+  /** The rendering, if it was refused or left out all that the file affects. */
+  readonly failed?: RenderedUnit;
+  /** Why it is not known how the file is applied. */
+  readonly problem?: string;
+}
+
+/** The unit of a file that is applied as it is written, or whose real unit is unknown. */
+export function createSingleFileUnit(fileName: string): ApplyUnit {
+  return createFilesUnit([fileName], fileName.replace(/^.*[\\/]/, ""));
+}
+
+export function isOwnUnit({ relation }: FileUnit): boolean {
+  return relation === "applies" || relation === "candidate";
+}
+
+/** Lists the builds of the units that have one of these relations, or of all units. */
+export function listBuilds(units: readonly FileUnit[], ...relations: readonly UnitRelation[]): readonly UnitBuild[] {
+  return units.flatMap(({ build, relation }) => (build && (relations.length === 0 || relations.includes(relation)) ? build : []));
+}
+
+/** Why no single build applies the file, although it is the input of a unit. */
+export function findUnitProblem(units: readonly FileUnit[]): string | undefined {
+  return units.find(({ problem }) => problem !== undefined)?.problem;
+}
+
+export function areSameUnits(before: readonly FileUnit[], after: readonly FileUnit[]): boolean {
+  const describe = ({ unit, relation, problem, failed }: FileUnit): unknown => [
+    [unit.id, relation, problem],
+    failed && [failed.rendering.refusal, failed.rendering.leftOut, failed.omittedObjectCount],
+  ];
+  return (
+    isSameJson(before.map(describe), after.map(describe)) && before.every(({ build }, index) => isSameBuild(build, after[index]?.build))
+  );
+}
+
+/** Whether two builds have the same source texts, options and output. The same files render differently for another cluster or chart. */
+function isSameBuild(before: UnitBuild | undefined, after: UnitBuild | undefined): boolean {
+  if (before === undefined || after === undefined) return before === after;
+  const describe = ({ name, chosen, omittedObjectCount, unopenedProjectConfigPath, folders, rendering }: UnitBuild): unknown => [
+    // More units that use the file may be discovered later.
+    [name, folders, chosen, omittedObjectCount],
+    [unopenedProjectConfigPath, rendering.hasPendingEdits, rendering.leftOut, rendering.staleSources, rendering.requiredObjects],
+  ];
+  const [oldFiles, newFiles] = [before.rendering.files, after.rendering.files];
+  return (
+    before.file === after.file &&
+    isSameJson(describe(before), describe(after)) &&
+    oldFiles.size === newFiles.size &&
+    [...oldFiles].every(([file, text]) => newFiles.get(file) === text) &&
+    serializeRendering(before.rendering) === serializeRendering(after.rendering)
+  );
+}
+
+/** Opens the build of a rendered unit. With `partOfPath`, the build holds only what concerns that file. */
+export type BuildOpener = (renderedUnit: RenderedUnit, partOfPath?: string) => UnitBuild;
+
+export function toOwnUnits(lookup: UnitLookup, path: string, openBuild: BuildOpener): readonly FileUnit[] {
+  const isSetInFile = (object: RenderedObject): boolean => hasFieldSetInFile(object, path);
+  const innerUnits = (lookup.innerUnits ?? []).map((inner): FileUnit => {
+    const { unit, isAppliedAlone } = inner;
+    return { relation: "candidate", unit, isAppliedAlone, build: openBuild(keepObjects(inner, isSetInFile), path) };
+  });
+  if (!("problem" in lookup)) return [{ relation: "applies", unit: lookup.unit, build: openBuild(lookup) }, ...innerUnits];
+  const { problem, candidates = [] } = lookup;
+  const relation = candidates.length > 1 ? "candidate" : "applies";
+  const units = candidates.map((candidate): FileUnit => {
+    const { unit, rendering, release } = candidate;
+    if (rendering.refusal !== undefined) return { relation, unit, problem, failed: candidate };
+    return { relation, unit, problem, build: openBuild(release === undefined ? keepObjects(candidate, isSetInFile) : candidate, path) };
+  });
+  return [...(units.length > 0 ? units : [{ relation, unit: createSingleFileUnit(path), problem } as const]), ...innerUnits];
+}
+
+export function toConfiguredUnits(renderedUnits: readonly RenderedUnit[], path: string, openBuild: BuildOpener): readonly FileUnit[] {
+  return renderedUnits.flatMap((renderedUnit): FileUnit | readonly never[] => {
+    const { unit, rendering } = renderedUnit;
+    if (needsBuild(renderedUnit)) return { relation: "configures", unit, build: openBuild(renderedUnit, path) };
+    return (rendering.refusal ?? rendering.leftOut) === undefined ? [] : { relation: "configures", unit, failed: renderedUnit };
+  });
+}
+
+/** A chart without objects needs a build too: its upgrade deletes the objects of the last release. So do cluster reads. */
+function needsBuild({ rendering, release, deployerFindings = [] }: RenderedUnit): boolean {
+  return (
+    rendering.refusal === undefined &&
+    (rendering.objects.length > 0 || release !== undefined || deployerFindings.length > 0 || "requiredObjects" in rendering)
+  );
+}
+
+export function toCandidates(units: readonly FileUnit[]): readonly FileUnit[] {
+  const names = listBuilds(units).map(({ name }) => name);
+  return units.map((unit) => ({ ...unit, relation: "candidate", problem: `it is part of ${names.join(", ")}` }));
+}
+
+/** Lists the parts of a unit whose identity changes whenever the unit does. */
+export function listUnitParts({ unit, relation, problem, build, failed }: FileUnit): readonly unknown[] {
+  return [relation, problem, build ?? failed ?? unit];
+}
+
+export function areIdenticalUnits(before: readonly FileUnit[], after: readonly FileUnit[]): boolean {
+  return hasSameElements(before.flatMap(listUnitParts), after.flatMap(listUnitParts));
+}
+
+export function keepObjects(unit: RenderedUnit, isWanted: (object: RenderedObject) => boolean): RenderedUnit {
+  return { ...unit, rendering: { ...unit.rendering, objects: unit.rendering.objects.filter(isWanted) } };
+}

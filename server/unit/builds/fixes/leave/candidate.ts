@@ -1,0 +1,60 @@
+/** The edits that may leave a field to its owner. The modules of this folder propose them, and `search.ts` tries them by rendering. */
+import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
+import type { KeyPath } from "../../../../../shared/manifest/setValue.ts";
+import type { Snapshot } from "../../../../../shared/ownership/snapshot.ts";
+import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
+import type { ListAddition } from "../../../../repository/deployers/fieldHandover.ts";
+import type { FieldSource, RenderedObject } from "../../../../repository/render/model.ts";
+
+export type TextsByPath = ReadonlyMap<string, string>;
+
+/** A field to leave to its owner, in the complete rendering of its unit. */
+export interface RenderedField {
+  readonly unit: RenderedUnit;
+  readonly object: RenderedObject;
+  readonly snapshot: Snapshot;
+  readonly path: FieldPath;
+  readonly keys: KeyPath;
+  readonly source: FieldSource | undefined;
+  /** The field's key, and the name of its owners, for titles. */
+  readonly name: string;
+  readonly ownerNames: string;
+}
+
+export interface CandidateEdit {
+  /** The titles of the fix, longest first. The first that fits is shown. */
+  readonly titles: readonly string[];
+  /** The edit as an instruction: "set autoscaling.external: true in values.yaml". */
+  readonly instruction: string;
+  /** The whole new text of each edited file. */
+  readonly texts: TextsByPath;
+  /** An edited file that renders as before for the other units that use it. */
+  readonly neutralFile?: string;
+  /** What `texts` add to the deployer's object. */
+  readonly additions?: readonly ListAddition[];
+  /** Set if the field is still rendered, and the deployer ignores it. */
+  readonly keepsField?: boolean;
+  /** Set if a new release still gets the field. */
+  readonly isKeptOnInstall?: true;
+  /** The chart value that the edit sets, as "KEY: VALUE". */
+  readonly chartValue?: string;
+  /** Used instead of `texts` if the release has no values file to write to. */
+  readonly helmFlag?: string;
+}
+
+/** Titles such as "Leave replicas to the autoscaler: edit the template". */
+export function listLeaveTitles({ name, ownerNames }: RenderedField, action: string): readonly string[] {
+  return [`Leave ${name} to ${ownerNames}: ${action}`, `Leave ${name} to its owner: ${action}`, `Leave ${name} out: ${action}`];
+}
+
+/** Adds the edit of one file to earlier edits; undefined if that edit cannot be made. */
+export function editFile(
+  { rendering }: RenderedUnit,
+  texts: TextsByPath,
+  file: string,
+  edit: (text: string) => string | undefined,
+): TextsByPath | undefined {
+  const text = texts.get(file) ?? rendering.files.get(file);
+  const editedText = text === undefined ? undefined : edit(text);
+  return editedText === undefined || editedText === text ? undefined : new Map(texts).set(file, editedText);
+}

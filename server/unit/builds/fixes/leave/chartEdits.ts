@@ -1,0 +1,138 @@
+/** Proposes edits that stop a chart from printing a field. Invariant: no file of a fetched or packed chart is edited. */
+import path from "node:path";
+import { endOfLine, findNextLineStart, startOfLine } from "../../../../../shared/manifest/lineIndex.ts";
+import type { Range } from "../../../../../shared/manifest/model.ts";
+import { setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
+import { detectNewline } from "../../../../../shared/manifest/writeValues.ts";
+import { isWithin } from "../../../../io/files/findFiles.ts";
+import type { Release } from "../../../../repository/render/helm/release.ts";
+import type { ChartSwitch } from "../../../../repository/render/model.ts";
+import { locateReleaseValues, type YamlLocation } from "../valuesLocation.ts";
+import { type CandidateEdit, editFile, listLeaveTitles, type RenderedField, type TextsByPath } from "./candidate.ts";
+
+/** Each switch costs one run of Helm. */
+const maxSwitches = 8;
+
+export function listValueEdits(field: RenderedField, release: Release): readonly CandidateEdit[] {
+  const { unit, name } = field;
+  const location = locateReleaseValues(unit, release);
+  return listSwitches(field)
+    .slice(0, maxSwitches)
+    .flatMap(({ keys, value: switchValue }): readonly CandidateEdit[] => {
+      // kubectl and kustomize may drop a null from a HelmRelease or an Application before Helm sees it.
+      const value = switchValue === null && unit.deployer !== undefined && (location?.keys.length ?? 0) > 0 ? "" : switchValue;
+      const [key, valueText] = [keys.join("."), JSON.stringify(value)];
+      const chartValue = `${key}: ${valueText}`;
+      const action = value === true ? `set ${key}` : `set ${chartValue}`;
+      const candidate = { titles: [...listLeaveTitles(field, action), `Remove ${name}: set a value`], chartValue };
+      if (location === undefined) {
+        const [instruction, helmFlag] = [`set ${chartValue} in your values`, `--set-json=${key}=${valueText}`];
+        return unit.deployer === undefined ? [{ ...candidate, instruction, texts: new Map(), helmFlag }] : [];
+      }
+      const texts = setChartValue(field, new Map(), location, keys, value);
+      return texts === undefined ? [] : [{ ...candidate, instruction: `set ${chartValue} in ${path.basename(location.file)}`, texts }];
+    });
+}
+
+/** Lists the chart's switches for the field, those next to the field's own value first: a chart may have many workloads. */
+function listSwitches({ unit, source, name }: RenderedField): readonly ChartSwitch[] {
+  const valueKeys = source?.chartValue?.path ?? [];
+  const countCommonKeys = ({ keys }: ChartSwitch): number =>
+    Math.max(
+      0,
+      [...valueKeys.slice(0, -1), undefined].findIndex((key, depth) => key !== keys[depth]),
+    );
+  const switches = (unit.rendering.listFieldSwitches?.(name) ?? []).toSorted((a, b) => countCommonKeys(b) - countCommonKeys(a));
+  // A template that copies a map with toYaml has no condition for the field.
+  const isListed = switches.some(({ keys }) => keys.join(".") === valueKeys.join("."));
+  return valueKeys.at(-1) === name && !isListed ? [...switches.slice(0, maxSwitches - 1), { keys: valueKeys, value: null }] : switches;
+}
+
+function setChartValue(
+  { unit }: RenderedField,
+  texts: TextsByPath,
+  { file, offset, keys: locationKeys }: YamlLocation,
+  keys: readonly string[],
+  value: boolean | string | null,
+): TextsByPath | undefined {
+  return editFile(unit, texts, file, (text) => setValueInYamlText(text, offset, [...locationKeys, ...keys], value));
+}
+
+/**
+ * Edits the template of a local chart. If the release has values of its own, other releases may need the field: its line then gets a
+ * condition that only this release switches off.
+ */
+export function listTemplateEdits(field: RenderedField, release: Release): readonly CandidateEdit[] {
+  const { unit, name } = field;
+  const entry = findTemplateEntry(field, release);
+  if (entry === undefined) return [];
+  const { file, text, lines } = entry;
+  const [titles, templateName] = [listLeaveTitles(field, "edit the template"), path.basename(file)];
+  const removal = { titles, instruction: `remove it from ${templateName}`, texts: new Map([[file, removeLines(text, lines)]]) };
+
+  const location = locateReleaseValues(unit, release);
+  if (location === undefined || location.file === path.join(release.chart, "values.yaml") || !/^\w+$/.test(name)) return [removal];
+  const key = `omit${name.charAt(0).toUpperCase()}${name.slice(1)}`;
+  const texts = setChartValue(field, new Map([[file, addCondition(text, lines, `not $.Values.${key}`)]]), location, [key], true);
+  const instruction = `print it in ${templateName} only without ${key}, and set that in ${path.basename(location.file)}`;
+  return [...(texts === undefined ? [] : [{ titles, instruction, texts, neutralFile: file }]), removal];
+}
+
+/** Edits the template of a local chart so that upgrades leave the field out. */
+export function listInstallOnlyEdits(field: RenderedField, release: Release): readonly CandidateEdit[] {
+  const entry = findTemplateEntry(field, release);
+  if (entry === undefined) return [];
+  const { file, text, lines } = entry;
+  return [
+    {
+      titles: [`Change the template: render ${field.name} on install only`, `Render ${field.name} on install only`],
+      instruction: `put it inside {{- if .Release.IsInstall }} in ${path.basename(file)}`,
+      texts: new Map([[file, addCondition(text, lines, "$.Release.IsInstall")]]),
+      isKeptOnInstall: true,
+    },
+  ];
+}
+
+/** The lines that print the field, if they are in a template that the user can edit. */
+function findTemplateEntry(
+  { unit, object, source, name }: RenderedField,
+  release: Release,
+): { readonly file: string; readonly text: string; readonly lines: Range } | undefined {
+  const line = source?.writtenBy ?? source;
+  const text = line && unit.rendering.files.get(line.file);
+  if (line?.key === undefined || text === undefined || release.remote !== undefined || object.sources.get("")?.isDeclaration)
+    return undefined;
+  if (!isWithin(line.file, release.chart) || text.slice(line.key.start, line.key.end) !== name) return undefined;
+  return { file: line.file, text, lines: locateEntryLines(text, line.key.start) };
+}
+
+/** The lines of a key and its value, with the last line break. */
+function locateEntryLines(text: string, keyOffset: number): Range {
+  const start = startOfLine(text, keyOffset);
+  let end = findNextLineStart(text, keyOffset);
+  while (end < text.length && text.slice(end, endOfLine(text, end)).search(/\S/) > keyOffset - start && !isControlLine(text, end))
+    end = findNextLineStart(text, end);
+  return { start, end };
+}
+
+/** Whether the line at an offset holds nothing but one of these control actions. */
+function isControlLine(text: string, offset: number, keywords: readonly string[] = ["if", "with", "range", "else", "end"]): boolean {
+  const line = text.slice(startOfLine(text, offset), endOfLine(text, offset)).trim();
+  return keywords.includes(/^\{\{-? ?(\w+)/.exec(line)?.[1] ?? "") && line.indexOf("}}") === line.length - 2;
+}
+
+/** Removes lines, and the condition around them if nothing else is in it. */
+function removeLines(text: string, { start, end }: Range): string {
+  const previousLineStart = startOfLine(text, Math.max(0, start - 2));
+  const emptiesBlock = start > 0 && isControlLine(text, previousLineStart, ["if", "with"]) && isControlLine(text, end, ["end"]);
+  return emptiesBlock
+    ? text.slice(0, previousLineStart) + text.slice(findNextLineStart(text, end))
+    : text.slice(0, start) + text.slice(end);
+}
+
+function addCondition(text: string, { start, end }: Range, condition: string): string {
+  const [lines, newline] = [text.slice(start, end), detectNewline(text)];
+  const indent = lines.slice(0, lines.search(/\S/));
+  const block = [`${indent}{{- if ${condition} }}`, lines.trimEnd(), `${indent}{{- end }}`].join(newline);
+  return text.slice(0, start) + block + newline + text.slice(end);
+}

@@ -1,0 +1,124 @@
+/** "Leave it to its owner" for a field of a rendered unit. Quick fixes, the preview and the removal of unowned fields all use this. */
+import { getOrCompute, memoize } from "../../../../../shared/fieldpath/collections.ts";
+import { printPath } from "../../../../../shared/fieldpath/printPath.ts";
+import { isFilledByClusterIfOmitted } from "../../../../../shared/ownership/fields/injectedFields.ts";
+import type { AdvisedCommand } from "../../../../../shared/ownership/finding.ts";
+import { findContestedField } from "../../../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../../../shared/ownership/snapshot.ts";
+import { formatCount, formatOwnerNames } from "../../../../../shared/ownership/words.ts";
+import { compareLiveValueWithDefault } from "../../../../../shared/ownership/writes/defaults.ts";
+import { isRequiredField } from "../../../../../shared/ownership/writes/withoutField.ts";
+import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
+import {
+  findResetPrevention,
+  getInitialReplicas,
+  keepsLiveValue,
+  listSameFields,
+  needsIgnoreRule,
+  type OwnedField,
+  withoutManifestFields,
+} from "../../../../checks/fixes/leaveField.ts";
+import { breaksObjectCreation } from "../../../../checks/fixes/simulate.ts";
+import { fitTextIntoTitle, maxTitleLength } from "../../../../checks/fixes/titles.ts";
+import type { Rendering } from "../../../../repository/render/model.ts";
+import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../checks/rules/advice/installOnly.ts";
+import type { TextsByPath } from "./candidate.ts";
+import { type FoundEdit, type SearchResult, searchLeavingEdit } from "./search.ts";
+
+export interface FieldLeaving extends FoundEdit {
+  readonly title: string;
+  /** The command to run before the next apply. */
+  readonly command: AdvisedCommand | undefined;
+  /** What the user must accept: another unit changes, or the value is reset once. */
+  readonly drawback: string | undefined;
+  /** Whether a new cluster gets the same object, and nothing else is to be done or accepted. */
+  readonly isPreferred: boolean;
+}
+
+/** `reason` says why no file is changed, phrased to end a sentence. `instruction` is an edit that the user can make by hand. */
+export type LeavingResult = FieldLeaving | { readonly reason: string; readonly instruction?: string };
+
+/** Editors ask for quick fixes whenever the cursor moves, and a search renders the unit several times. */
+const getSearchCache = memoize((_rendering: Rendering) => new Map<string, Promise<SearchResult>>());
+
+/** `earlierTexts` are edits that the result builds on. */
+export async function leaveFieldToOwner(
+  unit: RenderedUnit,
+  snapshot: Snapshot,
+  field: OwnedField,
+  earlierTexts: TextsByPath,
+  isOutdated: () => boolean = () => false,
+): Promise<LeavingResult> {
+  const { path, managers } = field;
+  const { command, resetValue, reasonToKeep } = predictRemoval(snapshot, field);
+  const samePaths = listSameFields(snapshot, field).filter(
+    (other) => command === undefined && predictRemoval(snapshot, { path: other, managers }).reasonToKeep === undefined,
+  );
+  const request = { snapshot, path, samePaths, reasonToKeep, isOutdated, ownerNames: formatOwnerNames(snapshot, managers) };
+  const { kind, namespace, name } = snapshot.object;
+  const search = (): Promise<SearchResult> => searchLeavingEdit(unit, request, earlierTexts);
+  const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep, request.ownerNames]);
+  const edit = await (earlierTexts.size === 0 ? getOrCompute(getSearchCache(unit.rendering), key, search) : search());
+  if (isOutdated()) getSearchCache(unit.rendering).delete(key);
+  if ("reason" in edit) return edit;
+  if (edit.helmFlag !== undefined) return { reason: `the release has no values file: ${edit.instruction}`, instruction: edit.instruction };
+
+  const { otherUnitNames, keepsField } = edit;
+  const otherUnits = otherUnitNames.length > 1 ? formatCount(otherUnitNames.length, "other") : otherUnitNames[0];
+  const resetsOnce = resetValue !== undefined && !keepsField;
+  const conflict = findContestedField(snapshot, path)?.conflict;
+  const installsStrictly = conflict !== undefined && isTightenedAfterInstall(snapshot, conflict) && !edit.isKeptOnInstall && !keepsField;
+  const remarks = [
+    otherUnits && `, also for ${otherUnits}`,
+    resetsOnce && ` (${resetValue} at first)`,
+    installsStrictly && " (Fail on install)",
+  ]
+    .filter(Boolean)
+    .join("");
+  const suffixes = command ? [" and copy the command to run first", " and copy a command"].map((text) => text + remarks) : [remarks];
+  const drawback = [
+    resetsOnce && `Helm 3 resets it to ${resetValue} once`,
+    installsStrictly && "a new install starts with Fail, before the webhook's server runs",
+    otherUnits && `the edit also changes ${otherUnits}`,
+  ].find((text) => typeof text === "string");
+  const isRestoredOnNewCluster =
+    edit.isKeptOnInstall === true ||
+    isFilledByClusterIfOmitted(snapshot, path, managers) ||
+    getInitialReplicas(snapshot, field) !== undefined;
+  return {
+    ...edit,
+    title: chooseTitle(edit.titles, suffixes),
+    command,
+    drawback,
+    isPreferred: isRestoredOnNewCluster && command === undefined && drawback === undefined,
+  };
+}
+
+interface RemovalPrediction {
+  readonly command?: AdvisedCommand;
+  /** The value that the first apply without the field sets, until the owner writes again. */
+  readonly resetValue?: string;
+  readonly reasonToKeep?: string;
+}
+
+function predictRemoval(snapshot: Snapshot, field: OwnedField): RemovalPrediction {
+  const { applier, object } = snapshot;
+  const withoutField = withoutManifestFields(snapshot, [field.path]);
+  if (isRequiredField(object, field.path) || breaksObjectCreation(snapshot, withoutField))
+    return { reasonToKeep: "the object cannot be created without it" };
+  if (needsIgnoreRule(snapshot, field)) return { reasonToKeep: "a new cluster would lack its items" };
+  if (applier.decided && applier.with === "helm3") {
+    // Helm 3 deletes the policy, and the API server's default puts the same value back.
+    if (compareLiveValueWithDefault(snapshot, field.path) === "default" && isWebhookFailurePolicy(snapshot, field.path)) return {};
+    const resetValue = getInitialReplicas(snapshot, field);
+    return resetValue === undefined ? { reasonToKeep: "Helm 3 would delete it from the cluster" } : { resetValue };
+  }
+  if (keepsLiveValue(withoutField, field.path)) return {};
+  const command = findResetPrevention(snapshot, field.path)?.command;
+  return command === undefined ? { reasonToKeep: "without it the next apply deletes it from the cluster" } : { command };
+}
+
+function chooseTitle(titles: readonly string[], suffixes: readonly string[]): string {
+  const fittingTitle = titles.flatMap((title) => suffixes.map((suffix) => title + suffix)).find(({ length }) => length <= maxTitleLength);
+  return fittingTitle ?? fitTextIntoTitle(titles.at(-1) ?? "", (title) => title + (suffixes.at(-1) ?? "").slice(0, 40));
+}

@@ -1,0 +1,78 @@
+/** Proposes edits that remove a field from a kustomization's output, or from a manifest that a deployer applies as it is written. */
+import path from "node:path";
+import { toJsonPointer } from "../../../../../shared/fieldpath/jsonPointer.ts";
+import { listAt, stringAt } from "../../../../../shared/fieldpath/value.ts";
+import { findKeyPathAtOffset, removeValueFromYamlText, toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
+import { parseYamlDocumentAt, setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
+import { withoutFields } from "../../../../../shared/ownership/predict.ts";
+import { createRemovalPatch, toPatchTarget } from "../../../../repository/deployers/fieldHandover.ts";
+import { findOverlayDocument, formatShortOverlayName, writeOverlayPatch } from "../overlayPatch.ts";
+import { type CandidateEdit, editFile, type RenderedField, type TextsByPath } from "./candidate.ts";
+
+export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[] {
+  const { unit, name } = field;
+  const toCandidates = (texts: TextsByPath | undefined, isPatch: boolean): readonly CandidateEdit[] => {
+    if (texts === undefined) return [];
+    const fileNames = [...texts.keys()]
+      .map((file) => path.basename(file))
+      .sort()
+      .join(" and ");
+    const titles = isPatch ? [`Remove ${name} in ${formatShortOverlayName(unit)} only`] : [`Remove ${name} from ${fileNames}`];
+    const instruction = isPatch ? `patch it out in ${fileNames}` : `remove it from ${fileNames}`;
+    return [{ titles: [...titles, `Remove ${name}`], instruction, texts }];
+  };
+  const edits = [
+    { texts: removeFromManifest(field), isPatch: false },
+    { texts: addMergePatch(field), isPatch: true },
+    { texts: addJsonPatch(field), isPatch: true },
+  ];
+  return [
+    ...edits.flatMap(({ texts, isPatch }) =>
+      // A manifest that lacks the field needs no edit.
+      texts === undefined && isPatch ? [] : toCandidates(removeTransformerEntry(field, texts ?? new Map()), isPatch),
+    ),
+    ...edits.flatMap(({ texts, isPatch }) => toCandidates(texts, isPatch)),
+  ];
+}
+
+/** Removes the entry of `replicas` or the JSON patch operation that sets the field. It may run after a new patch, and undo it. */
+function removeTransformerEntry({ unit, source, object }: RenderedField, texts: TextsByPath): TextsByPath | undefined {
+  if (source === undefined || source.isDeclaration || source.isMerged || source.file === object.sources.get("")?.file) return undefined;
+  const yamlDocument = parseYamlDocumentAt(unit.rendering.files.get(source.file) ?? "", source.value.start);
+  if (yamlDocument?.root === undefined) return undefined;
+  const keys = findKeyPathAtOffset(yamlDocument.root, source.value.start - yamlDocument.start);
+  if (typeof keys.at(-2) !== "number" || (keys.at(-1) !== "count" && keys.at(-1) !== "value")) return undefined;
+  return editFile(unit, texts, source.file, (text) => removeValueFromYamlText(text, yamlDocument.start, keys.slice(0, -1)));
+}
+
+function removeFromManifest({ unit, object, snapshot, path: fieldPath }: RenderedField): TextsByPath | undefined {
+  const origin = object.sources.get("");
+  if (origin === undefined || origin.isDeclaration || object.chartEntry !== undefined) return undefined;
+  const { start } = origin.value;
+  return editFile(unit, new Map(), origin.file, (text) => {
+    const keys = toKeyPath(parseYamlDocumentAt(text, start)?.value, fieldPath, snapshot.kind.type);
+    return keys && removeValueFromYamlText(text, start, keys);
+  });
+}
+
+function addMergePatch({ unit, object, snapshot, keys, path: fieldPath }: RenderedField): TextsByPath | undefined {
+  const changes = [{ keys, jsonPointer: toJsonPointer(keys), value: undefined, isAdditionOrCollection: false }];
+  const fixedObject = withoutFields(object.value, [fieldPath], snapshot.kind.type);
+  const patched = writeOverlayPatch({ build: unit, object, snapshot, fixedObject, changes }, unit.rendering.files);
+  return patched && editFile(unit, new Map(), patched.file, () => patched.text);
+}
+
+/** Selects the object by its rendered name, for objects whose written name is unknown, such as those of `helmCharts`. */
+function addJsonPatch({ unit, object, keys }: RenderedField): TextsByPath | undefined {
+  const overlay = findOverlayDocument(unit, unit.rendering.files);
+  if (overlay === undefined) return undefined;
+  // Patches run before the overlay's own prefix and suffix are added.
+  const [prefix = "", suffix = ""] = ["namePrefix", "nameSuffix"].map((key) => stringAt(overlay.value, key));
+  const { kind, name } = toPatchTarget(object.value);
+  const isRenamed = name.startsWith(prefix) && name.endsWith(suffix);
+  const target = { kind, name: isRenamed ? name.slice(prefix.length, name.length - suffix.length) : name };
+  const patch = createRemovalPatch({ object: object.value, keys }, target);
+  return editFile(unit, new Map(), overlay.file, (text) =>
+    setValueInYamlText(text, overlay.offset, ["patches", listAt(overlay.value, "patches").length], patch),
+  );
+}

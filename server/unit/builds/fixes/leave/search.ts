@@ -1,0 +1,175 @@
+/**
+ * Finds the edit that leaves a field of a rendered unit to its owner, by rendering one candidate after another.
+ * Invariant: an edit is returned only if the unit then renders all objects as before, except for that field.
+ */
+import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
+import { isMap, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
+import { toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
+import { valueAtKeyPath, withValueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
+import { predictObjectAfterApply } from "../../../../../shared/ownership/fields/droppedFields.ts";
+import { withoutFields } from "../../../../../shared/ownership/predict.ts";
+import type { Snapshot } from "../../../../../shared/ownership/snapshot.ts";
+import { formatShortFieldPath } from "../../../../../shared/ownership/words.ts";
+import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
+import { resolveApplyPolicy } from "../../../../repository/deployers/policy.ts";
+import { keepsLiveValue } from "../../../../checks/fixes/leaveField.ts";
+import { findFieldSource, type RenderedObject } from "../../../../repository/render/model.ts";
+import { isWebhookFailurePolicy } from "../../../../checks/rules/advice/installOnly.ts";
+import type { CandidateEdit, RenderedField, TextsByPath } from "./candidate.ts";
+import { listInstallOnlyEdits, listTemplateEdits, listValueEdits } from "./chartEdits.ts";
+import { addToController, findFieldHandover, hasAdditions, listControllerEdits } from "./controllerEdits.ts";
+import { listOverlayEdits } from "./overlayEdits.ts";
+
+export interface SearchRequest extends Pick<RenderedField, "snapshot" | "path" | "ownerNames"> {
+  /** Why the field must stay in the rendering, if it must. Only an ignore rule can then leave it. */
+  readonly reasonToKeep: string | undefined;
+  /** The field and its namesakes that may go with it, because one line in a loop prints them all. */
+  readonly samePaths: readonly FieldPath[];
+  /** Stops the search once the user has typed on. */
+  readonly isOutdated: () => boolean;
+}
+
+export interface FoundEdit extends CandidateEdit {
+  /** The texts that the edit was made in. */
+  readonly textsBefore: TextsByPath;
+  /** The other units whose output the edit changes too. */
+  readonly otherUnitNames: readonly string[];
+}
+
+/** `reason` is phrased to end a sentence. */
+export type SearchResult = FoundEdit | { readonly reason: string };
+
+const maxTrials = 16;
+const textChangedReason = "the text has changed";
+
+/** `earlierTexts` are edits that the result builds on. */
+export async function searchLeavingEdit(knownUnit: RenderedUnit, request: SearchRequest, earlierTexts: TextsByPath): Promise<SearchResult> {
+  // The known rendering may hold only some objects, and no source locations.
+  const unit = { ...knownUnit, ...(await knownUnit.renderEdited({ texts: earlierTexts, trace: "fields" })), name: knownUnit.name };
+  const field = findRenderedField(unit, request);
+  if (field === undefined) return { reason: unit.rendering.refusal?.message ?? textChangedReason };
+  const rankByReach = ({ otherUnitNames, texts, isKeptOnInstall }: FoundEdit): number => {
+    // Any other edit changes what a new cluster gets.
+    if (isKeptOnInstall) return -1;
+    return otherUnitNames.length > 0 ? 2 : Number([...texts.keys()].some((file) => knownUnit.isUsedByUndeployedOverlay(file)));
+  };
+  const candidates = listCandidates(field, request)
+    .map((candidate): FoundEdit => {
+      const sharedFiles = [...candidate.texts.keys()].filter((file) => file !== candidate.neutralFile);
+      const otherUnitNames = [...new Set(sharedFiles.flatMap((file) => knownUnit.listOtherUnitNamesUsing(file)))];
+      return { ...candidate, otherUnitNames, textsBefore: unit.rendering.files };
+    })
+    .sort((a, b) => rankByReach(a) - rankByReach(b));
+  let sideEffectReason: string | undefined;
+  for (const candidate of candidates.slice(0, maxTrials)) {
+    if (request.isOutdated()) return { reason: textChangedReason };
+    const { texts, helmFlag, chartValue, keepsField, additions = [] } = candidate;
+    const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, ...texts]), trace: "objects", helmFlag });
+    if (hasNewProblem(unit, edited) || !hasAdditions(unit, edited, additions)) continue;
+    if (keepsField ? !isIgnoredByDeployer(field, edited) : !lacksField(field, edited)) continue;
+    const changedObject = findOtherChange(field, edited, keepsField === true, request.samePaths);
+    if (changedObject === undefined) return candidate;
+    if (chartValue !== undefined) sideEffectReason ??= `the chart value ${chartValue} removes it, but also changes ${changedObject}`;
+  }
+  const isChart = unit.release !== undefined;
+  const defaultReason = isChart ? "no value of the chart is known to remove it" : "no edit was found that removes it and nothing else";
+  const chartReason = isChart && isWebhookFailurePolicy(field.snapshot, field.path) ? ", so the chart must render it on install only" : "";
+  return { reason: request.reasonToKeep ?? sideEffectReason ?? defaultReason + chartReason };
+}
+
+function findRenderedField(unit: RenderedUnit, { snapshot, path, ownerNames }: SearchRequest): RenderedField | undefined {
+  const object = findSameObject(unit, snapshot.object.value);
+  const keys = toKeyPath(object?.value, path, snapshot.kind.type);
+  if (object === undefined || keys === undefined) return undefined;
+  const source = findFieldSource(object, path, snapshot.kind.type);
+  return { unit, object, snapshot, path, keys, source, ownerNames, name: formatShortFieldPath(path.slice(-1)) };
+}
+
+/** Lists the edits in order of preference. */
+function listCandidates(field: RenderedField, { reasonToKeep }: SearchRequest): readonly CandidateEdit[] {
+  const { release } = field.unit;
+  const { patch, withRemoval = [], ignore } = findFieldHandover(field);
+  const ignoreEdits = ignore ? listControllerEdits(field, "an ignore rule", ignore).map((edit) => ({ ...edit, keepsField: true })) : [];
+  if (reasonToKeep !== undefined) return ignoreEdits;
+  const patchEdits = patch ? listControllerEdits(field, patch.name, patch.additions) : [];
+  const installOnlyEdits = release && isWebhookFailurePolicy(field.snapshot, field.path) ? listInstallOnlyEdits(field, release) : [];
+  const removals =
+    release === undefined
+      ? [...listOverlayEdits(field), ...patchEdits]
+      : [...installOnlyEdits, ...listValueEdits(field, release), ...patchEdits, ...listTemplateEdits(field, release)];
+  return [
+    ...removals.flatMap((removal) => addToController(field.unit, removal, "a driftDetection.ignore rule", withRemoval)),
+    ...ignoreEdits,
+  ];
+}
+
+export function hasNewProblem({ rendering: before }: RenderedUnit, { rendering: after }: RenderedUnit): boolean {
+  const countProblems = ({ errors = [], leftOut = [] }: RenderedUnit["rendering"]): number => errors.length + leftOut.length;
+  return after.refusal !== undefined || countProblems(after) > countProblems(before);
+}
+
+/** A null is not enough: a server-side apply claims the field with it. */
+function lacksField({ object, snapshot, path }: RenderedField, edited: RenderedUnit): boolean {
+  const editedObject = findSameObject(edited, object.value);
+  return editedObject !== undefined && toKeyPath(editedObject.value, path, snapshot.kind.type) === undefined;
+}
+
+/** Whether the edited deployer keeps the live value, and still applies the rest of the object as before. */
+function isIgnoredByDeployer({ snapshot, path, keys }: RenderedField, { deployer }: RenderedUnit): boolean {
+  const { applier, object, live, policy, kind } = snapshot;
+  if (policy === undefined || live.state !== "live") return false;
+  const ignore = resolveApplyPolicy(applier, { controller: deployer, manifest: object.value, live: live.live })?.ignore;
+  const ignoringSnapshot: Snapshot = { ...snapshot, policy: { ...policy, ignore } };
+  const predictRest = (state: Snapshot): Value => {
+    const result = predictObjectAfterApply(state);
+    // The last-applied annotation differs in any case.
+    return keys[0] === "metadata" || result === undefined
+      ? null
+      : (valueAt(withoutFields(result, [path], kind.type), String(keys[0])) ?? null);
+  };
+  return keepsLiveValue(ignoringSnapshot, path) && equalValues(predictRest(snapshot), predictRest(ignoringSnapshot));
+}
+
+/** Names an object that the edit adds, removes or changes in more than the field. */
+function findOtherChange(
+  { unit, object, snapshot, path, keys }: RenderedField,
+  edited: RenderedUnit,
+  keepsField: boolean,
+  samePaths: SearchRequest["samePaths"],
+): string | undefined {
+  const parent = valueAtKeyPath(object.value, keys.slice(0, -1));
+  const emptiedParent = isMap(parent) ? new Map([...parent].filter(([key]) => key !== keys.at(-1))) : null;
+  const expectedValues = keepsField
+    ? [object.value]
+    : [
+        ...[[path], samePaths].map((paths) => withoutFields(object.value, paths, snapshot.kind.type)),
+        withValueAtKeyPath(object.value, keys.slice(0, -1), emptiedParent),
+      ];
+  const [before, after] = [indexObjects(unit), indexObjects(edited)];
+  const changedId = [...new Set([...before.keys(), ...after.keys()])].find((id) => {
+    const [oldObject, newObject] = [before.get(id), after.get(id)];
+    if (oldObject === undefined || newObject === undefined) return true;
+    return !(oldObject === object ? expectedValues : [oldObject.value]).some((value) => equalValues(value, newObject.value));
+  });
+  const changedValue = changedId === undefined ? undefined : (before.get(changedId) ?? after.get(changedId))?.value;
+  return changedValue === undefined ? undefined : `${stringAt(changedValue, "kind")} ${stringAt(changedValue, "metadata", "name")}`;
+}
+
+function indexObjects({ rendering }: RenderedUnit): ReadonlyMap<string, RenderedObject> {
+  return new Map(rendering.objects.map((object) => [identifyObject(object.value, true), object]));
+}
+
+/** Finds an object by kind, name and namespace. A deployer may have added the namespace to a manifest that has none. */
+export function findSameObject({ rendering }: RenderedUnit, value: Value): RenderedObject | undefined {
+  const listMatches = (withNamespace: boolean): readonly RenderedObject[] =>
+    rendering.objects.filter((object) => identifyObject(object.value, withNamespace) === identifyObject(value, withNamespace));
+  const exactMatches = listMatches(true);
+  const matches = exactMatches.length > 0 ? exactMatches : listMatches(false);
+  return matches.length === 1 ? matches[0] : undefined;
+}
+
+function identifyObject(value: Value, withNamespace: boolean): string {
+  const keyPaths = [["apiVersion"], ["kind"], ["metadata", "name"], ...(withNamespace ? [["metadata", "namespace"]] : [])];
+  return JSON.stringify(keyPaths.map((keys) => stringAt(value, ...keys)));
+}

@@ -1,0 +1,222 @@
+/** Applies a fix to a single kustomize overlay by writing a patch, when the field is set in a local or remote base. */
+
+import path from "node:path";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { comparePathElements } from "../../../../shared/fieldpath/pathElement.ts";
+import { fromPlainJson, isCollection, isList, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { splitDocuments } from "../../../../shared/manifest/documents.ts";
+import { printYaml } from "../../../../shared/manifest/printYaml.ts";
+import {
+  type KeyPath,
+  parseYamlDocumentAt,
+  setValueInYamlText,
+  valueAtKeyPath,
+  withValueAtKeyPath,
+} from "../../../../shared/manifest/setValue.ts";
+import { createPatchOperation } from "../../../../shared/ownership/text/kubectlCommands.ts";
+import { jsonPointerToFieldPath, listValueChildren, typeAtPath } from "../../../../shared/typed/atPath.ts";
+import type { RenderedUnit } from "../../../repository/catalog/renderings.ts";
+import { kustomizationNames } from "../../../io/files/index/kustomization.ts";
+import { fitFieldIntoTitle } from "../../../checks/fixes/titles.ts";
+import type { FieldSource, RenderedObject } from "../../../repository/render/model.ts";
+import type { TextsByPath } from "./leave/candidate.ts";
+import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "./renderedFix.ts";
+import type { YamlLocation } from "./valuesLocation.ts";
+
+type PatchedFile = Pick<OverlayOrValuesEdit, "file" | "text">;
+type OverlayChanges = Omit<RenderedObjectFix, "analysis" | "build"> & { readonly build: RenderedUnit };
+
+interface LocatedYamlValue extends YamlLocation {
+  readonly value: Value;
+}
+
+/** Writes the fix as a patch in the overlay. `texts` holds the unit's files, including the overrides made before this one. */
+export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: TextsByPath): OverlayOrValuesEdit | undefined {
+  const { build, object, snapshot, fixedObject, changes } = fix;
+  const [firstChange] = changes;
+  const overlay = findOverlayDocument(build, texts);
+  if (firstChange === undefined || overlay === undefined) return undefined;
+  const patchedFile = changes.every((change) => canOverlayPatchSetField(fix, overlay, change)) ? writeOverlayPatch(fix, texts) : undefined;
+  const isRemoval = changes.every(({ value }) => value === undefined);
+  const changedPath = jsonPointerToFieldPath(isRemoval ? object.value : fixedObject, firstChange.jsonPointer, snapshot.kind.type).filter(
+    ({ kind }) => kind !== "index",
+  );
+  const composeTitle = (name: string): string =>
+    `${isRemoval ? "Remove" : "Use the live"} ${name} in ${formatShortOverlayName(build)} only`;
+  return patchedFile && { ...patchedFile, title: fitFieldIntoTitle(changedPath, composeTitle) };
+}
+
+/** Writes the changes as a patch, without checking whether something that runs later overrides it. */
+export function writeOverlayPatch(fix: OverlayChanges, texts: TextsByPath): PatchedFile | undefined {
+  const [overlay, patchHeader] = [findOverlayDocument(fix.build, texts), buildPatchHeader(fix)];
+  if (overlay === undefined || patchHeader === undefined) return undefined;
+  return extendExistingPatch(fix, overlay, patchHeader, texts) ?? addPatchToKustomization(fix, overlay, patchHeader, texts);
+}
+
+/** Finds the unit's own kustomization. */
+export function findOverlayDocument(unit: RenderedUnit, texts: TextsByPath): LocatedYamlValue | undefined {
+  const file = kustomizationNames.map((name) => path.join(path.dirname(unit.path), name)).find((name) => texts.has(name));
+  return file === undefined ? undefined : readYamlDocuments(file, texts).find(({ value }) => isMap(value));
+}
+
+export function formatShortOverlayName(unit: RenderedUnit): string {
+  const name = unit.name === "." ? path.basename(path.dirname(unit.path)) : unit.name;
+  return name.length > 24 ? `…${name.slice(-23)}` : name;
+}
+
+function readYamlDocuments(file: string, texts: TextsByPath): readonly LocatedYamlValue[] {
+  return splitDocuments(texts.get(file) ?? "").map(({ start, text }) => ({
+    file,
+    offset: start,
+    keys: [],
+    value: parseYamlDocumentAt(text, 0)?.value ?? null,
+  }));
+}
+
+/**
+ * Builds the apiVersion, kind and metadata of a patch for the object, using the name in its source file. Returns undefined unless these
+ * select only this object.
+ */
+function buildPatchHeader({ build: { rendering }, object, snapshot }: OverlayChanges): Value | undefined {
+  const { apiVersion, kind } = snapshot.object;
+  const readSourceMetadata = ({ sources }: RenderedObject): Value | undefined => {
+    const origin = unwrapRemoteBaseSource(sources.get(""));
+    const sourceManifest = origin && parseYamlDocumentAt(rendering.files.get(origin.file) ?? "", origin.value.start)?.value;
+    return stringAt(sourceManifest, "kind") === kind ? valueAt(sourceManifest, "metadata") : undefined;
+  };
+  const [name, namespace] = ["name", "namespace"].map((key) => stringAt(readSourceMetadata(object), key));
+  if (name === undefined) return undefined;
+  const similarlyNamedObjects = rendering.objects.filter(
+    ({ value }) => stringAt(value, "kind") === kind && stringAt(value, "metadata", "name")?.includes(name),
+  );
+  if (similarlyNamedObjects.some((otherObject) => otherObject !== object && stringAt(readSourceMetadata(otherObject), "name") === name))
+    return undefined;
+  return fromPlainJson({ apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }) } });
+}
+
+/**
+ * Whether a patch determines the field's final value. That holds only for values that the overlay takes from its bases, since the overlay's
+ * own transformers and the deployer's run after the patch.
+ */
+function canOverlayPatchSetField(
+  { build, object }: OverlayChanges,
+  overlay: LocatedYamlValue,
+  { keys, jsonPointer }: ValueChange,
+): boolean {
+  const isOverlayOrDeployerFile = (file: string): boolean =>
+    file.startsWith(path.dirname(overlay.file) + path.sep) || file === build.deployer?.file;
+  if (isOverlayOrDeployerFile(unwrapRemoteBaseSource(object.sources.get(""))?.file ?? "")) return false;
+  if (["patchesJson6902", "replacements", "transformers"].some((key) => valueAt(overlay.value, key) !== undefined)) return false;
+  return [...object.sources].every(([sourcePointer, source]) => {
+    if (sourcePointer !== jsonPointer && !sourcePointer.startsWith(`${jsonPointer}/`)) return true;
+    const { file, around, writtenBy } = source.remoteBaseSource ?? source;
+    const isUntransformed = around === undefined ? isCollection(valueAtKeyPath(object.value, keys)) : around.before + around.after === "";
+    const isPatchValueFinal = isUntransformed || (keys.at(-1) === "image" && valueAt(overlay.value, "images") === undefined);
+    return isPatchValueFinal && !isOverlayOrDeployerFile(file) && writtenBy === undefined;
+  });
+}
+
+function unwrapRemoteBaseSource(source: FieldSource | undefined): FieldSource | undefined {
+  return source?.remoteBaseSource ?? source;
+}
+
+/** Adds the changes to the overlay's existing strategic merge patch for the object, if there is one. */
+function extendExistingPatch(
+  fix: OverlayChanges,
+  overlay: LocatedYamlValue,
+  patchHeader: Value,
+  texts: TextsByPath,
+): PatchedFile | undefined {
+  const isForObject = ({ value }: LocatedYamlValue): boolean =>
+    [["kind"], ["metadata", "name"]].every((keys) => stringAt(value, ...keys) === stringAt(patchHeader, ...keys));
+  const patch = listMergePatches(overlay, texts).findLast(isForObject);
+  if (patch === undefined) return undefined;
+  let text = texts.get(patch.file);
+  for (const change of fix.changes) {
+    const keys = findKeysInPatch(fix, patch.value, change);
+    text = text && keys && setValueInYamlText(text, patch.offset, [...patch.keys, ...keys], change.value ?? null);
+  }
+  return text === undefined ? undefined : { file: patch.file, text };
+}
+
+/** Lists the overlay's own patches that have no `target`. A patch with a `target` may select several objects. */
+function listMergePatches(overlay: LocatedYamlValue, texts: TextsByPath): readonly LocatedYamlValue[] {
+  const folder = path.dirname(overlay.file);
+  const patchListKeys = ["patchesStrategicMerge", "patches"];
+  const isRemote = (entry: Value): boolean => /^https?:/.test(stringAt(entry, "path") ?? String(entry));
+  // Don't extend existing patches if any is remote: it may run later and undo the edit, whereas a new patch runs last.
+  if (patchListKeys.some((listKey) => listAt(overlay.value, listKey).some(isRemote))) return [];
+  return patchListKeys.flatMap((listKey) =>
+    listValueChildren(valueAt(overlay.value, listKey), undefined).flatMap(({ value: entry }, index) => {
+      if (valueAt(entry, "target") !== undefined) return [];
+      const inlinePatch = stringAt(entry, "patch");
+      if (inlinePatch !== undefined)
+        return [
+          { ...overlay, keys: [listKey, index, "patch"], value: parseYamlDocumentAt(inlinePatch, inlinePatch.length)?.value ?? null },
+        ];
+      const file = path.join(folder, stringAt(entry, "path") ?? String(entry));
+      return file.startsWith(folder + path.sep) ? readYamlDocuments(file, texts) : [];
+    }),
+  );
+}
+
+/**
+ * Finds the keys at which a change belongs in a strategic merge patch. Returns undefined if the patch would need a new list item, which
+ * kustomize moves to the front of the list, or a whole list, which kustomize may merge.
+ */
+function findKeysInPatch({ object, snapshot }: OverlayChanges, patch: Value, change: ValueChange): KeyPath | undefined {
+  if (isCollection(change.value)) return undefined;
+  const { type } = snapshot.kind;
+  const changedPath = jsonPointerToFieldPath(object.value, change.jsonPointer, type);
+  const keys: (string | number)[] = [];
+  for (const [depth, key] of change.keys.entries()) {
+    const pathElement = changedPath[depth];
+    const items = listValueChildren(valueAtKeyPath(patch, keys), typeAtPath(type, changedPath.slice(0, depth)));
+    keys.push(
+      typeof key === "string"
+        ? key
+        : items.findIndex(({ element }) => pathElement?.kind === "key" && comparePathElements(element, pathElement) === 0),
+    );
+  }
+  return keys.includes(-1) ? undefined : keys;
+}
+
+function addPatchToKustomization(
+  fix: OverlayChanges,
+  overlay: LocatedYamlValue,
+  patchHeader: Value,
+  texts: TextsByPath,
+): PatchedFile | undefined {
+  const { changes, snapshot } = fix;
+  const printPatch = (value: Value): string => printYaml(value, { indent: 2, indentSeq: true }).trimEnd();
+  const patchEntry = changes.every((change) => findKeysInPatch(fix, patchHeader, change) !== undefined)
+    ? { patch: printPatch(changes.reduce((patch, { keys, value }) => withValueAtKeyPath(patch, keys, value ?? null), patchHeader)) }
+    : {
+        target: { kind: snapshot.object.kind, name: stringAt(patchHeader, "metadata", "name") },
+        patch: printPatch(changes.flatMap((change) => toJsonPatchOperations(fix, change))),
+      };
+  const entryKeys = ["patches", listAt(overlay.value, "patches").length];
+  const text = setValueInYamlText(texts.get(overlay.file) ?? "", overlay.offset, entryKeys, fromPlainJson(patchEntry));
+  return text === undefined ? undefined : { file: overlay.file, text };
+}
+
+/**
+ * Converts a change to JSON patch operations. These address list items by index, so `test` operations fail the build if the base later has
+ * a different item there.
+ */
+function toJsonPatchOperations({ object }: OverlayChanges, { keys, value }: ValueChange): readonly Value[] {
+  const testOperations = keys.flatMap((key, depth) => {
+    const itemKeys = keys.slice(0, depth + 1);
+    const identifierKeys = isMap(valueAtKeyPath(object.value, itemKeys)) ? [...itemKeys, "name"] : itemKeys;
+    const itemIdentifier = typeof key === "number" ? valueAtKeyPath(object.value, identifierKeys) : undefined;
+    return itemIdentifier === undefined ? [] : [createPatchOperation("test", identifierKeys, itemIdentifier)];
+  });
+  const oldValue = valueAtKeyPath(object.value, keys);
+  // Append the new items instead of replacing the list, so that the existing items still come from the base.
+  if (isList(oldValue) && isList(value) && equalValues(oldValue, value.slice(0, oldValue.length)))
+    return [...testOperations, ...value.slice(oldValue.length).map((item) => createPatchOperation("add", [...keys, "-"], item))];
+  return [
+    ...testOperations,
+    createPatchOperation(value === undefined ? "remove" : oldValue === undefined ? "add" : "replace", keys, value),
+  ];
+}

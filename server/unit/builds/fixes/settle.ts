@@ -1,0 +1,113 @@
+/**
+ * Ends a lasting difference by editing the deployer's own object: it then asks the server, or ignores the field.
+ * Invariant: an edit is returned only if the unit renders the same objects with it, and the difference is gone.
+ */
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
+import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
+import { findUnsettledField, type UnsettledField } from "../../../../shared/ownership/comparison/settling.ts";
+import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { RenderedUnit } from "../../../repository/catalog/renderings.ts";
+import { resolveApplyPolicy } from "../../../repository/deployers/policy.ts";
+import { findDeployer, isApplication, listApplicationSettlingEdits } from "../../../repository/deployers/registry.ts";
+import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../../checks/fixes/titles.ts";
+import { hasPendingEdit } from "../../../checks/rules/advice/ignoreRule.ts";
+import { findDryRunOption } from "../../../checks/rules/deployment/staysOutOfSync.ts";
+import type { TextsByPath } from "./leave/candidate.ts";
+import { addToController, setInController } from "./leave/controllerEdits.ts";
+
+export interface ControllerFix {
+  readonly id: "server-side-diff" | "ignore-difference";
+  readonly title: string;
+  /** The whole new text of each edited file, and the texts that the edit was made in. */
+  readonly texts: TextsByPath;
+  readonly textsBefore: TextsByPath;
+}
+
+/** `earlierTexts` are edits that the result builds on. */
+export async function listControllerFixes(
+  knownUnit: RenderedUnit,
+  snapshot: Snapshot,
+  field: UnsettledField,
+  earlierTexts: TextsByPath,
+): Promise<readonly ControllerFix[]> {
+  if (!isApplication(knownUnit.deployer?.value)) return [];
+  // The known rendering may hold only some objects.
+  const unit = await knownUnit.renderEdited({ texts: earlierTexts, trace: "objects" });
+  const fixes: ControllerFix[] = [];
+  for (const { candidates, ...fix } of listProposals(unit, snapshot, field)) {
+    for (const texts of candidates.slice(0, maxTrials)) {
+      const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, ...texts]), trace: "objects" });
+      if (!rendersSameObjects(unit, edited) || !endsDifference(snapshot, field, edited)) continue;
+      fixes.push({ ...fix, texts, textsBefore: unit.rendering.files });
+      break;
+    }
+  }
+  return fixes;
+}
+
+const maxTrials = 4;
+
+type Proposal = Pick<ControllerFix, "id" | "title"> & { readonly candidates: readonly TextsByPath[] };
+
+function listProposals(unit: RenderedUnit, snapshot: Snapshot, { path, cause, differences }: UnsettledField): readonly Proposal[] {
+  const { deployer: controller } = unit;
+  const deployer = findDeployer({ controller });
+  const { value: object } = snapshot.object;
+  const fields = (cause === "rewritten" ? [{ path }] : differences).map((difference) => findKeys(snapshot, difference.path));
+  const [keys] = fields;
+  if (controller === undefined || keys === undefined || !fields.every((fieldKeys) => fieldKeys !== undefined)) return [];
+  const { dryRun, hide } = listApplicationSettlingEdits(controller.value, object, fields);
+  // Hiding the difference is not enough for a rewritten field, which every other sync would still reset.
+  const handover = hasPendingEdit(snapshot, path) ? undefined : deployer?.handOverField?.(controller.value, { object, keys });
+  const ignore = cause === "rewritten" ? handover?.ignore : hide;
+  const dryRunOption = cause === "rewritten" ? undefined : findDryRunOption(snapshot);
+  const isGenerated = unit.unit.deployer?.generatedBy !== undefined;
+  const target = isGenerated ? "all of the set" : `the ${deployer?.kind}`;
+  const ignoreTitle = fitFieldIntoTitle(path, (name) => `Ignore ${cause === "defaulted" ? "defaults of " : ""}${name} in ${target}`);
+  const noEdit = { titles: [], instruction: "", texts: new Map() };
+  return [
+    {
+      id: "server-side-diff",
+      title: fitTextIntoTitle(target, (text) => `Turn on ${dryRunOption} for ${text}`),
+      candidates: dryRun === undefined || dryRunOption === undefined ? [] : setInController(unit, dryRun),
+    },
+    {
+      id: "ignore-difference",
+      title: cause === "mutated" || cause === "kept" ? addRemarkToTitle([ignoreTitle], "hides edits") : ignoreTitle,
+      candidates: (ignore === undefined ? [] : addToController(unit, noEdit, "", ignore)).flatMap(({ texts }) =>
+        texts.size > 0 ? [texts] : [],
+      ),
+    },
+  ];
+}
+
+/** The key path of a field that the manifest has, or would have in a map that it has. */
+function findKeys({ object, kind }: Snapshot, path: FieldPath): KeyPath | undefined {
+  const [parentKeys, lastElement] = [toKeyPath(object.value, path.slice(0, -1), kind.type), path.at(-1)];
+  return lastElement?.kind === "field" && parentKeys !== undefined
+    ? [...parentKeys, lastElement.name]
+    : toKeyPath(object.value, path, kind.type);
+}
+
+function rendersSameObjects(before: RenderedUnit, after: RenderedUnit): boolean {
+  // An Application may be one of its own objects.
+  const listValues = ({ rendering, deployer }: RenderedUnit): Value =>
+    rendering.objects.map(({ value }) => value).filter((value) => stringAt(value, "kind") !== stringAt(deployer?.value, "kind"));
+  return after.rendering.refusal === undefined && equalValues(listValues(before), listValues(after));
+}
+
+function endsDifference(snapshot: Snapshot, { path }: UnsettledField, { deployer }: RenderedUnit): boolean {
+  const { applier, object, live, policy } = snapshot;
+  const editedPolicy = resolveApplyPolicy(applier, {
+    controller: deployer,
+    manifest: object.value,
+    live: "live" in live ? live.live : undefined,
+  });
+  if (policy?.comparison === undefined || editedPolicy?.comparison === undefined || editedPolicy.comparison.unmodelled !== undefined)
+    return false;
+  const comparison = { ...editedPolicy.comparison, reportedState: policy.comparison.reportedState };
+  return findUnsettledField({ ...snapshot, policy: { ...policy, ignore: editedPolicy.ignore, comparison } }, path) === undefined;
+}

@@ -1,0 +1,165 @@
+/**
+ * Translates the fixes for a rendered unit into edits of the user's files: the file that sets the field, an overlay's patch, or the chart's
+ * values.
+ */
+
+import { groupBy } from "../../../../shared/fieldpath/collections.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
+import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
+import { formatCount } from "../../../../shared/ownership/words.ts";
+import type { FileAnalyzer } from "../../analysis/analysis.ts";
+import { findSafeFix, listFixesInRange } from "../../analysis/fileFixes.ts";
+import type { OpenFile } from "../../openFiles/openFile.ts";
+import { addDrawbackToTitle } from "../../../checks/fixes/drawbacks.ts";
+import type { SavedFile } from "../../../checks/fixes/fix.ts";
+import { addRemarkToTitle, fitFieldIntoTitle, maxTitleLength } from "../../../checks/fixes/titles.ts";
+import type { LocatedFinding, LocatedFix } from "../../types/session.ts";
+import type { UnitBuild } from "../builds.ts";
+import { pairFindingsWithSources } from "../sourceLocations.ts";
+import { computeSourceFileEdits } from "./inPlace.ts";
+import { writeFixAsOverlayPatch } from "./overlayPatch.ts";
+import { type OverlayOrValuesEdit, type RenderedObjectFix, toRenderedObjectFix } from "./renderedFix.ts";
+import { writeFixAsChartValues } from "./valuesOverride.ts";
+
+/** Limited because all findings that come from the chart alone are shown on the chart's version line. */
+const maxFindingsPerRange = 20;
+
+/** One of the files that a build is made from. */
+interface BuildSource {
+  readonly analysis: FileAnalyzer;
+  readonly build: UnitBuild;
+  readonly file: OpenFile;
+}
+
+/** Lists the fixes for the findings in a range of a source file. For `savedSource`, see `listFixesInRange`. */
+export function listFixesForSourceFile(source: BuildSource, range: Range, savedSource?: SavedFile["source"]): readonly LocatedFix[] {
+  const { analysis, build, file } = source;
+  const findingsInRange = pairFindingsWithSources(analysis, build, file).filter(({ sourceFinding }) =>
+    rangesTouch(sourceFinding.range, range),
+  );
+  return findingsInRange.slice(0, maxFindingsPerRange).flatMap(({ renderedFinding, sourceFinding }) => {
+    const fixes = listFixesInRange(analysis, build.file, renderedFinding.range, savedSource).flatMap((fix) =>
+      fix.edits.length === 0 ? [fix] : translateFixToSource(source, renderedFinding, fix),
+    );
+    // List edits of a shared file last, because they were simulated for this unit only.
+    const editsSharedFile = ({ edits, otherFile }: LocatedFix): boolean =>
+      edits.length > 0 && !otherFile && listOtherUnitsUsing(build, file).length > 0;
+    const sortedEditFixes = fixes
+      .filter((fix) => fix.edits.length > 0)
+      .sort((a, b) => Number(editsSharedFile(a)) - Number(editsSharedFile(b)));
+    return fixes.map((fix) => ({
+      ...((fix.edits.length > 0 && sortedEditFixes.shift()) || fix),
+      findings: [sourceFinding],
+      version: file.version,
+    }));
+  });
+}
+
+/** The names of the other units that are made from this file. */
+export function listOtherUnitsUsing(build: UnitBuild, file: OpenFile): readonly string[] {
+  return build.listOtherUnitNamesUsing(file.path ?? "");
+}
+
+function translateFixToSource({ analysis, build, file }: BuildSource, finding: LocatedFinding, fix: LocatedFix): readonly LocatedFix[] {
+  const renderedFix = toRenderedObjectFix(analysis, build, finding.document, fix.edits);
+  if (renderedFix === undefined) return [];
+  const otherUnitNames = listOtherUnitsUsing(build, file);
+  const inPlaceFix = buildSourceFileFix(renderedFix, file, finding.path, fix);
+  const isChartDefault = renderedFix.changes.some(
+    ({ jsonPointer }) => renderedFix.object.sources.get(jsonPointer)?.chartValue?.isChartDefault,
+  );
+  const needsOverride = inPlaceFix === undefined || otherUnitNames.length > 0 || isChartDefault;
+  const override = needsOverride && isClusterSpecificFix(fix) ? buildOverlayOrValuesEdit(renderedFix, build.rendering.files) : undefined;
+  const overrideFixes =
+    override === undefined || (inPlaceFix && override.file === file.path) ? [] : [overlayOrValuesEditToFix(build, file, fix, override)];
+  if (inPlaceFix === undefined) return overrideFixes;
+  const title = addOtherUnitsToTitle(inPlaceFix, otherUnitNames);
+  const preferred = fix.preferred && otherUnitNames.length + overrideFixes.length === 0;
+  return [...overrideFixes, { ...inPlaceFix, title, preferred, ...(otherUnitNames.length > 0 && { isShared: true }) }];
+}
+
+function buildSourceFileFix(renderedFix: RenderedObjectFix, file: OpenFile, path: FieldPath, fix: LocatedFix): LocatedFix | undefined {
+  const edits = computeSourceFileEdits(renderedFix, file);
+  if (edits === undefined) return undefined;
+  const writesNull = renderedFix.changes.some(
+    ({ jsonPointer, value }) => value === undefined && renderedFix.object.sources.get(jsonPointer)?.isMerged,
+  );
+  if (!writesNull) return { ...fix, edits };
+  // Only offer a null in a patch for a field that another manager sets on every cluster.
+  if (!fix.preferred) return undefined;
+  const composeTitle = (remarks?: readonly string[]): string => fitFieldIntoTitle(path, (name) => `Write null for ${name}`, remarks);
+  return { ...fix, edits, link: "Write null", title: composeTitle(fix.remarks), shortTitle: composeTitle() };
+}
+
+/**
+ * Whether a fix is right only for the current cluster. A typo fix, in contrast, is right for every overlay and belongs in the file that
+ * sets the field.
+ */
+export function isClusterSpecificFix({ id, preferred }: LocatedFix): boolean {
+  return ["use-live-value", "merge-items", "keep-hand-edit", "keep-field"].includes(id) || (id === "drop-field" && preferred);
+}
+
+/**
+ * Builds the fix as a chart values override or an overlay patch, but never copies a Secret's values. `texts` holds the unit's files,
+ * including the overrides made before this one.
+ */
+export function buildOverlayOrValuesEdit(fix: RenderedObjectFix, texts: ReadonlyMap<string, string>): OverlayOrValuesEdit | undefined {
+  if (fix.snapshot.object.hasMaskedValues) return undefined;
+  const isFromChart = fix.build.release !== undefined || fix.object.chartEntry !== undefined;
+  return isFromChart ? writeFixAsChartValues(fix, texts) : writeFixAsOverlayPatch(fix, texts);
+}
+
+function overlayOrValuesEditToFix(
+  { rendering, findOpenFileUri }: UnitBuild,
+  file: OpenFile,
+  fix: LocatedFix,
+  override: OverlayOrValuesEdit,
+): LocatedFix {
+  const { file: path, text, otherAffectedUnits = [] } = override;
+  const title = addOtherUnitsToTitle({ title: keepWarningInTitle(override.title, fix) }, otherAffectedUnits);
+  const oldText = rendering.files.get(path) ?? "";
+  const otherFile = path === file.path ? undefined : { path, uri: findOpenFileUri(path), text: oldText };
+  return {
+    ...fix,
+    title,
+    link: title,
+    preferred: fix.preferred && otherAffectedUnits.length === 0,
+    edits: [computeSpanningEdit(oldText, text)],
+    ...(otherFile && { otherFile }),
+  };
+}
+
+/** Carries over what a fix's own title warns of: its drawback, or that a merge still needs force. */
+function keepWarningInTitle(title: string, { id, drawback, remarks: [remark] = [] }: LocatedFix): string {
+  if (drawback !== undefined) return addDrawbackToTitle({ title }, drawback);
+  return id === "merge-items" && remark !== undefined ? addRemarkToTitle([title], remark) : title;
+}
+
+function addOtherUnitsToTitle(
+  { title, shortTitle = title }: Pick<LocatedFix, "title" | "shortTitle">,
+  otherUnitNames: readonly string[],
+): string {
+  if (otherUnitNames.length === 0) return title;
+  const suffix = `, also for ${otherUnitNames.length === 1 ? otherUnitNames.join() : formatCount(otherUnitNames.length, "other")}`;
+  return (title.length + suffix.length <= maxTitleLength ? title : shortTitle) + suffix;
+}
+
+/** Lists the safe fixes that can be made by editing this file, one per object. Empty if other units use the file too. */
+export function listSafeFixesForSourceFile({ analysis, build, file }: BuildSource, isExplicitRequest: boolean): readonly LocatedFix[] {
+  if (listOtherUnitsUsing(build, file).length > 0) return [];
+  const mappedFindings = pairFindingsWithSources(analysis, build, file);
+  const seenEdits = new Set<string>();
+  return [...groupBy(mappedFindings, ({ renderedFinding }) => renderedFinding.document)].flatMap(([document, documentFindings]) => {
+    const renderedFindings = documentFindings.map(({ renderedFinding }) => renderedFinding);
+    const fix = findSafeFix(analysis, build.file, document, renderedFindings, isExplicitRequest);
+    const renderedFix = fix && toRenderedObjectFix(analysis, build, document, fix.edits);
+    const edits = (renderedFix && computeSourceFileEdits(renderedFix, file))?.filter((edit) => !seenEdits.has(JSON.stringify(edit)));
+    if (fix === undefined || edits === undefined) return [];
+    for (const edit of edits) seenEdits.add(JSON.stringify(edit));
+    const findings = documentFindings.flatMap(({ renderedFinding, sourceFinding }) =>
+      fix.findings.includes(renderedFinding) ? [sourceFinding] : [],
+    );
+    return [{ ...fix, edits, findings, version: file.version }];
+  });
+}

@@ -1,0 +1,77 @@
+/** Finds the place in the user's files where an override of a chart's value belongs. */
+import path from "node:path";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { isMap, listAt, stringAt, stringsAt, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { splitDocuments } from "../../../../shared/manifest/documents.ts";
+import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
+import { type KeyPath, parseYamlDocumentAt, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import type { RenderedUnit } from "../../../repository/catalog/renderings.ts";
+import { toControllerObject } from "../../../repository/deployers/deployer.ts";
+import { findDeployer } from "../../../repository/deployers/registry.ts";
+import type { Release, ValuesSource } from "../../../repository/render/helm/release.ts";
+import { locateValue } from "../../../repository/render/locatedValues.ts";
+import type { RenderedObject } from "../../../repository/render/model.ts";
+
+/** Where a YAML value is written: a file, a document in it, and the keys within that. */
+export interface YamlLocation {
+  readonly file: string;
+  readonly offset: number;
+  readonly keys: KeyPath;
+}
+
+/** Like `locateReleaseValues`, for the entry of a kustomization's `helmCharts` that renders an object. */
+export function locateHelmChartsEntryValues(
+  { rendering: { files } }: RenderedUnit,
+  { chartEntry }: RenderedObject,
+): YamlLocation | undefined {
+  if (chartEntry === undefined || chartEntry.isFetched) return undefined;
+  const { file, value: entry } = chartEntry;
+  const locateFile = (name: string): YamlLocation | undefined => locateValuesSource(path.resolve(path.dirname(file), name), files);
+  const lastAdditionalFile = stringsAt(entry, "additionalValuesFiles").at(-1);
+  if (lastAdditionalFile !== undefined) return locateFile(lastAdditionalFile);
+  const valuesFileLocation = locateFile(stringAt(entry, "valuesFile") ?? "");
+  // Don't edit a values file next to a Chart.yaml: it came with the chart, and the next pull replaces it.
+  const editableValuesFile =
+    valuesFileLocation && files.has(path.join(path.dirname(valuesFileLocation.file), "Chart.yaml")) ? undefined : valuesFileLocation;
+  const [inlineValues, mergeMode] = [valueAt(entry, "valuesInline"), stringAt(entry, "valuesMerge")];
+  const hasInlineValues = isMap(inlineValues) && inlineValues.size > 0;
+  // With `valuesMerge: merge`, the values file and the chart's defaults take precedence over inline values.
+  if (mergeMode === "merge" || (editableValuesFile !== undefined && !hasInlineValues)) return editableValuesFile;
+  // With `valuesMerge: replace`, adding the first inline value would disable the values file.
+  if (mergeMode === "replace" && !hasInlineValues && stringAt(entry, "valuesFile")) return undefined;
+  for (const { start, text } of splitDocuments(files.get(file) ?? "")) {
+    const index = listAt(parseYamlDocumentAt(text, 0)?.value, "helmCharts").findIndex((otherEntry) => equalValues(otherEntry, entry));
+    if (index >= 0) return { file, offset: start, keys: ["helmCharts", index, "valuesInline"] };
+  }
+  return undefined;
+}
+
+/** Locates the user's values with the highest precedence, or where to add values if the release has none yet. */
+export function locateReleaseValues(build: RenderedUnit, release: Release): YamlLocation | undefined {
+  const { files } = build.rendering;
+  const locate = (values: ValuesSource): YamlLocation | undefined => locateValuesSource(values, files);
+  const userValuesLocation = release.values.map(locate).findLast((location) => location !== undefined);
+  if (userValuesLocation !== undefined || release.deployer !== undefined) return userValuesLocation ?? locateValuesInDeployer(build);
+  return release.remote === undefined ? locate(path.join(release.chart, "values.yaml")) : undefined;
+}
+
+function locateValuesSource(values: ValuesSource, files: ReadonlyMap<string, string>): YamlLocation | undefined {
+  if (typeof values === "string") return files.has(values) ? { file: values, offset: files.get(values)?.length ?? 0, keys: [] } : undefined;
+  if (!("part" in values)) return undefined;
+  const { file, value: range } = locateValue(values.part);
+  const section = parseYamlDocumentAt(files.get(file) ?? "", range.start);
+  if (section?.root === undefined) return undefined;
+  const keys = findKeyPathAtOffset(section.root, range.start - section.start);
+  const sourceValue = valueAtKeyPath(section.value, keys);
+  const valuesMap = typeof sourceValue === "string" ? parseYamlDocumentAt(sourceValue, sourceValue.length)?.value : sourceValue;
+  // Parameters and patches also become inline values, but their source text is not a values map and can't be edited as one.
+  const hasValuesShape = isMap(valuesMap) && [...valuesMap.keys()].every((key) => valueAt(values.part.value, key) !== undefined);
+  return hasValuesShape ? { file, offset: section.start, keys } : undefined;
+}
+
+function locateValuesInDeployer({ unit: { declaredAt }, rendering }: RenderedUnit): YamlLocation | undefined {
+  const section = parseYamlDocumentAt(rendering.files.get(declaredAt.file) ?? "", declaredAt.range.start);
+  // An ApplicationSet has no deployer, and so no place for values: its template is shared with other Applications.
+  const keys = section && findDeployer({ controller: toControllerObject(section.value) })?.findHelmValuesKeyPath?.(section.value);
+  return section && keys && { file: declaredAt.file, offset: section.start, keys };
+}

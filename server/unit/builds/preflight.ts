@@ -1,0 +1,117 @@
+/** Runs `Deployer.preflight` for a rendered release, on what has been read of its cluster. */
+
+import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
+import { type DeployerConfig, startsNothing } from "../../repository/deployers/deployer.ts";
+import { findLastHelmApplyMethod, helmCliDeployer } from "../../repository/deployers/helm/command.ts";
+import type { LiveReleaseObject } from "../../repository/deployers/preflight.ts";
+import { findDeployer } from "../../repository/deployers/registry.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import type { Gap, UnitFindingDraft } from "../types/plan.ts";
+import type { UnitBuild, UnitBuilds } from "./builds.ts";
+import { listChartCrds, listSkippedChartCrds } from "./chartCrds.ts";
+
+export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): readonly UnitFindingDraft[] {
+  const { file, release, rendering, unit } = build;
+  const config = readConfig(build, sources);
+  const preflight = findDeployer(config)?.preflight;
+  if (preflight === undefined || release === undefined || startsNothing(config.decision) || config.decision?.uninstall) return [];
+  const answers = listRenderedKeys(build, sources).map((key) => sources.live.answer(file.target, key));
+  const source = answers.flatMap((answer) => ("source" in answer ? answer.source : []))[0];
+  // Without a cluster, only a CRD that the user supplied can tell that a version is not served.
+  const isUnserved = (key: ObjectKey): boolean =>
+    source?.from === "file"
+      ? findBundledKind(key.apiVersion, key.kind) === undefined &&
+        sources.crds.findCustomKind(key.apiVersion, key.kind)?.isUnserved === true
+      : sources.live.answer(file.target, key).state === "noSuchKind";
+  const [key] = listRenderedKeys(build, sources);
+  const { upgradeFlags, lastRelease } = key === undefined ? config : sources.releases.complete(config, { target: file.target, key });
+  const liveMethods = answers.flatMap((answer) => ("live" in answer && findLastHelmApplyMethod(answer.live)) || []);
+  return preflight({
+    passedFlags: upgradeFlags?.passed ?? [],
+    // A client-side upgrade leaves no trace in the objects that it does not change.
+    lastMethod: lastRelease?.method ?? liveMethods.find((method) => method === "helm3") ?? liveMethods[0],
+    release,
+    rendering,
+    source,
+    revisions: sources.releases.getRevisions(file.target, release),
+    unservedObjects: listFormerKinds(build, sources).filter(isUnserved),
+    listLiveObjects: () => listLiveReleaseObjects(build, sources),
+    skippedCrds: listSkippedChartCrds(sources, build).map((crd) => ({ ...crd, live: sources.live.answer(file.target, crd.key) })),
+  }).map((finding) => ({ ...unit.declaredAt, unitName: build.name, ...finding }));
+}
+
+function listLiveReleaseObjects({ file, release }: UnitBuild, sources: SnapshotDependencies): readonly LiveReleaseObject[] {
+  const lastRelease = sources.releases.findLast(file.target, release);
+  // Without a revision, `helm get manifest` prints the latest one, so a supplied manifest need not be that of the deployed one.
+  const findReleased = (key: ObjectKey): LiveReleaseObject["released"] =>
+    lastRelease?.method === undefined ? "unread" : (lastRelease.findManifest(key) ?? "absent");
+  const renderedObjects = sources.documentCache
+    .findManifests(file, () => true)
+    .flatMap(({ key, value }) => {
+      const live = getUpToDateLiveObject(sources.live.answer(file.target, key));
+      return live === undefined ? [] : { live, rendered: value, released: findReleased(key) };
+    });
+  const removedObjects = sources.pruning.getRemovals(file)?.objects ?? [];
+  return [...renderedObjects, ...removedObjects.map(({ key, live }) => ({ live, rendered: undefined, released: findReleased(key) }))];
+}
+
+/** A pending release fails every upgrade, and only its Secrets show that. Saved objects are not expected to include them. */
+export function listPreflightGaps(build: UnitBuild, sources: SnapshotDependencies): readonly Gap[] {
+  const { file, release, unit } = build;
+  if (release === undefined || !sources.releases.isListingUnavailable(file.target, release)) return [];
+  const isReadFromCluster = (key: ObjectKey): boolean => {
+    const answer = sources.live.answer(file.target, key);
+    return (answer.state === "live" || answer.state === "absent") && answer.source.from === "cluster";
+  };
+  if (findDeployer(readConfig(build, sources)) !== helmCliDeployer || !listRenderedKeys(build, sources).some(isReadFromCluster)) return [];
+  return [
+    {
+      cause: "unlisted-kinds",
+      kinds: ["Secret"],
+      reason: `release ${release.name} may be pending, which fails the upgrade: its Secrets could not be listed`,
+      nextStep: "Have somebody run helm status, or accept this with --out-of-scope Secret",
+      ...unit.declaredAt,
+    },
+  ];
+}
+
+/** Lists the live objects that the plan of a rendered unit needs, apart from the rendered ones. */
+export function listReleaseReads(sources: SnapshotDependencies, builds: UnitBuilds, file: OpenFile): readonly ObjectKey[] {
+  const build = builds.findBuild(file);
+  if (build === undefined) return [];
+  const hasPreflight = findDeployer(readConfig(build, sources))?.preflight !== undefined;
+  const crds = [...listChartCrds(sources, build), ...(hasPreflight ? listSkippedChartCrds(sources, build) : [])];
+  const objects = [...crds, ...(build.rendering.requiredObjects ?? [])];
+  return [...objects.map(({ key }) => key), ...(hasPreflight ? listFormerKinds(build, sources) : [])];
+}
+
+/** Lists the revisions of a release that the helm command upgrades, and starts the search for a CRD that its `lookup` lacks. */
+export async function fetchReleaseRevisions(sources: SnapshotDependencies, builds: UnitBuilds, file: OpenFile): Promise<void> {
+  const build = builds.findBuild(file);
+  for (const { failure } of build?.rendering.leftOut ?? [])
+    if (failure?.missingKind) sources.crds.hasCrdForKind(failure.missingKind.apiVersion, failure.missingKind.kind);
+  if (build?.release !== undefined && findDeployer(readConfig(build, sources)) === helmCliDeployer)
+    await sources.releases.fetchRevisions(file.target, build.release);
+}
+
+function readConfig({ file, deployer }: UnitBuild, { live }: SnapshotDependencies): DeployerConfig {
+  return readDeployerConfig(live, file, deployer);
+}
+
+function listRenderedKeys({ file }: UnitBuild, { documentCache }: SnapshotDependencies): readonly ObjectKey[] {
+  return documentCache.listSummaries(file.parts).map(({ key }) => key);
+}
+
+/** Lists one object of the last release for each API version and kind that the chart no longer renders. */
+function listFormerKinds(build: UnitBuild, sources: SnapshotDependencies): readonly ObjectKey[] {
+  const lastRelease = sources.releases.findLast(build.file.target, build.release);
+  if (lastRelease === undefined) return [];
+  const getKindId = ({ apiVersion, kind }: ObjectKey): string => `${apiVersion} ${kind}`;
+  const keysByKindId = new Map(lastRelease.objectKeys.map((key) => [getKindId(key), key]));
+  for (const key of listRenderedKeys(build, sources)) keysByKindId.delete(getKindId(key));
+  return [...keysByKindId.values()];
+}

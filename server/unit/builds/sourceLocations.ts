@@ -1,0 +1,261 @@
+import { pathToFileURL } from "node:url";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { findFieldLocations } from "../../../shared/manifest/locate.ts";
+import { clipToFirstLine, type ManifestObject, type Range, shiftRange } from "../../../shared/manifest/model.ts";
+import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { type Advice, rewordFinding } from "../../../shared/ownership/finding.ts";
+import type { SchemaType } from "../../../shared/schema/model.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
+import { locateChartLine, toSourceLocation } from "../analysis/chartLines.ts";
+import { locateDocumentFindings } from "../analysis/locations.ts";
+import { locateFileAnchorKey } from "../analysis/removalFindings.ts";
+import type { SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import type { DocumentCache } from "../openFiles/documentCache.ts";
+import { findDocumentAt, type OpenFile, type YamlDocument } from "../openFiles/openFile.ts";
+import type { PlannedFinding } from "../types/plan.ts";
+import type { LocatedFinding, LocatedLens, RelatedLocation } from "../types/session.ts";
+import { type FieldSource, findFieldSource, hasFieldSetInFile, type RenderedObject } from "../../repository/render/model.ts";
+import { invalidValues } from "../../checks/rules/deployment/invalidValues.ts";
+import { namespaceMissing } from "../../checks/rules/validity/namespaces.ts";
+import type { UnitBuild } from "./builds.ts";
+import { describeHowToPatchChart, isChartNoise, isHardCodedInChart, rewordChartFinding } from "./chartFindings.ts";
+
+/** Returns the build's findings that originate in this file. */
+export function listFindingsFromFile(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile): readonly LocatedFinding[] {
+  return pairFindingsWithSources(analysis, build, file).map(({ sourceFinding }) => sourceFinding);
+}
+
+/** A finding located both in the rendered text and in the source file. */
+interface SourceMappedFinding {
+  readonly renderedFinding: LocatedFinding;
+  readonly sourceFinding: LocatedFinding;
+}
+
+export function pairFindingsWithSources(analysis: FileAnalyzer, build: UnitBuild, file: OpenFile): readonly SourceMappedFinding[] {
+  return build.file.parts.flatMap((document, index) => {
+    const object = build.rendering.objects[index];
+    const hasValuesErrors = index === 0 && build.rendering.errors !== undefined;
+    const showsObjectFindings = (path: string): boolean =>
+      hasFieldSetInFile(object, path) || locateObjectSource(build, index).file === path || isPrintedByTemplate(object, file);
+    const paths = [file.path ?? [], build.unopenedProjectConfigPath ?? []].flat();
+    if (object === undefined || !(hasValuesErrors || paths.some(showsObjectFindings))) return [];
+    return locateDocumentFindings(analysis.getDocumentAnalysis(build.file, document), document, index).flatMap((finding) => {
+      if (finding.code === namespaceMissing.code && areAllObjectsAbsent(analysis, build)) return [];
+      const mappedFinding = mapFindingToSource(analysis, build, finding);
+      if (mappedFinding === undefined) return [];
+      const { file: path, related, ...locatedFinding } = mappedFinding;
+      const type = analysis.getSnapshots(build.file, document)[finding.item]?.kind.type;
+      const templateRange = path === file.path ? undefined : type && locateTemplateLine(file, object, finding.path, type);
+      const rangeInFile =
+        path === file.path ? locatedFinding.range : (templateRange ?? (type && locateDeletedField(file, object, finding.path, type)));
+      const range = rangeInFile ?? (path === build.unopenedProjectConfigPath ? locateFileAnchorKey(file) : undefined);
+      if (range === undefined) return [];
+      const relatedLines = templateRange ? [{ message: "the value is set here", file: path, range: locatedFinding.range }] : related;
+      const notes = [
+        ...(rangeInFile === undefined ? listChartLineNotes(build) : []),
+        ...relatedLines.map((note) => toLocatedNote(build, note)),
+      ];
+      const sourceFinding = { ...finding, ...locatedFinding, range: clipToFirstLine(file.text, range), related: notes };
+      return { renderedFinding: finding, sourceFinding };
+    });
+  });
+}
+
+function isPrintedByTemplate(object: RenderedObject | undefined, { role, path }: OpenFile): boolean {
+  return role.kind === "template" && [...(object?.sources.values() ?? [])].some(({ writtenBy }) => writtenBy?.file === path);
+}
+
+/** If this file is the template that prints a field whose value is set elsewhere, returns the field's key in it. */
+function locateTemplateLine({ role, path }: OpenFile, object: RenderedObject, fieldPath: FieldPath, type: SchemaType): Range | undefined {
+  const line = role.kind === "template" ? findFieldSource(object, fieldPath, type)?.writtenBy : undefined;
+  return line !== undefined && line.file === path ? toSourceLocation(line).range : undefined;
+}
+
+/**
+ * Returns a related note for a finding that is shown in a values file. It points to the chart's line in the unopened
+ * `.field-ownership.yaml`, where the finding belongs.
+ */
+export function listChartLineNotes(build: UnitBuild): readonly RelatedLocation[] {
+  const chartLine = build.release && locateChartLine(build.release, build.rendering.files);
+  return chartLine === undefined ? [] : [toLocatedNote(build, { ...chartLine, message: "the chart decides this, and is set here" })];
+}
+
+function toLocatedNote({ findOpenFileUri, rendering }: UnitBuild, { file, ...note }: PlannedFinding["related"][number]): RelatedLocation {
+  const uri = findOpenFileUri(file);
+  if (uri !== undefined) return { ...note, uri };
+  const positionAt = (offset: number) => createLineIndex(rendering.files.get(file) ?? "").positionAt(offset);
+  return { ...note, uri: pathToFileURL(file).href, positionAt };
+}
+
+/**
+ * Maps a finding from the rendered text to the user's files. A finding without a source is shown where the unit is declared. Undefined if
+ * it concerns only the author of a remote or packed chart.
+ */
+export function mapFindingToSource(analysis: FileAnalyzer, build: UnitBuild, finding: LocatedFinding): PlannedFinding | undefined {
+  const valuesError = finding.code === invalidValues.code ? build.rendering.errors?.[finding.ordinal] : undefined;
+  if (valuesError !== undefined)
+    return { ...rewordFinding(finding, { unitName: build.name }), file: valuesError.file, range: valuesError.range, related: [] };
+  const [document, object] = [build.file.parts[finding.document], build.rendering.objects[finding.document]];
+  const snapshot = document && analysis.getSnapshots(build.file, document)[finding.item];
+  const type = snapshot?.kind.type;
+  const source = object && type && findNearestSource(object, finding.causePath ?? finding.path, type);
+  const traced = source && { build, object, source, snapshot, finding };
+  if (traced && isChartNoise(traced)) return undefined;
+  // The build's findings are not shown in a file that sets values without belonging to the unit, such as a variables ConfigMap.
+  const isOutside = source !== undefined && build.rendering.outside?.has(source.file) === true;
+  const displayedSource = isOutside && object && type ? findNearestSource(object, finding.path, type, build.rendering.outside) : source;
+  const { file, range } = displayedSource ? toSourceLocation(displayedSource) : locateObjectSource(build, finding.document);
+  const outsideText = isOutside ? build.rendering.files.get(source.file) : undefined;
+  const outsideNotes = source && outsideText !== undefined ? [`Set in ${formatSourceLine(source, outsideText)}`] : [];
+  const notes = [...outsideNotes, ...describeOtherUnitsUsingFile(build, file)];
+  const templateSource = isOutside ? undefined : source?.writtenBy;
+  const wording = source && traced && { ...adaptRemovalAdvice(build, finding, object, source), ...rewordChartFinding(traced) };
+  const templateVerb = traced && isHardCodedInChart(traced) ? "sets" : "uses";
+  return {
+    ...rewordFinding(finding, { unitName: build.name, notes, ...wording }),
+    file,
+    range: clipToFirstLine(build.rendering.files.get(file) ?? "", range),
+    related: templateSource === undefined ? [] : [{ message: `the template ${templateVerb} it here`, ...toSourceLocation(templateSource) }],
+  };
+}
+
+/** Locates the source of the rendered object with this index, or else the unit's declaration. */
+export function locateObjectSource({ rendering, unit }: UnitBuild, index: number): SourceLocation {
+  const source = rendering.objects[index]?.sources.get("");
+  return source === undefined ? unit.declaredAt : { file: source.file, range: source.value };
+}
+
+/**
+ * If the user just deleted the missing field from this file, returns the range of its parent key. The build's source map could
+ * attribute that key to any file.
+ */
+function locateDeletedField(file: OpenFile, object: RenderedObject, path: FieldPath, type: SchemaType): Range | undefined {
+  const [documentsAtOpen = []] = file.earlierParts;
+  if (documentsAtOpen === file.parts || valueAtPath(object.value, path, type) !== undefined) return undefined;
+  const { written, part } = findObjectOrPatchInFile(file, object) ?? {};
+  if (written === undefined || part === undefined) return undefined;
+  const originalObjects = documentsAtOpen
+    .filter((oldDocument) => !file.parts.includes(oldDocument))
+    .flatMap(({ text }) => parseDocument(text).objects);
+  if (!originalObjects.some(({ name, value }) => name === written.name && valueAtPath(value, path, type) !== undefined)) return undefined;
+  const ancestor = path.flatMap((_, length) => findFieldLocations(written, path.slice(0, length), type)).at(-1);
+  return ancestor && shiftRange(ancestor.key ?? ancestor.value, part.start);
+}
+
+/** Finds the object's declaration in a file, or a patch of the same kind. */
+export function findObjectOrPatchInFile(
+  file: OpenFile,
+  { value, sources }: RenderedObject,
+): { readonly written: ManifestObject; readonly part: YamlDocument } | undefined {
+  const source = [sources.get(""), ...sources.values()].find((fieldSource) => fieldSource?.file === file.path);
+  const part = source && findDocumentAt(file, source.value.start);
+  const [written, secondObject] = part === undefined ? [] : parseDocument(part.text).objects;
+  return part && written && secondObject === undefined && written.kind === stringAt(value, "kind") ? { written, part } : undefined;
+}
+
+/**
+ * Whether none of the overlay's objects exists in the cluster. It then probably targets another cluster, so its missing namespace is not
+ * reported.
+ */
+function areAllObjectsAbsent(analysis: FileAnalyzer, { file }: UnitBuild): boolean {
+  return analysis.getFileAnalysis(file).every(({ isAbsent }) => isAbsent);
+}
+
+/** Whether a source is in the file that declares the object, so that deleting the line removes the field. */
+export function isInFileDeclaringObject({ sources }: RenderedObject, { file }: FieldSource): boolean {
+  const origin = sources.get("");
+  return origin?.file === file && !origin.isDeclaration;
+}
+
+/** Lists the rendered documents that a file contributes to, so that a large build is not parsed in full for each file. */
+export function listDocumentsFromFile({ file: buildFile, rendering }: UnitBuild, { path = "" }: OpenFile): readonly YamlDocument[] {
+  return buildFile.parts.filter((_, index) => hasFieldSetInFile(rendering.objects[index], path));
+}
+
+/** Moves a build's code lenses to each object's declaration in this file, or to a patch that targets only that object. */
+export function mapLensesToSourceFile<Lens extends LocatedLens>(
+  documentCache: Pick<DocumentCache, "summary">,
+  build: UnitBuild,
+  file: OpenFile,
+  lenses: readonly Lens[],
+): readonly Lens[] {
+  const objectsByLensOffset = new Map<number, Set<RenderedObject>>();
+  const relocatedLenses = lenses.flatMap((lens) => {
+    const document = findDocumentAt(build.file, lens.range.start);
+    const object = document && build.rendering.objects[build.file.parts.indexOf(document)];
+    const range = object && locateObjectInFile(documentCache, file, object);
+    if (object === undefined || range === undefined) return [];
+    objectsByLensOffset.set(range.start, (objectsByLensOffset.get(range.start) ?? new Set()).add(object));
+    return [{ ...lens, range }];
+  });
+  return relocatedLenses.filter(({ range }) => objectsByLensOffset.get(range.start)?.size === 1);
+}
+
+/** Returns the indexes of the rendered objects that a source document contributes to. */
+export function listRenderedObjectIndexes({ rendering }: UnitBuild, file: OpenFile, document: YamlDocument | undefined): readonly number[] {
+  if (document === undefined) return [];
+  const isInDocument = (source: FieldSource): boolean => source.file === file.path && findDocumentAt(file, source.value.start) === document;
+  return rendering.objects.flatMap(({ sources }, index) => ([...sources.values()].some(isInDocument) ? [index] : []));
+}
+
+/** Returns the range of an object's declaration or patch in a file. */
+function locateObjectInFile(documentCache: Pick<DocumentCache, "summary">, file: OpenFile, { sources }: RenderedObject): Range | undefined {
+  const origin = sources.get("");
+  // The line that names a chart or a remote base stands for all its objects, and the kustomization's own lens has their verdict.
+  if (file.role.kind === "kustomization") return origin?.file === file.path && !origin?.isDeclaration ? origin?.value : undefined;
+  if (origin?.file === file.path) return origin?.value;
+  const sourceInFile = [...sources.values()].find((source) => source.file === file.path);
+  const document = sourceInFile && findDocumentAt(file, sourceInFile.value.start);
+  const range = document && documentCache.summary(document).objectRanges[0];
+  return range ? shiftRange(range, document.start) : sourceInFile?.value;
+}
+
+/** Names the other units that an edit of this file affects. */
+function describeOtherUnitsUsingFile(build: UnitBuild, file: string): readonly string[] {
+  const otherUnitNames = build.listOtherUnitNamesUsing(file);
+  const overflowText = otherUnitNames.length > 5 ? ` and ${otherUnitNames.length - 5} more` : "";
+  return otherUnitNames.length === 0 ? [] : [`This file also serves ${otherUnitNames.slice(0, 5).join(", ")}${overflowText}`];
+}
+
+/**
+ * Adapts advice to remove a field if its source is a patch, a values file or the line that names a remote source, where deleting the line
+ * would not remove just that field.
+ */
+function adaptRemovalAdvice(build: UnitBuild, { removalResult }: Advice, object: RenderedObject, source: FieldSource): Advice {
+  if (removalResult === undefined || isInFileDeclaringObject(object, source)) return {};
+  return { advice: `${source.isMerged ? "Write null instead" : describeFieldRemoval(build, object, source)}${removalResult}` };
+}
+
+function describeFieldRemoval(build: UnitBuild, object: RenderedObject, { file, key, writtenBy }: FieldSource): string {
+  // An entry of `replicas` is applied after the patches of its kustomization.
+  if (key !== undefined && writtenBy === undefined && build.rendering.files.get(file)?.slice(key.start, key.end) === "count")
+    return "Remove this entry and patch the field out";
+  if (build.release === undefined && object.chartEntry === undefined)
+    return writtenBy === undefined ? "Remove the field with a patch" : "Remove the field where it is used";
+  if (object.sources.get("")?.isDeclaration !== true) return "Remove the field from the template";
+  const patchMethod = describeHowToPatchChart(build, object);
+  return patchMethod === undefined ? "If a chart value switches the field off, set it" : `Remove the field ${patchMethod}`;
+}
+
+/** Formats a source location, such as "bigger.yaml, line 6". */
+export function formatSourceLine({ file, value: { start } }: FieldSource, text: string): string {
+  return `${file.replace(/^.*[\\/]/, "")}, line ${createLineIndex(text).positionAt(start).line + 1}`;
+}
+
+/** Returns the source of a field, or else of its nearest ancestor. For a source in `outsideFiles`, the variable reference stands in. */
+function findNearestSource(
+  object: RenderedObject,
+  path: FieldPath,
+  type: SchemaType,
+  outsideFiles?: ReadonlySet<string>,
+): FieldSource | undefined {
+  for (let length = path.length; length > 0; length--) {
+    const source = findFieldSource(object, path.slice(0, length), type);
+    if (source !== undefined && !outsideFiles?.has(source.file)) return source;
+    if (source?.writtenBy !== undefined) return { ...source, ...source.writtenBy };
+  }
+  return object.sources.get("");
+}

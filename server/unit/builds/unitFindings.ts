@@ -1,0 +1,37 @@
+/** Findings about a whole unit. Plans and the editor's diagnostics both read them here. */
+
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
+import type { UnitFinding, UnitFindingDraft } from "../types/plan.ts";
+import { createFindingUnlessSuppressed } from "../../checks/rules/check.ts";
+import { listBuildFailures } from "./buildFailures.ts";
+import type { UnitBuild } from "./builds.ts";
+import { withClusterProblems } from "./clusterProblems.ts";
+import { runPreflight } from "./preflight.ts";
+import { listHookFindings } from "./releaseHooks.ts";
+
+/** A check of a rendered unit. It is synchronous and runs on each keystroke, so it reads only what `sources` already holds. */
+type UnitCheck = (build: UnitBuild, sources: SnapshotDependencies) => readonly UnitFindingDraft[];
+
+const checkBuild: UnitCheck = (build, sources) =>
+  listBuildFailures(withClusterProblems(build, sources), true, readDeployerConfig(sources.live, build.file, build.deployer).decision);
+const checkDeployer: UnitCheck = ({ deployerFindings = [] }) => deployerFindings;
+const unitChecks: readonly UnitCheck[] = [checkBuild, checkDeployer, runPreflight, listHookFindings];
+
+export function listUnitFindings(sources: SnapshotDependencies, build: UnitBuild): readonly UnitFinding[] {
+  // Of a unit for another cluster, only the build can be judged.
+  return (sources.placements.findOtherCluster(build.file) ? [checkBuild, checkDeployer] : unitChecks)
+    .flatMap((check) => check(build, sources))
+    .flatMap((draft) => createUnitFinding(draft, build.file, build.rendering.files.get(draft.file)) ?? []);
+}
+
+/** Applies the user's severities and suppressions to a draft. `text` is that of the draft's file, which may hold an ignore comment. */
+export function createUnitFinding(
+  { rule, file, ...statement }: UnitFindingDraft,
+  { levels, ignores }: Pick<Snapshot, "levels" | "ignores">,
+  text = "",
+): UnitFinding | undefined {
+  const finding = createFindingUnlessSuppressed({ levels, ignores, text }, rule, { ...statement, path: [] });
+  return finding && { ...finding, file, related: [] };
+}

@@ -1,0 +1,85 @@
+/**
+ * Reads what a chart's `lookup` asks for, from saved objects or the cluster. A chart can print an answer in any encoding, so it gets only
+ * what a report would show unmasked.
+ */
+
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { maskSecret } from "../../../shared/ownership/secrets.ts";
+import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import type { Cluster, ClusterKind, ClusterTarget, HelmCapabilities } from "../../io/cluster/ports.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import type { LookupRequest } from "../../repository/render/helm/lookups.ts";
+
+interface LookupSources {
+  readonly findSaved: WorkspaceFiles["findSavedLiveObject"];
+  readonly cluster: Cluster | undefined;
+  readonly target: ClusterTarget;
+  readonly releaseNamespace: string;
+  readonly signal: AbortSignal;
+}
+
+/** Implements `LookupReader`. Counterpart in Go: `newLookupFunction`. */
+export async function readLookup(request: LookupRequest, sources: LookupSources): Promise<Value | undefined> {
+  if (!isWellFormed(request) || !isAllowed(request)) return undefined;
+  const answer = request.name === "" ? await readList(request, sources) : await readObject(request, sources);
+  return answer !== undefined && maskSecret(answer, () => "") === answer ? answer : undefined;
+}
+
+/** Whether the cluster lacks the request's whole API version. A list without the core group "v1" is not the cluster's full one. */
+export function isUnserved(request: LookupRequest, { apiVersions = [] }: HelmCapabilities): boolean {
+  if (!isWellFormed(request) || !apiVersions.includes("v1")) return false;
+  return !apiVersions.some((name) => name === request.apiVersion || name === `${request.apiVersion}/${request.kind}`);
+}
+
+function isWellFormed({ apiVersion, kind }: LookupRequest): boolean {
+  return /^(?:[a-z0-9][a-z0-9.-]{0,252}\/)?[a-z0-9]{1,63}$/.test(apiVersion) && /^\w{1,63}$/.test(kind);
+}
+
+function isAllowed({ kind, name }: LookupRequest): boolean {
+  // With HELM_DRIVER=configmap, ConfigMaps hold whole releases, including their Secrets.
+  const mayHoldRelease = kind === "ConfigMap" && (name === "" || name.startsWith("sh.helm.release."));
+  return !/secret|token/i.test(kind) && !mayHoldRelease;
+}
+
+async function readObject(request: LookupRequest, sources: LookupSources): Promise<Value | undefined> {
+  const { findSaved, cluster, target, signal } = sources;
+  const key = { ...request, namespace: request.namespace || undefined };
+  // A request without a namespace finds no namespaced object, while `Cluster.get` would use the context's namespace.
+  if (key.namespace === undefined && (await findResource(request, sources))?.namespaced) return undefined;
+  const savedObject = findSaved(key)?.value();
+  if (savedObject !== undefined) return stringAt(savedObject, "apiVersion") === key.apiVersion ? savedObject : undefined;
+  const answer = await cluster?.get(target, key, signal);
+  if (answer?.state === "absent") return new Map();
+  return answer?.state === "live" ? answer.object : undefined;
+}
+
+/** Lists a cluster-scoped kind, or a kind in the release's namespace. A chart may not search other namespaces. */
+async function readList(request: LookupRequest, sources: LookupSources): Promise<Value | undefined> {
+  const { apiVersion, kind, namespace } = request;
+  const { cluster, target, releaseNamespace, signal } = sources;
+  const resource = await findResource(request, sources);
+  if (resource === undefined || (resource.namespaced && namespace !== releaseNamespace)) return undefined;
+  const query = {
+    apiVersion,
+    kind,
+    plural: resource.resource,
+    usualNamespace: namespace,
+    isWhole: true,
+    keepsManagedFields: true,
+  } as const;
+  const list = await cluster?.listObjects(target, query, resource.namespaced ? namespace : undefined, signal);
+  if (list === undefined || "problem" in list) return undefined;
+  return new Map<string, Value>([
+    ["apiVersion", apiVersion],
+    ["kind", `${kind}List`],
+    ["metadata", new Map()],
+    ["items", list.objects],
+  ]);
+}
+
+async function findResource(
+  { apiVersion, kind }: LookupRequest,
+  { cluster, target, signal }: LookupSources,
+): Promise<Pick<ClusterKind, "namespaced" | "resource"> | undefined> {
+  return findBundledKind(apiVersion, kind) ?? cluster?.kind(target, apiVersion, kind, signal);
+}

@@ -1,0 +1,186 @@
+/**
+ * Provides the inputs for rendering a unit's Helm charts: capabilities, namespace, stored values and whether the release exists. They come
+ * from flags, saved files or the unit's cluster.
+ */
+
+import { isList, stringAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import {
+  type HelmRelease,
+  isSecretOfRelease,
+  readReleaseAnnotations,
+  releaseNameAnnotation,
+  releaseSecretPrefix,
+} from "../../../shared/manifest/helmMetadata.ts";
+import type { ChartClusterLookup } from "../../repository/catalog/renderings.ts";
+import { getUnitEntryFile } from "../../repository/catalog/units.ts";
+import type { HelmCapabilities, StoredRelease, StoredReleaseResult } from "../../io/cluster/ports.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "../../io/files/releaseSecret.ts";
+import { unservedApiAnswer } from "../../repository/render/helm/lookups.ts";
+import { isUnserved, readLookup } from "./chartLookups.ts";
+import { createDeployersHelmFinder } from "./deployersHelm.ts";
+import type { SessionEnvironment } from "./environment.ts";
+import { belongsToRelease } from "./inventories.ts";
+import { describeRelease } from "./releases.ts";
+
+export interface ReleaseReadResult {
+  /** The other deployed releases of the namespace whose Secrets are saved too. Those in the cluster are never read. */
+  readonly neighbours?: readonly { readonly release: HelmRelease; readonly answer: StoredRelease }[];
+  /** The release's display name, as formatted by `describeRelease`; undefined if its Secret is among the saved objects. */
+  readonly name: string | undefined;
+  readonly answer: StoredReleaseResult;
+}
+
+export interface LastReleaseReader {
+  /**
+   * Reads a release's Secret, including its values, from the saved objects or else the cluster. The cluster is asked only after a call of
+   * `announce`, and not at all without one.
+   */
+  readLastRelease(
+    unit: ApplyUnit,
+    release: HelmRelease,
+    announce: ((release: string) => void) | undefined,
+  ): Promise<ReleaseReadResult | undefined>;
+}
+
+export interface ReleasePrefetcher {
+  /** Starts the reads of the common schemas and the cluster-wide search for a release's live objects, whose responses the cluster client caches. */
+  prefetchRelease(unit: ApplyUnit, release: string, signal: AbortSignal): Promise<void>;
+}
+
+/** The timeout for the reads that a rendering waits for, so that an unresponsive cluster does not delay rendering for long. */
+const capabilitiesTimeoutMs = 10_000;
+
+export function createChartTargets(environment: SessionEnvironment): ChartClusterLookup & LastReleaseReader & ReleasePrefetcher {
+  const { files, targets, clusters, options } = environment;
+  const findHelm = createDeployersHelmFinder(files);
+
+  function resolveTarget(unit: ApplyUnit) {
+    const entryPath = getUnitEntryFile(unit);
+    const rules = (unit.source.kind === "chart" ? unit.source.release.rules : undefined) ?? files.getRules(entryPath);
+    const target = targets.resolve(entryPath, rules);
+    return {
+      target,
+      // A cluster chosen explicitly in the editor overrides saved objects.
+      saved: target.insteadOf === undefined ? files : undefined,
+      // Do not contact a cluster if `.field-ownership.yaml` is invalid, since it may have named a different cluster.
+      access: rules?.error === undefined ? clusters : undefined,
+    };
+  }
+
+  async function findCapabilities(unit: ApplyUnit): Promise<HelmCapabilities> {
+    const { target, saved, access } = resolveTarget(unit);
+    const savedCapabilities = saved ? readSavedCapabilities(saved) : {};
+    const cluster = Object.keys(savedCapabilities).length > 0 ? undefined : await access?.loadAllowed();
+    const capabilities = (await cluster?.getCapabilities(target, AbortSignal.timeout(capabilitiesTimeoutMs))) ?? savedCapabilities;
+    // As in Helm, `--api-versions` adds to the detected versions.
+    const { capabilities: given } = options;
+    return {
+      ...capabilities,
+      ...given,
+      ...(unit.deployer && { helm: await findHelm(unit.deployer, target, await access?.loadAllowed()) }),
+      ...(given?.apiVersions && { apiVersions: [...(capabilities.apiVersions ?? []), ...given.apiVersions] }),
+    };
+  }
+
+  return {
+    findCapabilities,
+    async findNamespace(unit, release) {
+      const { target, saved, access } = resolveTarget(unit);
+      if (target.namespace !== undefined) return target.namespace;
+      const savedReleases = saved?.findSavedMentioning(releaseNameAnnotation).map(readReleaseAnnotations) ?? [];
+      const [firstNamespace, secondNamespace] = new Set(
+        savedReleases.flatMap((savedRelease) => (savedRelease?.name === release ? savedRelease.namespace : [])),
+      );
+      if (firstNamespace !== undefined && secondNamespace === undefined) return firstNamespace;
+      return (await access?.openTarget(target))?.namespace;
+    },
+    async hasRelease(unit, { name, namespace }) {
+      const { target, saved, access } = resolveTarget(unit);
+      if (saved?.findSavedMentioning(releaseNameAnnotation).some((object) => belongsToRelease({ name, namespace }, object))) return true;
+      return (await access?.loadAllowed())?.hasRelease(target, { name, namespace }, AbortSignal.timeout(capabilitiesTimeoutMs));
+    },
+    async readLookup(unit, release, request) {
+      const { target, saved, access } = resolveTarget(unit);
+      const answer = await readLookup(request, {
+        findSaved: (query) => saved?.findSavedLiveObject(query),
+        cluster: await access?.loadAllowed(),
+        target,
+        releaseNamespace: release.namespace,
+        signal: AbortSignal.timeout(capabilitiesTimeoutMs),
+      });
+      return answer ?? (isUnserved(request, await findCapabilities(unit)) ? unservedApiAnswer : undefined);
+    },
+    async prefetchRelease(unit, name, signal) {
+      const { target, access } = resolveTarget(unit);
+      const connection = await access?.openTarget(target);
+      if (connection === undefined) return;
+      const { client, namespace } = connection;
+      await Promise.all([
+        // Nearly every chart has these kinds, and their OpenAPI documents are the largest.
+        client.kind(target, "v1", "Service", signal),
+        client.kind(target, "apps/v1", "Deployment", signal),
+        client.findReleaseObjects(target, { name, namespace }, { purpose: "prefetch" }, signal),
+      ]);
+    },
+    async readLastRelease(unit, { name, namespace }, announce) {
+      const { target, saved, access } = resolveTarget(unit);
+      const savedRelease = saved && (await readSavedRelease(saved, { name, namespace }));
+      if (saved && savedRelease !== undefined)
+        return { name: undefined, answer: savedRelease, neighbours: await readSavedNeighbours(saved, { name, namespace }) };
+      if (announce === undefined) return undefined;
+      const connection = await access?.openTarget(target);
+      if (connection === undefined) return undefined;
+      const releaseLabel = describeRelease(name, connection.context, namespace);
+      announce(releaseLabel);
+      const answer = await connection.client.readStoredRelease(target, { name, namespace, withValues: true }, new AbortController().signal);
+      return { name: releaseLabel, answer };
+    },
+  };
+}
+
+const savedReleaseLimit = { bytes: 32 * 1024 * 1024, values: 1_000_000 };
+
+async function readSavedRelease(files: WorkspaceFiles, release: HelmRelease): Promise<StoredRelease | undefined> {
+  const secrets = files.findSavedMentioning(releaseSecretPrefix + release.name).filter((object) => isSecretOfRelease(object, release));
+  const [secret] = releaseStatuses.flatMap(
+    (status) => findNewestRevision(secrets.filter((candidate) => stringAt(candidate, "metadata", "labels", "status") === status)) ?? [],
+  );
+  return secret === undefined ? undefined : decodeReleaseSecret(secret, savedReleaseLimit, true);
+}
+
+const maxNeighbours = 20;
+
+async function readSavedNeighbours(
+  files: WorkspaceFiles,
+  { name: ownName, namespace }: HelmRelease,
+): Promise<NonNullable<ReleaseReadResult["neighbours"]>> {
+  const secretsByName = new Map<string, Value>();
+  for (const secret of files.findSavedMentioning(releaseSecretPrefix)) {
+    const [name = ownName, status] = ["name", "status"].map((label) => stringAt(secret, "metadata", "labels", label));
+    if (name !== ownName && status === "deployed" && isSecretOfRelease(secret, { name, namespace })) secretsByName.set(name, secret);
+  }
+  const neighbours = [];
+  for (const [name, secret] of [...secretsByName].slice(0, maxNeighbours)) {
+    const answer = await decodeReleaseSecret(secret, savedReleaseLimit, false);
+    if (answer !== undefined) neighbours.push({ release: { name, namespace }, answer });
+  }
+  return neighbours;
+}
+
+/**
+ * Reads capabilities from a saved `{kind: Capabilities, kubeVersion, apiVersions}` document, or from saved output of `kubectl version -o
+ * yaml`.
+ */
+function readSavedCapabilities(files: WorkspaceFiles): HelmCapabilities {
+  const document = files.findSavedMentioning("Capabilities").find((object) => stringAt(object, "kind") === "Capabilities") ?? null;
+  const [serverVersion] = files
+    .findSavedMentioning("serverVersion")
+    .flatMap((object) => stringAt(object, "serverVersion", "gitVersion") ?? []);
+  const kubeVersion = stringAt(document, "kubeVersion") ?? serverVersion;
+  return {
+    ...(kubeVersion !== undefined && { kubeVersion }),
+    ...(isList(valueAt(document, "apiVersions")) && { apiVersions: stringsAt(document, "apiVersions") }),
+  };
+}

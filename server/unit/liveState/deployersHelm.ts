@@ -1,0 +1,33 @@
+/** Finds out which major version of Helm a unit's controller renders with, from objects that the plan reads anyway. */
+
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { Cluster, ClusterTarget, DeployersHelm, ObjectKey } from "../../io/cluster/ports.ts";
+import { LRUCache } from "../../io/caching/lruCache.ts";
+import { findDeployersHelm } from "../../repository/deployers/helmMajor.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+
+type FindDeployersHelm = (
+  controller: DeployerObject,
+  target: ClusterTarget,
+  cluster: Cluster | undefined,
+) => Promise<DeployersHelm | undefined>;
+
+/** Each keystroke renders again, and all Applications ask for the same objects. */
+const [maxAgeMs, timeoutMs] = [300_000, 10_000];
+
+export function createDeployersHelmFinder(files: Pick<WorkspaceFiles, "findSavedLiveObject">): FindDeployersHelm {
+  const reads = new LRUCache<string, Promise<Value | undefined>>({ max: 256, ttl: maxAgeMs, ttlResolution: 0 });
+
+  function read(key: ObjectKey, target: ClusterTarget, cluster: Cluster | undefined): Promise<Value | undefined> {
+    const savedObject = target.insteadOf === undefined ? files.findSavedLiveObject(key)?.value() : undefined;
+    if (savedObject !== undefined || cluster === undefined) return Promise.resolve(savedObject);
+    return getOrCompute(reads, JSON.stringify([cluster.describe(target), key]), async () => {
+      const answer = await cluster.get(target, key, AbortSignal.timeout(timeoutMs)).catch(() => undefined);
+      return answer?.state === "live" ? answer.object : undefined;
+    });
+  }
+
+  return (controller, target, cluster) => findDeployersHelm(controller, (key) => read(key, target, cluster));
+}

@@ -1,0 +1,240 @@
+/**
+ * The last release of a chart, which decides how the next upgrade applies and what it removes. It comes from the output of
+ * `helm get manifest`, or from Helm's release Secret where the user allows reading that.
+ * Invariant: no value of a Secret is kept.
+ */
+
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import {
+  type HelmRelease,
+  isSecretOfRelease,
+  readReleaseAnnotations,
+  releaseSecretPrefix,
+  toReleaseRevisions,
+} from "../../../shared/manifest/helmMetadata.ts";
+import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { mayApplyManifests } from "../../../shared/ownership/managers.ts";
+import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { ClusterTarget, DiscoveredRelease, ObjectKey, ReleaseRevision, StoredReleaseResult } from "../../io/cluster/ports.ts";
+import { type Derived, isSameJson } from "../../io/caching/graph.ts";
+import { type DeployerConfig, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../../repository/deployers/deployer.ts";
+import { helmCliDeployer } from "../../repository/deployers/helm/command.ts";
+import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
+import { findHelmStorageNamespace } from "../../repository/deployers/registry.ts";
+import { maskDocumentSecrets } from "../openFiles/documentCache.ts";
+import { type ClusterObjectKey, getClusterObjectId, getTargetId } from "../openFiles/targets.ts";
+import type { HelmReleaseStatus, ReadableHelmRelease } from "../types/plan.ts";
+import { connectOffMessage } from "./consent.ts";
+import type { SessionEnvironment } from "./environment.ts";
+import { type LiveObjectStore, readObjectKey } from "./liveStore.ts";
+import { type ReleaseHistory, summarizeRevisions } from "./releaseHistory.ts";
+
+export interface HelmReleaseStore {
+  /**
+   * Returns a release's last manifest. Undefined if it was neither supplied by the user nor read from the cluster, or if Helm has upgraded
+   * the release since.
+   */
+  findLast(target: ClusterTarget, release: TrackingOwner | undefined): LastHelmRelease | undefined;
+  /** Whether a manifest is known to be this release's. One that the user supplied may be another's, which its live objects then show. */
+  isManifestOf(target: ClusterTarget, release: TrackingOwner | undefined, manifest: LastHelmRelease): boolean;
+  /** Returns the deployer configuration with the upgrade flags and the last release of the object added. */
+  complete(config: DeployerConfig, object: ClusterObjectKey): DeployerConfig;
+  /** Reads a release's Secret, unless the caller passes `knownAnswer`. Returns an error message if it cannot be read. */
+  readReleaseSecret(target: ClusterTarget, release: ReadableHelmRelease, knownAnswer?: StoredReleaseResult): Promise<string | undefined>;
+  /** Returns a release's revisions as last listed, or else from its saved Secrets; undefined if neither shows them. */
+  getRevisions(target: ClusterTarget, release: HelmRelease): readonly ReleaseRevision[] | undefined;
+  /** Summarizes `getRevisions`. The result keeps its identity while it is unchanged. */
+  getHistory(target: ClusterTarget, release: HelmRelease): ReleaseHistory;
+  /** Whether the last attempt to list the revisions in the cluster was refused or failed. */
+  isListingUnavailable(target: ClusterTarget, release: HelmRelease): boolean;
+  /** Lists the revisions again, from the metadata of the release's Secrets. */
+  fetchRevisions(target: ClusterTarget, release: HelmRelease): Promise<void>;
+  /** Finds another release whose manifest has been read, and lists the object. */
+  findOtherListingRelease(release: TrackingOwner, object: ClusterObjectKey): HelmRelease | undefined;
+  /** Lists the Helm releases in the target's cluster; empty unless the user has connected to it. */
+  listClusterReleases(target: ClusterTarget): Promise<readonly DiscoveredRelease[]>;
+  /** Evicts the releases that contain none of the objects in `ids` (see `getClusterObjectId`). */
+  evictAllExcept(ids: ReadonlySet<string>): void;
+}
+
+type ReleaseInCluster = HelmRelease & { readonly target: ClusterTarget };
+
+interface LoadedRelease extends ReleaseInCluster {
+  readonly releaseObjectKeys: readonly ClusterObjectKey[];
+  /** The parsed release. Becomes undefined once Helm writes to one of its `members` again. */
+  readonly lastRelease: Derived<LastHelmRelease | undefined>;
+}
+
+export function createHelmReleaseStore(environment: SessionEnvironment, live: LiveObjectStore): HelmReleaseStore {
+  const { graph, clusters, openFiles, options } = environment;
+  const { released, upgradeFlags } = options;
+  const givenRelease = released ? parseRelease(released, undefined) : undefined;
+  const loadedReleases = graph.input<readonly LoadedRelease[]>([]);
+  const revisionsByRelease = graph.createInputTable<readonly ReleaseRevision[] | "unavailable">(isSameJson);
+  const historiesByRelease = new Map<string, Derived<ReleaseHistory>>();
+
+  function findLiveObject({ target, key }: ClusterObjectKey): LiveObject | undefined {
+    const answer = live.answer(target, key);
+    return "live" in answer ? answer.live : undefined;
+  }
+
+  const findLast: HelmReleaseStore["findLast"] = (target, release) =>
+    loadedReleases
+      .get()
+      .find((loadedRelease) => isSameReleaseInCluster(loadedRelease, target, release))
+      ?.lastRelease.get() ?? givenRelease;
+
+  function getRevisions(target: ClusterTarget, release: HelmRelease): readonly ReleaseRevision[] | undefined {
+    const listedRevisions = revisionsByRelease.get(getReleaseId(target, release));
+    if (listedRevisions !== undefined && listedRevisions !== "unavailable") return listedRevisions;
+    const keys = live.findSavedObjectKeys(target, releaseSecretPrefix + release.name, (object) => isSecretOfRelease(object, release));
+    return keys.length === 0 ? undefined : toReleaseRevisions(keys.flatMap((key) => findLiveObject({ target, key })?.object ?? []));
+  }
+
+  return {
+    findLast,
+    isManifestOf(target, release, { method, objectKeys }) {
+      if (method !== undefined || release === undefined) return method !== undefined;
+      const owners = objectKeys.flatMap((key) => readReleaseAnnotations(findLiveObject({ target, key })?.object) ?? []);
+      return owners.length > 0 && 2 * owners.filter((owner) => isSameTrackingOwner(owner, release)).length >= owners.length;
+    },
+    complete(baseConfig, object) {
+      const config =
+        upgradeFlags === undefined ? baseConfig : { ...baseConfig, upgradeFlags: { ...baseConfig.upgradeFlags, ...upgradeFlags } };
+      // Return early in the usual case of no known release, to avoid decoding the live object.
+      if (givenRelease === undefined && loadedReleases.get().length === 0) return config;
+      const release = config.release ?? readReleaseAnnotations(findLiveObject(object)?.object);
+      return { ...config, lastRelease: findLast(object.target, release) };
+    },
+    async readReleaseSecret(target, { name, namespace, storageNamespace }, knownAnswer) {
+      const query = { name, namespace: storageNamespace };
+      const answer = knownAnswer ?? (await (await clusters.loadAllowed())?.readStoredRelease(target, query, new AbortController().signal));
+      if (answer === undefined) return connectOffMessage;
+      if ("problem" in answer) return answer.problem;
+      const releaseIdentity = { name, namespace, target };
+      const parsedRelease = parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3");
+      // An object of the manifest may have lost the release's annotations.
+      const findOwner = (object: ClusterObjectKey): TrackingOwner | undefined =>
+        readReleaseAnnotations(findLiveObject(object)?.object) ??
+        (parsedRelease.findManifest(object.key) === undefined ? undefined : releaseIdentity);
+      const members = openFiles
+        .listObjectKeys()
+        .filter((object) => isSameReleaseInCluster(releaseIdentity, object.target, findOwner(object)));
+      const lastWriteTimes = members.map((member) => findLastWriteTime(findLiveObject(member)));
+      const isUpgraded = (): boolean =>
+        members.some((member, index) => findLastWriteTime(findLiveObject(member)) > (lastWriteTimes[index] ?? ""));
+      const current = graph.derived(() => (isUpgraded() ? undefined : parsedRelease));
+      loadedReleases.set([
+        ...loadedReleases.get().filter((loadedRelease) => !isSameReleaseInCluster(loadedRelease, target, releaseIdentity)),
+        { ...releaseIdentity, releaseObjectKeys: members, lastRelease: current },
+      ]);
+      return undefined;
+    },
+    getRevisions,
+    getHistory: (target, release) =>
+      getOrCompute(historiesByRelease, getReleaseId(target, release), () =>
+        graph.derived(() => summarizeRevisions(getRevisions(target, release)), isSameJson),
+      ).get(),
+    isListingUnavailable: (target, release) => revisionsByRelease.get(getReleaseId(target, release)) === "unavailable",
+    async fetchRevisions(target, { name, namespace }) {
+      const revisions = await (await clusters.loadAllowed())?.listReleaseRevisions(
+        target,
+        { name, namespace },
+        AbortSignal.timeout(10_000),
+      );
+      // An earlier answer is not kept after a failure, since a pending state may be over within seconds.
+      revisionsByRelease.set(getReleaseId(target, { name, namespace }), revisions ?? "unavailable");
+    },
+    findOtherListingRelease: (release, { target, key }) =>
+      loadedReleases.get().find((other) => {
+        if (!isSameReleaseInCluster(other, target, other) || isSameTrackingOwner(other, release)) return false;
+        const manifest = other.lastRelease.get()?.findManifest(key);
+        const namespace = manifest && (readObjectKey(manifest).namespace ?? other.namespace);
+        return namespace !== undefined && namespace === (key.namespace ?? release.namespace ?? namespace);
+      }),
+    // The timeout is short because a menu is waiting for the list.
+    listClusterReleases: async (target) =>
+      (await (await clusters.loadAllowed())?.listHelmReleases(target, AbortSignal.timeout(3_000))) ?? [],
+    evictAllExcept(ids) {
+      historiesByRelease.clear();
+      const keptReleases = loadedReleases
+        .get()
+        .filter(({ releaseObjectKeys }) => releaseObjectKeys.some(({ target, key }) => ids.has(getClusterObjectId(target, key))));
+      if (keptReleases.length < loadedReleases.get().length) loadedReleases.set(keptReleases);
+    },
+  };
+}
+
+export function getReleaseId(target: ClusterTarget, { name, namespace }: TrackingOwner): string {
+  return [getTargetId(target), namespace, name].join("\n");
+}
+
+export function describeRelease(name: string, context: string, namespace: string): string {
+  return `release ${name} (context ${context}, namespace ${namespace})`;
+}
+
+/** Finds the Helm release whose last manifest determines what a client-side (Helm 3) upgrade does to the object. */
+export function findHelm3ReleaseOfObject({ applier, live, released }: Snapshot): HelmReleaseStatus | undefined {
+  if (!applier.decided || applier.with !== "helm3" || live.state !== "live") return undefined;
+  const release = readReleaseAnnotations(live.live.object);
+  return release && { ...release, isKnown: released !== undefined };
+}
+
+/** Finds the Helm release that applies the object, client-side or server-side, and the namespace of its release Secret. */
+export function findHelmReleaseOfObject(snapshot: Snapshot): ReadableHelmRelease | undefined {
+  const { applier, live, policy, released } = snapshot;
+  if (!applier.decided || !helmCliDeployer.matchesApplier(applier) || live.state !== "live") return undefined;
+  const { object } = live.live;
+  const owner = readReleaseAnnotations(object);
+  const release = owner && isSameTrackingOwner(owner, policy?.release ?? owner) ? owner : findExistingReleaseOfUnit(snapshot);
+  if (release === undefined) return undefined;
+  return {
+    ...release,
+    storageNamespace: policy?.release?.storageNamespace ?? findHelmStorageNamespace(object) ?? release.namespace,
+    isKnown: released !== undefined,
+  };
+}
+
+/** Only the last manifest shows whether an object without the release's annotations belongs to it. */
+function findExistingReleaseOfUnit({ policy, releaseHistory = "none" }: Snapshot): HelmRelease | undefined {
+  const { name, namespace } = policy?.release ?? {};
+  return releaseHistory === "none" || name === undefined || namespace === undefined ? undefined : { name, namespace };
+}
+
+function isSameReleaseInCluster(loadedRelease: ReleaseInCluster, target: ClusterTarget, release: TrackingOwner | undefined): boolean {
+  const isSameCluster = loadedRelease.target.kubeconfig === target.kubeconfig && loadedRelease.target.context === target.context;
+  return isSameCluster && release !== undefined && isSameTrackingOwner(loadedRelease, release);
+}
+
+/** Returns the time of the newest managedFields entry that may be Helm's. Programs that embed Helm can use any field manager name. */
+function findLastWriteTime(live: LiveObject | undefined): string {
+  const entries = (live?.managedFields ?? []).filter(({ manager, subresource }) => subresource === "" && mayApplyManifests(manager));
+  return entries.reduce((newest, { time = "" }) => (time > newest ? time : newest), "");
+}
+
+function parseRelease(manifest: string, method: LastHelmRelease["method"]): LastHelmRelease {
+  const releaseObjects = splitDocuments(manifest).flatMap(({ text }) =>
+    maskDocumentSecrets(parseDocument(text)).objects.map(({ value }) => value),
+  );
+  // An object's API version may have changed since the release, and its namespace is matched below.
+  const getIdWithoutNamespace = (key: ObjectKey): ObjectId => getObjectId({ ...key, namespace: undefined });
+  const objectsById = new Map<ObjectId, Map<string | undefined, Value>>();
+  for (const value of releaseObjects) {
+    const key = readObjectKey(value);
+    getOrCompute(objectsById, getIdWithoutNamespace(key), () => new Map()).set(key.namespace, value);
+  }
+  return {
+    method,
+    objectKeys: releaseObjects.map(readObjectKey).filter(({ name }) => name !== ""),
+    findManifest(key) {
+      const objectsByNamespace = objectsById.get(getIdWithoutNamespace(key));
+      // Either the release's manifest or the requested key may omit the release's own namespace.
+      return (
+        objectsByNamespace?.get(key.namespace) ??
+        (key.namespace === undefined ? objectsByNamespace?.values().next().value : objectsByNamespace?.get(undefined))
+      );
+    },
+  };
+}

@@ -1,0 +1,77 @@
+/**
+ * Reads the ResourceQuotas and LimitRanges of a namespace, and the server's version. They are optional: a failed read is no gap, and a
+ * forbidden list is not repeated.
+ */
+
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { ClusterTarget, ObjectList } from "../../io/cluster/ports.ts";
+import { getTargetId } from "../openFiles/targets.ts";
+import type { SessionEnvironment } from "./environment.ts";
+
+export interface ResourcePolicyStore {
+  /** Undefined unless the list was read. */
+  get(target: ClusterTarget, namespace: string, kind: ResourcePolicyKind): readonly Value[] | undefined;
+  fetch(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
+  /** The minor version of the API server, which limits the Pod Security Standard. Undefined unless it was read. */
+  getServerMinor(target: ClusterTarget): number | undefined;
+  /** The cluster client caches the version. */
+  fetchServerMinor(target: ClusterTarget): Promise<void>;
+  clear(): void;
+}
+
+export const resourcePolicyKinds = ["ResourceQuota", "LimitRange"] as const;
+type ResourcePolicyKind = (typeof resourcePolicyKinds)[number];
+
+const timeoutMs = 10_000;
+
+export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvironment): ResourcePolicyStore {
+  const listsById = graph.createInputTable<readonly Value[]>(equalValues);
+  const readsById = new Map<string, { readonly done: Promise<void>; startedAt: number }>();
+  const getId = (target: ClusterTarget, namespace: string, kind: string): string => `${getTargetId({ ...target, namespace })} ${kind}`;
+
+  const serverMinorsById = graph.createInputTable<number>((a, b) => a === b);
+  let clearCount = 0;
+
+  async function fetchServerMinor(target: ClusterTarget): Promise<void> {
+    const clearCountAtStart = clearCount;
+    const capabilities = await Promise.resolve(clusters.loadAllowed())
+      .then((cluster) => cluster?.getCapabilities(target, AbortSignal.timeout(timeoutMs)))
+      .catch(() => undefined);
+    const [, minor] = /^v?1\.(\d+)/.exec(capabilities?.kubeVersion ?? "") ?? [];
+    if (minor !== undefined && clearCount === clearCountAtStart) serverMinorsById.set(getId(target, "", ""), Number(minor));
+  }
+
+  function fetchList(target: ClusterTarget, namespace: string, kind: string, maxAgeMs: number): Promise<void> {
+    const id = getId(target, namespace, kind);
+    const lastRead = readsById.get(id);
+    if (lastRead !== undefined && now() - lastRead.startedAt <= maxAgeMs) return lastRead.done;
+    const resource = { apiVersion: "v1", kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace };
+    const done = Promise.resolve(clusters.loadAllowed())
+      .then((cluster) => cluster?.listObjects(target, resource, namespace, AbortSignal.timeout(timeoutMs)))
+      .catch(() => undefined)
+      .then((list: ObjectList | undefined) => {
+        if (readsById.get(id) !== read) return;
+        if (list !== undefined && "objects" in list) return listsById.set(id, list.objects);
+        listsById.delete(id);
+        if (list?.isDenied) read.startedAt = Number.POSITIVE_INFINITY;
+      });
+    const read = { done, startedAt: now() };
+    readsById.set(id, read);
+    return done;
+  }
+
+  return {
+    get: (target, namespace, kind) => listsById.get(getId(target, namespace, kind)),
+    fetch: async (target, namespace, maxAgeMs) =>
+      void (await Promise.all(resourcePolicyKinds.map((kind) => fetchList(target, namespace, kind, maxAgeMs)))),
+    getServerMinor: (target) => serverMinorsById.get(getId(target, "", "")),
+    fetchServerMinor,
+    clear() {
+      clearCount++;
+      serverMinorsById.clear();
+      readsById.clear();
+      listsById.clear();
+    },
+  };
+}

@@ -1,0 +1,53 @@
+/** Everything that a session reads besides its open texts: from the cluster, from saved objects and from the workspace. */
+
+import { createObjectHistory, type ObjectHistory } from "../openFiles/history.ts";
+import type { SessionOptions } from "../types/session.ts";
+import { type CrdLookup, createCrdLookup } from "./crds.ts";
+import { createSessionEnvironment, type SessionEnvironment } from "./environment.ts";
+import { createInventoryLookup, type InventoryLookup } from "./inventories.ts";
+import { createKindSchemaResolver, type KindSchemaResolver } from "./kinds.ts";
+import { createLiveObjectStore, type LiveObjectStore } from "./liveStore.ts";
+import { createNamespaceChecker, type NamespaceChecker } from "./namespaces.ts";
+import { createLiveObjectListCache, type LiveObjectListCache } from "./objectLists.ts";
+import { createHelmReleaseStore, type HelmReleaseStore } from "./releases.ts";
+import { createResourcePolicyStore, type ResourcePolicyStore } from "./resourcePolicies.ts";
+
+export interface SessionSources extends SessionEnvironment {
+  readonly crds: CrdLookup;
+  readonly kinds: KindSchemaResolver;
+  readonly live: LiveObjectStore;
+  readonly namespaces: NamespaceChecker;
+  readonly releases: HelmReleaseStore;
+  readonly inventories: InventoryLookup;
+  readonly resourcePolicies: ResourcePolicyStore;
+  readonly objectLists: LiveObjectListCache;
+  readonly history: ObjectHistory;
+}
+
+export interface SourceListeners {
+  /** The Flux or Argo CD objects in the workspace have changed. */
+  onGitOpsChange(): void;
+  /** A cluster's schema for a kind has arrived or changed. */
+  onSchemaChange(): void;
+  onObjectListChange(): void;
+}
+
+export function createSessionSources(options: SessionOptions, listeners: SourceListeners): SessionSources {
+  const environment = createSessionEnvironment(options);
+  const crds = createCrdLookup(environment, listeners.onGitOpsChange);
+  const kinds = createKindSchemaResolver(environment, crds, listeners.onSchemaChange);
+  const live = createLiveObjectStore(environment, kinds);
+  const releases = createHelmReleaseStore(environment, live);
+  return {
+    ...environment,
+    crds,
+    kinds,
+    live,
+    namespaces: createNamespaceChecker(environment, live, crds.scanWorkspace),
+    releases,
+    inventories: createInventoryLookup(environment, live, releases),
+    resourcePolicies: createResourcePolicyStore(environment),
+    objectLists: createLiveObjectListCache(environment, listeners.onObjectListChange),
+    history: createObjectHistory(environment.graph, environment.documentCache, () => environment.config.get()),
+  };
+}

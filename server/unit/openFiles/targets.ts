@@ -1,0 +1,128 @@
+/**
+ * Resolves each file's target cluster and configured applier. Precedence: CLI flags, `.field-ownership.yaml`, then workspace
+ * folder settings. An untrusted workspace cannot choose a kubeconfig or context.
+ * The kubectl equivalents are `--kubeconfig`, `--context`, `--namespace` and `--field-manager`.
+ */
+import type { ConfiguredApplier } from "../../../shared/ownership/appliers/applier.ts";
+import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../../shared/ownership/snapshot.ts";
+import type { Settings } from "../../../shared/settings.ts";
+import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
+import type { IncrementalGraph } from "../../io/caching/graph.ts";
+import { isWithin } from "../../io/files/findFiles.ts";
+import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
+import type { FolderSettings } from "../types/session.ts";
+
+/** An object key together with its target cluster. */
+export interface ClusterObjectKey {
+  readonly target: ClusterTarget;
+  readonly key: ObjectKey;
+}
+
+export interface TargetResolver {
+  /** Returns a file's target. `rules`: its `.field-ownership.yaml` entries. A file without a path uses the settings. */
+  resolve(path: string | undefined, rules: ResolvedProjectConfig | undefined): ClusterTarget;
+  /** Returns the applier that the project config and settings specify for a file. */
+  resolveApplier(path: string | undefined, rules: ResolvedProjectConfig | undefined): ConfiguredApplier;
+  /** Returns the finding severities configured in the settings and `.field-ownership.yaml`. */
+  resolveSeverities(path: string | undefined, rules: ResolvedProjectConfig | undefined): SeverityByRuleCode;
+  /** Returns the suppressions that have not expired. */
+  listActiveIgnores(rules: ResolvedProjectConfig | undefined): readonly RuleSuppression[];
+}
+
+/** The user's session-wide configuration. */
+export interface SessionConfig {
+  readonly settings: Settings;
+  readonly folders: readonly FolderSettings[];
+  readonly trusted: boolean;
+  /** Context overrides chosen in the editor, keyed by the context that they replace. */
+  readonly contexts: Readonly<Record<string, string>>;
+}
+
+/** `isFromCliFlags`: the settings come from CLI flags, which override config files. */
+export function createTargetResolver(
+  graph: IncrementalGraph,
+  getSessionConfig: () => SessionConfig,
+  clock: () => number,
+  isFromCliFlags: boolean,
+): TargetResolver {
+  const today = graph.derived(() => new Date(clock()).toISOString().slice(0, 10));
+
+  function findFolder(path: string | undefined): FolderSettings | undefined {
+    if (path === undefined) return undefined;
+    const containingFolders = getSessionConfig().folders.filter((folder) => isWithin(path, folder.path));
+    return containingFolders.sort((a, b) => b.path.length - a.path.length)[0];
+  }
+
+  const getSettings = (path: string | undefined): Settings => findFolder(path)?.settings ?? getSessionConfig().settings;
+
+  /** Returns the origin of the kubeconfig or context if the user did not choose it. */
+  function findClusterChoiceOrigin(path: string | undefined, context: string | undefined, rules: ResolvedProjectConfig | undefined) {
+    const [settings, { folders }] = [getSettings(path), getSessionConfig()];
+    const chosenSetting = settings["cluster.chosenByWorkspace"];
+    const origin = findFolder(path)?.path ?? folders.map((folder) => folder.path).join(", ");
+    if (chosenSetting === "kubeconfig") return { chosenBy: { origin, of: chosenSetting } };
+    if (context === undefined) return {};
+    if (context !== settings["cluster.context"]) return { chosenBy: { origin: rules?.file ?? origin, of: "context" as const } };
+    return chosenSetting === undefined ? {} : { chosenBy: { origin, of: chosenSetting } };
+  }
+
+  const pickByPrecedence = <T>(flagOrSetting: T | undefined, rule: T | undefined): T | undefined =>
+    isFromCliFlags ? (flagOrSetting ?? rule) : (rule ?? flagOrSetting);
+
+  return {
+    resolve(path, rules) {
+      const settings = getSettings(path);
+      const settingsNamespace = settings["cluster.namespace"] || undefined;
+      const namespace = pickByPrecedence(settingsNamespace, rules?.namespace);
+      const namespaceOrigin = namespace !== undefined && namespace !== settingsNamespace ? { namespaceFrom: "path" as const } : {};
+      if (!getSessionConfig().trusted) return { kubeconfig: undefined, context: undefined, namespace, ...namespaceOrigin };
+      const context = pickByPrecedence(settings["cluster.context"] || undefined, rules?.context);
+      const kubeconfig = settings["cluster.kubeconfig"] || undefined;
+      const target = { kubeconfig, context, namespace, ...namespaceOrigin };
+      const [insteadOf, override] = Object.entries(getSessionConfig().contexts).find(([replaced]) => replaced === (context ?? "")) ?? [];
+      if (insteadOf === undefined) return { ...target, ...findClusterChoiceOrigin(path, context, rules) };
+      // The override was picked from the user's own kubeconfig, so ignore the workspace's.
+      const isWorkspaceKubeconfig = settings["cluster.chosenByWorkspace"] === "kubeconfig";
+      return { ...target, kubeconfig: isWorkspaceKubeconfig ? undefined : kubeconfig, context: override, insteadOf };
+    },
+    resolveApplier(path, rules) {
+      const { "apply.manager": manager, "apply.with": method, "apply.force": force } = getSettings(path);
+      const isManagerFromRules = isFromCliFlags ? manager === "auto" : rules?.manager !== undefined;
+      return {
+        manager: pickByPrecedence(manager === "auto" ? undefined : manager, rules?.manager),
+        with: pickByPrecedence(method === "auto" ? undefined : method, rules?.applyWith),
+        force: pickByPrecedence(force === "auto" ? undefined : force === "on", rules?.force),
+        partial: rules?.partial,
+        configSourceText: isManagerFromRules ? `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}` : "as configured",
+      };
+    },
+    resolveSeverities(path, rules) {
+      const severityEntries = Object.entries(getSettings(path)["rules.severities"]).filter(([, level]) => isSeverityOrOff(level));
+      return { ...(Object.fromEntries(severityEntries) as SeverityByRuleCode), ...rules?.severities };
+    },
+    listActiveIgnores(rules) {
+      const unexpiredIgnores = (rules?.ignores ?? []).filter(({ until }) => until === undefined || until >= today.get());
+      return unexpiredIgnores.map(({ code, field }) => ({ code, field }));
+    },
+  };
+}
+
+function isSeverityOrOff(text: string): text is SeverityOrOff {
+  return ["error", "warning", "information", "hint", "off"].includes(text);
+}
+
+/** An ID that is equal for targets with the same cluster, user, namespace and origin. */
+export function getTargetId({ kubeconfig, context, namespace, chosenBy, insteadOf }: ClusterTarget): string {
+  const choiceOrigin = insteadOf === undefined ? (chosenBy?.origin ?? "") : "chosen in the editor";
+  return [kubeconfig ?? "", context ?? "", namespace ?? "", choiceOrigin].join("\n");
+}
+
+/** Identifies an object across clusters. */
+export function getClusterObjectId(target: ClusterTarget, key: ObjectKey): string {
+  return `${getTargetId(target)}\n${getVersionedId(key)}`;
+}
+
+/** Identifies an object in one API version. Its fields differ between versions, so what is read or cached has this ID. */
+export function getVersionedId({ apiVersion, kind, namespace, name }: ObjectKey): string {
+  return [apiVersion, kind, namespace ?? "", name].join("\n");
+}

@@ -1,0 +1,164 @@
+/** Reports an object that is sent while its predecessor still holds an exclusive key. */
+import { getOrCompute, groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+import { asMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { type ExclusiveKey, listExclusiveKeys, rivalsByKind, takesOverAutoscaler } from "../../../shared/ownership/exclusiveKeys.ts";
+import { decodeLiveObject, getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ListableCustomResource, ObjectKey } from "../../io/cluster/ports.ts";
+import type { ApplySequence } from "../../repository/deployers/applySequence.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { deployers } from "../../repository/deployers/registry.ts";
+import { type LiveObjectStore, readObjectKey } from "../liveState/liveStore.ts";
+import type { LiveObjectListCache } from "../liveState/objectLists.ts";
+import type { PlannedFinding } from "../types/plan.ts";
+import { predecessorCollision } from "../../checks/rules/deployment/references.ts";
+import { createFindingAt, type LinkedObject } from "./linkedObjects.ts";
+
+export interface Collision {
+  readonly finding: PlannedFinding;
+  /** Undefined if the plan does not list the predecessor. */
+  readonly predecessor: LinkedObject | undefined;
+}
+
+interface Holder {
+  readonly live: Value;
+  readonly removal?: LinkedObject;
+}
+
+const ingressClasses = { apiVersion: "networking.k8s.io/v1", kind: "IngressClass", plural: "ingressclasses" };
+const holderKinds = new Set([...rivalsByKind.values()].flat().map(({ kind }) => kind));
+const identify = ({ description, scope }: ExclusiveKey): string => `${description}\n${scope}`;
+const listKeyIds = (live: Value | undefined): readonly string[] =>
+  listExclusiveKeys(live ?? null, stringAt(live, "metadata", "namespace")).map(identify);
+
+export async function findCollisions(
+  unit: ApplyUnit,
+  objects: readonly LinkedObject[],
+  getSequence: () => ApplySequence | undefined,
+  { live, objectLists }: { readonly live: LiveObjectStore; readonly objectLists: LiveObjectListCache },
+): Promise<readonly Collision[]> {
+  const removals = objects.filter(({ planned, key }) => planned.removal !== undefined && holderKinds.has(key.kind));
+  // kubectl keeps no inventory, so only the cluster knows the predecessor.
+  const hasInventory = unit.tool !== "kubectl";
+  const copies = findCopiedNodePorts(unit, objects);
+  if (hasInventory && removals.length === 0) return copies;
+  const removalsByKey = groupByEachKey(removals, ({ getLive }) => listKeyIds(getLive()));
+  const plannedNames = new Set(objects.map(({ key }) => formatObjectKey(key)));
+  const lists = new Map<string, Promise<readonly Value[]>>();
+
+  function list({ file: { target }, planned }: LinkedObject, resource: Omit<ListableCustomResource, "usualNamespace">, namespace?: string) {
+    return getOrCompute(lists, `${resource.kind} ${namespace}`, async () => {
+      const savedKeys = live.findSavedObjectKeys(target, resource.kind, (object) => stringAt(object, "kind") === resource.kind);
+      if (savedKeys.length > 0 || planned.action === "notChecked")
+        return savedKeys.flatMap((key) => getUpToDateLiveObject(live.answer(target, key)) ?? []);
+      const answer = await objectLists.listObjects(target, { ...resource, usualNamespace: "" }, namespace);
+      return "objects" in answer ? answer.objects : [];
+    });
+  }
+
+  async function listHolders(object: LinkedObject, id: string): Promise<readonly Holder[]> {
+    const { key, getStep } = object;
+    if (hasInventory)
+      return (removalsByKey.get(id) ?? [])
+        .filter((removal) => removal.planned.action !== "delete" || !getSequence()?.deletesFirst(removal.getStep(), getStep()))
+        .map((removal) => ({ live: removal.getLive() ?? null, removal }));
+    const listed = await Promise.all(
+      (rivalsByKind.get(key.kind) ?? []).map(async (resource) => {
+        // Node ports belong to the whole cluster, but the role may be for one namespace.
+        const everywhere = key.kind === "Service" ? await list(object, resource) : [];
+        return everywhere.length > 0 ? everywhere : list(object, resource, key.namespace);
+      }),
+    );
+    // Another tool may delete its object first, and KEDA's own autoscaler goes with its ScaledObject.
+    const isManaged = (one: Value): boolean =>
+      listAt(one, "metadata", "ownerReferences").length > 0 || deployers.some((deployer) => deployer.findTrackingOwner(one, {}));
+    const isOutsidePlan = (one: Value): boolean => !plannedNames.has(formatObjectKey(readObjectKey(one)));
+    return listed.flat().flatMap((one) => (listKeyIds(one).includes(id) && isOutsidePlan(one) && !isManaged(one) ? { live: one } : []));
+  }
+
+  async function isServedByNginx(object: LinkedObject, className: string | undefined): Promise<boolean> {
+    const isDefault = (one: Value) => stringAt(one, "metadata", "annotations", "ingressclass.kubernetes.io/is-default-class") === "true";
+    const found = (await list(object, ingressClasses)).find((one) => (className ? readObjectKey(one).name === className : isDefault(one)));
+    if (found !== undefined) return stringAt(found, "spec", "controller")?.startsWith("k8s.io/") === true;
+    const annotationNames = [...asMap(object.getStep().facts.annotations ?? null).keys()];
+    // F5's controller has the same class name, and no such webhook.
+    if (className === undefined || annotationNames.some((name) => /^nginx\.(?:org|com)\//.test(name))) return false;
+    return className.includes("nginx") || annotationNames.some((name) => name.startsWith("nginx.ingress."));
+  }
+
+  async function check(object: LinkedObject): Promise<Collision | readonly never[]> {
+    const { planned, key, getLive, getManifest } = object;
+    if (!rivalsByKind.has(key.kind) || planned.action === "unchanged" || planned.removal !== undefined) return [];
+    // A webhook may have accepted the overlap of two objects that exist.
+    if (key.kind !== "Service" && getLive() !== undefined) return [];
+    const heldIds = new Set(listKeyIds(getLive()));
+    for (const exclusive of listExclusiveKeys(getManifest(), key.namespace)) {
+      const { description, pointer, webhook, scope } = exclusive;
+      if (heldIds.has(identify(exclusive)) || !object.isKnown(pointer)) continue;
+      const holder = (await listHolders(object, identify(exclusive))).find(
+        (one) => !takesOverAutoscaler(getManifest(), readObjectKey(one.live).name),
+      );
+      if (holder === undefined || (webhook === "ingress-nginx" && !(await isServedByNginx(object, scope)))) continue;
+      const holderKey = readObjectKey(holder.live);
+      const isDeleted = holder.removal?.planned.action === "delete";
+      const holding = `${formatObjectKey(holderKey)} still ${webhook === "KEDA" ? "scales" : "has"} ${description}`;
+      const source = holder.removal?.source ?? object.source ?? { from: "file", file: "" };
+      const isSimulated = source.from === "cluster" && source.isSimulated === true;
+      const isElsewhere =
+        holder.removal === undefined && (holderKey.namespace ?? key.namespace) !== key.namespace && key.kind === "Service";
+      // A Service of another namespace may be another team's, so deleting it is not advised. A base stands in for all clusters.
+      if (isElsewhere && key.namespace !== undefined) return isSimulated ? [] : reportTakenPort(unit, object, exclusive, holderKey);
+      // A person may sync with pruning, and without a cluster nothing shows that it is kubectl that applies the files.
+      const isCertain = webhook === undefined && (isDeleted || (unit.tool !== "argo" && (hasInventory || !isSimulated)));
+      // A controller restores an object that is deleted before the commit arrives.
+      const isRestored = unit.deployer !== undefined && isDeleted;
+      const args = ["delete", formatResourceArgument({ live: decodeLiveObject(holder.live) })];
+      const line = isSimulated ? undefined : composeKubectlCommand({ source, namespace: holderKey.namespace }, args);
+      const finding = createFindingAt(object.locate(pointer), predecessorCollision, planned.object, {
+        ...(isCertain ? { verdict: "fails" } : { verdict: "possiblyFails", severity: "warning" }),
+        ...(unit.source.kind !== "files" && { unitName: unit.name }),
+        detail: `${holding}, and ${isDeleted ? "is deleted only afterwards" : "is not deleted"}${webhook ? `. ${webhook}'s webhook refuses this ${key.kind} until then` : ""}`,
+        advice: isRestored
+          ? `Remove the old ${holderKey.kind} in a commit of its own, and add this one once that is applied`
+          : `Delete the old ${holderKey.kind} first, then apply at once`,
+        command: isRestored
+          ? undefined
+          : toAdvisedCommand(source, `delete the old ${holderKey.kind}`, line, { kind: "deleteRemovedObject", live: holder.live }),
+      });
+      if (finding !== undefined) return { finding, predecessor: holder.removal };
+    }
+    return [];
+  }
+  return [...copies, ...(await Promise.all(objects.map(check))).flat()];
+}
+
+/** Reports a Service that asks for a node port which another one of the unit has and keeps, or asks for earlier. */
+function findCopiedNodePorts(unit: ApplyUnit, objects: readonly LinkedObject[]): readonly Collision[] {
+  // Without a cluster, plain files may be alternatives.
+  const mayBeAlternative = ({ source }: LinkedObject) => unit.source.kind === "files" && source?.from === "cluster" && source.isSimulated;
+  const services = objects.filter((object) => object.key.kind === "Service" && !mayBeAlternative(object));
+  const changed = services.filter(({ planned }) => planned.action === "create" || planned.action === "update");
+  const askersById = groupByEachKey(changed.length > 0 ? services : [], ({ getManifest }) => listKeyIds(getManifest()));
+  return changed.flatMap((object) =>
+    listExclusiveKeys(object.getManifest(), undefined).flatMap((exclusive) => {
+      const askers = askersById.get(identify(exclusive)) ?? [];
+      const holder =
+        askers.find(({ getLive }) => listKeyIds(getLive()).includes(identify(exclusive))) ??
+        askers.find((one) => changed.includes(one) && one.getStep().role === "member" && one.isKnown(exclusive.pointer));
+      if (holder === undefined || getObjectId(holder.key) === getObjectId(object.key) || !object.isKnown(exclusive.pointer)) return [];
+      return reportTakenPort(unit, object, exclusive, holder.key);
+    }),
+  );
+}
+
+function reportTakenPort(unit: ApplyUnit, object: LinkedObject, port: ExclusiveKey, holder: ObjectKey): Collision | readonly never[] {
+  const finding = createFindingAt(object.locate(port.pointer), predecessorCollision, object.planned.object, {
+    verdict: "fails",
+    ...(unit.source.kind !== "files" && { unitName: unit.name }),
+    detail: `${formatObjectKey(holder)} already has ${port.description}`,
+    advice: "Choose another port, or leave it out",
+  });
+  return finding === undefined ? [] : { finding, predecessor: undefined };
+}

@@ -1,0 +1,73 @@
+/** Reports a pod that needs what its own apply creates only after waiting for that pod, or deletes before it. */
+
+import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { listOffers } from "../../../shared/ownership/references.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import type { ApplySequence } from "../../repository/deployers/applySequence.ts";
+import type { LiveObjectStore } from "../liveState/liveStore.ts";
+import type { LinkedReference, UnitLinks } from "../types/links.ts";
+import type { PlannedFinding } from "../types/plan.ts";
+import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/deployment/references.ts";
+import { createFindingAt, type LinkedObject } from "./linkedObjects.ts";
+import { fetchOnce, getTargetId, satisfies } from "./unitLinks.ts";
+
+export async function findEarlyReferences(
+  objects: readonly LinkedObject[],
+  links: UnitLinks,
+  getSequence: () => ApplySequence | undefined,
+  live: LiveObjectStore,
+  unitName: string,
+): Promise<readonly PlannedFinding[]> {
+  const providersById = groupByEachKey(objects, ({ planned }) => links.objects.get(planned.object)?.offers.map(getTargetId) ?? []);
+  const isFirstApply = objects.every(({ isAbsent }) => isAbsent);
+
+  async function isMissingNow(reference: LinkedReference, { file, planned, key, getStep }: LinkedObject): Promise<boolean> {
+    const { apiVersion, kind, namespace, name } = reference;
+    const isMade = key.kind !== kind;
+    // The base of a change has neither hooks nor what controllers make.
+    if (links.context === undefined && (isMade || getStep().role === "hook")) return isFirstApply;
+    const answer = await fetchOnce(live, file.target, isMade ? { apiVersion, kind, namespace, name } : planned.object);
+    return answer.state === "absent" || listOffers(getUpToDateLiveObject(answer) ?? null).some((offer) => !satisfies(offer, reference));
+  }
+
+  async function check({ planned, getStep }: LinkedObject, reference: LinkedReference): Promise<PlannedFinding | undefined> {
+    const [provider, otherProvider] = providersById.get(getTargetId(reference)) ?? [];
+    const isProvided = provider && links.objects.get(provider.planned.object)?.offers.some((offer) => satisfies(offer, reference));
+    if (!reference.isNew || reference.user !== "pod" || !isProvided || otherProvider || provider.planned.action === "unchanged") return;
+    const sequence = getSequence();
+    if (
+      sequence?.operation !== "Sync" &&
+      getStep().role === "member" &&
+      provider.key.kind === reference.kind &&
+      isDeletedOnSuccess(provider)
+    )
+      return createFindingAt(reference.site, brokenReference, planned.object, {
+        verdict: "note",
+        unitName,
+        detail: `${consequenceByUser.pod}: ${describeTarget(reference, false)} is a hook that Helm deletes once it has succeeded`,
+        advice: `Remove hook-succeeded from its ${deletePolicyAnnotation}`,
+      });
+    const advice = sequence?.findWait(getStep(), provider.getStep());
+    if (advice === undefined || !(await isMissingNow(reference, provider))) return;
+    const isHook = getStep().role === "hook";
+    // A cluster may override the health of a workload. Without one, it is not known whether Argo CD only adopts the target.
+    const isCertain = isHook && (links.context !== undefined || sequence?.operation !== "Sync");
+    const site = provider.isAbsent ? reference.site : (reference.partSite ?? reference.site);
+    return createFindingAt(site, brokenReference, planned.object, {
+      ...(isCertain ? { verdict: "fails", severity: "error" } : { verdict: "possiblyFails" }),
+      ...{ unitName, advice, operation: sequence?.operation },
+      detail: `${describeTarget(reference, !provider.isAbsent)} is created only after this ${isHook ? "hook, which" : "wave, whose pods"} cannot start without it`,
+    });
+  }
+
+  const findings = objects.flatMap((user) => links.objects.get(user.planned.object)?.references.map((one) => check(user, one)) ?? []);
+  const found = (await Promise.all(findings)).flatMap((finding) => finding ?? []);
+  return [...new Map(found.map((finding) => [`${finding.object.name} ${finding.detail}`, finding])).values()];
+}
+
+const deletePolicyAnnotation = "helm.sh/hook-delete-policy";
+
+function isDeletedOnSuccess({ planned, getStep }: LinkedObject): boolean {
+  return planned.hook !== undefined && stringAt(getStep().facts.annotations, deletePolicyAnnotation)?.includes("hook-succeeded") === true;
+}

@@ -1,0 +1,56 @@
+/** Assembles a plan from fragments. Each file or rendering of a unit contributes one fragment. */
+import type { Range } from "../../../shared/manifest/model.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
+import type { DryRunReport, Plan, PlannedFix, PredictedUnit } from "../types/plan.ts";
+import type { LocatedFix } from "../types/session.ts";
+import { findForceDamage } from "../../checks/rules/advice/force.ts";
+import type { UnitBuild } from "../builds/builds.ts";
+import { createSourceTexts } from "./sourceTexts.ts";
+
+export interface PlanFragment extends Partial<Pick<Plan, "objects" | "findings" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes">> {
+  /** The texts that the fragment's locations refer to, by file. */
+  readonly texts?: ReadonlyMap<string, string>;
+}
+
+/** The session state and queries that planning needs. */
+export interface PlanContext {
+  readonly analysis: FileAnalyzer;
+  readonly sources: SnapshotDependencies;
+  /** Returns the open file with this path and text, or else creates a detached file that is not part of the session. */
+  fileAt(path: string, text: string): OpenFile;
+  /** The quick fixes in a range of a file; `build`: the rendered unit that the file is an input of. */
+  fixesAt(file: OpenFile, range: Range, build?: UnitBuild): readonly LocatedFix[];
+  getDryRun(object: LocatedObject): DryRunReport | undefined;
+}
+
+export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]): PredictedUnit {
+  const objects = fragments.flatMap(({ objects = [] }) => objects);
+  return {
+    unit,
+    objects,
+    forceDamage: findForceDamage(objects.flatMap(({ findings }) => findings)),
+    rewrites: fragments.flatMap(({ rewrites = [] }) => rewrites),
+    findings: fragments.flatMap(({ findings = [] }) => findings),
+    outOfScope: [],
+    gaps: fragments.flatMap(({ gaps = [] }) => gaps),
+    leftOut: fragments.flatMap(({ leftOut = [] }) => leftOut),
+    warnings: [...new Set(fragments.flatMap(({ warnings = [] }) => warnings))],
+    notes: fragments.flatMap(({ notes = [] }) => notes),
+    texts: createSourceTexts(new Map(fragments.flatMap(({ texts = [] }) => [...texts])), objects),
+  };
+}
+
+/** The name by which a plan refers to a file. */
+export function getPlanFileName({ path, uri }: Pick<OpenFile, "path" | "uri">): string {
+  return path ?? uri;
+}
+
+/** Selects the fixes for the finding with this `code` from all fixes at its range, since other findings may share that range. */
+export function selectFixesForFinding(fixes: readonly LocatedFix[], code: string, file: string): readonly PlannedFix[] {
+  return fixes
+    .filter(({ findings }) => findings.length === 0 || findings.some((finding) => finding.code === code))
+    .map(({ findings: _findings, version: _version, otherFile, ...fix }) => ({ ...fix, file: otherFile?.path ?? file }));
+}

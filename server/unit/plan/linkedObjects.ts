@@ -1,0 +1,145 @@
+/** Pairs the planned objects of a file with their manifests and live objects, for the checks that relate one object to another. */
+
+import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { findFieldLocations } from "../../../shared/manifest/locate.ts";
+import { shiftRange } from "../../../shared/manifest/model.ts";
+import type { FindingStatement, Severity } from "../../../shared/ownership/finding.ts";
+import { getUpToDateLiveObject, type LiveSource } from "../../../shared/ownership/snapshot.ts";
+import { jsonPointerToFieldPath } from "../../../shared/typed/atPath.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { SequenceStep } from "../../repository/deployers/applySequence.ts";
+import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
+import type { FieldSite } from "../types/links.ts";
+import type { PlannedFinding, PlannedObject, RuleSettings } from "../types/plan.ts";
+import { createFindingUnlessSuppressed } from "../../checks/rules/check.ts";
+import type { UnitRule } from "../../checks/rules/rule.ts";
+import type { UnitBuild } from "../builds/builds.ts";
+import { getPlanFileName, type PlanContext } from "./fragment.ts";
+import { predictBeforeAfterStates } from "./states.ts";
+
+export interface LinkedObject {
+  readonly planned: PlannedObject;
+  readonly file: OpenFile;
+  readonly build: UnitBuild | undefined;
+  /** The object's key, with the namespace that it has in the cluster. */
+  readonly key: ObjectKey;
+  readonly source: LiveSource | undefined;
+  readonly isAbsent: boolean;
+  getLive(): Value | undefined;
+  /** Null for an object that the unit no longer has. */
+  getManifest(): Value;
+  getStep(): SequenceStep;
+  /** The object after the apply, with what other managers keep. */
+  predictResult(): Value | undefined;
+  /** False if the field, or an item beside it, depends on an input that is not known here. */
+  isKnown(pointer: string): boolean;
+  locate(pointer: string): FieldSite;
+}
+
+export function linkObjects(
+  { analysis, sources: { live, kinds, documentCache } }: PlanContext,
+  file: OpenFile,
+  build: UnitBuild | undefined,
+  objects: readonly PlannedObject[],
+): LinkedObject[] {
+  const manifestsByKey = new Map(
+    file.parts.flatMap((document, index) => analysis.listObjects(file, document).map((one) => [one.summary.key, { one, index }] as const)),
+  );
+  const parse = ({ yamlDocument, objectIndex }: LocatedObject) => documentCache.document(yamlDocument).objects[objectIndex];
+  return objects.map((planned) => {
+    const { one: located, index = -1 } = manifestsByKey.get(planned.object) ?? {};
+    const rendered = build?.rendering.objects[index];
+    const getManifest = (): Value => rendered?.value ?? (located && parse(located)?.value) ?? null;
+    const getAnswer = () => live.answer(file.target, planned.object);
+    const status = planned.live !== undefined && "source" in planned.live ? planned.live : getAnswer();
+    const source = "source" in status ? status.source : undefined;
+    const getLive = (): Value | undefined => getUpToDateLiveObject(getAnswer());
+    const namespace =
+      planned.object.namespace ??
+      (source?.from === "cluster" ? source.namespace : stringAt(getLive(), "metadata", "namespace")) ??
+      file.target.namespace;
+
+    const isHook = planned.hook !== undefined || (planned.unnamed !== undefined && planned.comparison?.hasHookAnnotation === true);
+    let step: SequenceStep | undefined;
+
+    function locate(pointer: string): FieldSite {
+      const { type } = kinds.getKindInfo(file.target, planned.object.apiVersion, planned.object.kind);
+      const path = jsonPointerToFieldPath(getManifest() ?? getLive() ?? null, pointer, type);
+      const common = { path, levels: file.levels, ignores: file.ignores };
+      if (build === undefined) {
+        const object = located && parse(located);
+        const [field, start = 0] = [object && findFieldLocations(object, path, type).at(-1), located?.yamlDocument.start];
+        const range = field ? shiftRange(field.key ?? field.value, start) : planned.range;
+        return { ...common, file: getPlanFileName(file), text: file.text, range, value: field && shiftRange(field.value, start) };
+      }
+      const origin = rendered?.sources.get(pointer);
+      const field = origin && !build.rendering.outside?.has(origin.file) ? origin : undefined;
+      const { file: sourceFile, range } = field ? { file: field.file, range: field.key ?? field.value } : planned;
+      const text = build.rendering.files.get(sourceFile) ?? "";
+      return { ...common, file: sourceFile, text, range, value: field?.isDeclaration ? undefined : field?.value };
+    }
+
+    return {
+      ...{ planned, file, build, source, getLive, getManifest, locate },
+      key: { ...planned.object, namespace },
+      isAbsent: status.state === "absent",
+      getStep: () =>
+        (step ??= {
+          object: planned.object,
+          role: planned.removal ? "removal" : isHook ? "hook" : "member",
+          facts: { annotations: valueAt(getManifest(), "metadata", "annotations") },
+          getLiveObject: getLive,
+        }),
+      predictResult() {
+        const snapshot = located && analysis.getSnapshot(located);
+        return snapshot && predictBeforeAfterStates(snapshot, () => undefined).after?.object;
+      },
+      isKnown: (pointer) =>
+        !rendered?.unknownInputs?.some(
+          ({ fields, incomplete, decidesExistence }) =>
+            decidesExistence || incomplete.includes(pointer) || fields.some((field) => `${pointer}/`.startsWith(`${field}/`)),
+        ),
+    };
+  });
+}
+
+/** Creates a finding at a field; undefined if the user has suppressed it. */
+export function createFindingAt(
+  { file, range, path, ...config }: FieldSite,
+  rule: UnitRule,
+  object: ObjectKey,
+  statement: FindingStatement & { readonly severity?: Severity },
+): PlannedFinding | undefined {
+  const finding = createFindingUnlessSuppressed(config, rule, { ...statement, path, range });
+  return finding && { ...finding, file, object, related: [] };
+}
+
+/** Creates a finding at the start of an object, for a check that does not have its text. */
+export function createObjectFinding(
+  { object, file, range: { start } }: PlannedObject,
+  rule: UnitRule,
+  statement: FindingStatement & { readonly severity?: Severity },
+  settings: RuleSettings,
+): PlannedFinding | undefined {
+  const site = { ...settings, file, range: { start, end: start }, path: fieldPath("kind"), text: "", value: undefined };
+  return createFindingAt(site, rule, object, statement);
+}
+
+/** Adds a finding. One that predicts a failure makes the object fail, even if the user has downgraded it. */
+export function withFinding(object: PlannedObject, finding: PlannedFinding | undefined): PlannedObject {
+  if (finding === undefined) return object;
+  const reported = { ...object, findings: [...object.findings, finding] };
+  return finding.verdict === "fails" ? markRefused(reported) : reported;
+}
+
+export function markRefused({ notChecked: _, ...object }: PlannedObject): PlannedObject {
+  return {
+    ...object,
+    action: "fail",
+    verdict: "refused",
+    notJudged: [],
+    ...(object.hook && { hook: { isCounted: true } }),
+    ...(object.findings.every(({ severity }) => severity !== "error") && { isFailureWaived: true }),
+  };
+}

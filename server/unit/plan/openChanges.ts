@@ -1,0 +1,45 @@
+/** The parts of a change that no action of a plan stands for. While there is one, no report or view says that nothing changes. */
+import { formatCount, formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { ChangedFile } from "../types/changedFiles.ts";
+import type { Plan, UnappliedChange } from "../types/plan.ts";
+
+/** Selects the files that a report lists by name. */
+export function selectListedFiles(files: readonly ChangedFile[] = []): readonly ChangedFile[] {
+  return files.filter(({ status }) => status === "notChecked" || status === "unread");
+}
+
+/** Selects the listed files for which no plan has a gap. */
+export function selectUncountedFiles(files: readonly ChangedFile[] = []): readonly ChangedFile[] {
+  return selectListedFiles(files).filter(({ isCountedInPlan }) => !isCountedInPlan);
+}
+
+/** Such as "1 removed from the files, 2 changed files not checked". Empty if the plans' counts cover the whole change. */
+export function describeOpenChanges(plans: readonly Plan[], files: readonly ChangedFile[] = []): string {
+  const unapplied = plans.flatMap((plan) => plan.unapplied ?? []);
+  const removedCount = unapplied.filter(({ change }) => change === "removed").length;
+  const [editCount, fileCount] = [unapplied.length - removedCount, selectUncountedFiles(files).length];
+  return [
+    removedCount > 0 ? `${removedCount} removed from the files` : [],
+    editCount > 0 ? `${formatCount(editCount, "edit")} not applied` : [],
+    fileCount > 0 ? `${formatCount(fileCount, "changed file")} not checked` : [],
+  ]
+    .flat()
+    .join(", ");
+}
+
+/** Such as "deleted; loses ConfigMap shop/settings". `getFileName` names a file for the reader. */
+export function describeFileChange(changedFile: ChangedFile, getFileName: (file: string) => string): string {
+  const { change, renamedTo, gains = [], loses = [], edits = [] } = changedFile;
+  if (renamedTo !== undefined) return `renamed to ${getFileName(renamedTo)}`;
+  const objectLists = Object.entries({ loses, gains, edits }).flatMap(([verb, keys]) =>
+    keys.length === 0 ? [] : `${verb} ${formatList(keys.map(formatObjectKey), maxNamedObjects)}`,
+  );
+  return [change, ...objectLists].join("; ");
+}
+
+const maxNamedObjects = 5;
+
+export function describeUnappliedChange({ object, change, note }: UnappliedChange): string {
+  const outcome = change === "removed" ? "is no longer in the files, and stays in the cluster" : "is edited, and the edit is not applied";
+  return note ?? `${formatObjectKey(object)} ${outcome}`;
+}

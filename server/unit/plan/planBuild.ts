@@ -1,0 +1,220 @@
+/** Plans a rendered unit: the rendering is analyzed like a file, and its source map leads back to the user's files. */
+
+import { formatCount, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { toSourceLocation } from "../analysis/chartLines.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { UnitDecision } from "../../repository/deployers/deployer.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { toolPathEnvVariables } from "../../io/files/programs/findTool.ts";
+import type { Gap, Plan, PlannedObject, PlanOptions, RuleSettings, UnitFinding } from "../types/plan.ts";
+import type { Release } from "../../repository/render/helm/release.ts";
+import { findFieldSource, gapCauseByRefusalCode, type Rendering, type RenderProblem } from "../../repository/render/model.ts";
+import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
+import { releaseBlocked } from "../../checks/rules/deployment/helmRelease.ts";
+import { removesField } from "../../checks/rules/removals/removesField.ts";
+import { listBuildFailures, listRenderProblems, locateRenderProblem } from "../builds/buildFailures.ts";
+import type { UnitBuild } from "../builds/builds.ts";
+import { withClusterProblems } from "../builds/clusterProblems.ts";
+import { listPreflightGaps } from "../builds/preflight.ts";
+import { predictReleaseHooks } from "../builds/releaseHooks.ts";
+import { locateObjectSource, mapFindingToSource } from "../builds/sourceLocations.ts";
+import { createUnitFinding, listUnitFindings } from "../builds/unitFindings.ts";
+import { type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
+import { planChartCrds } from "./planChartCrds.ts";
+import { planFile } from "./planFile.ts";
+
+export function planUnitRendering(context: PlanContext, build: UnitBuild, options: PlanOptions): PlanFragment {
+  const { objects, files } = build.rendering;
+  const fragment = planFile(context, build.file, options, {
+    texts: files,
+    locateObject: (document) => locateObjectSource(build, document),
+    locateField(document, { kind }, path) {
+      const object = objects[document];
+      const source = object && findFieldSource(object, path, kind.type);
+      return source && toSourceLocation(source);
+    },
+    locateFinding: (finding) => mapFindingToSource(context.analysis, build, finding),
+    listFixes({ file, range, code }) {
+      const text = files.get(file);
+      return text === undefined ? [] : selectFixesForFinding(context.fixesAt(context.fileAt(file, text), range, build), code, file);
+    },
+  });
+  const plannedObjects = withHookActions(context, build, fragment.objects ?? []);
+  const members = plannedObjects.filter(({ hook }) => hook === undefined);
+  const storedValuesReport = reportStoredHelmValues(
+    build,
+    members,
+    (context.sources.pruning.getRemovals(build.file)?.objects.length ?? 0) > 0,
+  );
+  const isFirstInstall = members.every(({ live }) => live === undefined || live.state === "absent");
+  const { rendering } = withClusterProblems(build, context.sources);
+  const leftOut = rendering.leftOut?.filter(({ isUpgradeOnly }) => !(isUpgradeOnly && isFirstInstall)) ?? [];
+  const findings = listUnitFindings(context.sources, build);
+  const renderGaps = listRenderGaps({ ...build, rendering: { ...build.rendering, leftOut } }, findings);
+  return {
+    ...fragment,
+    objects: [...planChartCrds(context, build, members, options), ...plannedObjects],
+    findings,
+    notes: [...(rendering.notes ?? []), ...storedValuesReport.notes, ...noteOtherHelmMajor(build, members), ...(fragment.notes ?? [])],
+    gaps: [
+      ...(fragment.gaps ?? []),
+      ...renderGaps,
+      ...listPreflightGaps(build, context.sources),
+      ...listOmittedObjectGaps(build),
+      ...storedValuesReport.gaps,
+      ...listMissingSecretKeyGaps(members),
+    ],
+  };
+}
+
+/** Marks the release's hooks, each with what the deployer does to an existing object of its name. */
+function withHookActions({ sources }: PlanContext, build: UnitBuild, objects: readonly PlannedObject[]): readonly PlannedObject[] {
+  const hooksByKey = new Map(predictReleaseHooks(build, sources).map((hook) => [getObjectId(hook.key), hook]));
+  if (hooksByKey.size === 0) return objects;
+  return objects.map((object) => {
+    const hook = object.unnamed === undefined ? undefined : hooksByKey.get(getObjectId(object.object));
+    if (hook === undefined) return object;
+    if (object.action !== "create") return { ...object, hook: { isCounted: true } };
+    // A hook that fails is already counted through its finding, which fails the whole unit.
+    return { ...object, action: hook.action, hook: { isCounted: hook.finding !== undefined && hook.action !== "fail" } };
+  });
+}
+
+/** Explains differences that may come only from the version of Helm. A release that was last applied client-side is taken for Helm 3's. */
+function noteOtherHelmMajor({ rendering: { helmMajor }, release }: UnitBuild, objects: readonly PlannedObject[]): readonly string[] {
+  const changedObject = objects.find(({ action, readableRelease }) => action === "update" && readableRelease !== undefined);
+  const { applier } = changedObject ?? {};
+  if (helmMajor === undefined || !applier?.decided || release?.upgradeFlags?.serverSide !== undefined) return [];
+  const releaseMajor = applier.with === "helm3" ? 3 : 4;
+  if (releaseMajor === helmMajor) return [];
+  return [
+    `Helm ${helmMajor} rendered the chart, but release ${release?.name} looks like Helm ${releaseMajor}'s, and the two can render differently. If Helm ${releaseMajor} upgrades it, name that program in ${toolPathEnvVariables.helm}`,
+  ];
+}
+
+export function listOmittedObjectGaps({ unit, omittedObjectCount = 0 }: RenderedUnit): Plan["gaps"] {
+  if (omittedObjectCount === 0) return [];
+  return [
+    {
+      cause: "other-files",
+      reason: `${unit.name} also applies ${formatCount(omittedObjectCount, "object")} from other files`,
+      isOutsideOpenFile: true,
+      nextStep: "Open them, or run Check Workspace",
+      ...unit.declaredAt,
+    },
+  ];
+}
+
+/**
+ * Reports when the prediction depends on a release's stored values: `helm upgrade` without values reuses them, and only the release Secret
+ * holds them. Reports nothing if the chart's defaults already render the live objects and only Helm wrote to those.
+ */
+function reportStoredHelmValues(
+  { unit, release, rendering }: UnitBuild,
+  objects: readonly PlannedObject[],
+  hasDeletions: boolean,
+): Required<Pick<Plan, "notes" | "gaps">> {
+  const emptyReport = { notes: [], gaps: [] };
+  if (unit.tool !== "helm" || release === undefined || rendering.storedValues === undefined) return emptyReport;
+  if (rendering.storedValues === "read") return { notes: [`checked with the stored values of release ${release.name}`], gaps: [] };
+  if (!hasDeletions && !objects.some(({ readableRelease }) => readableRelease !== undefined)) return emptyReport;
+  if (rendering.storedValues === "discarded") {
+    const removesFields = objects.some(({ findings }) => findings.some(({ code }) => code === removesField.code));
+    const note = `--set discards the stored values of release ${release.name}. Pass --read-release to see which, or --reset-then-reuse-values to keep them`;
+    return hasDeletions || removesFields ? { notes: [note], gaps: [] } : emptyReport;
+  }
+  const nextStep = `Use --read-release, or give the output of "helm get values ${release.name} -n ${release.namespace} -o yaml" as values`;
+  // The chart's defaults match what another field manager set, so only the stored values can tell whether Helm will conflict with it.
+  const takenOverObject = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
+  if (takenOverObject !== undefined) {
+    const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(takenOverObject.object)}`;
+    return { notes: [], gaps: [{ cause: "unknown-input", reason, nextStep, ...unit.declaredAt }] };
+  }
+  const isUnaffected = ({ action, otherWrites }: PlannedObject): boolean =>
+    (action === "unchanged" || action === "notChecked") && otherWrites === undefined;
+  if (!hasDeletions && objects.every(isUnaffected)) return emptyReport;
+  const reason = "checked with the chart's defaults, but an upgrade without values reuses the stored ones";
+  // A difference from the cluster may come from a stored value, and the upgrade would then not make that change. A deletion has a warning.
+  const isDifferent = objects.some(({ action }) => action === "create" || action === "update");
+  if (!isDifferent || !mayReadValues(release, rendering)) return { notes: [`${reason}. ${nextStep}`], gaps: [] };
+  const shortReason = "Helm's last release and its values were not read";
+  return { notes: [], gaps: [{ cause: "unknown-input", reason, shortReason, nextStep, ...unit.declaredAt }] };
+}
+
+/** The templates of a fetched or packed chart, and those of dependencies, are not among the rendering's files. */
+function mayReadValues({ remote, chart }: Release, { files }: Rendering): boolean {
+  return remote !== undefined || chart.endsWith(".tgz") || [...files.values()].some((text) => /\bValues\b|^dependencies:/m.test(text));
+}
+
+/**
+ * Lists a gap for each key that a live Secret lacks. Many charts generate passwords on the first install only, and fail an upgrade that
+ * would need a new one.
+ */
+function listMissingSecretKeyGaps(objects: readonly PlannedObject[]): Plan["gaps"] {
+  if (!objects.some(({ readableRelease }) => readableRelease !== undefined)) return [];
+  return objects.flatMap(({ missingKey, object, file, range }) => {
+    if (missingKey === undefined) return [];
+    const reason = `the upgrade may fail: the chart looks for ${missingKey} in ${formatObjectKey(object)}, and it is not there`;
+    return { cause: "unknown-input", reason, nextStep: "Try helm upgrade --dry-run=server", file, range };
+  });
+}
+
+/** Plans a unit that has no build. `isNamed` and `decision` are as for `listBuildFailures`. */
+export function planRenderProblems(
+  renderedUnit: RenderedUnit,
+  config: RuleSettings,
+  isNamed = true,
+  decision?: UnitDecision,
+): Pick<Plan, "findings" | "gaps"> {
+  const { files } = renderedUnit.rendering;
+  const findings = listBuildFailures(renderedUnit, isNamed, decision).flatMap(
+    (draft) => createUnitFinding(draft, config, files.get(draft.file)) ?? [],
+  );
+  return { findings, gaps: listRenderGaps(renderedUnit, findings) };
+}
+
+/** Lists a gap for whatever is missing from a unit's rendering: the whole unit, or the inputs that could not be rendered. A problem that `findings` report as an error needs none. */
+function listRenderGaps(renderedUnit: RenderedUnit, findings: readonly UnitFinding[]): Plan["gaps"] {
+  const { unit, rendering } = renderedUnit;
+  if (unit.source.kind === "unavailable") return [createUnrenderedGap(unit)];
+  const hasBuildError = findings.some(
+    ({ code, severity }) => [buildFails.code, releaseBlocked.code].includes(code) && severity === "error",
+  );
+  const problems = listRenderProblems(renderedUnit).filter(({ failure }) => failure === undefined || !hasBuildError);
+  const problemGaps = problems.map((refusal) => ({
+    cause: gapCauseByRefusalCode[refusal.code],
+    reason: refusal.message,
+    ...(refusal.shortMessage !== undefined && { shortReason: refusal.shortMessage }),
+    nextStep: refusal.nextStep ?? nextStepByRefusalCode[refusal.code],
+    ...locateRenderProblem(unit, refusal),
+  }));
+  return [...problemGaps, ...(rendering.staleSources ?? []).map((source): Gap => ({ cause: "stale", ...source, ...unit.declaredAt }))];
+}
+
+/** Creates the gap for a unit that is declared but was not rendered. */
+export function createUnrenderedGap({ source, declaredAt, name }: ApplyUnit): Gap {
+  if (source.kind !== "unavailable")
+    return {
+      cause: "other-files",
+      reason: `only ${name} itself was checked, not what it deploys`,
+      nextStep: "Run Check Workspace",
+      ...declaredAt,
+    };
+  return { cause: source.cause, reason: source.reason, nextStep: source.nextStep ?? renderYourselfAdvice, ...declaredAt };
+}
+
+const renderYourselfAdvice = "Render it yourself and pipe the result into: kubectl ownership check -f -";
+const correctInputAdvice = "Correct this and check again";
+
+const nextStepByRefusalCode: Readonly<Record<RenderProblem["code"], string>> = {
+  remote: renderYourselfAdvice,
+  plugin: renderYourselfAdvice,
+  helm: renderYourselfAdvice,
+  outside: renderYourselfAdvice,
+  tooLarge: renderYourselfAdvice,
+  kubectl: "Make the program available and check again",
+  encrypted: "Unlock it, or put encrypted files out of scope",
+  broken: correctInputAdvice,
+  failed: correctInputAdvice,
+};

@@ -1,0 +1,90 @@
+/** Plans the CRDs in a chart's `crds/` folders. A CRD that the apply leaves unchanged in the cluster is not listed. */
+
+import { isSatisfiedByLive } from "../../../shared/fieldpath/compare.ts";
+import { isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { LiveObject } from "../../../shared/ownership/snapshot.ts";
+import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
+import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
+import type { PlannedObject, PlanOptions } from "../types/plan.ts";
+import type { UnitBuild } from "../builds/builds.ts";
+import { type ChartCrd, listChartCrds } from "../builds/chartCrds.ts";
+import type { PlanContext } from "./fragment.ts";
+
+export function planChartCrds(
+  { sources }: PlanContext,
+  build: UnitBuild,
+  objects: readonly PlannedObject[],
+  options: PlanOptions,
+): readonly PlannedObject[] {
+  const { file, unit, rendering } = build;
+  const isServerSide = objects.some(({ applier }) => applier?.decided && applier.with === "server-side");
+  // Helm 3 skips a CRD that exists. Server-side, Helm 4 applies it on an install, and Flux forces it on an upgrade too.
+  const appliesExistingCrds = unit.deployer === undefined && isServerSide;
+  const overwritesCrds = unit.tool === "flux" && (isServerSide || build.release?.upgradesCrds === "replace");
+
+  function planCrdWrite({ key, value }: ChartCrd, live?: LiveObject): PlannedObject {
+    const { type } = sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind);
+    const object = isMap(live?.object) ? new Map(live.object).set("spec", mergeCrdSpec(live.object, value)) : value;
+    const stateAfter = { object, managedFields: live?.managedFields ?? [] };
+    const states = { before: live, after: stateAfter, type, names: file.names, isUnknown: () => false, locate: () => undefined };
+    return {
+      object: key,
+      action: live === undefined ? "create" : "update",
+      findings: [],
+      ...unit.declaredAt,
+      ...(options.states && { states }),
+    };
+  }
+
+  return listChartCrds(sources, build).flatMap((crd): PlannedObject | readonly never[] => {
+    const planAsNotChecked = (notChecked: NotCheckedReason): PlannedObject => ({
+      ...{ object: crd.key, action: "notChecked", findings: [], notChecked },
+      ...unit.declaredAt,
+    });
+    const liveAnswer = sources.live.answer(file.target, crd.key);
+    if (liveAnswer.state === "absent") {
+      if (rendering.objects.length > 0) return planCrdWrite(crd);
+      return planAsNotChecked({
+        cause: "unknown-input",
+        reason: "only a first install creates it, and no object shows whether this is one",
+        nextStep: applyCrdsAdvice,
+      });
+    }
+    if ("message" in liveAnswer)
+      return planAsNotChecked({
+        cause: getGapCauseOfRead(liveAnswer),
+        reason: liveAnswer.message,
+        nextStep: "Check that kubectl can get this object",
+      });
+    if (!("live" in liveAnswer)) return [];
+    const crdWithoutStatus = isMap(crd.value) ? new Map([...crd.value].filter(([key]) => key !== "status")) : crd.value;
+    if (overwritesCrds && hasOtherSpec(crd.value, liveAnswer.live.object)) return planCrdWrite(crd, liveAnswer.live);
+    if (appliesExistingCrds && !isSatisfiedByLive(crdWithoutStatus, liveAnswer.live.object)) {
+      const reason = "Helm 4 applies it over the cluster's different one, which may conflict";
+      return planAsNotChecked({ cause: "unsupported", reason, nextStep: "Try it with kubectl apply --server-side --dry-run=server" });
+    }
+    const [dependentObject] = crd.dependents;
+    if (dependentObject === undefined) return [];
+    return planAsNotChecked({
+      cause: "no-schema",
+      reason: `it exists, but does not serve ${dependentObject.apiVersion} for ${formatObjectKey(dependentObject)}`,
+      nextStep: applyCrdsAdvice,
+    });
+  });
+}
+
+/** `versions` is an atomic list, so what the file lacks there is removed. */
+function hasOtherSpec(crd: Value, live: Value): boolean {
+  const [spec = null, liveSpec] = [crd, live].map((object) => valueAt(object, "spec"));
+  return !isSatisfiedByLive(spec, liveSpec) || !isSatisfiedByLive(valueAt(liveSpec, "versions") ?? null, valueAt(spec, "versions"));
+}
+
+/** The chart's spec over the live one, which keeps the server's defaults. */
+function mergeCrdSpec(live: Value, crd: Value): Value {
+  const [liveSpec, spec] = [live, crd].map((object) => valueAt(object, "spec"));
+  if (!isMap(liveSpec) || !isMap(spec)) return spec ?? null;
+  return new Map([...liveSpec, ...[...spec].filter(([key, field]) => key === "versions" || !isSatisfiedByLive(field, liveSpec.get(key)))]);
+}
+
+const applyCrdsAdvice = "Apply the chart's crds/ first";

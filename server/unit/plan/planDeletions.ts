@@ -1,0 +1,81 @@
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { decodeLiveObject } from "../../../shared/ownership/snapshot.ts";
+import type { Removals } from "../analysis/pruning.ts";
+import { createRemovalFinding } from "../analysis/removalFindings.ts";
+import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import type { PlannedObject, PlanOptions } from "../types/plan.ts";
+import { compareByDataLoss, deletionLosesData } from "../../checks/rules/removals/removesObject.ts";
+import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
+
+/**
+ * Plans the objects that the apply prunes. `appliedFile` is the analyzed manifest or rendering, and `texts` holds the unit's source files
+ * by path.
+ */
+export function planDeletions(
+  context: PlanContext,
+  appliedFile: OpenFile,
+  texts: ReadonlyMap<string, string>,
+  options: PlanOptions,
+): PlanFragment {
+  const removals = context.sources.pruning.getRemovals(appliedFile);
+  if (removals === undefined) return {};
+  const objects = planRemovedObjects(context, appliedFile, removals, texts, options);
+  const outcomes = removals.gaps.length === 0 ? [] : context.analysis.getFileAnalysis(appliedFile).flatMap((document) => document.outcomes);
+  // If no object could be checked, the plan already says so. A refusal does not count: it concerns one kind, which may be out of scope.
+  const isNothingChecked =
+    outcomes.length > 0 && outcomes.every((outcome) => outcome?.notChecked !== undefined && outcome.notChecked.cause !== "not-permitted");
+  if (isNothingChecked) return { objects };
+  const location = appliedFile.unit?.declaredAt ?? { file: getPlanFileName(appliedFile), range: { start: 0, end: 0 } };
+  return { objects, gaps: removals.gaps.map((gap) => toDeletionGap(gap, location)) };
+}
+
+export function toDeletionGap(gap: NotCheckedReason, location: SourceLocation): NotCheckedReason & SourceLocation {
+  return { ...gap, reason: `deletions were not checked: ${gap.reason}`, ...location };
+}
+
+/** Creates the plan entries for removed objects. Objects whose deletion loses data come first. */
+export function planRemovedObjects(
+  { sources: { kinds }, fileAt }: PlanContext,
+  appliedFile: OpenFile,
+  removals: Removals,
+  texts: ReadonlyMap<string, string>,
+  options: PlanOptions,
+): readonly PlannedObject[] {
+  const expectedRemovals = new Set(removals.expected);
+  // The status names lost data, so an outline needs those findings too.
+  const reported = new Set(removals.objects.filter((removal) => options.objectFindings !== false || deletionLosesData(removal)));
+  const filesByPath = new Map(
+    [...new Set([...reported].map(({ file }) => file))].map((file) => [file, fileAt(file, texts.get(file) ?? "")]),
+  );
+  return [...removals.objects.toSorted(compareByDataLoss), ...removals.expected].map((removal): PlannedObject => {
+    const { key, live, notPrunedReason, file, successor, causeValue } = removal;
+    const finding =
+      reported.has(removal) && successor === undefined && !expectedRemovals.has(removal)
+        ? createRemovalFinding(filesByPath.get(file) ?? appliedFile, removal)
+        : undefined;
+    const findings = finding === undefined ? [] : [{ ...finding, file, related: [], causeValue }];
+    const isKept = notPrunedReason !== undefined;
+    const stateBefore = options.states ? decodeLiveObject(live) : undefined;
+    const { type } = kinds.getKindInfo(appliedFile.target, key.apiVersion, key.kind);
+    const commonStateFields = { type, names: appliedFile.names, isUnknown: () => false, locate: () => undefined };
+    return {
+      object: key,
+      action: isKept ? "unchanged" : "delete",
+      ...(!isKept && removal.race !== undefined && { fate: { when: "maybe", cause: "race" } }),
+      removal: {
+        owner: removal.owner,
+        sparedBy: removal.sparedBy,
+        successor,
+        cascades: removal.cascades === true,
+        ...(key.kind === "CustomResourceDefinition" && {
+          definedKind: `${stringAt(live, "spec", "group")}/${stringAt(live, "spec", "names", "kind")}`,
+        }),
+      },
+      file,
+      range: findings[0]?.range ?? removal.range ?? { start: 0, end: 0 },
+      findings,
+      ...(stateBefore && { states: { ...commonStateFields, before: stateBefore, after: isKept ? stateBefore : undefined } }),
+    };
+  });
+}

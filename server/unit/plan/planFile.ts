@@ -1,0 +1,176 @@
+/** Plans the objects of an analyzed file. A source map says where they are written: for a plain manifest, in the file itself. */
+
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { findFieldLocations } from "../../../shared/manifest/locate.ts";
+import { type Range, shiftRange } from "../../../shared/manifest/model.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { formatCount, formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { explainUncompared } from "../analysis/hooks.ts";
+import { locateDocumentFindings } from "../analysis/locations.ts";
+import type { SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
+import type { Gap, ObjectOutcome, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../types/plan.ts";
+import type { LocatedFinding, SkippedDocument } from "../types/session.ts";
+import { getPlanFileName, type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
+import { recallOutline, rememberOutline } from "./outlineCache.ts";
+import { listSkippedDocuments } from "./skipping.ts";
+import { predictBeforeAfterStates } from "./states.ts";
+
+/** Maps positions in the analyzed text to the user's source files. `document` is the index of a YAML document in the analyzed text. */
+export interface SourceMap {
+  readonly texts: ReadonlyMap<string, string>;
+  locateObject(document: number, range: Range): SourceLocation;
+  locateField(document: number, snapshot: Snapshot, path: FieldPath): SourceLocation | undefined;
+  /** Undefined for a finding that is not reported. */
+  locateFinding(finding: LocatedFinding): PlannedFinding | undefined;
+  listFixes(finding: PlannedFinding): readonly PlannedFix[];
+}
+
+export function planFile(
+  context: PlanContext,
+  file: OpenFile,
+  options: PlanOptions,
+  sourceMap: SourceMap = createIdentitySourceMap(context, file),
+): PlanFragment {
+  const { analysis, sources } = context;
+
+  function planObject(
+    object: LocatedObject,
+    document: number,
+    outcome: ObjectOutcome,
+    locatedFindings: readonly LocatedFinding[],
+  ): PlannedObject {
+    const findings = locatedFindings
+      .flatMap((finding) => sourceMap.locateFinding(finding) ?? [])
+      .sort((a, b) => a.file.localeCompare(b.file) || a.range.start - b.range.start);
+    const dryRunReport = outcome.unnamed === undefined ? context.getDryRun(object) : undefined;
+    const plannedObject: PlannedObject = {
+      ...(dryRunReport?.accepted === false ? toRefusedOutcome(outcome) : outcome),
+      ...sourceMap.locateObject(document, shiftRange(object.range, object.yamlDocument.start)),
+      object: object.summary.key,
+      findings,
+      ...(dryRunReport && { verified: dryRunReport }),
+    };
+    if (options.detailsFor?.(plannedObject) === false) return plannedObject;
+    const snapshot = options.states || options.snapshots ? analysis.getSnapshots(file, object.yamlDocument)[object.objectIndex] : undefined;
+    return {
+      ...plannedObject,
+      ...(options.fixes && { findings: findings.map((finding) => ({ ...finding, fixes: sourceMap.listFixes(finding) })) }),
+      ...(snapshot &&
+        options.states && { states: predictBeforeAfterStates(snapshot, (path) => sourceMap.locateField(document, snapshot, path)) }),
+      ...(snapshot && options.snapshots && { snapshot }),
+    };
+  }
+
+  const analyzedDocuments = analysis.getFileAnalysis(file);
+  const objects: PlannedObject[] = [];
+  const isOutline = options.objectFindings === false;
+  const skippedDocuments = file.parts.flatMap((yamlDocument, document) => {
+    const cachedObjects = isOutline ? recallOutline(context, yamlDocument, analyzedDocuments[document]) : undefined;
+    for (const object of cachedObjects ?? []) objects.push(object);
+    if (cachedObjects !== undefined) return [];
+    const [locatedObjects, firstIndex] = [analysis.listObjects(file, yamlDocument), objects.length];
+    const findings = isOutline ? [] : locateDocumentFindings(analyzedDocuments[document], yamlDocument, document);
+    const skipReasons = listSkippedDocuments(sources, file, yamlDocument, undefined);
+    const skipReasonsByOffset = new Map(skipReasons.map((skipReason) => [skipReason.range.start, skipReason]));
+    const attachedReasons = new Set<unknown>();
+    for (const object of locatedObjects) {
+      const outcome = analyzedDocuments[document]?.outcomes[object.objectIndex];
+      if (outcome === undefined) continue;
+      const reason =
+        explainUncompared(sources, file, object.summary) === undefined
+          ? undefined
+          : skipReasonsByOffset.get(object.range.start + yamlDocument.start);
+      attachedReasons.add(reason);
+      const objectFindings = findings.filter(({ item }) => item === object.objectIndex);
+      objects.push(planObject(object, document, reason === undefined ? outcome : toNamelessObjectOutcome(outcome, reason), objectFindings));
+    }
+    if (isOutline && skipReasons.length === 0)
+      rememberOutline(yamlDocument, { analysis: analyzedDocuments[document], locatedObjects, objects: objects.slice(firstIndex) });
+    return skipReasons.flatMap((skipReason) =>
+      attachedReasons.has(skipReason) ? [] : { ...skipReason, ...sourceMap.locateObject(document, skipReason.range) },
+    );
+  });
+  return {
+    objects,
+    gaps: [
+      ...skippedDocuments.flatMap(({ cause, kinds, reason, nextStep = pipeManifestAdvice, file, range }) =>
+        cause === undefined ? [] : { cause, ...(kinds && { kinds }), reason, nextStep, file, range },
+      ),
+      ...objects.filter(({ caveats }) => caveats?.length).flatMap(listCaveatGaps),
+    ],
+    notes: [
+      ...(objects.some(({ release, live }) => release?.isKnown === false && live?.state === "live") ? [estimatedRemovalsNote] : []),
+      ...noteMissingSchemas(objects),
+    ],
+    leftOut: skippedDocuments.filter(({ cause }) => cause === undefined),
+    warnings: file.configWarnings,
+    texts: sourceMap.texts,
+  };
+}
+
+/** A cluster would have supplied the schemas, and the base of a change does not. */
+function noteMissingSchemas(objects: readonly PlannedObject[]): readonly string[] {
+  const kinds = objects.flatMap(({ object, action, schemaSource, live }) => {
+    const isSimulated = live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated;
+    return isSimulated && schemaSource === "deduced" && action === "create" ? object.kind : [];
+  });
+  const subject = `${formatCount(kinds.length, "new object")} had no schema (${formatList([...new Set(kinds)])})`;
+  return kinds.length === 0 ? [] : [`${subject}, so only metadata was checked. Pass the CRDs with --crds`];
+}
+
+function listCaveatGaps({ caveats = [], object, file, range }: PlannedObject): readonly Gap[] {
+  return caveats.map((caveat) => ({
+    ...caveat,
+    reason: `${formatObjectKey(object)}: ${caveat.reason}`,
+    kinds: caveat.kinds ?? [object.kind],
+    file,
+    range,
+  }));
+}
+
+/** Helm 3 removes fields based on its last release, which the live object doesn't reveal. */
+export const estimatedRemovalsNote =
+  "removed fields are estimated, since Helm's last release was not read. Read it with --read-release, or from the status bar";
+
+/** Marks an outcome as failed because the server rejected the dry run, which overrides the prediction. */
+function toRefusedOutcome({ notChecked: _, ...outcome }: ObjectOutcome): ObjectOutcome {
+  return { ...outcome, action: "fail" };
+}
+
+const pipeManifestAdvice = "Pipe the final manifest into: kubectl ownership check -f -";
+
+/**
+ * Adjusts the outcome of an object that cannot be looked up by name. A hook or an object with a generated name is created on every apply. A
+ * name with a placeholder could be any object, so it is not checked.
+ */
+function toNamelessObjectOutcome({ notChecked: _, ...outcome }: ObjectOutcome, { reason, cause }: SkippedDocument): ObjectOutcome {
+  const unnamedOutcome = { ...outcome, unnamed: reason, notJudged: [] };
+  if (outcome.action === "fail") return unnamedOutcome;
+  return cause
+    ? { ...unnamedOutcome, notChecked: { cause, reason, nextStep: pipeManifestAdvice } }
+    : { ...unnamedOutcome, action: "create" };
+}
+
+function createIdentitySourceMap(context: PlanContext, openFile: OpenFile): SourceMap {
+  const file = getPlanFileName(openFile);
+  const documentOffsets = openFile.parts.map(({ start }) => start);
+  return {
+    texts: new Map([[file, openFile.text]]),
+    locateObject: (_, range) => ({ file, range }),
+    locateField(document, { object, kind }, path) {
+      const fieldLocation = findFieldLocations(object, path, kind.type).at(-1);
+      return fieldLocation && { file, range: shiftRange(fieldLocation.key ?? fieldLocation.value, documentOffsets[document] ?? 0) };
+    },
+    locateFinding: (finding) => ({
+      ...finding,
+      file,
+      related: finding.related.map(({ message, range, uri }) => ({
+        message,
+        range,
+        file: uri === undefined ? file : (context.sources.openFiles.get(uri)?.path ?? uri),
+      })),
+    }),
+    listFixes: ({ range, code }) => selectFixesForFinding(context.fixesAt(openFile, range), code, file),
+  };
+}

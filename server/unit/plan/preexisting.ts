@@ -1,0 +1,44 @@
+/** The warnings and notes that the base of a change has too. Errors and data loss always count, and so does what the apply changes. */
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { Plan, PlanFinding } from "../types/plan.ts";
+import { deployerOption } from "../../checks/rules/deployment/deployerOption.ts";
+import { unusedFile } from "../../checks/rules/deployment/unusedFile.ts";
+import { listFindings } from "./summary.ts";
+
+/** The notes on an unused file and on an ignored option are never old, since they tell why the apply does not do what the files suggest. */
+export function mayBePreexisting({ code, severity, dataLoss, verdict }: PlanFinding): boolean {
+  if (code === deployerOption.code && verdict === "note" && severity === "information") return false;
+  return (severity === "warning" || severity === "information") && dataLoss !== true && verdict !== "fails" && code !== unusedFile.code;
+}
+
+/** `basePlan` applies the base to itself. */
+export function markPreexisting(plan: Plan, basePlan: Plan): Plan {
+  const getKey = ({ code, object, path, detail }: PlanFinding): string =>
+    JSON.stringify([code, object?.kind, object?.namespace, object?.name, printPath(path), detail]);
+  const formerKeys = new Set(listFindings([basePlan]).map(getKey));
+  function mark<F extends PlanFinding>(finding: F, isApplied: boolean): F {
+    const happensNow = isApplied && /change|data/i.test(finding.verdict);
+    return mayBePreexisting(finding) && !happensNow && formerKeys.has(getKey(finding)) ? { ...finding, isPreexisting: true } : finding;
+  }
+  return {
+    ...plan,
+    findings: plan.findings.map((finding) => mark(finding, true)),
+    objects: plan.objects.map((object) => ({
+      ...object,
+      findings: object.findings.map((one) => mark(one, object.action !== "unchanged")),
+    })),
+  };
+}
+
+/** Divides a plan into that of the change and, if there are any, one with only the findings that the base had. */
+export function splitPreexisting(plan: Plan): readonly [change: Plan, preexisting?: Plan] {
+  if (!listFindings([plan]).some(({ isPreexisting }) => isPreexisting)) return [plan];
+  function select(isOld: boolean): Plan {
+    const isSelected = ({ isPreexisting }: PlanFinding): boolean => (isPreexisting === true) === isOld;
+    const objects = plan.objects.map((object) => ({ ...object, findings: object.findings.filter(isSelected) }));
+    return { ...plan, findings: plan.findings.filter(isSelected), objects };
+  }
+  const old = select(true);
+  const objects = old.objects.flatMap(({ notChecked: _, ...object }) => (object.findings.length > 0 ? object : []));
+  return [select(false), { ...old, objects, gaps: [], leftOut: [], notes: [] }];
+}

@@ -1,0 +1,83 @@
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import type { Range } from "../../../shared/manifest/model.ts";
+import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { maskSecret, mentionsSecretKind } from "../../../shared/ownership/secrets.ts";
+import { resolveAlias, type YamlNode } from "../../../shared/yaml/node.ts";
+
+export function redactSecrets(text: string): string {
+  const documents = splitDocuments(text).map((document) => document.text);
+  return documents.map((document) => (/secret|\\/i.test(document) ? redactDocument(document) : document)).join("");
+}
+
+function redactDocument(text: string): string {
+  const { kind, objects } = parseDocument(text);
+  if (kind !== "objects") return mayBeSecret(text) ? replaceWithDots(text, { shownRanges: [], hiddenRanges: [] }) : text;
+  const ranges: RedactionRanges = { shownRanges: [], hiddenRanges: [] };
+  let holdsSecret = false;
+  for (const { source, value } of objects) {
+    const maskedValue = maskSecret(value, String, mentionsSecretKind(source.root));
+    if (maskedValue === value) ranges.shownRanges.push({ start: findItemStart(text, source.root.start), end: source.root.end });
+    else {
+      holdsSecret = true;
+      collectRedactionRanges(source.root, value, maskedValue, ranges);
+    }
+  }
+  return holdsSecret ? replaceWithDots(text, ranges) : text;
+}
+
+/** Moves an offset back over the indentation and the list dash before it. */
+function findItemStart(text: string, start: number): number {
+  let itemStart = start;
+  while (text[itemStart - 1] === " " || text[itemStart - 1] === "-") itemStart--;
+  return itemStart;
+}
+
+/**
+ * Guesses whether text that cannot be parsed as an object may hold a Secret. An escape sequence in a quoted `kind` counts, since it could
+ * stand for any letter.
+ */
+function mayBeSecret(text: string): boolean {
+  return /\bSecret\b|[sS]tring[dD]ata|secretGenerator/.test(text) || /\bkind\b.{0,100}(?:secret|\\)/i.test(text);
+}
+
+interface RedactionRanges {
+  readonly shownRanges: Range[];
+  /** The anchored values that aliases in masked values refer to. They stay hidden even inside `shownRanges`. */
+  readonly hiddenRanges: Range[];
+}
+
+/** Marks keys and unmasked values as shown, and the targets of masked aliases as hidden. */
+function collectRedactionRanges(node: YamlNode, value: Value, maskedValue: Value, ranges: RedactionRanges): void {
+  if (node.kind === "map" && isMap(value) && isMap(maskedValue)) {
+    // For a duplicate key, only the last value was compared.
+    const lastEntryByKey = new Map(node.entries.map((entry) => [entry.name, entry]));
+    for (const entry of node.entries) {
+      const { key, name = "", value: child } = entry;
+      const [originalChild, maskedChild] = [value.get(name), maskedValue.get(name)];
+      // Include the key's colon.
+      if (key !== undefined && maskedChild !== undefined) ranges.shownRanges.push({ start: key.start, end: key.end + 1 });
+      if (originalChild !== undefined && maskedChild !== undefined && lastEntryByKey.get(name) === entry)
+        collectRedactionRanges(child, originalChild, maskedChild, ranges);
+      else hideAliasTargets(child, ranges);
+    }
+  } else if (node.kind === "list" && isList(value) && isList(maskedValue) && value.length === maskedValue.length) {
+    for (const [index, { value: item }] of node.entries.entries())
+      collectRedactionRanges(item, value[index] ?? null, maskedValue[index] ?? null, ranges);
+  } else if (equalValues(value, maskedValue)) ranges.shownRanges.push(node);
+  else hideAliasTargets(node, ranges);
+}
+
+function hideAliasTargets(node: YamlNode, ranges: RedactionRanges): void {
+  if (node.kind === "alias") ranges.hiddenRanges.push(resolveAlias(node));
+  else if (node.kind !== "scalar") for (const { value } of node.entries) hideAliasTargets(value, ranges);
+}
+
+function replaceWithDots(text: string, { shownRanges, hiddenRanges }: RedactionRanges): string {
+  const isShown = new Uint8Array(text.length).fill(0);
+  if (text.startsWith("---")) isShown.fill(1, 0, 3);
+  for (const { start, end } of shownRanges) isShown.fill(1, start, end);
+  for (const { start, end } of hiddenRanges) isShown.fill(0, start, end);
+  return text.replace(/\S/g, (character, offset: number) => (isShown[offset] === 1 ? character : "•"));
+}

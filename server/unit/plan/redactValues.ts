@@ -1,0 +1,79 @@
+/**
+ * Redacts chart values for code frames. Any value may end up in a Secret, so only those that findings refer to are shown, both in values
+ * files and inside other documents. Invariant: every character keeps its offset.
+ */
+import path from "node:path";
+import { splitDocuments } from "../../../shared/manifest/documents.ts";
+import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { kustomizationNames } from "../../io/files/index/kustomization.ts";
+import type { PlannedFinding } from "../types/plan.ts";
+import { redactSecrets } from "./redactSource.ts";
+
+type FindingRange = Pick<PlannedFinding, "range" | "object" | "code" | "causeValue">;
+
+/** The text of a file as code frames may show it, given the findings in it. */
+export function redactForCodeFrames(file: string, text: string, findings: readonly FindingRange[]): string {
+  let end = 0;
+  const documents = splitDocuments(text).map(({ text: document }) => {
+    const start = end;
+    end += document.length;
+    const documentFindings = findings.filter(({ range }) => start <= range.start && range.start < end);
+    // Like a values file, a kustomization is not a Kubernetes object, but it holds chart values only under `valuesInline`.
+    const { kind, objects } = parseDocument(document);
+    // A document that does not parse may be anything, and values may hold templates.
+    const mayBeValues = kind === "other" || kind === "broken" || (kind === "template" && !/[\\/]templates[\\/]/.test(file));
+    const isValuesFile = mayBeValues && !kustomizationNames.includes(path.basename(file));
+    const configuresOtherObjects = documentFindings.some(
+      ({ object }) => objects.length > 0 && objects.every(({ kind }) => kind !== object.kind),
+    );
+    const shownFindings = documentFindings.filter(({ causeValue }) => causeValue !== "set");
+    if (isValuesFile) return redactExceptFindings(document, start, shownFindings.filter(isCausedByValueAtRange));
+    return configuresOtherObjects || inlineValuesPattern.test(document)
+      ? redactExceptFindings(redactSecrets(document), start, shownFindings)
+      : redactSecrets(document);
+  });
+  // Hide the userinfo part of URLs, which may be a token.
+  return documents.join("").replace(/(?<=:\/\/)[^\s/]+(?=@)/g, (user) => "•".repeat(user.length));
+}
+
+/**
+ * Whether a finding is caused by the value at its range. Other findings are placed at the top of the values file and must not reveal the
+ * value there.
+ */
+function isCausedByValueAtRange({ range, code, causeValue }: FindingRange): boolean {
+  return range.start !== range.end && (code !== "removes-object" || causeValue === "empty");
+}
+
+/** Kinds and keys under which deployers and kustomize take values or variables. */
+const inlineValuesPattern =
+  /\b(?:HelmRelease|HelmChart|HelmChartConfig|ApplicationSet)\b|\b(?:helm|valuesInline|substitute|values\.ya?ml)["']?:/;
+
+function redactExceptFindings(text: string, offset: number, findings: readonly FindingRange[]): string {
+  let nextLineStart = offset;
+  const lines = text.split("\n").map((line) => {
+    const start = nextLineStart;
+    nextLineStart += line.length + 1;
+    const lineFindings = findings.filter(({ range }) => start <= range.start && range.start < nextLineStart);
+    if (lineFindings.length === 0 || lineFindings.some(({ object }) => object.kind === "Secret")) return line.replace(/\S/g, " ");
+    return redactExceptEntriesAt(
+      line,
+      lineFindings.map(({ range }) => range.start - start),
+    );
+  });
+  return lines.join("\n");
+}
+
+/**
+ * Redacts a line except for the entries that start at `columns`. A line can hold several values if it has a flow collection, an escaped
+ * document or a comment.
+ */
+function redactExceptEntriesAt(line: string, columns: readonly number[]): string {
+  if (!/[{[,#\\]/.test(line)) return line;
+  const shownRanges = columns.map((start) => ({ start, end: start + (scalarEntryPattern.exec(line.slice(start))?.[0].length ?? 0) }));
+  return line.replace(/\S/g, (character, column: number) =>
+    shownRanges.some(({ start, end }) => start <= column && column < end) ? character : "•",
+  );
+}
+
+/** Matches a YAML key, and also its value if the value is a single word. */
+const scalarEntryPattern = /^"?[\w./-]+"?(?::(?: ?"?[\w./:@-]+"?(?= *(?:[,}\]#\r]|$)))?)?/;

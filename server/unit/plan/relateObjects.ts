@@ -1,0 +1,50 @@
+/** Relates the objects of one unit to each other. It reports what the order of the apply breaks, and keeps the links for the commit. */
+
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import { type ApplySequence, createArgoSequence, createHelmSequence } from "../../repository/deployers/applySequence.ts";
+import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
+import { startsNothing } from "../../repository/deployers/deployer.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../types/plan.ts";
+import { findCollisions } from "./collisions.ts";
+import { findEarlyReferences } from "./earlyReferences.ts";
+import type { PlanContext } from "./fragment.ts";
+import { type LinkedObject, withFinding } from "./linkedObjects.ts";
+import { readUnitLinks } from "./unitLinks.ts";
+
+export async function relateObjects(
+  plan: Plan,
+  objects: readonly LinkedObject[],
+  { sources: { live, placements, objectLists } }: Pick<PlanContext, "sources">,
+  isUnaffected: boolean,
+): Promise<PredictedUnit> {
+  const build = objects.find((object) => object.build !== undefined)?.build;
+  const config = build ? readDeployerConfig(live, build.file, build.deployer) : {};
+  const { tool } = plan.unit;
+  // Without a change of another object, Argo CD starts no sync that would run the hooks.
+  const isInSync =
+    tool === "argo" &&
+    objects.some(({ planned }) => planned.action === "unchanged") &&
+    objects.every(({ planned }) => planned.action === "unchanged" || planned.unnamed !== undefined);
+  const isAtRest =
+    isUnaffected || isInSync || startsNothing(config.decision) || (build && placements.findOtherCluster(build.file)) !== undefined;
+  const links = await readUnitLinks(objects, live, isAtRest);
+  if (isAtRest) return { ...plan, links };
+  let sequence: ApplySequence | undefined;
+  const listSteps = () => objects.map(({ getStep }) => getStep());
+  const getSequence = (): ApplySequence | undefined =>
+    (sequence ??= tool === "argo" ? createArgoSequence(config, listSteps()) : build?.release && createHelmSequence(listSteps()));
+  // An uninstall deletes the predecessors first.
+  const collisions = config.decision?.uninstall ? [] : await findCollisions(plan.unit, objects, getSequence, { live, objectLists });
+  const findings = [
+    ...collisions.map(({ finding }) => finding),
+    ...(await findEarlyReferences(objects, links, getSequence, live, plan.unit.name)),
+  ];
+  if (findings.length === 0) return { ...plan, links };
+  const findingsByName = groupBy(findings, ({ object }) => object.name);
+  const collidingKeys = new Set(collisions.flatMap(({ finding, predecessor }) => [finding.object, predecessor?.planned.object]));
+  const addFindings = (planned: PlannedObject): PlannedObject =>
+    (findingsByName.get(planned.object.name) ?? [])
+      .filter(({ object }) => object === planned.object)
+      .reduce(withFinding, collidingKeys.has(planned.object) ? { ...planned, collides: true } : planned);
+  return { ...plan, links, objects: plan.objects.map(addFindings) };
+}

@@ -1,0 +1,144 @@
+/**
+ * Runs one predicted unit by `Deployer.run`, and records the fate of each object. The prediction is left as it is, so a commit can run a
+ * unit again.
+ */
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../../repository/deployers/deployer.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { findDeployer, isApplication } from "../../repository/deployers/registry.ts";
+import { type ApplyStep, stopByFailure, type UnitSteps } from "../../repository/deployers/unitRun.ts";
+import { leaveUnstarted } from "../../repository/deployers/unstartedUnit.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import type { PlannedObject, PredictedUnit, RuleSettings } from "../types/plan.ts";
+import { deferredApply } from "../../checks/rules/deployment/deferredApply.ts";
+import { createUnitFinding } from "../builds/unitFindings.ts";
+import { isUncertain, withFate } from "./fate.ts";
+import { willUnitFail } from "./summary.ts";
+
+/** Why another unit of the commit keeps this one from starting. `settings` are for the finding that says so. */
+export interface Hold {
+  readonly decision: UnitDecision;
+  readonly settings: RuleSettings;
+}
+
+export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
+  const { decision, deployment } = unit;
+  const controller = unit.unit.deployer;
+  if (unit.isSetAside) return unit;
+  const [run, isCompared] = [findDeployer({ controller })?.run, isApplication(controller?.value)];
+  // An Application has run with its prediction, if there was a rendering to compare.
+  if (isCompared && hold === undefined) return decision === undefined ? runFailedBuild(unit) : unit;
+  const settings = hold?.settings ?? deployment?.settings;
+  if (settings === undefined) return unit;
+  const steps = new Map(unit.objects.map((object) => [object, toStep(object)]));
+  // A file that is planned by itself has its deployer's decision, but is not the whole of what that deployer runs.
+  const fileDecision = run === undefined && startsNothing(decision) && decision?.cause !== "unchanged" ? decision : undefined;
+  const obstacle = hold ? { ...hold.decision, ...(isCompared && { verdict: "blocked" as const }) } : fileDecision;
+  const result = obstacle
+    ? leaveUnstarted(unit.unit.name, obstacle)
+    : run?.({ controller, commit: controller?.commit, decision }, { ...describeUnit(unit, steps), failsToBuild: willUnitFail(unit) });
+  if (result === undefined) return unit;
+  const { objects, findings } = recordRun(unit, steps, result, settings);
+  // Why nothing starts comes first, and replaces what was said of an apply that starts.
+  const allFindings = startsNothing(result.decision)
+    ? [...findings, ...unit.findings.filter(({ code }) => code !== deferredApply.code)]
+    : [...unit.findings, ...findings];
+  return { ...unit, ...(result.decision && { decision: result.decision }), objects, findings: allFindings };
+}
+
+/** Whether one deployer applies the file, and decides by its comparison. */
+export function isDecidedByComparison({ deployers }: OpenFile): boolean {
+  return deployers.length === 1 && isApplication(deployers[0]?.value);
+}
+
+/** What the plan does not show of its unit. `hasAllObjects`: whether it has every object that the unit sends. */
+export type UnitFacts = Pick<UnitSteps, "hasAllObjects" | "assumesHelmEnabled" | "editedHooks">;
+
+/** What Argo CD reads from the unit's session. */
+interface ComparisonInputs extends UnitFacts, Pick<UnitSteps, "now"> {
+  readonly config: DeployerConfig;
+  readonly settings: RuleSettings;
+  getLiveObject(key: ObjectKey): Value | undefined;
+}
+
+/** Runs an Application while its live objects are at hand. Its comparison does not see what a removed object has deployed. */
+export function runComparedUnit(unit: PredictedUnit, { config, settings, getLiveObject, ...facts }: ComparisonInputs): PredictedUnit {
+  const comparedObjects = unit.objects.filter(({ removal }) => removal?.owner === undefined);
+  const steps = new Map(comparedObjects.map((object) => [object, toStep(object, getLiveObject)]));
+  const result = findDeployer(config)?.run?.(config, {
+    ...describeUnit(unit, steps),
+    ...facts,
+    hasAllObjects: facts.hasAllObjects && !unit.leftOut.some(({ broken }) => broken),
+    failsToBuild: willUnitFail(unit) || unit.objects.some(({ comparison }) => comparison?.hasRejectedValues),
+  });
+  if (result === undefined) return unit;
+  const { objects, findings } = recordRun(unit, steps, result, settings);
+  return { ...unit, ...(result.decision && { decision: result.decision }), objects, findings: [...unit.findings, ...findings] };
+}
+
+function runFailedBuild(unit: PredictedUnit): PredictedUnit {
+  const { deployer: controller } = unit.unit;
+  // A syntax error that stops the build is reported as such, without a finding.
+  const hasSyntaxError = unit.leftOut.some(({ broken, file }) => broken && unit.gaps.some((gap) => gap.file === file));
+  if (!willUnitFail(unit) && !hasSyntaxError) return unit;
+  const { decision } = findDeployer({ controller })?.run?.({ controller }, { ...describeUnit(unit, new Map()), failsToBuild: true }) ?? {};
+  const objects = unit.objects.map((object) => withFate(object, stopByFailure(toStep(object))));
+  return decision === undefined ? unit : { ...unit, decision, objects };
+}
+
+type Steps = ReadonlyMap<PlannedObject, ApplyStep>;
+
+function describeUnit({ unit: { name, parent }, gaps }: PredictedUnit, steps: Steps): Omit<UnitSteps, "failsToBuild"> {
+  const isFromChart = parent?.source.kind === "chart";
+  return { name, steps: [...steps.values()], hasAllObjects: false, hasGaps: gaps.length > 0, isFromChart, now: 0 };
+}
+
+function toStep(planned: PlannedObject, getLiveObject?: ComparisonInputs["getLiveObject"]): ApplyStep {
+  const { object, action, removal, unnamed, comparison, live, hook, otherWrites } = planned;
+  const isHook = hook !== undefined || (unnamed !== undefined && action !== "notChecked" && comparison?.hasHookAnnotation === true);
+  return {
+    object,
+    action,
+    role: removal !== undefined ? "removal" : isHook ? "hook" : "member",
+    isUncertain: isUncertain(planned) || planned.isFailureWaived === true,
+    exists: live?.state === "live" || removal !== undefined,
+    mayHaveDrifted: otherWrites !== undefined,
+    hasCorrectedDrift: planned.hasCorrectedDrift === true,
+    overwrittenControllers: planned.overwrittenControllers,
+    isKindMissing: live?.state === "noSuchKind",
+    sharedWith: planned.sharedWith,
+    facts: comparison,
+    getLiveObject: () => (object.name === "" ? undefined : getLiveObject?.(object)),
+  };
+}
+
+/** Returns the unit's objects with their fates, and the findings of the run. */
+function recordRun(unit: PredictedUnit, steps: Steps, run: UnitRun, settings: RuleSettings): Pick<PredictedUnit, "objects" | "findings"> {
+  const removalsById = new Map(unit.objects.flatMap((object) => (object.removal ? [[getObjectId(object.object), object] as const] : [])));
+  /** An object without a step shares the fate of the removed object that deployed it. */
+  function findDecidingStep(object: PlannedObject): ApplyStep | undefined {
+    const owner = steps.has(object) ? undefined : object.removal?.owner && removalsById.get(getObjectId(object.removal.owner));
+    return owner === undefined ? steps.get(object) : findDecidingStep(owner);
+  }
+  const objects = unit.objects.map((object) => {
+    const step = findDecidingStep(object);
+    const fate = step ? run.getFate(step) : run.decision?.action === "sync" ? ({ when: "now", cause: "sync" } as const) : undefined;
+    const isNewHook = step?.role === "hook" && run.hookActions !== undefined;
+    return withFate(isNewHook ? toHook(object, run.hookActions?.get(step), fate?.when === "now") : object, fate);
+  });
+  const objectsByStep = new Map([...steps].map(([object, step]) => [step, object]));
+  const findings = (run.findings ?? []).flatMap(({ step, ...draft }) => {
+    const { file, range } = (step && objectsByStep.get(step)) ?? unit.unit.declaredAt;
+    return createUnitFinding({ file, range, ...draft }, settings) ?? [];
+  });
+  return { objects, findings };
+}
+
+/** A hook is predicted as a new object, so its states are no diff of the existing one. */
+function toHook(object: PlannedObject, action: PlannedObject["action"] | undefined, isSent: boolean): PlannedObject {
+  if (object.action === "fail")
+    return { ...object, hook: { isCounted: true }, ...(isSent && action === "replace" && { isDeletedFirst: true }) };
+  const { states: _, ...rest } = object;
+  return { ...rest, action: action ?? "unchanged", hook: { isCounted: false } };
+}

@@ -1,0 +1,35 @@
+/** Moves what the user has accepted as unknowable out of a plan's gaps. Whatever could be checked is still reported. */
+import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
+import type { Gap, Plan, PlannedObject } from "../types/plan.ts";
+
+/** `listAccepted` returns the causes and kinds that are out of scope for a file. */
+export function applyScope(plan: Plan, listAccepted: (file: string) => readonly string[]): Plan {
+  function isAccepted({ cause, kinds = [] }: NotCheckedReason, file: string): boolean {
+    const accepted = listAccepted(file);
+    return accepted.includes(cause) || (kinds.length > 0 && kinds.every((kind) => accepted.includes(kind)));
+  }
+  const isAcceptedObject = ({ action, notChecked, object, file }: PlannedObject): boolean =>
+    action === "notChecked" && notChecked !== undefined && isAccepted({ ...notChecked, kinds: [object.kind] }, file);
+  const isAcceptedGap = (gap: Gap): boolean => isAccepted(gap, gap.file);
+  if (!plan.objects.some(isAcceptedObject) && !plan.gaps.some(isAcceptedGap)) return plan;
+  return {
+    ...plan,
+    objects: plan.objects.map((object) => (isAcceptedObject(object) ? { ...object, action: "outOfScope" } : object)),
+    gaps: plan.gaps.filter((gap) => !isAcceptedGap(gap)),
+    outOfScope: [...plan.outOfScope, ...plan.gaps.filter(isAcceptedGap)],
+  };
+}
+
+/** Counts what is out of scope in one phrase, such as "3 out of scope (encrypted, not-permitted)"; undefined if nothing is. */
+export function describeOutOfScope(plans: readonly Plan[]): string | undefined {
+  const causes = plans.flatMap(listOutOfScope).map(({ cause }) => cause);
+  return causes.length === 0 ? undefined : `${causes.length} out of scope (${[...new Set(causes)].sort().join(", ")})`;
+}
+
+/** Lists a plan's objects and gaps that are out of scope. */
+export function listOutOfScope({ objects, outOfScope }: Plan): readonly Gap[] {
+  const objectGaps = objects.flatMap(({ action, notChecked, file, range }) =>
+    action === "outOfScope" && notChecked ? { ...notChecked, file, range } : [],
+  );
+  return [...objectGaps, ...outOfScope];
+}

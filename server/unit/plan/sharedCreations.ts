@@ -1,0 +1,46 @@
+/**
+ * Finds new objects that two units of one run would both create. Sharing of existing objects is detected from their tracking labels
+ * instead.
+ */
+import { describeController } from "../../repository/deployers/deployer.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import type { Plan, PlannedObject, RuleSettings } from "../types/plan.ts";
+import { releaseOwnership } from "../../checks/rules/deployment/releaseOwnership.ts";
+import { describeDoublyAppliedObject, sharedObject } from "../../checks/rules/deployment/sharedObject.ts";
+import { createObjectFinding, withFinding } from "./linkedObjects.ts";
+import { getStoredKey } from "./summary.ts";
+
+/** Returns a function to call with each plan in turn. It adds a finding to any object that an earlier plan also creates. */
+export function createDuplicateCreationCheck(getFileConfig: (file: string) => RuleSettings): (plan: Plan) => Plan {
+  const creatorByObjectId = new Map<string, string>();
+
+  function checkObject(plannedObject: PlannedObject, unit: string, environment: string | undefined): PlannedObject {
+    const { live, object, file } = plannedObject;
+    if (live?.state !== "absent" || live.source.from !== "cluster") return plannedObject;
+    // The base of a change stands in for all clusters.
+    const cluster = live.source.isSimulated ? environment : live.source.context;
+    const id = `${cluster}\n${getObjectId(getStoredKey(plannedObject))}`;
+    const creator = creatorByObjectId.get(id) ?? unit;
+    creatorByObjectId.set(id, creator);
+    // Units with the same name are variants for different clusters, so they do not collide.
+    if (creator === unit) return plannedObject;
+    const statement = describeDoublyAppliedObject(object.kind, creator);
+    return withFinding(plannedObject, createObjectFinding(plannedObject, sharedObject, statement, getFileConfig(file)));
+  }
+
+  return (plan) => {
+    const { deployer, source } = plan.unit;
+    const unit = deployer === undefined ? source.kind === "chart" && `release ${source.release.name}` : describeController(deployer);
+    return unit && plan.objects.some(isLiveAndOwnedByUnit)
+      ? { ...plan, objects: plan.objects.map((object) => checkObject(object, unit, plan.environment)) }
+      : plan;
+  };
+}
+
+/**
+ * Whether the object exists and belongs to its unit, which shows that the unit deploys to the compared cluster and not to another
+ * environment.
+ */
+function isLiveAndOwnedByUnit({ live, findings }: PlannedObject): boolean {
+  return live?.state === "live" && !findings.some(({ code }) => code === sharedObject.code || code === releaseOwnership.code);
+}

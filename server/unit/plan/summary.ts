@@ -1,0 +1,134 @@
+/** Summaries, counts and lists over plans. Every report and view uses these functions, so that they all give the same answer. */
+
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import type { ApplyExtent, Gap, ObjectOutcome, Plan, PlanAction, PlanFinding, PlannedObject, UnitFinding } from "../types/plan.ts";
+import { isDeferred } from "./fate.ts";
+
+export type ActionCounts = Readonly<Record<PlanAction, number>>;
+
+/** The label of each action, in the order in which a summary lists them. */
+export const actionLabels: Readonly<Record<PlanAction, string>> = {
+  fail: "will fail",
+  create: "to create",
+  update: "to update",
+  replace: "to replace",
+  delete: "to delete",
+  unchanged: "unchanged",
+  notChecked: "not checked",
+  outOfScope: "out of scope",
+};
+
+/** The result of one or more plans. */
+export interface Summary {
+  /** The most urgent action. `unchanged` is the all-clear: at least one object, none that changes or fails, and no gap. */
+  readonly outcome: PlanAction;
+  readonly counts: ActionCounts;
+  /** The sum over the objects that fail or are updated. */
+  readonly extent: ApplyExtent;
+  /** Whether the absence of findings means anything: something was checked, nothing fails, and there is no gap. */
+  readonly isConclusive: boolean;
+}
+
+const actionsByUrgency: readonly PlanAction[] = ["fail", "delete", "replace", "update", "create", "notChecked", "unchanged", "outOfScope"];
+
+/** The only source of a tick, of "no change" and of "no findings". */
+export function summarize(plans: readonly Plan[]): Summary {
+  const counts = countActions(plans);
+  const outcome = actionsByUrgency.find((action) => counts[action] > 0) ?? "notChecked";
+  const extent = { conflicts: 0, errors: 0, fields: 0 };
+  for (const { objects } of plans)
+    for (const object of objects) {
+      extent.conflicts += object.extent?.conflicts ?? 0;
+      extent.errors += object.extent?.errors ?? 0;
+      extent.fields += object.extent?.fields ?? 0;
+    }
+  return { outcome, counts, extent, isConclusive: counts.notChecked === 0 && !["fail", "notChecked", "outOfScope"].includes(outcome) };
+}
+
+/** Sorts failures first and unchanged objects last. */
+export function rankByUrgency(action: PlanAction): number {
+  return actionsByUrgency.indexOf(action);
+}
+
+/** Counts the objects per action. Gaps and documents that do not parse count as not checked, and a failing unit as one failure. */
+export function countActions(plans: readonly Plan[]): ActionCounts {
+  const counts = { fail: 0, create: 0, update: 0, replace: 0, delete: 0, unchanged: 0, notChecked: 0, outOfScope: 0 };
+  for (const plan of plans) {
+    const { objects, gaps, leftOut, outOfScope } = plan;
+    if (willUnitFail(plan)) counts.fail++;
+    counts.outOfScope += outOfScope.length;
+    for (const { action, hook } of objects) if (hook?.isCounted !== false) counts[action]++;
+    counts.notChecked += gaps.length + leftOut.filter(({ broken }) => broken).length;
+  }
+  return { ...counts, delete: counts.delete - countRecreatedMoves(plans) };
+}
+
+/** An object that one unit deletes and another creates again is counted once, as replaced. */
+function countRecreatedMoves(plans: readonly Plan[]): number {
+  if (plans.length < 2) return 0;
+  const listMoved = (role: string, wantedAction: PlanAction): readonly string[] =>
+    plans.flatMap(({ objects }) =>
+      objects.flatMap(({ object, action, handover }) => (handover?.role === role && action === wantedAction ? getObjectId(object) : [])),
+    );
+  const replacedIds = new Set(listMoved("arrives", "replace"));
+  return listMoved("leaves", "delete").filter((id) => replacedIds.has(id)).length;
+}
+
+/** Formats the counts, such as "2 to update, 1 to delete, 14 unchanged, 1 not checked". Empty if all counts are zero. */
+export function formatActionCounts(counts: ActionCounts): string {
+  const actions = Object.keys(actionLabels) as PlanAction[];
+  return actions.flatMap((action) => (counts[action] === 0 ? [] : `${counts[action]} ${actionLabels[action]}`)).join(", ");
+}
+
+/** Says how many of the counted changes only a later apply makes; empty if none. */
+export function describeDeferredChanges(plans: readonly Plan[]): string {
+  const count = plans.reduce((sum, { objects }) => sum + objects.filter(isDeferred).length, 0);
+  return count === 0 ? "" : `${count === 1 ? "1 change waits" : `${count} changes wait`} for a later apply`;
+}
+
+/** Whether a finding means that its unit fails as a whole. That holds even if the user has downgraded it. */
+export function isUnitFailure({ severity, verdict }: UnitFinding): boolean {
+  return severity === "error" || verdict === "fails";
+}
+
+export function willUnitFail({ findings }: Plan): boolean {
+  return findings.some(isUnitFailure);
+}
+
+/** Lists each plan's findings about the unit, followed by those about its objects. */
+export function listFindings(plans: readonly Plan[]): readonly PlanFinding[] {
+  return plans.flatMap((plan) => [...plan.findings, ...plan.objects.flatMap(({ findings }) => findings)]);
+}
+
+/** An object's key with the namespace that it has in the cluster, which its manifest may leave out. */
+export function getStoredKey({ object, live }: PlannedObject): ObjectKey {
+  return live !== undefined && "source" in live && live.source.from === "cluster"
+    ? { ...object, namespace: live.source.namespace }
+    : object;
+}
+
+/** An object that the apply sends and whose live object was looked up. This excludes hooks and objects with generated names. */
+export type SentObject = PlannedObject & ObjectOutcome;
+
+export function listSentObjects(plans: readonly Plan[]): readonly SentObject[] {
+  return plans.flatMap(({ objects }) =>
+    objects.filter((object): object is SentObject => object.live !== undefined && object.unnamed === undefined),
+  );
+}
+
+/** One reason for each object and each gap that was not checked. */
+export function listReasonsNotChecked(plans: readonly Plan[]): readonly string[] {
+  return plans.flatMap(({ objects, gaps }) =>
+    [...objects.flatMap(({ action, notChecked }) => (action === "notChecked" && notChecked) || []), ...gaps].map(({ reason }) => reason),
+  );
+}
+
+/** Everything among a unit's inputs that was not compared with a live object, with the reason. */
+export function listSkippedInputs({ gaps, leftOut, objects }: Plan): readonly (Omit<Gap, "cause"> & { readonly broken?: boolean })[] {
+  return [
+    ...gaps,
+    ...leftOut,
+    ...objects.flatMap(({ unnamed, hook, file, range }) => (unnamed === undefined || hook ? [] : { reason: unnamed, file, range })),
+  ];
+}

@@ -1,0 +1,110 @@
+/** Turns a unit's run into its plan. This is the only place that words a predicted finding by what becomes of its object or unit. */
+import { type Finding, type FindingVerdict, rewordFinding } from "../../../shared/ownership/finding.ts";
+import type { Plan, PlannedObject, PredictedUnit, RuleSettings, UnitFinding } from "../types/plan.ts";
+import { ignoredEdit } from "../../checks/rules/deployment/ignoredEdit.ts";
+import { sharedObject } from "../../checks/rules/deployment/sharedObject.ts";
+import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+
+export function toPlan({ deployment, forceDamage, isSetAside, links: _, ...run }: PredictedUnit): Plan {
+  function toPlannedObject(object: PlannedObject): PlannedObject {
+    if (object.findings.length === 0 && object.fate === undefined) return object;
+    const findings = object.findings.flatMap(
+      (finding) => wordFinding(object, withSafeAdvice(finding, forceDamage), deployment?.settings.levels) ?? [],
+    );
+    const isWaived =
+      object.action === "fail" && object.fate?.cause === "suspended" && findings.every(({ severity }) => severity !== "error");
+    return { ...object, findings, ...(isWaived && { isFailureWaived: true }) };
+  }
+  return { ...run, objects: run.objects.map(toPlannedObject), findings: isSetAside ? run.findings.map(wordForOtherCluster) : run.findings };
+}
+
+function wordForOtherCluster(failure: UnitFinding): UnitFinding {
+  return rewordFinding({ ...failure, severity: "warning" }, { verdict: "failsIf", detail: `in its own cluster: ${failure.detail}` });
+}
+
+/** Replaces advice to force, if force would do `damage` anywhere in the same apply. */
+export function withSafeAdvice<F extends Finding>(finding: F, damage: string | undefined): F {
+  const { adviceWithoutForce, forceDamage } = finding;
+  if (damage === undefined || adviceWithoutForce === undefined) return finding;
+  if (forceDamage !== undefined) return rewordFinding(finding, { advice: `Don't force it: that would ${forceDamage}` });
+  return rewordFinding(finding, { advice: `${adviceWithoutForce}, or resolve the other conflict first: force would also ${damage}` });
+}
+
+/** Words a predicted finding for what becomes of its object. Undefined if it does not hold then. */
+export function wordFinding<F extends Finding>(object: PlannedObject, finding: F, levels: RuleSettings["levels"] = {}): F | undefined {
+  const { handover } = object;
+  // The other unit gives the object up in this commit, so the two do not compete for it.
+  if (handover?.role === "arrives" && finding.code === sharedObject.code) return undefined;
+  // Keeping the predecessor would keep the collision, whose finding names the deletion.
+  if ((handover?.role === "renamed" || object.collides) && finding.code === removesObject.code) return undefined;
+  const worded = wordByFate(object, finding, levels);
+  if (worded === undefined || handover?.role !== "leaves") return worded;
+  const { unit, isRecreated } = handover;
+  return addToDetail(worded, isRecreated ? `${unit} then creates a new one` : `That ${unit} now applies it does not protect it`);
+}
+
+const verdictsOfChanges: readonly FindingVerdict[] = [
+  "changes",
+  "changesRepeatedly",
+  "possiblyChanges",
+  "losesData",
+  "mayLoseData",
+  "reverted",
+];
+
+function wordByFate<F extends Finding>(
+  { fate, hook, action, comparison, findings }: PlannedObject,
+  finding: F,
+  levels: RuleSettings["levels"],
+): F | undefined {
+  if (fate === undefined) return finding;
+  // A hook is checked like a new object, and the notes about a first apply would come back at every sync.
+  const isOfSync = ["sync", "in-sync", "sync-stopped"].includes(fate.cause);
+  if (isOfSync && hook !== undefined && action !== "create" && finding.severity === "information") return undefined;
+  switch (fate.cause) {
+    case "sync":
+      return finding.code === ignoredEdit.code ? undefined : finding;
+    case "in-sync":
+      if (!verdictsOfChanges.includes(finding.verdict)) return finding.severity === "error" ? deferAsWarning(finding) : finding;
+      // The finding about a hidden edit of a list says what its sync overwrites.
+      if (findings.some(({ code, advice }) => code === ignoredEdit.code && advice === finding.advice)) return undefined;
+      return comparison?.hasIgnoredEdit ? defer(finding) : undefined;
+    case "sync-stopped":
+      return fate.when === "later" ? deferAsWarning(finding) : finding;
+    case "not-started":
+    case "unreleased":
+    case "failure":
+      return defer(finding);
+    case "suspended":
+      // Nothing fails while a unit is suspended, unless the user has set the rule's level.
+      return action === "fail" && !(finding.code in levels) ? deferAsWarning(finding) : defer(finding);
+    case "unpackaged":
+      return deferAsWarning(finding);
+    case "race":
+      if (fate.condition === undefined || (finding.verdict !== "losesData" && finding.verdict !== "changes")) return finding;
+      return addToDetail(
+        finding.verdict === "losesData"
+          ? { ...finding, verdict: "mayLoseData", dataLoss: true }
+          : { ...finding, verdict: "possiblyChanges" },
+        fate.condition,
+      );
+    case "fails-while-live":
+      if (finding.severity !== "error") return finding;
+      return addToDetail(
+        { ...finding, verdict: "possiblyFails", severity: "warning" },
+        `That ends once ${fate.by} has deleted the old object`,
+      );
+  }
+}
+
+function defer<F extends Finding>(finding: F): F {
+  return rewordFinding(finding, { isDeferred: true });
+}
+
+function deferAsWarning<F extends Finding>(finding: F): F {
+  return defer(finding.severity === "error" ? { ...finding, severity: "warning" } : finding);
+}
+
+function addToDetail<F extends Finding>(finding: F, sentence: string): F {
+  return rewordFinding(finding, { detail: `${finding.detail}. ${sentence}` });
+}

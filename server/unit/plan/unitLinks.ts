@@ -1,0 +1,134 @@
+/**
+ * Reads what a unit's objects need and offer, before and after the apply. The cluster is asked only for the target of a new reference that
+ * the unit does not offer itself. An answer that is refused counts as unseen, and is no gap.
+ */
+
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import {
+  hasLinks,
+  isOperated,
+  isReplicated,
+  listOffers,
+  listReferences,
+  listRequestedNames,
+  type Offer,
+  type Reference,
+  type Target,
+} from "../../../shared/ownership/references.ts";
+import { getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
+import type { LiveObjectStore } from "../liveState/liveStore.ts";
+import type { LinkedReference, ObjectLinks, UnitLinks } from "../types/links.ts";
+import type { LinkedObject } from "./linkedObjects.ts";
+
+/** Limits the requests for one unit. */
+const maxTargetReads = 200;
+
+/** `flux bootstrap` and the Flux Operator create this source before anything else. */
+const bootstrapSourceId = getTargetId({ kind: "GitRepository", namespace: "flux-system", name: "flux-system" });
+
+export function getTargetId({ kind, namespace, name }: Omit<Target, "pointer">): string {
+  return [kind, namespace, name].join("\n");
+}
+
+export function satisfies({ parts }: Offer, { part }: Reference): boolean {
+  return part === undefined || parts === undefined || parts.names.includes(part.name);
+}
+
+export async function fetchOnce(live: LiveObjectStore, target: ClusterTarget, key: ObjectKey): Promise<LiveLookupResult> {
+  await (live.needsRead(target, key, Number.POSITIVE_INFINITY) ? live.fetch(target, key) : live.getPendingRead(target, key));
+  return live.answer(target, key);
+}
+
+/** With `isAtRest`, nothing counts as new or removed, whatever the predicted actions. */
+export async function readUnitLinks(objects: readonly LinkedObject[], live: LiveObjectStore, isAtRest: boolean): Promise<UnitLinks> {
+  const linked = objects.map((object) => ({ object, links: readObjectLinks(object, objects, isAtRest) }));
+  const offersById = groupBy(
+    linked.flatMap(({ links }) => links.offers),
+    getTargetId,
+  );
+  const readIds = new Set<string>();
+  let isOpen = linked.some(({ object, links }) => links.formerOffers.length > 0 && object.planned.removal === undefined);
+
+  async function lookUp({ file }: LinkedObject, reference: LinkedReference): Promise<LinkedReference> {
+    const { apiVersion, kind, namespace, name, isNew, user } = reference;
+    const [key, id] = [{ apiVersion, kind, namespace, name }, getTargetId(reference)];
+    const ownOffers = offersById.get(id);
+    if (isNew && ownOffers?.some((offer) => satisfies(offer, reference)) === false) isOpen = true;
+    const isCreatedHere = ownOffers?.some(({ nonCreatingPolicy }) => nonCreatingPolicy === undefined) === true;
+    if (!isNew || id === bootstrapSourceId || isCreatedHere || readIds.add(id).size > maxTargetReads) return reference;
+    const answer = await fetchOnce(live, file.target, key);
+    const [offer] = listOffers(getUpToDateLiveObject(answer) ?? null);
+    // A real cluster has more than the base of a change.
+    const isAbsent = answer.state === "absent" && !isSimulated(answer);
+    if (offer ? !satisfies(offer, reference) : isAbsent || user === "flux") isOpen = true;
+    return offer ? { ...reference, live: offer } : isAbsent ? { ...reference, live: "absent" } : reference;
+  }
+
+  const entries = await Promise.all(
+    linked.map(async ({ object, links }) => {
+      const references = await Promise.all(links.references.map((reference) => lookUp(object, reference)));
+      return [object.planned.object, { ...links, references }] as const;
+    }),
+  );
+  const source = objects.find((object) => object.source !== undefined)?.source;
+  return { objects: new Map(entries), isOpen, context: source?.from === "file" ? "" : source?.isSimulated ? undefined : source?.context };
+}
+
+function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[], isAtRest: boolean): ObjectLinks {
+  const { planned, key, isKnown, locate } = object;
+  const inNamespace = <T extends Target>(target: T): T => ({ ...target, namespace: target.namespace ?? key.namespace });
+  const readOffers = (value: Value | undefined): readonly Offer[] => listOffers(value ?? null).map(inNamespace);
+  const isChanged = !isAtRest && planned.action !== "unchanged";
+  const nothing = { references: [], offers: [], formerOffers: [], requestedNames: [] };
+  if (planned.removal !== undefined) {
+    const offers = readOffers(object.getLive());
+    if (!isChanged) return { ...nothing, offers };
+    const { successor } = planned.removal;
+    const renamed = successor && objects.find((other) => other.key.kind === successor.kind && other.key.name === successor.name);
+    return { ...nothing, formerOffers: offers.map((offer) => ({ ...offer, site: (renamed ?? object).locate("/metadata/name") })) };
+  }
+  const own = { ...nothing, offers: [{ ...key, pointer: "" }] };
+  // A Job that has run starts no further pod.
+  if (key.kind === "Job" && !isChanged) return own;
+  if (!hasLinks(key) && !(isChanged && isOperated(key))) return own;
+
+  const [manifest, liveObject] = [object.getManifest(), object.getLive()];
+  const [writtenOffers, liveOffers] = [readOffers(manifest), readOffers(liveObject)];
+  const isMissingFrom = (offers: readonly Offer[], former: Offer): boolean => {
+    const offer = offers.find((candidate) => getTargetId(candidate) === getTargetId(former));
+    const names = new Set(offer?.parts?.names ?? former.parts?.names);
+    return offer === undefined || former.parts?.names.some((name) => !names.has(name)) === true;
+  };
+  // A key that the manifest lacks may stay, because another manager sets it.
+  const dropsAny = liveOffers.some((offer) => isMissingFrom(writtenOffers, offer));
+  const result = dropsAny && isChanged ? object.predictResult() : dropsAny ? liveObject : manifest;
+  const offers = readOffers(result ?? manifest).map((offer) =>
+    result !== undefined && isKnown(offer.parts?.pointer ?? "") && planned.action !== "notChecked" ? offer : { ...offer, parts: undefined },
+  );
+  const formerOffers = liveOffers.filter((offer) => isKnown(offer.pointer) && isMissingFrom(offers, offer));
+
+  const identify = (reference: Reference): string => `${getTargetId(reference)}\n${reference.part?.name}`;
+  const listNeeded = (value: Value | undefined): readonly Reference[] =>
+    listReferences(value ?? null).flatMap((reference) => (reference.isOptional ? [] : inNamespace(reference)));
+  const liveIds = new Set(listNeeded(liveObject).map(identify));
+  const isCompared = isChanged && (liveObject !== undefined || object.isAbsent);
+  const references = listNeeded(manifest)
+    .filter(({ pointer, part }) => isKnown(pointer) && isKnown(part?.pointer ?? pointer))
+    .map((reference) => ({
+      ...reference,
+      isNew: isCompared && !reference.isBuildInput && !liveIds.has(identify(reference)),
+      site: locate(reference.pointer),
+      partSite: reference.part && locate(reference.part.pointer),
+    }));
+  return {
+    references,
+    offers,
+    formerOffers: formerOffers.map((offer) => ({
+      ...offer,
+      site: locate(writtenOffers.find((one) => getTargetId(one) === getTargetId(offer))?.parts?.pointer ?? offer.pointer),
+    })),
+    requestedNames: [...(isChanged ? listRequestedNames(manifest) : []), ...(isReplicated(manifest) ? offers.map(({ name }) => name) : [])],
+  };
+}

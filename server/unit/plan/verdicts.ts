@@ -1,0 +1,150 @@
+/** The sentences that state a plan's result in the status bar, the lenses, the hovers and the preview. */
+
+import { formatCount, formatList } from "../../../shared/ownership/words.ts";
+import type { ApplyExtent, Plan, PlannedObject } from "../types/plan.ts";
+import { isDeferred } from "./fate.ts";
+import { formatActionCounts, listFindings, rankByUrgency, type Summary, summarize } from "./summary.ts";
+
+/** States a summary in a few words, such as "2 apply conflicts", "1 to create, 1 not checked" or "no change". */
+export function describeSummary({ outcome, counts, extent }: Summary): string {
+  if (outcome === "fail") return extent.conflicts === 0 ? "apply will fail" : listFailureCounts(extent).join(" and ");
+  const withoutUnchanged = { ...counts, unchanged: 0 };
+  if (outcome === "unchanged") return joinWithCommas("no change", formatActionCounts(withoutUnchanged));
+  if (outcome === "notChecked") return counts.unchanged === 0 ? "not checked" : formatActionCounts(counts);
+  if (outcome !== "update" || counts.create > 0 || extent.fields === 0) return formatActionCounts(withoutUnchanged);
+  return joinWithCommas(`${formatCount(extent.fields, "field")} would change`, formatActionCounts({ ...withoutUnchanged, update: 0 }));
+}
+
+const labelByVerdict = {
+  blocked: "Sync is blocked",
+  "may-block": "Sync may be blocked",
+  "stays-out-of-sync": "Stays OutOfSync",
+  "may-stay-out-of-sync": "May stay OutOfSync",
+  syncs: "Syncs",
+  manual: "Needs a manual sync",
+  "no-sync": "No sync starts",
+};
+
+/** Groups the names of the units that have a verdict by its label, the most urgent first. */
+export function groupUnitsByVerdict(plans: readonly Plan[]): readonly { readonly label: string; readonly names: readonly string[] }[] {
+  return Object.entries(labelByVerdict).flatMap(([verdict, label]) => {
+    const names = plans.filter((plan) => refineVerdict(plan) === verdict).map(describeUnit);
+    return names.length === 0 ? [] : { label, names };
+  });
+}
+
+/** "Syncs" would read as an all-clear beside a warning that the sync may fail. */
+function refineVerdict(plan: Plan): keyof typeof labelByVerdict | undefined {
+  if (plan.decision?.verdict !== "syncs") return plan.decision?.verdict;
+  if (listFindings([plan]).some(({ verdict, operation }) => verdict === "possiblyFails" && operation === "Sync")) return "may-block";
+  return plan.decision.isManual ? "manual" : "syncs";
+}
+
+/** One line for each verdict, such as "Sync is blocked: shop and billing". */
+export function listVerdictLines(plans: readonly Plan[]): readonly string[] {
+  return groupUnitsByVerdict(plans).map(({ label, names }) => `${label}: ${formatList(names)}`);
+}
+
+/** The verdict in a few words, if the counts of the plans would suggest another; otherwise empty. */
+export function describeUnexpectedVerdict(plans: readonly Plan[]): string {
+  const hasVerdict = (verdict: string): boolean => plans.some(({ decision }) => decision?.verdict === verdict);
+  const { outcome } = summarize(plans.filter(({ decision }) => decision?.verdict !== undefined));
+  if (hasVerdict("blocked")) return outcome === "fail" ? "" : "sync is blocked";
+  if (hasVerdict("stays-out-of-sync")) return "stays OutOfSync";
+  if (hasVerdict("may-stay-out-of-sync")) return "may stay OutOfSync";
+  return hasVerdict("no-sync") && !hasVerdict("syncs") && outcome !== "unchanged" ? "no sync starts" : "";
+}
+
+/** Appends `describeUnexpectedVerdict` to a text. */
+export function appendVerdict(text: string, plans: readonly Plan[]): string {
+  return joinWithCommas(text, describeUnexpectedVerdict(plans));
+}
+
+function joinWithCommas(...texts: readonly string[]): string {
+  return texts.filter((text) => text !== "").join(", ");
+}
+
+function listFailureCounts({ errors, conflicts }: ApplyExtent): readonly string[] {
+  return [errors > 0 ? formatCount(errors, "error") : [], conflicts > 0 ? formatCount(conflicts, "apply conflict") : []].flat();
+}
+
+/** A unit's name with its cluster, as in "apps (clusters/prod)". */
+export function describeUnit({ unit, environment }: Plan): string {
+  return environment === undefined ? unit.name : `${unit.name} (${environment})`;
+}
+
+/** The name by which sentences refer to a plan's unit; undefined for plain manifests. */
+export function getUnitName({ unit }: Plan): string | undefined {
+  return unit.source.kind === "files" ? undefined : unit.name;
+}
+
+/** Prefixes a text with a unit's name, if it has one. */
+export function prefixUnitName(unitName: string | undefined, text: string): string {
+  return unitName === undefined ? text : `${unitName}: ${text}`;
+}
+
+/**
+ * States what the apply does to one object, such as "Apply of overlays/prod would change 2 fields". `plans` starts with the object's own
+ * plan, followed by those that a reader may take the sentence for, such as the release of a HelmRelease.
+ */
+export function describeObjectVerdict(planned: PlannedObject, plans: readonly Plan[], unitName?: string): string {
+  const { action, extent } = planned;
+  const apply = isDeferred(planned) ? "A later apply" : "Apply";
+  const subject = unitName === undefined ? apply : `${apply} of ${unitName}`;
+  switch (action) {
+    case "fail": {
+      const counts = extent === undefined ? [] : listFailureCounts(extent);
+      return `${subject} will fail${counts.length === 0 ? "" : ` (${formatList(counts)})`}`;
+    }
+    case "create":
+      return `${subject} would create it`;
+    case "delete":
+      return `${subject} would delete it`;
+    case "replace":
+      return `${subject} would delete it and create it again`;
+    case "update":
+      if (extent === undefined || extent.fields === 0) return `${subject} would change it`;
+      return `${subject} would change ${formatCount(extent.fields, "field")}${planned.restartsPods ? " and restart pods" : ""}`;
+    case "unchanged":
+      return describeUnchangedObject(planned, plans, subject, unitName);
+    case "notChecked":
+      return prefixUnitName(unitName, `Not checked: ${needsApplierChoice(planned) ? applierQuestion : explainUncheckedObject(planned)}`);
+    case "outOfScope":
+      return prefixUnitName(unitName, `Out of scope: ${explainUncheckedObject(planned)}`);
+  }
+}
+
+/** Says that an apply changes nothing only if that holds for all of `plans`. Otherwise it names the object, and gives their result. */
+function describeUnchangedObject({ object, applier }: PlannedObject, plans: readonly Plan[], subject: string, unitName?: string): string {
+  const exemption = applier?.decided === false && applier.isExempt ? `: ${applier.evidence}` : "";
+  const [urgentPlan] = sortPlansByUrgency(plans).filter((plan) => plan === plans[0] || summarize([plan]).outcome !== "outOfScope");
+  const summary = summarize(urgentPlan === undefined ? [] : [urgentPlan]);
+  const statement = `${object.kind} ${object.name} is unchanged${exemption}`;
+  if (urgentPlan === undefined) return statement;
+  if (summary.outcome !== "unchanged") return `${statement} · ${prefixUnitName(getUnitName(urgentPlan), describeSummary(summary))}`;
+  if (plans[0]?.isPartial) return prefixUnitName(unitName, `No change to this file's objects${exemption}`);
+  return appendVerdict(`${subject} would change nothing${exemption}`, plans);
+}
+
+function sortPlansByUrgency(plans: readonly Plan[]): readonly Plan[] {
+  const rankedPlans = plans.map((plan) => ({ plan, rank: rankByUrgency(summarize([plan]).outcome) }));
+  return rankedPlans.sort((a, b) => a.rank - b.rank).map(({ plan }) => plan);
+}
+
+export const applierQuestion = "choose which tool applies this file";
+
+/** Whether the object can be checked as soon as the user says which tool applies it. */
+export function needsApplierChoice({ action, notChecked, applier }: PlannedObject): boolean {
+  return action === "notChecked" && notChecked?.cause === "unknown-applier" && applier?.decided === false && applier.ask;
+}
+
+/** The reason why an object was not checked. For an unknown applier, the evidence tells the user more than the reason does. */
+export function explainUncheckedObject({ notChecked, applier }: PlannedObject): string | undefined {
+  return (notChecked?.cause === "unknown-applier" && applier?.decided === false && applier.evidence) || notChecked?.reason;
+}
+
+/** The kubeconfig context or saved file that an object is compared with. */
+export function getPlaceName({ live }: PlannedObject): string | undefined {
+  if (live === undefined || !("source" in live)) return undefined;
+  return live.source.from === "file" ? live.source.file : live.source.context;
+}

@@ -1,0 +1,60 @@
+/** The first quick fix of an export from a cluster. It covers the whole file, since one object that is left over fails the next apply. */
+import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
+import { formatCount } from "../../../shared/ownership/words.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import { exportFixLink, removeServerSetFields } from "../../checks/fixes/cleanExport.ts";
+import { maxTitleLength } from "../../checks/fixes/titles.ts";
+import type { LocatedFinding, LocatedFix } from "../types/session.ts";
+import type { UnownedFieldRemoval } from "../types/unowned.ts";
+import type { QueryContext } from "./context.ts";
+import { fetchPendingLiveObjects, planRemovalInOpenFile } from "./unowned.ts";
+
+/** Editors ask for fixes whenever the cursor moves. For a longer export, the command that opens a diff comes first. */
+export const maxExportLength = 300_000;
+
+/** Puts the fix before the `fixes` of a range, if it resolves one of the range's `findings` and does more than they do. */
+export async function addExportFix(
+  context: QueryContext,
+  file: OpenFile,
+  range: Range,
+  findings: readonly LocatedFinding[],
+  fixes: readonly LocatedFix[],
+): Promise<readonly LocatedFix[]> {
+  const isInRange = (finding: LocatedFinding): boolean => rangesTouch(finding.range, range);
+  if (file.text.length > maxExportLength || !findings.some(isInRange)) return fixes;
+  // A timestamp in a pod template comes from a generator, not from an export.
+  if (!findings.some(({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2)) return fixes;
+  await fetchPendingLiveObjects(context, file);
+  const removal = await planRemovalInOpenFile(context, file, { keepsManualEdits: true });
+  const { isExportedLiveObject, edits, furtherFiles = [], copies, version } = removal;
+  const removedFields = removal.fields.filter(({ state }) => state === "ticked");
+  const resolvedFindings = findings.filter((finding) => removedFields.some((field) => rangesTouch(field.range, finding.range)));
+  if (!isExportedLiveObject || version !== file.version || !resolvedFindings.some(isInRange)) return fixes;
+  const objectFix = fixes.find(({ id }) => id === removeServerSetFields.id);
+  if (copies === undefined && JSON.stringify(objectFix?.edits) === JSON.stringify(edits)) return fixes;
+  const fix: LocatedFix = {
+    id: "export-to-manifest",
+    title: composeTitle(removal),
+    link: exportFixLink,
+    preferred: copies === undefined && removedFields.every(({ lack, name }) => lack === undefined || name === "replicas"),
+    findings: resolvedFindings,
+    edits,
+    furtherFiles,
+    ...(copies !== undefined && { copies }),
+    version,
+  };
+  return [fix, ...fixes.map((otherFix) => ({ ...otherFix, preferred: false }))];
+}
+
+function composeTitle({ fields, problems, copies }: UnownedFieldRemoval): string {
+  if (copies !== undefined) return "Turn into a manifest and copy the command to run first";
+  const removedFields = fields.filter(({ state }) => state === "ticked");
+  if (removedFields.every(({ cause }) => cause === "serverSet") && problems.length > 0)
+    return `Remove what only the server sets from ${formatCount(new Set(removedFields.map(({ object }) => object)).size, "object")}`;
+  const title = "Turn the file into a manifest";
+  if (problems.length > 0) return `${title} (some owners not known)`;
+  const names = [...new Set(removedFields.flatMap(({ lack, name }) => (lack === undefined ? [] : name)))];
+  if (names.length === 0) return title;
+  const fullTitle = `${title} (leaves out ${names.join(", ")})`;
+  return fullTitle.length <= maxTitleLength ? fullTitle : `${title} (leaves out others' fields)`;
+}

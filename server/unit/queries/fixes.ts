@@ -1,0 +1,68 @@
+/** The quick fixes offered in an open file. */
+
+import type { Range } from "../../../shared/manifest/model.ts";
+import { addCopyCommandFixes } from "../analysis/commandFixes.ts";
+import { hasConflict, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import type { LocatedFix } from "../types/session.ts";
+import { listBuilds } from "../builds/fileUnits.ts";
+import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../builds/fixes/sourceFixes.ts";
+import type { QueryContext } from "./context.ts";
+import { addExportFix } from "./exportFix.ts";
+import type { FixScope } from "./leaveFields.ts";
+import { addRenderedFixes } from "./renderedFixes.ts";
+import { listFindingsInSameCluster, listShownFindings } from "./shownFindings.ts";
+
+export async function listQuickFixes(context: QueryContext, file: OpenFile, range: Range): Promise<readonly LocatedFix[]> {
+  const { builds } = context;
+  const ownBuild = builds.getBuild(file);
+  const fixes: LocatedFix[] = [];
+  for (const build of [ownBuild, ...listBuilds(builds.listUnits(file), "candidate", "configures")]) {
+    const scope = { context, file, build };
+    const isSaved = build === ownBuild && (await isUnitSaved(context, file));
+    fixes.push(...(await addRenderedFixes(scope, range, listFixesInScope(scope, range, isSaved))));
+  }
+  const findings = listShownFindings(context, file);
+  const menu = await addExportFix(context, file, range, findings, mergeEqualFixes(fixes));
+  return addCopyCommandFixes(menu, findings, () => listFindingsInSameCluster(context, file), file, range);
+}
+
+export function findFixAll({ analysis, builds }: QueryContext, file: OpenFile, isExplicit: boolean): LocatedFix | undefined {
+  const build = builds.getBuild(file);
+  if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, isExplicit));
+  if (builds.isStaleBuildKeptWhileTyping(build.file)) return undefined;
+  return mergeFixes(listSafeFixesForSourceFile({ analysis, build, file }, isExplicit));
+}
+
+/** One line of a template may cause several findings, which then have the same fixes. */
+function mergeEqualFixes(fixes: readonly LocatedFix[]): readonly LocatedFix[] {
+  const fixesByKey = new Map<string, LocatedFix>();
+  for (const fix of fixes) {
+    const key = JSON.stringify([fix.title, fix.otherFile?.path, fix.edits, fix.copies, fix.refusal]);
+    const earlierFix = fixesByKey.get(key);
+    fixesByKey.set(key, earlierFix === undefined ? fix : { ...earlierFix, findings: [...earlierFix.findings, ...fix.findings] });
+  }
+  return [...fixesByKey.values()];
+}
+
+/**
+ * Whether a unit's open files match the disk. Returns false without comparing if the unit has no conflict, since only conflict fixes are
+ * commands that read the saved files.
+ */
+export async function isUnitSaved({ analysis, builds, sources }: QueryContext, file: OpenFile): Promise<boolean> {
+  const renderedFile = builds.getBuild(file)?.file;
+  if (!hasConflict(analysis, renderedFile ?? file)) return false;
+  const sourceFiles = renderedFile === undefined ? [file] : builds.listSourceFiles(renderedFile);
+  const savedFlags = await Promise.all(sourceFiles.map(({ path, text }) => path !== undefined && sources.files.isSaved(path, text)));
+  return savedFlags.every((isSaved) => isSaved);
+}
+
+/** Lists the quick fixes that need no rendering. If `isSaved`, all of the unit is on disk, so a fix may be a command that reads it. */
+export function listFixesInScope({ context, file, build }: FixScope, range: Range, isSaved: boolean): readonly LocatedFix[] {
+  const { analysis, builds } = context;
+  if (build === undefined) return listFixesInRange(analysis, file, range, isSaved && file.path ? ["-f", file.path] : undefined);
+  if (builds.isStaleBuildKeptWhileTyping(build.file)) return [];
+  const [, folder] = /^(.*)[\\/]kustomization\.yaml$/.exec(build.path) ?? [];
+  const sourceArguments = isSaved && build.deployer === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
+  return listFixesForSourceFile({ analysis, build, file }, range, sourceArguments);
+}

@@ -1,0 +1,151 @@
+/** `fix --keep-live` for one plain file or rendered unit: the edits, and what became of each live value. */
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { listScalarTexts, stringAt } from "../../../shared/fieldpath/value.ts";
+import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
+import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { formatList, formatObjectKey, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
+import { listObjects } from "../analysis/fileObjects.ts";
+import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
+import { type LiveField, type OmittedField, selectLiveFields } from "../../checks/fixes/keepLive/liveFields.ts";
+import { buildLiveValueEdits, withLiveValue } from "../../checks/fixes/keepLive/writeLiveValue.ts";
+import { causesNewError, simulateEdits } from "../../checks/fixes/simulate.ts";
+import type { FileRewrite, KeepLiveOutcome } from "../types/plan.ts";
+import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
+import type { UnitBuild } from "../builds/builds.ts";
+import { type FieldToKeep, keepLiveValues } from "../builds/fixes/keep/keepLiveValues.ts";
+import type { QueryContext } from "./context.ts";
+import { createCommitComparer } from "./lastCommit.ts";
+
+interface Target extends FieldToKeep {
+  readonly document: YamlDocument;
+}
+
+/** `file` is a plain manifest, or the rendered text of `build`. */
+export async function planKeepLiveRewrites(
+  { analysis, fileAt }: QueryContext & Pick<PlanContext, "fileAt">,
+  file: OpenFile,
+  build: UnitBuild | undefined,
+  pathTexts: readonly string[],
+): Promise<readonly FileRewrite[]> {
+  const compareWithCommit = createCommitComparer(file, build);
+  const [targets, outcomes, matchedPaths]: [Target[], KeepLiveOutcome[], string[]] = [[], [], []];
+  for (const object of listObjects(analysis, file)) {
+    const snapshot = analysis.getSnapshot(object);
+    if (snapshot === undefined) continue;
+    const { yamlDocument: document } = object;
+    const objectIndex = file.parts.indexOf(document);
+    const differsFromCommit = (path: FieldPath): Promise<boolean | undefined> => compareWithCommit(snapshot, objectIndex, path);
+    const { chosen, omitted, matchedTexts } = await selectLiveFields(snapshot, { pathTexts, differsFromCommit });
+    const safeFields = selectSafeFields(snapshot, chosen);
+    const reason = "with it, the apply would fail or lose data";
+    const unsafeFields = chosen.filter((field) => !safeFields.includes(field)).map(({ path }) => ({ path, reason, isWanted: true }));
+    targets.push(...safeFields.map((field) => ({ snapshot, objectIndex, document, field })));
+    outcomes.push(...[...omitted, ...unsafeFields].map((field) => describeOmitted(snapshot, field)));
+    matchedPaths.push(...matchedTexts);
+  }
+  const rewrites =
+    targets.length === 0 ? [] : build === undefined ? [keepInFile(file, targets)] : await keepInUnit(analysis, fileAt, build, targets);
+  return [...rewrites, { ...toRewrite(noFile, "", [], []), keptLive: { outcomes, matchedPaths } }];
+}
+
+/** The file of a rewrite that only carries outcomes. */
+const noFile = "";
+
+/** Whether the apply has a new error or loses data once the manifest has the live values. */
+export function breaksApply(snapshot: Snapshot, fields: readonly LiveField[]): boolean {
+  const { object, kind } = snapshot;
+  const value = fields.reduce((manifest, field) => withLiveValue(manifest, field, kind.type), object.value);
+  return causesNewError(snapshot, { ...snapshot, object: { ...object, value } });
+}
+
+/** The fields are tried together first, since one may be valid only with another. */
+function selectSafeFields(snapshot: Snapshot, fields: readonly LiveField[]): readonly LiveField[] {
+  if (fields.length === 0 || !breaksApply(snapshot, fields)) return fields;
+  const safeFields: LiveField[] = [];
+  for (const field of fields) if (!breaksApply(snapshot, [...safeFields, field])) safeFields.push(field);
+  return safeFields;
+}
+
+/** Each value is written into the text that the values before it produced. */
+function keepInFile(file: OpenFile, targets: readonly Target[]): FileRewrite {
+  const outcomes: KeepLiveOutcome[] = [];
+  const edits = [...groupBy(targets, ({ document }) => document)].flatMap(([document, documentTargets]) => {
+    const originals = [...new Set(documentTargets.map(({ snapshot }) => snapshot))];
+    let [snapshots, text]: [readonly Snapshot[], string] = [originals, document.text];
+    for (const target of documentTargets) {
+      const snapshot = snapshots[originals.indexOf(target.snapshot)];
+      const fieldEdits = snapshot && buildLiveValueEdits(snapshot, target.field);
+      const editedSnapshots = fieldEdits && simulateEdits(snapshots, fieldEdits);
+      if (fieldEdits === undefined || editedSnapshots === undefined) {
+        outcomes.push(describeRefused(target, "its place in the file cannot be edited safely, as with a YAML anchor. Copy it yourself"));
+        continue;
+      }
+      [snapshots, text] = [editedSnapshots, applyEdits(text, fieldEdits)];
+      outcomes.push(describeKept(target, []));
+    }
+    return text === document.text ? [] : shiftEdits([computeSpanningEdit(document.text, text)], document.start);
+  });
+  return toRewrite(getPlanFileName(file), file.text, edits, outcomes);
+}
+
+async function keepInUnit(
+  analysis: QueryContext["analysis"],
+  fileAt: PlanContext["fileAt"],
+  build: UnitBuild,
+  targets: readonly Target[],
+): Promise<readonly FileRewrite[]> {
+  const { results, texts, textsBefore } = await keepLiveValues({ analysis, build, fileAt, earlierTexts: new Map() }, targets);
+  const outcomes = results.flatMap((result, index) => {
+    const target = targets[index];
+    if (target === undefined) return [];
+    if ("reason" in result) return { file: noFile, outcome: describeRefused(target, result.reason) };
+    return { file: result.file, outcome: describeKept(target, result.sideEffects) };
+  });
+  return [...groupBy(outcomes, ({ file }) => file)].map(([file, fileOutcomes]) => {
+    const [text = "", editedText] = [textsBefore.get(file), texts.get(file)];
+    const edits = editedText === undefined ? [] : [computeSpanningEdit(text, editedText)];
+    return toRewrite(
+      file,
+      text,
+      edits,
+      fileOutcomes.map(({ outcome }) => outcome),
+    );
+  });
+}
+
+function toRewrite(file: string, text: string, edits: readonly TextEdit[], outcomes: readonly KeepLiveOutcome[]): FileRewrite {
+  return { file, text, edits, fields: [], resolved: [], keptLive: { outcomes, matchedPaths: [] } };
+}
+
+function describeKept(
+  { snapshot, field: { path, live, sent, managers, isMoving } }: Target,
+  sideEffects: readonly string[],
+): KeepLiveOutcome {
+  const ownerNames = formatOwnerNames(snapshot, managers);
+  return {
+    state: "kept",
+    subject: nameField(snapshot, path),
+    detail: `${formatShortValue(live)}${managers.length === 0 ? "" : `, from ${ownerNames}`}`,
+    warnings: [
+      ...(isMoving ? ["this pins a value that a controller keeps changing. To leave it to the controller, use --unowned"] : []),
+      ...(sideEffects.length > 0 ? [`the edit also changes ${formatList(sideEffects)}`] : []),
+    ],
+    publicTexts: [...listScalarTexts(live), ...listScalarTexts(sent)],
+  };
+}
+
+function describeRefused({ snapshot, field: { path } }: Target, reason: string): KeepLiveOutcome {
+  return describeOmitted(snapshot, { path, reason, isWanted: true });
+}
+
+function describeOmitted(snapshot: Snapshot, { path, reason, isWanted }: OmittedField): KeepLiveOutcome {
+  return { state: isWanted ? "refused" : "mentioned", subject: nameField(snapshot, path), detail: reason, warnings: [], publicTexts: [] };
+}
+
+function nameField({ object, live }: Snapshot, path: FieldPath): string {
+  const namespace = stringAt(getUpToDateLiveObject(live), "metadata", "namespace");
+  const objectName = formatObjectKey({ kind: object.kind, namespace, name: object.name ?? "" });
+  return `${path.length === 0 ? "the live values" : formatShortFieldPath(path)} of ${objectName}`;
+}

@@ -1,0 +1,28 @@
+/** Formats a live object for the editor: either in full with its field managers, or as a manifest of one manager's fields. */
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { LiveObjectResponse } from "../../../shared/messages.ts";
+import { toSanitizedLine } from "../../../shared/ownership/words.ts";
+import { extractManifestOfManager, listExtractableManagers } from "../../checks/printers/extractManifest.ts";
+import { type LiveObjectWithSchema, printLiveObjectWithOwners } from "../../checks/printers/liveObject.ts";
+
+/**
+ * Prints the live object or, given `manager`, only that manager's fields. `manager` is one of the names in `managers` of an earlier
+ * response.
+ */
+export function buildLiveObjectResponse(
+  liveObject: LiveObjectWithSchema,
+  id: string,
+  path: FieldPath,
+  manager: string | undefined,
+): LiveObjectResponse {
+  const title = toSanitizedLine(`${liveObject.object.kind} ${liveObject.object.name}`);
+  const managerNames = listExtractableManagers(liveObject);
+  const printedDocument =
+    manager === undefined
+      ? printLiveObjectWithOwners(liveObject, path)
+      : extractManifestOfManager(liveObject, managerNames.find((name) => toSanitizedLine(name) === manager) ?? manager);
+  if (printedDocument === undefined) return { problem: `${title} is too large to show: read it with kubectl get` };
+  return "problem" in printedDocument
+    ? printedDocument
+    : { id, title, managers: managerNames.map(toSanitizedLine), line: 0, folded: [], ...printedDocument };
+}

@@ -1,0 +1,209 @@
+/**
+ * Queries for the plans of open files. Plans are assembled from cached per-document results, so a keystroke reanalyzes only one YAML
+ * document.
+ */
+
+import { valueAt } from "../../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { listObjects } from "../analysis/fileObjects.ts";
+import type { ApplyUnit, SourceLocation } from "../../repository/deployers/applyUnit.ts";
+import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
+import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
+import type { DryRunReport, Gap, Plan, PlanOptions, PredictedUnit } from "../types/plan.ts";
+import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
+import { type LinkedObject, linkObjects } from "../plan/linkedObjects.ts";
+import { setAside } from "../plan/otherCluster.ts";
+import { createUnrenderedGap, listOmittedObjectGaps, planRenderProblems, planUnitRendering } from "../plan/planBuild.ts";
+import { planDeletions } from "../plan/planDeletions.ts";
+import { planFile } from "../plan/planFile.ts";
+import { relateObjects } from "../plan/relateObjects.ts";
+import { isDecidedByComparison, runComparedUnit, runUnit, type UnitFacts } from "../plan/runUnit.ts";
+import { applyScope } from "../plan/scope.ts";
+import { summarize } from "../plan/summary.ts";
+import { toPlan } from "../plan/toPlan.ts";
+import type { UnitBuild } from "../builds/builds.ts";
+import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../builds/fileUnits.ts";
+import type { QueryContext } from "./context.ts";
+import { isUnitSaved, listFixesInScope } from "./fixes.ts";
+import { addRenderedFixesToObjects } from "./renderedFixes.ts";
+import { planFileRewrites } from "./rewrites.ts";
+import { createFailedDryRunReport } from "./verifications.ts";
+
+/** Like `planOpenFile`, with the details that the options ask for. */
+export async function planWithDetails(context: QueryContext, file: OpenFile, options: PlanOptions): Promise<readonly Plan[]> {
+  const isSaved = options.fixes === true && (await isUnitSaved(context, file));
+  const plans: Plan[] = [];
+  for (const { plan, build } of planFileUnits(context, file, options, isSaved)) {
+    const objects = options.fixes && (await addRenderedFixesToObjects({ context, file: build?.file ?? file, build }, plan.objects, false));
+    plans.push(objects ? { ...plan, objects } : plan);
+  }
+  return plans;
+}
+
+/** See `UnitPlanner.planUnit`. */
+export async function planUnit(
+  context: QueryContext,
+  unit: ApplyUnit,
+  uris: readonly string[],
+  options: PlanOptions,
+): Promise<PredictedUnit> {
+  const { builds } = context;
+  const fragments: PlanFragment[] = [];
+  const linked: LinkedObject[][] = [];
+  let builtFile: OpenFile | undefined;
+  for (const uri of uris) {
+    const file = await context.getUpToDateFile(uri, true);
+    if (file === undefined) continue;
+    const dryRunsByPosition = await runDryRuns(context, file, options);
+    const planContext = {
+      ...createPlanContext(context),
+      getDryRun: ({ yamlDocument, objectIndex }: LocatedObject) => dryRunsByPosition.get(`${yamlDocument.start}/${objectIndex}`),
+    };
+    const build = builds.findBuild(file);
+    builtFile ??= build?.file;
+    if (options.rewrite !== undefined)
+      fragments.push({ rewrites: await planFileRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite) });
+    for (const fragment of build === undefined
+      ? [planFile(planContext, file, options)]
+      : planBuildWithDeletions(planContext, build, options)) {
+      const scope = { context, file, build };
+      const objects = await addRenderedFixesToObjects(scope, fragment.objects ?? [], options.advisesByRendering === true);
+      fragments.push({ ...fragment, objects });
+      if (options.links) linked.push(linkObjects(planContext, build?.file ?? file, build, objects));
+    }
+  }
+  const assembled = assemblePlan(unit, fragments);
+  const plan = options.links ? await relateObjects(assembled, linked.flat(), context, options.links === "unaffected") : assembled;
+  const wholeUnit = builtFile && (await builds.appliedBy(builtFile, undefined));
+  const sentCount = plan.objects.filter(({ removal }) => removal === undefined).length;
+  const rendering = typeof wholeUnit === "object" ? wholeUnit.rendering : undefined;
+  const hasAllObjects = rendering !== undefined && sentCount >= rendering.objects.length;
+  const { assumesHelmEnabled = false, editedHooks } = rendering ?? {};
+  return placeAndDecide(context, plan, builtFile, { hasAllObjects, assumesHelmEnabled, editedHooks });
+}
+
+/** Adds the results of the target and decide stages. `appliedFile` is the build or manifest whose deployer applies the plan's unit. */
+function placeAndDecide({ sources }: QueryContext, plan: Plan, appliedFile: OpenFile | undefined, unitFacts: UnitFacts): PredictedUnit {
+  const placement = appliedFile && sources.placements.getPlacement(appliedFile);
+  if (placement?.runsHere === false) return setAside(plan, placement, true);
+  const placedPlan = placement ? { ...plan, placement } : plan;
+  if (appliedFile?.deployers.length !== 1) return placedPlan;
+  const config = readDeployerConfig(sources.live, appliedFile, appliedFile.deployers[0]);
+  const { decision, liveController } = config;
+  const deployment = { settings: { levels: appliedFile.levels, ignores: appliedFile.ignores }, liveSpec: valueAt(liveController, "spec") };
+  const unit = { ...placedPlan, deployment, ...(decision && { decision }) };
+  if (!isDecidedByComparison(appliedFile)) return unit;
+  return runComparedUnit(unit, {
+    ...unitFacts,
+    config,
+    settings: appliedFile,
+    now: sources.clock(),
+    getLiveObject: (key) => getUpToDateLiveObject(sources.live.answer(appliedFile.target, key)),
+  });
+}
+
+/** One of an open file's units, with its plan. */
+export interface PlannedFileUnit extends FileUnit {
+  readonly plan: Plan;
+}
+
+/** Plans an up-to-date file: first its own unit, or one unit per candidate overlay, then the units that it configures or declares. */
+export function planOpenFile(context: QueryContext, file: OpenFile): readonly Plan[] {
+  return planFileUnits(context, file, {}, false).map(({ plan }) => plan);
+}
+
+/** Like `planOpenFile`, but cheap enough for each keystroke, since no finding of an object is located. */
+export function outlineFileUnits(context: QueryContext, file: OpenFile): readonly PlannedFileUnit[] {
+  const units = planFileUnits(context, file, { objectFindings: false }, false);
+  return units.map((unit) => (unit.plan.unit.source.kind === "files" ? { ...unit, plan: keepLastAnswer(unit.plan, file) } : unit));
+}
+
+/** Leaves out the gaps of half-typed documents, whose objects are planned from their last valid parse, unless that gives an all-clear. */
+function keepLastAnswer(plan: Plan, { parts }: OpenFile): Plan {
+  if (plan.gaps.length + plan.leftOut.length === 0) return plan;
+  const halfTypedOffsets = new Set(parts.filter(({ lastValidParse }) => lastValidParse != null).map(({ start }) => start));
+  const isKept = ({ range, file }: SourceLocation): boolean => file !== plan.unit.declaredAt.file || !halfTypedOffsets.has(range.start);
+  const lastAnswer = { ...plan, gaps: plan.gaps.filter(isKept), leftOut: plan.leftOut.filter(isKept) };
+  return summarize([lastAnswer]).outcome === "unchanged" ? plan : lastAnswer;
+}
+
+function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptions, isSaved: boolean): readonly PlannedFileUnit[] {
+  const { builds } = context;
+  const planContext = createPlanContext(context, isSaved);
+  const texts = new Map([[getPlanFileName(file), file.text]]);
+  const listedUnits = builds.listUnits(file);
+  const plainManifest: FileUnit = { relation: "applies", unit: createSingleFileUnit(getPlanFileName(file)) };
+  const units = listedUnits.some(isOwnUnit) ? listedUnits : [plainManifest, ...listedUnits];
+  const indexGaps = units.flatMap(({ relation, unit }): Gap | readonly never[] => {
+    if (relation !== "unindexed") return [];
+    const gap = createUnrenderedGap(unit);
+    return { ...gap, reason: `${unit.name}: ${gap.reason}`, isOutsideOpenFile: true };
+  });
+
+  function listFragments({ unit, relation, build, failed, problem }: FileUnit): readonly PlanFragment[] {
+    if (build !== undefined) return planBuildWithDeletions(planContext, build, options);
+    if (failed !== undefined)
+      return [planRenderProblems(failed, file), { gaps: listOmittedObjectGaps(failed), texts: failed.rendering.files }, { texts }];
+    if (problem !== undefined) return [{ gaps: [{ cause: "unknown-applier", reason: problem, ...unit.declaredAt }], texts }];
+    if (relation === "declares") return [{ gaps: [createUnrenderedGap(unit)], texts }];
+    return [planFile(planContext, file, options), planDeletions(planContext, file, texts, options)];
+  }
+
+  return units.flatMap((fileUnit): PlannedFileUnit | readonly never[] => {
+    const { unit, relation, build, failed } = fileUnit;
+    if (relation === "unindexed") return [];
+    const fragments = listFragments(fileUnit);
+    // An overlay that changes the file may be among what the index left out.
+    const gaps = isOwnUnit(fileUnit) && fragments.some(({ objects = [] }) => objects.length > 0) ? indexGaps : [];
+    const assembledPlan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
+    const isExcerpt = build !== undefined && builds.isPartial(build.file) && build.omittedObjectCount !== 0;
+    const hasAllObjects = build !== undefined && !isExcerpt && build.rendering.leftOut === undefined && !build.rendering.mayBeIncomplete;
+    const prediction = placeAndDecide(context, assembledPlan, build?.file ?? (fileUnit === plainManifest ? file : undefined), {
+      hasAllObjects,
+      assumesHelmEnabled: build?.rendering.assumesHelmEnabled === true,
+    });
+    const decidedPlan = toPlan(runUnit(prediction));
+    const accepted = [...file.outOfScope, ...(build?.file.outOfScope ?? [])];
+    const plan = accepted.length === 0 ? decidedPlan : applyScope(decidedPlan, () => accepted);
+    return { ...fileUnit, plan: build === undefined ? plan : { ...plan, isPartial: builds.isPartial(build.file) } };
+  });
+}
+
+function planBuildWithDeletions(planContext: PlanContext, build: UnitBuild, options: PlanOptions): readonly PlanFragment[] {
+  return [planUnitRendering(planContext, build, options), planDeletions(planContext, build.file, build.rendering.files, options)];
+}
+
+/** Creates the planning context. `isSaved` means that the open texts match the disk, so a fix may be a command that reads the files. */
+export function createPlanContext(context: QueryContext, isSaved = false): PlanContext {
+  const { analysis, sources, verifications } = context;
+  const { openFiles } = sources;
+  return {
+    analysis,
+    sources,
+    fileAt: (path, text) =>
+      openFiles.listAll().find((file) => file.path === path && file.text === text) ?? openFiles.createDetached(path, text),
+    fixesAt: (file, range, build) =>
+      listFixesInScope({ context, file, build }, range, isSaved && !(build && context.builds.isPartial(build.file))),
+    getDryRun: verifications.getReport,
+  };
+}
+
+/** Sends a dry run for each object if `onDryRun` is set, and returns the reports keyed by the object's position in the file. */
+async function runDryRuns(
+  { analysis, verifications }: QueryContext,
+  file: OpenFile,
+  { onDryRun }: PlanOptions,
+): Promise<ReadonlyMap<string, DryRunReport>> {
+  const dryRunsByPosition = new Map<string, DryRunReport>();
+  if (onDryRun === undefined) return dryRunsByPosition;
+  for (const object of listObjects(analysis, file)) {
+    if (analysis.getSnapshot(object) === undefined) continue;
+    const request = await verifications.propose(object);
+    if (!("problem" in request)) onDryRun(request);
+    dryRunsByPosition.set(
+      `${object.yamlDocument.start}/${object.objectIndex}`,
+      "problem" in request ? createFailedDryRunReport(request.problem) : await verifications.run(object, request),
+    );
+  }
+  return dryRunsByPosition;
+}

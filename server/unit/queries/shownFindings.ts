@@ -1,0 +1,60 @@
+/** The findings about objects that an open file shows. */
+import { listObjectFindings } from "../analysis/fileObjects.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import type { Plan } from "../types/plan.ts";
+import type { LocatedFinding } from "../types/session.ts";
+import { withSafeAdvice, wordFinding } from "../plan/toPlan.ts";
+import { findForceDamage } from "../../checks/rules/advice/force.ts";
+import type { UnitBuild } from "../builds/builds.ts";
+import { listBuilds } from "../builds/fileUnits.ts";
+import { listChartLineNotes, listFindingsFromFile } from "../builds/sourceLocations.ts";
+import type { QueryContext } from "./context.ts";
+
+/** Lists the findings of a file's own objects, and of the units that it is a source of. `decidedPlans` revise them. */
+export function listShownFindings(
+  { analysis, builds, sources: { pruning } }: QueryContext,
+  file: OpenFile,
+  decidedPlans?: ReadonlyMap<UnitBuild, Plan>,
+): readonly LocatedFinding[] {
+  function checkForceAdvice(findings: readonly LocatedFinding[], appliedFile: OpenFile): readonly LocatedFinding[] {
+    // A long overlay is analyzed only for a file whose advice may depend on it.
+    if (findings.every(({ adviceWithoutForce }) => adviceWithoutForce === undefined)) return findings;
+    const damage = findForceDamage(listObjectFindings(analysis, appliedFile));
+    return findings.map((finding) => withSafeAdvice(finding, damage));
+  }
+
+  function listBuildFindings(build: UnitBuild): readonly LocatedFinding[] {
+    const movedObjectFindings =
+      build.unopenedProjectConfigPath === undefined ? [] : pruning.listRelocatedFindings(build.unopenedProjectConfigPath, file, build.file);
+    const findings = [
+      ...checkForceAdvice(listFindingsFromFile(analysis, build, file), build.file),
+      ...pruning.listFindingsIn(file, build.file),
+      ...movedObjectFindings.map((finding) => ({ ...finding, related: listChartLineNotes(build) })),
+    ];
+    const plan = findings.length === 0 ? undefined : decidedPlans?.get(build);
+    if (plan === undefined) return findings;
+    const objectsById = new Map(plan.objects.map((planned) => [getObjectId(planned.object), planned]));
+    return findings.flatMap((finding) => {
+      const planned = objectsById.get(getObjectId(finding.object));
+      return planned === undefined ? finding : (wordFinding(planned, finding) ?? []);
+    });
+  }
+
+  const build = builds.getBuild(file);
+  const ownFindings =
+    build === undefined
+      ? [...checkForceAdvice(listObjectFindings(analysis, file), file), ...pruning.listFindingsIn(file, file)]
+      : listBuildFindings(build);
+  return [...ownFindings, ...listBuilds(builds.listUnits(file), "candidate", "configures").flatMap(listBuildFindings)];
+}
+
+/** Lists the findings of all open files and their builds that are applied to the same cluster as `file`. */
+export function listFindingsInSameCluster({ analysis, builds, sources }: QueryContext, file: OpenFile): readonly LocatedFinding[] {
+  const identifyCluster = ({ target }: OpenFile): string => JSON.stringify([target.kubeconfig, target.context]);
+  const clusters = [file, ...listBuilds(builds.listUnits(file)).map((build) => build.file)].map(identifyCluster);
+  return sources.openFiles
+    .listAll()
+    .filter((other) => clusters.includes(identifyCluster(other)) && builds.getBuild(other) === undefined)
+    .flatMap((other) => listObjectFindings(analysis, other));
+}

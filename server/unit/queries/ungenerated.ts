@@ -1,0 +1,134 @@
+/** Plans the deletion of the live objects that an ApplicationSet owns and no longer generates. */
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
+import { getClusterLookupNamespace } from "../../../shared/ownership/writes/sentObject.ts";
+import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade.ts";
+import { mergeCascadedRemovals } from "../analysis/pruning.ts";
+import type { RemovedObject } from "../analysis/removalFindings.ts";
+import type { ClusterTarget, ObjectKey, ObjectList } from "../../io/cluster/ports.ts";
+import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
+import { isOwnedBy } from "../../repository/deployers/deployer.ts";
+import {
+  applicationResource,
+  findNoLongerGeneratedApps,
+  getSetPrunePolicy,
+  hasCascadingDeletion,
+  isApplicationSet,
+} from "../../repository/deployers/registry.ts";
+import { getTargetId } from "../openFiles/targets.ts";
+import { formatKindNamespaceName } from "../../io/files/index/indexedFile.ts";
+import { readObjectKey } from "../liveState/liveStore.ts";
+import type { UnitPlanner } from "../types/session.ts";
+import { assemblePlan } from "../plan/fragment.ts";
+import { planRemovedObjects, toDeletionGap } from "../plan/planDeletions.ts";
+import type { QueryContext } from "./context.ts";
+import { createPlanContext } from "./plans.ts";
+
+export function createGeneratorDeletionQueries(context: QueryContext): Pick<UnitPlanner, "planUngenerated"> {
+  const { live, objectLists, files } = context.sources;
+  const objectListCache = new Map<string, Promise<ObjectList>>();
+
+  /**
+   * Lists the live objects that `owner` owns, and why the cluster could not be listed, if so. Objects saved in files take precedence, since
+   * the cluster's list omits their status.
+   */
+  async function listOwnedObjects(
+    target: ClusterTarget,
+    owner: Value,
+    key: ObjectKey,
+  ): Promise<{ readonly objects: readonly Value[]; readonly problem: string | undefined }> {
+    const isOwned = (object: Value): boolean =>
+      stringAt(object, "kind") === applicationResource.kind &&
+      isOwnedBy(object, owner) &&
+      (key.namespace === undefined || stringAt(object, "metadata", "namespace") === key.namespace);
+    // Kubernetes lets a namespaced object own only objects in its own namespace.
+    const list = await getOrCompute(objectListCache, `${getTargetId(target)} ${key.namespace ?? ""}`, () =>
+      objectLists.listObjects(target, applicationResource, key.namespace),
+    );
+    const clusterObjects = "problem" in list ? [] : list.objects;
+    const savedObjects = live
+      .findSavedObjectKeys(target, key.name, isOwned)
+      .flatMap((savedKey) => getUpToDateLiveObject(live.answer(target, savedKey)) ?? []);
+    const objectsByKey = new Map(
+      [...clusterObjects.filter(isOwned), ...savedObjects].map((object) => [formatKindNamespaceName(object), object]),
+    );
+    const objects = [...objectsByKey.values()].filter((object) => stringAt(object, "metadata", "deletionTimestamp") === undefined);
+    return { objects, problem: "problem" in list ? list.problem : undefined };
+  }
+
+  return {
+    async planUngenerated({ unit, generator: { value, file, range, text }, planned, listedNames }, options) {
+      if (!isApplicationSet(value)) return undefined;
+      const planContext = createPlanContext(context);
+      const generatorFile = planContext.fileAt(file, text);
+      const { target } = generatorFile;
+      const policy = getSetPrunePolicy(value);
+      const isDeleted = planned.action === "delete";
+      const liveSource = planned.live?.state === "live" || planned.live?.state === "ownersUnknown" ? planned.live.source : undefined;
+      const namespace = planned.object.namespace ?? (liveSource && getClusterLookupNamespace(liveSource)) ?? target.namespace;
+      const generatorKey = { ...planned.object, namespace };
+      const { objects: ownedObjects, problem } = await listOwnedObjects(target, value, generatorKey);
+      const findListingGap = (): NotCheckedReason | undefined => {
+        // A generator without a live object either owns nothing or is itself reported as not checked.
+        if (problem === undefined || liveSource === undefined || policy.notPrunedReason !== undefined) return undefined;
+        const subject = `the Applications of ${policy.unit}`;
+        if (liveSource.from === "file")
+          return ownedObjects.length > 0
+            ? undefined
+            : { cause: "no-live-object", reason: `none of ${subject} is saved`, nextStep: "Save them too" };
+        return {
+          cause: "not-permitted",
+          reason: `${subject} could not be listed: ${problem}`,
+          nextStep: `Check that kubectl can list applications in ${namespace ?? "all namespaces"}`,
+        };
+      };
+      const listingGap = findListingGap();
+      if (ownedObjects.length === 0 && listingGap === undefined) return undefined;
+      if (liveSource !== undefined) await live.fetch(target, generatorKey);
+      const { certainlyDropped, possible, doubt } = isDeleted
+        ? { certainlyDropped: ownedObjects.filter((object) => !listedNames?.has(readObjectKey(object).name)), possible: [] }
+        : await findNoLongerGeneratedApps(
+            value,
+            ownedObjects,
+            await files.index.getRepository(file),
+            liveSource && getUpToDateLiveObject(live.answer(target, generatorKey)),
+            planned.fate?.cause === "sync",
+          );
+      const fetchLiveObjects = (keys: readonly ObjectKey[]): Promise<unknown> => Promise.all(keys.map((key) => live.fetch(target, key)));
+      const candidateKeys = [...certainlyDropped, ...possible].map(readObjectKey);
+      await fetchLiveObjects(candidateKeys);
+
+      const possibleDeletionKeys: ObjectKey[] = [];
+      const removals = candidateKeys.flatMap((key, index): readonly RemovedObject[] => {
+        const liveAnswer = live.answer(target, key);
+        const object = getUpToDateLiveObject(liveAnswer);
+        const isCertain = index < certainlyDropped.length;
+        // A generator that was not checked may belong to another cluster.
+        const isKnown = object !== undefined && "source" in liveAnswer && planned.action !== "notChecked";
+        if (!(isKnown && isCertain) && liveAnswer.state !== "absent") possibleDeletionKeys.push(key);
+        if (!isKnown || !(isCertain || doubt)) return [];
+        const cause = isDeleted ? `it goes with ${policy.unit}` : `${policy.unit} no longer generates it`;
+        const pruning = isDeleted ? { ...policy, preventPruneAdvice: `To keep it, keep ${policy.unit}` } : policy;
+        const removal = { ...pruning, cause, ...(!isCertain && { race: doubt ?? "" }), file, range };
+        return [{ ...removal, key, live: object, source: liveAnswer.source, successor: undefined, cascades: hasCascadingDeletion(object) }];
+      });
+      const findCascadingDeletions = () => findCascadedRemovals(live, target, removals, []);
+      await readUntilNoNewObjects(() => findCascadingDeletions().keysToRead, fetchLiveObjects);
+      const uncertaintyGap: NotCheckedReason = {
+        cause: "unknown-input",
+        reason: `${policy.unit} may no longer generate ${formatList(possibleDeletionKeys.map(formatObjectKey))}`,
+        nextStep: 'Compare with "argocd appset generate"',
+      };
+      const allRemovals = mergeCascadedRemovals(removals, findCascadingDeletions(), [
+        listingGap,
+        possibleDeletionKeys.length > 0 && policy.notPrunedReason === undefined ? uncertaintyGap : undefined,
+      ]);
+      if (removals.length === 0 && allRemovals.gaps.length === 0) return undefined;
+      const texts = new Map([[file, text]]);
+      const gaps = allRemovals.gaps.map((gap) => toDeletionGap(gap, { file, range }));
+      return assemblePlan(unit, [{ objects: planRemovedObjects(planContext, generatorFile, allRemovals, texts, options), gaps, texts }]);
+    },
+  };
+}

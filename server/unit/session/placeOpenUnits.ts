@@ -1,0 +1,77 @@
+/**
+ * Asks the service whether an open overlay that fails here is another cluster's, so that the editor decides as the command line does. That
+ * plans its rivals, so it happens in the background, once, and only for an overlay that shares its failing objects' files with others.
+ */
+
+import type { OtherCluster } from "../../repository/deployers/destination.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import { getTargetId } from "../openFiles/targets.ts";
+import { readTextFile } from "../../io/files/regularFile.ts";
+import type { OwnershipService } from "../types/plan.ts";
+import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
+import type { UnitBuild } from "../builds/builds.ts";
+
+export interface OpenUnitPlacer {
+  /** Call when the live objects of a build have been read. */
+  place(buildFile: OpenFile): Promise<void>;
+  /** Call when files change, since an overlay that was set aside may be chosen now. */
+  recheck(): void;
+}
+
+const maxFileBytes = 10 * 1024 * 1024;
+
+export function createOpenUnitPlacer({ sources, builds, analysis }: AnalyzedFiles, createService: () => OwnershipService): OpenUnitPlacer {
+  const { placements } = sources;
+  const questions = new WeakMap<OpenFile, { readonly targetId: string; readonly diskState: object; readonly done: Promise<void> }>();
+  let diskState = {};
+
+  function failsInSharedFile({ file, rendering, listOtherUnitNamesUsing }: UnitBuild): boolean {
+    return analysis
+      .getFileAnalysis(file)
+      .some(
+        (document, index) =>
+          document?.outcomes.some((outcome) => outcome?.action === "fail") &&
+          listOtherUnitNamesUsing(rendering.objects[index]?.sources.get("")?.file ?? "").length > 0,
+      );
+  }
+
+  /** The saved text is used, because an unsaved edit says nothing about what the cluster runs. */
+  async function findOtherCluster({ unit }: UnitBuild, path: string): Promise<OtherCluster | undefined> {
+    const text = await readTextFile(path, maxFileBytes);
+    const service = createService();
+    try {
+      const units = await service.findUnits([{ name: path, path, text }], { whole: true });
+      for await (const { unit: plannedUnit, placement } of service.analyze(units.filter(({ id }) => id === unit.id)))
+        if (plannedUnit.id === unit.id) return placement?.runsHere === false ? placement : undefined;
+      return undefined;
+    } finally {
+      service.dispose();
+    }
+  }
+
+  return {
+    async place(buildFile) {
+      const [question, targetId] = [questions.get(buildFile), getTargetId(buildFile.target)];
+      const placement = placements.getPlacement(buildFile);
+      const isAnswered = question?.targetId === targetId;
+      if (isAnswered && (placement?.runsHere !== false || question.diskState === diskState)) return question.done;
+      if (!isAnswered && placement !== undefined) return;
+      // The overlay of a shared file is chosen among its candidates instead.
+      const ownFile = builds.listSourceFiles(buildFile).find((file) => {
+        const build = builds.getBuild(file);
+        return build?.file === buildFile && build.listOtherUnitNamesUsing(file.path ?? "").length === 0;
+      });
+      const build = ownFile && builds.getBuild(ownFile);
+      if (build === undefined || ownFile?.path === undefined) return;
+      await analysis.bringUpToDate(buildFile);
+      if (questions.get(buildFile) !== question || !(isAnswered || failsInSharedFile(build))) return questions.get(buildFile)?.done;
+      const verdict = findOtherCluster(build, ownFile.path).catch(() => undefined);
+      const done = verdict.then((otherCluster) => placements.setOtherCluster(buildFile, targetId, otherCluster));
+      questions.set(buildFile, { targetId, diskState, done });
+      return done;
+    },
+    recheck() {
+      diskState = {};
+    },
+  };
+}

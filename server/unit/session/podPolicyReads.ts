@@ -1,0 +1,90 @@
+import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { findTemplateKeys, getPodField } from "../../../shared/ownership/admission/model.ts";
+import { findWorkloadWithNewPods } from "../../../shared/ownership/admission/newPods.ts";
+import { listRaisedCharges } from "../../../shared/ownership/admission/objectQuotas.ts";
+import { dependsOnServerVersion, mayDependOnServerVersion } from "../../../shared/ownership/admission/podSecurity.ts";
+import { isSimulated } from "../../../shared/ownership/snapshot.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
+import { findPodNamespace } from "../analysis/podPolicies.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { Cluster, ObjectList, ObjectReadResult } from "../../io/cluster/ports.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import { resourcePolicyKinds } from "../liveState/resourcePolicies.ts";
+
+/** Reads the policies of the namespaces in which the file starts new pods, or takes more of a quota. */
+export async function fetchPodPolicies(
+  sources: SnapshotDependencies,
+  analysis: FileAnalyzer,
+  file: OpenFile,
+  maxAgeMs: number,
+): Promise<void> {
+  const { documentCache, live, namespaces, resourcePolicies, crds } = sources;
+  const names = new Set<string>();
+  let [isBase, needsServerVersion] = [false, false];
+  for (const document of file.parts)
+    for (const [index, summary] of documentCache.summary(document).objects.entries()) {
+      const name = findPodNamespace(sources, file, summary);
+      if (name === undefined || (names.has(name) && !mayDependOnServerVersion(document.text))) continue;
+      // Helm's hooks are not looked up. Any other workload shows by its answer whether the cluster may be asked.
+      const answer = live.stored(file.target, summary.key);
+      if (!("source" in answer || ("state" in answer && summary.hook !== undefined))) continue;
+      if (analysis.getDocumentAnalysis(file, document).outcomes[index]?.verdict === "unchanged") continue;
+      const snapshot = analysis.getSnapshots(file, document)[index];
+      const workload = snapshot && findWorkloadWithNewPods(snapshot);
+      if (snapshot === undefined || (workload === undefined && listRaisedCharges(snapshot).length === 0)) continue;
+      const root = { path: [], value: workload, type: snapshot.kind.type };
+      needsServerVersion ||= dependsOnServerVersion(getPodField(root, ...(findTemplateKeys(summary.key) ?? [])));
+      names.add(name);
+      isBase ||= isSimulated(snapshot.live);
+    }
+  await Promise.all([
+    isBase && crds.scanWorkspace(),
+    needsServerVersion && resourcePolicies.fetchServerMinor(file.target),
+    ...[...names].flatMap((name) => [
+      namespaces.fetchByName(file.target, name, maxAgeMs),
+      resourcePolicies.fetch(file.target, name, maxAgeMs),
+    ]),
+  ]);
+}
+
+/** Each refusal is an entry in the audit log, and the lists are optional. */
+const maxRefusals = 2;
+
+/**
+ * Lets the units of one run share these reads: each Namespace is read once, and from the second namespace on, one list of the whole cluster
+ * stands in for those of the others.
+ */
+export function sharePodPolicyReads(cluster: Cluster): Cluster {
+  const namespacesById = new Map<string, Promise<ObjectReadResult>>();
+  const listsByKindId = new Map<string, Map<string | undefined, Promise<ObjectList>>>();
+  const isRefused = (list: ObjectList): boolean => "problem" in list && list.isDenied === true;
+  return {
+    ...cluster,
+    async get(target, key, signal) {
+      if (key.kind !== "Namespace" || key.apiVersion !== "v1") return cluster.get(target, key, signal);
+      // `save` files each answer under the namespace of its request, even for a cluster-wide object.
+      const id = JSON.stringify([target.kubeconfig, target.context, key.namespace ?? target.namespace, key.name]);
+      const earlier = await namespacesById.get(id);
+      if (earlier?.state === "live") return earlier;
+      const answer = cluster.get(target, key, signal);
+      namespacesById.set(id, answer);
+      return answer;
+    },
+    async listObjects(target, resource, namespace, signal) {
+      if (!resourcePolicyKinds.some((kind) => kind === resource.kind)) return cluster.listObjects(target, resource, namespace, signal);
+      const kindId = JSON.stringify([target.kubeconfig, target.context, resource.kind]);
+      const lists = getOrCompute(listsByKindId, kindId, () => new Map<string | undefined, Promise<ObjectList>>());
+      const listIn = (scope: string | undefined): Promise<ObjectList> =>
+        getOrCompute(lists, scope, async () => {
+          const refusals = (await Promise.all(lists.values())).filter(isRefused);
+          return refusals[maxRefusals - 1] ?? cluster.listObjects(target, { ...resource, ...(!scope && { isWhole: true }) }, scope, signal);
+        });
+      const own = lists.size === 0 || lists.has(namespace) ? await listIn(namespace) : undefined;
+      if (own !== undefined && ("objects" in own || isRefused(own))) return own;
+      const all = await listIn(undefined);
+      if ("problem" in all) return listIn(namespace);
+      return { objects: all.objects.filter((policy) => stringAt(policy, "metadata", "namespace") === namespace) };
+    },
+  };
+}

@@ -1,0 +1,194 @@
+/**
+ * Schedules cluster reads: only for visible files, after typing pauses, and in a long file only for the first, edited and hovered
+ * objects. Queries never wait for these reads. In interactive use, objects are then watched, or polled if they can't be.
+ */
+
+import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import { readUntilNoNewObjects } from "../analysis/cascade.ts";
+import { listObjects } from "../analysis/fileObjects.ts";
+import { listCrdsOfVersionedObjects } from "../analysis/liveCrds.ts";
+import { listOtherUnitReads } from "../analysis/otherUnits.ts";
+import { listObjectsAtRisk } from "../analysis/reinstalls.ts";
+import { listSecondOwnerReads } from "../analysis/secondOwners.ts";
+import { listClassesOfGrowingClaims } from "../analysis/storageClasses.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { isComparedWithLive } from "../openFiles/documentCache.ts";
+import type { ObjectSummary, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
+import { listDeployerObjects } from "../openFiles/openFiles.ts";
+import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
+import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
+import { fetchReleaseRevisions, listReleaseReads } from "../builds/preflight.ts";
+import type { OpenUnitPlacer } from "./placeOpenUnits.ts";
+import { fetchPodPolicies } from "./podPolicyReads.ts";
+
+export interface PollScheduler {
+  /** Schedules a debounced read of the file's live objects whose cached copy is older than `ageMs`. */
+  scheduleLiveReads(file: OpenFile, maxAgeMs: number): void;
+  scheduleAllLiveReads(maxAgeMs: number): void;
+  setVisible(uris: readonly string[]): void;
+  /** Whether an editor shows the file, or a source of this build. */
+  isVisible(file: OpenFile): boolean;
+  /** A CRD can change without any object changing. */
+  revalidateVisibleSchemas(): void;
+  /** Runs the scheduled reads now, or else reads all unread objects, and waits for the responses. */
+  flushReads(file: OpenFile): Promise<void>;
+  /** Cancels the file's scheduled reads. */
+  cancel(file: OpenFile): void;
+  dispose(): void;
+}
+
+/** The age in ms above which a live object is reread on edit, on becoming visible, and on save. */
+export const maxLiveAgeMs = { edit: 30_000, view: 5_000, save: 0 } as const;
+/** The poll interval for the schemas of visible kinds, and for objects that are not watched. */
+const pollIntervalMs = 30_000;
+/** How often to check for due reads. Shorter than `pollIntervalMs`, since first retries are due sooner. */
+const dueCheckIntervalMs = 10_000;
+
+/** Reads start once `waitUntilReady` resolves. `placer` is asked last, when a file's objects have been read. */
+export function createPollScheduler(
+  { sources, analysis, builds }: AnalyzedFiles,
+  waitUntilReady: () => Promise<void>,
+  placer: OpenUnitPlacer | undefined,
+): PollScheduler {
+  const { live, namespaces, pruning, documentCache, openFiles, keepsFresh, isBatch, objectsPerFile } = sources;
+  const scheduledReadsByFile = new Map<OpenFile, { readonly timer: ReturnType<typeof setTimeout>; readonly ageMs: number }>();
+  /** The most recently started read of each file. */
+  const lastReadByFile = new WeakMap<OpenFile, Promise<void>>();
+  let visibleUris: ReadonlySet<string> | undefined;
+
+  const isVisibleInEditor = ({ uri }: OpenFile): boolean => visibleUris?.has(uri) ?? true;
+  const isVisible = (file: OpenFile): boolean =>
+    openFiles.get(file.uri) === file && (isVisibleInEditor(file) || builds.listSourceFiles(file).some(isVisibleInEditor));
+  const listVisibleFiles = (): readonly OpenFile[] => openFiles.listAll().filter(isVisible);
+
+  function cancel(file: OpenFile): void {
+    clearTimeout(scheduledReadsByFile.get(file)?.timer);
+    scheduledReadsByFile.delete(file);
+  }
+
+  /** Lists the objects that are read eagerly, edited ones first. */
+  function listEagerlyReadObjects(file: OpenFile): readonly ObjectSummary[] {
+    const listComparedObjects = (document: YamlDocument): readonly ObjectSummary[] =>
+      documentCache.summary(document).objects.filter((object) => isComparedWithLive(object, file.role));
+    const editedObjects = file.parts.filter((document) => document.isEdited).flatMap(listComparedObjects);
+    const priorityObjects: ObjectSummary[] = [];
+    for (const document of builds.listDocumentsByPriority(file)) {
+      if (priorityObjects.length >= objectsPerFile) break;
+      priorityObjects.push(...listComparedObjects(document));
+    }
+    const eagerObjects = [...editedObjects, ...priorityObjects.slice(0, objectsPerFile)];
+    return [...new Map(eagerObjects.map((object) => [object.id, object])).values()];
+  }
+
+  async function readLiveObjects(file: OpenFile, ageMs: number, isWanted = (_: LiveLookupResult): boolean => true): Promise<void> {
+    await waitUntilReady();
+    if (!isBatch && isVisible(file)) await analysis.bringUpToDate(file);
+    const fetchDueObjects = async (keys: readonly ObjectKey[]): Promise<void> => {
+      const dueKeys = keys.filter((key) => live.needsRead(file.target, key, ageMs) && isWanted(live.answer(file.target, key)));
+      await Promise.all(dueKeys.map((key) => live.fetch(file.target, key)));
+      await Promise.all(keys.map((key) => live.getPendingRead(file.target, key)));
+    };
+    if (isVisible(file)) {
+      await fetchDueObjects([...listEagerlyReadObjects(file), ...listDeployerObjects(file)].map(({ key }) => key));
+      await sources.placements.matchContext(file);
+      await namespaces.fetch(listEagerReadKeys(file), ageMs);
+      await Promise.all([pruning.render(file), fetchReleaseRevisions(sources, builds, file)]);
+      await readUntilNoNewObjects(() => pruning.listPruneCandidates(file).map(({ key }) => key), fetchDueObjects);
+      // Which further objects the plan depends on is known only now.
+      const otherUnits = listOtherUnitReads(sources, file, listObjects(analysis, file));
+      const readKeys = listEagerlyReadObjects(file).map(({ key }) => key);
+      await Promise.all([
+        fetchDueObjects([
+          ...listReleaseReads(sources, builds, file),
+          ...listObjectsAtRisk(sources, file),
+          ...listClassesOfGrowingClaims(sources, file),
+          ...listCrdsOfVersionedObjects(sources, file, readKeys),
+          ...listSecondOwnerReads(sources, file),
+          ...otherUnits.keys,
+        ]),
+        ...otherUnits.releases.map((release) => sources.releases.fetchRevisions(file.target, release)),
+      ]);
+      await fetchPodPolicies(sources, analysis, file, ageMs);
+    }
+    if (keepsFresh) updateWatches();
+    if (isVisible(file)) await placer?.place(file);
+  }
+
+  function updateWatches(): void {
+    const visibleFiles = listVisibleFiles();
+    const visibleObjects = visibleFiles.flatMap(listEagerReadKeys);
+    live.watchOnly([...visibleObjects, ...visibleFiles.flatMap(listDeployerObjects), ...visibleFiles.flatMap(pruning.listPruneCandidates)]);
+    namespaces.watchOnly(visibleObjects);
+  }
+
+  function listEagerReadKeys(file: OpenFile): readonly ClusterObjectKey[] {
+    return listEagerlyReadObjects(file).map(({ key }) => ({ target: file.target, key }));
+  }
+
+  function pollVisibleFiles(): void {
+    sources.updateClock();
+    for (const file of listVisibleFiles()) if (!scheduledReadsByFile.has(file)) void readLiveObjects(file, pollIntervalMs, isWorthPolling);
+  }
+
+  function revalidateVisibleSchemas(): void {
+    const visibleFiles = listVisibleFiles();
+    const hasKind = ({ parts }: OpenFile, kind: string): boolean =>
+      parts.some(({ summary }) => summary?.objects.some(({ key }) => key.kind === kind));
+    sources.kinds.refetchSchemasInUse((target, kind) =>
+      visibleFiles.some((file) => getTargetId(file.target) === getTargetId(target) && hasKind(file, kind)),
+    );
+  }
+  const timers = keepsFresh
+    ? [setInterval(pollVisibleFiles, dueCheckIntervalMs), setInterval(revalidateVisibleSchemas, pollIntervalMs)]
+    : [];
+
+  function scheduleLiveReads(file: OpenFile, maxAgeMs: number): void {
+    // However long a batch run takes, its answers do not expire.
+    const ageMs = isBatch && maxAgeMs > 0 ? Number.POSITIVE_INFINITY : maxAgeMs;
+    const minAgeMs = Math.min(ageMs, scheduledReadsByFile.get(file)?.ageMs ?? ageMs);
+    cancel(file);
+    const delayMs = Math.max(0, file.editedAt + sources.debounceMs - performance.now());
+    const timer = setTimeout(() => {
+      scheduledReadsByFile.delete(file);
+      lastReadByFile.set(file, readLiveObjects(file, minAgeMs));
+    }, delayMs);
+    scheduledReadsByFile.set(file, { timer, ageMs: minAgeMs });
+  }
+
+  function scheduleAllLiveReads(maxAgeMs: number): void {
+    for (const file of openFiles.listAll()) scheduleLiveReads(file, maxAgeMs);
+  }
+
+  return {
+    cancel,
+    scheduleLiveReads,
+    scheduleAllLiveReads,
+    isVisible,
+    revalidateVisibleSchemas,
+    setVisible(uris) {
+      visibleUris = new Set(uris);
+      scheduleAllLiveReads(maxLiveAgeMs.view);
+    },
+    async flushReads(file) {
+      const ageMs = scheduledReadsByFile.get(file)?.ageMs ?? Number.POSITIVE_INFINITY;
+      cancel(file);
+      // Wait for the running read before starting another: in parallel, the slower read would refetch what the faster one has just fetched.
+      await lastReadByFile.get(file);
+      await readLiveObjects(file, ageMs);
+      await Promise.all(documentCache.listSummaries(file.parts).map(({ key }) => live.getPendingRead(file.target, key)));
+    },
+    dispose() {
+      timers.forEach(clearInterval);
+      for (const file of scheduledReadsByFile.keys()) cancel(file);
+    },
+  };
+}
+
+/**
+ * Whether to keep polling an object. Failures that only the user can fix are retried when the user returns instead, because authenticating
+ * may run a program.
+ */
+function isWorthPolling(answer: LiveLookupResult): boolean {
+  const state = answer.state === "live" ? (answer.stale?.state ?? answer.state) : answer.state;
+  return !["signedOut", "noSuchKind", "ownersNotTracked", "off"].includes(state);
+}

@@ -1,0 +1,262 @@
+/**
+ * The asynchronous pipeline shared by the language server and the CLI.
+ * Invariants: results reflect the latest text and live object; only a hover waits for the network, for 250 ms; a closed file's
+ * state is dropped.
+ */
+
+import { createFileAnalyzer } from "../analysis/analysis.ts";
+import { type ChangeEvents, createChangeEvents } from "../analysis/changeEvents.ts";
+import { createSnapshotDependencies } from "../analysis/snapshots.ts";
+import { isSameJson } from "../../io/caching/graph.ts";
+import type { SessionConfig } from "../openFiles/targets.ts";
+import { createChartTargets } from "../liveState/chartTargets.ts";
+import type { SessionEnvironment } from "../liveState/environment.ts";
+import { createSessionSources } from "../liveState/sources.ts";
+import type { OwnershipService } from "../types/plan.ts";
+import type { Session, SessionOptions, UnitPlanner } from "../types/session.ts";
+import { fetchOnce } from "../plan/unitLinks.ts";
+import { createQueries } from "../../editor/queries/queries.ts";
+import { createDryRuns, type DryRuns } from "../queries/verifications.ts";
+import { type AnalyzedFiles, extendAnalysisWithBuilds } from "../builds/buildAnalysis.ts";
+import { createBuilds } from "../builds/builds.ts";
+import { createOpenUnitPlacer } from "./placeOpenUnits.ts";
+import { createPollScheduler, maxLiveAgeMs, type PollScheduler } from "./pollScheduler.ts";
+import { createRefresher, evictUnusedObjects, type Refresher } from "./refresher.ts";
+
+interface SessionParts extends AnalyzedFiles, Pick<Session, "filesChanged"> {
+  readonly refresher: Refresher;
+  readonly scheduler: PollScheduler;
+  readonly changeEvents: ChangeEvents;
+  readonly verifications: DryRuns;
+}
+
+export function createSession(options: SessionOptions): Session & UnitPlanner {
+  const sessionSources = createSessionSources(options, {
+    onGitOpsChange: () => refresher.scan([]),
+    // A kind that was missing may have been installed.
+    onSchemaChange: () => scheduler.scheduleAllLiveReads(maxLiveAgeMs.view),
+    onObjectListChange: () => refresher.scan(),
+  });
+  const sources = createSnapshotDependencies(sessionSources, (file, deployer) => builds.appliedBy(file, deployer));
+  const { files: disk, targets, openFiles, clusters, live, kinds, crds, inventories, objectLists } = sources;
+  options.renderings?.setChartClusterLookup(createChartTargets(sources));
+  const builds = createBuilds(sources, (file) => scheduler.scheduleLiveReads(file, maxLiveAgeMs.view));
+  const analyzedFiles: AnalyzedFiles = { sources, builds, analysis: createFileAnalyzer(sources, builds.isPartial) };
+  const analysis = extendAnalysisWithBuilds(analyzedFiles);
+  const refresher = createRefresher(analyzedFiles, (maxAgeMs) => scheduler.scheduleAllLiveReads(maxAgeMs));
+  const waitForDiskScan = (): Promise<void> => refresher.whenIdleOrTimeout(sources.diskTimeoutMs);
+  const changeEvents = createChangeEvents(sources, analysis, waitForDiskScan);
+  const unitPlacer = sources.isBatch || options.openService === undefined ? undefined : createOpenUnitPlacer(analyzedFiles, createService);
+  const scheduler = createPollScheduler(analyzedFiles, refresher.whenIdle, unitPlacer);
+  const verifications = createDryRuns(analyzedFiles, changeEvents.notify);
+  const parts: SessionParts = { sources, analysis, builds, refresher, scheduler, changeEvents, verifications, filesChanged };
+
+  function filesChanged(changedPaths?: readonly string[]): void {
+    unitPlacer?.recheck();
+    refresher.scan();
+    crds.onFilesChanged(changedPaths);
+  }
+
+  function createService(): OwnershipService {
+    if (options.openService === undefined) throw new Error("Only a session from openSession can create a service");
+    return options.openService(getServiceOptions(sources));
+  }
+
+  const stopWatchingClusters = sources.keepsFresh
+    ? clusters.watchKubeconfigChanges(() => openFiles.listAll().map(({ target }) => target), refresher.resetClusterData)
+    : undefined;
+  disk.configure({ liveGlobs: options.settings["live.files"], trusted: options.trusted });
+  refresher.scan();
+
+  return {
+    ...createQueries({
+      ...parts,
+      waitUntilReady: waitForDiskScan,
+      waitUntilReadyWhileTyping: async () => (refresher.isInBackground() ? undefined : waitForDiskScan()),
+      isVisible: scheduler.isVisible,
+    }),
+    ...createFileHandlers(parts),
+    ...createSettingHandlers(parts),
+    ...createWaits(parts),
+    filesChanged,
+    createService,
+    getServiceOptions: () => getServiceOptions(sources),
+    setVisible: scheduler.setVisible,
+    settings: () => sources.config.get().settings,
+    openRenderedUnit(rendered, isWanted) {
+      const { uri } = builds.openPrerenderedBuild(rendered, isWanted);
+      refresher.scan([]);
+      return uri;
+    },
+    listLiveObjects: (file, resource) => objectLists.listAccessibleObjects(targets.resolve(file, disk.getRules(file)), resource),
+    fetchLiveObject: (file, key) => fetchOnce(live, targets.resolve(file, disk.getRules(file)), key),
+    holdsLiveObjects: (file) => disk.getRole(file).kind === "savedLive",
+    pauseReleaseSearches: inventories.pauseSearches,
+    onRefresh: changeEvents.listen,
+    dispose() {
+      inventories.clear();
+      refresher.cancelRender();
+      stopWatchingClusters?.();
+      kinds.clear();
+      scheduler.dispose();
+      verifications.dispose();
+      changeEvents.dispose();
+      sources.namespaces.evictAllExcept([]);
+      live.dispose();
+      openFiles.clear();
+    },
+  };
+}
+
+function createFileHandlers(parts: SessionParts): Pick<Session, "open" | "change" | "save" | "close"> {
+  const { sources, analysis, builds, refresher, scheduler, changeEvents, verifications, filesChanged } = parts;
+  const { config, openFiles, documentCache, appliers, pruning } = sources;
+  return {
+    open(source) {
+      const file = openFiles.add(source);
+      refresher.scan();
+      scheduler.scheduleLiveReads(file, maxLiveAgeMs.view);
+    },
+    change(uri, text, version) {
+      const file = openFiles.get(uri);
+      if (file === undefined) return;
+      file.updateText(text, version);
+      documentCache.onEdit(file);
+      builds.onEdit(file);
+      pruning.invalidate();
+      if (builds.isBuildSource(file)) refresher.scheduleRender();
+      changeEvents.onFileEdited(file);
+      scheduler.scheduleLiveReads(file, maxLiveAgeMs.edit);
+    },
+    save(uri) {
+      const file = openFiles.get(uri);
+      if (file === undefined) return;
+      documentCache.onSave(file);
+      file.save();
+      appliers.forgetRemovedObjects(file);
+      if (file.role.kind === "rules") filesChanged([]);
+      // For a source file, the rendered output is what gets applied.
+      const appliedFile = builds.getBuild(file)?.file ?? file;
+      if (appliedFile !== file) appliedFile.save();
+      if (builds.isBuildSource(file)) refresher.renderNow();
+      scheduler.scheduleLiveReads(appliedFile, maxLiveAgeMs.save);
+      if (config.get().settings["verify.onSave"])
+        void scheduler.flushReads(appliedFile).then(() => (openFiles.get(uri) === file ? verifications.sendAll(appliedFile) : undefined));
+    },
+    close(uri) {
+      const file = openFiles.get(uri);
+      if (file === undefined) return;
+      // Closing discards unsaved edits, so render again.
+      if (builds.isBuildSource(file) || !file.isSaved) refresher.scheduleRender();
+      scheduler.cancel(file);
+      openFiles.remove(uri);
+      appliers.onFileClosed(file, openFiles.listAll());
+      analysis.onFileClosed();
+      evictUnusedObjects(sources);
+    },
+  };
+}
+
+type SettingHandlers = Pick<Session, "configure" | "setRoots" | "connect" | "setContextOverrides" | "markWorkspaceTrusted" | "refresh">;
+
+function createSettingHandlers({ sources, refresher, scheduler, filesChanged }: SessionParts): SettingHandlers {
+  const { files: disk, config, clusters, inventories } = sources;
+
+  /** Allows an immediate retry of failed clusters, since the user may have signed in. */
+  async function resetClusterBackoff(): Promise<void> {
+    (await clusters.getClientIfLoaded()?.catch(() => undefined))?.refresh();
+  }
+
+  return {
+    configure(settings, folders = []) {
+      const oldConfig = config.get();
+      const newConfig = { ...oldConfig, settings, folders };
+      if (isSameJson(oldConfig, newConfig)) return;
+      config.set(newConfig);
+      const hasSameReadSettings = isSameJson(selectClusterReadSettings(oldConfig), selectClusterReadSettings(newConfig));
+      refresher.handleClusterTargetChange();
+      if (hasSameReadSettings) return;
+      disk.configure({ liveGlobs: settings["live.files"] });
+      refresher.resetClusterData();
+      filesChanged();
+    },
+    setRoots(roots) {
+      disk.configure({ roots });
+      filesChanged();
+    },
+    connect(identities) {
+      clusters.connect(identities);
+      refresher.scan();
+      void resetClusterBackoff();
+      refresher.resetClusterData();
+    },
+    setContextOverrides(contexts) {
+      config.set({ ...config.get(), contexts });
+      refresher.handleClusterTargetChange();
+    },
+    markWorkspaceTrusted() {
+      disk.configure({ trusted: true });
+      config.set({ ...config.get(), trusted: true });
+      refresher.handleClusterTargetChange();
+      inventories.expireSearches();
+      filesChanged();
+      scheduler.scheduleAllLiveReads(maxLiveAgeMs.save);
+    },
+    refresh() {
+      void resetClusterBackoff().then(scheduler.revalidateVisibleSchemas);
+      filesChanged();
+      scheduler.scheduleAllLiveReads(maxLiveAgeMs.save);
+    },
+  };
+}
+
+function createWaits(parts: SessionParts): Pick<Session, "hasLiveObjects" | "whenFilesAreRead" | "waitForLiveReads"> {
+  const { sources, analysis, builds, refresher, scheduler } = parts;
+  const { files: disk, targets, openFiles, clusters, kinds, crds } = sources;
+  return {
+    async hasLiveObjects(file, rules) {
+      await refresher.whenIdle();
+      if (disk.hasSavedLiveObjects()) return true;
+      const target = await clusters.resolveTarget(targets.resolve(file, rules));
+      return "connected" in target && target.connected;
+    },
+    async whenFilesAreRead() {
+      await refresher.whenIdle();
+      if (!disk.index.hasCompletedFirstScan()) await crds.whenScansFinish();
+      await refresher.whenIdle();
+    },
+    async waitForLiveReads(uri) {
+      if (refresher.isRenderScheduled()) refresher.renderNow();
+      // In a large workspace, a file's deployer may be discovered late.
+      await refresher.whenIdle();
+      await crds.whenScansFinish();
+      const file = openFiles.get(uri);
+      if (file !== undefined) await scheduler.flushReads(file);
+      // A file's builds are known only after the disk scan and the reads above have finished.
+      for (const build of file === undefined ? [] : builds.listAllBuilds(file)) await scheduler.flushReads(build.file);
+      await kinds.whenRequestsFinish();
+      await crds.whenScansFinish();
+      if (file !== undefined) await analysis.bringUpToDate(file);
+    },
+  };
+}
+
+function getServiceOptions({ options, config, clusters: { loadClient } }: SessionEnvironment): SessionOptions {
+  const { settings, ...remainingConfig } = config.get();
+  const { connected: _, cluster: __, renderings: ___, openService: ____, ...inheritedOptions } = options;
+  return {
+    ...inheritedOptions,
+    ...remainingConfig,
+    // This session enforces consent: the child session only gets the consent-gated cluster client.
+    settings: { ...settings, "cluster.connect": settings["cluster.connect"] === "off" ? "off" : "auto" },
+    ...(loadClient && { cluster: async () => ({ ...(await loadClient()), dispose: () => undefined }) }),
+    applySetMode: "found",
+  };
+}
+
+/** Strips the settings whose change requires no new cluster reads: how objects are applied, checked and displayed. */
+function selectClusterReadSettings(config: SessionConfig): unknown {
+  return JSON.parse(
+    JSON.stringify(config, (key, value: unknown) => (/^(apply|changes|verify|rules|owners)\./.test(key) ? undefined : value)),
+  );
+}

@@ -1,0 +1,43 @@
+/** What a unit's objects need and offer. It outlives the unit's session, so that the references of a whole commit can be resolved. */
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Range } from "../../../shared/manifest/model.ts";
+import type { Offer, Reference } from "../../../shared/ownership/references.ts";
+import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { SourceLocation } from "../../repository/deployers/applyUnit.ts";
+
+export interface UnitLinks {
+  /** By the `object` of each planned object. */
+  readonly objects: ReadonlyMap<ObjectKey, ObjectLinks>;
+  /** Whether the unit has a finding or may get one, depending on the other units. */
+  readonly isOpen: boolean;
+  /** The context that was read; undefined for the base of a change. */
+  readonly context: string | undefined;
+}
+
+export interface ObjectLinks {
+  readonly references: readonly LinkedReference[];
+  /** What exists once the object is applied. */
+  readonly offers: readonly Offer[];
+  /** What exists now, if the apply takes any of it away. `site` is the field that changes, or the successor's name. */
+  readonly formerOffers: readonly (Offer & { readonly site: FieldSite })[];
+  /** For an object that changes, see `listRequestedNames`. A replicated object asks for its own name. */
+  readonly requestedNames: readonly string[];
+}
+
+export interface LinkedReference extends Reference {
+  /** False if the live object has the reference too. */
+  readonly isNew: boolean;
+  readonly site: FieldSite;
+  readonly partSite: FieldSite | undefined;
+  /** What the cluster has of a new reference's target. Absent if that was not asked, or cannot be seen. */
+  readonly live?: Offer | "absent";
+}
+
+/** Where a field is written. `text` is the whole file, for ignore comments and edits. It must never be printed. */
+export interface FieldSite extends SourceLocation, Pick<Snapshot, "levels" | "ignores"> {
+  readonly path: FieldPath;
+  readonly text: string;
+  /** The field's value, if it is written there by itself. */
+  readonly value: Range | undefined;
+}

@@ -1,0 +1,330 @@
+/** The session's input and output types, shared by the language server and the CLI. */
+
+import type { GapCause } from "../../../shared/manifest/gapCause.ts";
+import type { Position } from "../../../shared/manifest/lineIndex.ts";
+import type { Range } from "../../../shared/manifest/model.ts";
+import type { ProjectConfigProblem } from "../../../shared/manifest/pathRules.ts";
+import type {
+  BeforeAfterPreview,
+  LiveObjectResponse,
+  LiveObjectUnavailable,
+  PlannedDryRun,
+  StatusBarState,
+  StatusMenu,
+  TargetClusterResponse,
+} from "../../../shared/messages.ts";
+import type { PodPolicyChange } from "../../../shared/ownership/admission/model.ts";
+import type { Finding } from "../../../shared/ownership/finding.ts";
+import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/snapshot.ts";
+import type { WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
+import type { FieldOwners } from "../../../shared/protocol/owners.ts";
+import type { Settings } from "../../../shared/settings.ts";
+import type { DeployerObjectInFile } from "../../repository/catalog/builtObjects.ts";
+import type { ListLiveObjects, UnitCatalog } from "../../repository/catalog/model.ts";
+import type { OpenFileUnitQueries, RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { Cluster, DiscoveredRelease, HelmCapabilities, Log, ObjectKey, StoredReleaseResult } from "../../io/cluster/ports.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { WriteExplanation } from "../../checks/printers/explainWrite.ts";
+import type { HoverAction } from "../../checks/hovers/hover.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
+import type { FixWording } from "../../checks/fixes/fix.ts";
+import type { UpgradeFlags } from "../../repository/render/helm/release.ts";
+import type { RenderedObject } from "../../repository/render/model.ts";
+import type { ChangesQueries } from "../../editor/background/model.ts";
+import type {
+  DryRunReport,
+  OwnershipService,
+  Plan,
+  PlannedFix,
+  PlannedObject,
+  PlanOptions,
+  PredictedUnit,
+  ReadableHelmRelease,
+} from "./plan.ts";
+import type { FileEdits, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "./unowned.ts";
+
+/** A file to open. Its initial text counts as saved. */
+export interface SourceFile {
+  /** The caller's identifier for the file, used in all queries. */
+  readonly uri: string;
+  /** Its path on disk; undefined where it has none (an unsaved buffer, stdin). */
+  readonly path: string | undefined;
+  readonly text: string;
+  readonly version: number;
+}
+
+export interface SessionOptions {
+  readonly settings: Settings;
+  /** Settings of workspace folders that override the global ones. */
+  readonly folders?: readonly FolderSettings[];
+  /** True if the settings come from CLI flags, which override `.field-ownership.yaml`. */
+  readonly flags?: boolean;
+  /**
+   * Treats the open files as a set, so that one may create a namespace or CRD that another needs.
+   * `applied`: one command applies them in opening order, like `kubectl apply -f A -f B`.
+   * `found`: they were discovered in a tree that may hold alternative versions of an object.
+   */
+  readonly applySetMode?: "applied" | "found";
+  readonly commit?: PlanOptions["commit"];
+  /** The policies for pods that the unit renders, of which the open files may hold only a part. */
+  readonly podPolicies?: readonly PodPolicyChange[];
+  /** See `PlanOptions.runsHere`. */
+  readonly runsHere?: boolean | undefined;
+  /** Allows objects in namespaces other than `--namespace`, as Helm does. */
+  readonly allowsAnyNamespace?: boolean;
+  /** The manifest of the last Helm release revision, as `helm get manifest` prints it. */
+  readonly released?: string;
+  /** Flags that apply to every release, in addition to its own. */
+  readonly upgradeFlags?: UpgradeFlags | undefined;
+  /** Overrides the capabilities that charts would get from the cluster. */
+  readonly capabilities?: HelmCapabilities | undefined;
+  /** Whether the workspace is trusted. Until it is, the `cluster` loader is not called. */
+  readonly trusted: boolean;
+  /** Identities of the clusters that the user is connected to; absent where the editor has no way to connect. */
+  readonly connected?: readonly string[];
+  /** The initial kubeconfig context overrides. See `SessionHost.setContextOverrides`. */
+  readonly contexts?: Readonly<Record<string, string>>;
+  readonly files: WorkspaceFiles;
+  /** Renders the units that files belong to. If absent, such files are not checked. */
+  readonly renderings?: OpenFileUnitQueries & UnitCatalog;
+  /** Makes the service of `SessionHost.createService`, given the session's current options. */
+  readonly openService?: (options: SessionOptions) => OwnershipService;
+  /** Loads the cluster module on first use. Absent in offline mode. */
+  readonly cluster?: () => Promise<Cluster>;
+  /** Receives failures and the reasons why objects are not checked. If absent, nothing is logged. */
+  readonly log?: Log;
+  /** Milliseconds since the epoch. */
+  readonly now: () => number;
+  /** The delay between the last edit and reading from the cluster, in ms. Default 300. */
+  readonly debounceMs?: number;
+  /** How long a query waits for an unresponsive disk, in ms. Default 1,000. */
+  readonly diskTimeoutMs?: number;
+  /** How many live objects per file are read eagerly; the rest are read on edit or hover. Default 50. */
+  readonly objectsPerFile?: number;
+  /** Watches the objects of visible files, or polls them every 30 s. Default false: each is read once. */
+  readonly keepsFresh?: boolean;
+  /** Only final answers are wanted: nothing is analyzed until the live objects and the cluster's schemas have arrived. */
+  readonly isBatch?: boolean;
+  /** Set if the caller will request every object's snapshot after the analysis, so that more snapshots are cached. */
+  readonly keepsSnapshots?: boolean;
+}
+
+/** The settings of one workspace folder. */
+export interface FolderSettings {
+  readonly path: string;
+  readonly settings: Settings;
+}
+
+/** A location related to a finding. `uri` is set if it is in another file of the apply set. */
+export interface RelatedLocation {
+  readonly message: string;
+  readonly range: Range;
+  readonly uri?: string;
+  /** Converts the range's offsets, where they do not refer to the text of an open file. */
+  readonly positionAt?: (offset: number) => Position;
+}
+
+/** A finding whose ranges are offsets in the file rather than in its document. */
+export interface LocatedFinding extends Finding {
+  readonly related: readonly RelatedLocation[];
+  readonly object: ObjectKey;
+  /** Index of the document in the file, and of the object in the document (a List has several). */
+  readonly document: number;
+  readonly item: number;
+}
+
+/** A finding that an open file shows: about one of its objects, or about a whole unit. */
+export type ShownFinding = LocatedFinding | (Omit<LocatedFinding, "object" | "document" | "item"> & { readonly object?: undefined });
+
+/** A document that is not checked, and why, in one sentence. */
+export interface SkippedDocument {
+  readonly range: Range;
+  readonly reason: string;
+  /** True if the text is invalid, rather than just not a Kubernetes manifest. */
+  readonly broken: boolean;
+  /** Set if the document is applied anyway and so could conflict, which makes it a gap. */
+  readonly cause?: GapCause | undefined;
+  readonly kinds?: readonly string[];
+  /** Set for valid YAML that is not a Kubernetes object. */
+  readonly isNoObject?: boolean;
+  readonly nextStep?: string;
+}
+
+/** The Helm release that a chart is rendered as. */
+export type RenderedHelmRelease = NonNullable<RenderedUnit["release"]>;
+
+export interface LocatedFieldOwners extends FieldOwners {
+  readonly offset: number;
+}
+
+export interface LocatedHover {
+  readonly markdown: string;
+  readonly range: Range | undefined;
+  readonly actions: readonly HoverAction[];
+  /** Text fixes for the findings at this position that are already computed. */
+  readonly fixes: readonly Required<Pick<LocatedFix, "title" | "link">>[];
+  /** The file offset at which the linked quick fixes are requested. */
+  readonly fixLinksOffset: number;
+}
+
+/** A quick fix with edits for the text version at the time of the request. */
+export interface LocatedFix extends Omit<PlannedFix, "file" | "text" | "drawback">, FixWording {
+  /** The findings that this fix resolves. */
+  readonly findings: readonly LocatedFinding[];
+  /** The file that `edits` change, if it is not the file for which fixes were requested. */
+  readonly otherFile?: Omit<FileEdits, "edits">;
+  readonly version: number;
+}
+
+/** The analysis pipeline of the editor and of the commands that look at single objects. */
+export interface Session extends SessionHost, EditorQueries {
+  /** The plan of the user's Git changes. Only the editor's session has one. */
+  readonly changes?: ChangesQueries;
+}
+
+/** The short-lived session in which a service plans a unit. */
+export interface PlanningSession extends UnitPlanner, Pick<SessionHost, "open" | "waitForLiveReads" | "dispose"> {}
+
+/** Tells a session what has changed. */
+export interface SessionHost {
+  open(file: SourceFile): void;
+  change(uri: string, text: string, version: number): void;
+  save(uri: string): void;
+  close(uri: string): void;
+  /** Sets the visible files. Only they trigger cluster reads. */
+  setVisible(uris: readonly string[]): void;
+  /** Returns the window-level settings, without workspace folder overrides. */
+  settings(): Settings;
+  configure(settings: Settings, folders?: readonly FolderSettings[]): void;
+  /** Marks the workspace as trusted, which allows cluster access. */
+  markWorkspaceTrusted(): void;
+  /** Replaces the workspace folders. */
+  setRoots(roots: readonly string[]): void;
+  /** Replaces the set of approved connections. Other clusters are no longer contacted. */
+  connect(identities: readonly string[]): void;
+  /** Sets the context overrides chosen in the editor, keyed by the context that they replace. */
+  setContextOverrides(contexts: Readonly<Record<string, string>>): void;
+  /** Rereads saved live objects, kustomizations, `.field-ownership.yaml` and CRDs. Without `changedPaths`, any file may have changed. */
+  filesChanged(changedPaths?: readonly string[]): void;
+  /** A service for files that are not open, with this session's settings and connections. The caller disposes it. */
+  createService(): OwnershipService;
+  getServiceOptions(): SessionOptions;
+  /** Whether a file with these rules is compared with saved live objects, or with a cluster that the user has connected to. */
+  hasLiveObjects(file: string, rules: ResolvedProjectConfig | undefined): Promise<boolean>;
+  /** Resolves once the repository is indexed and the units of the open files are rendered. */
+  whenFilesAreRead(): Promise<void>;
+  holdsLiveObjects(file: string): boolean;
+  /** Invalidates all caches and rereads objects, schemas and files. */
+  refresh(): void;
+  /** Resolves when all permitted live reads for a visible file have succeeded or failed. */
+  waitForLiveReads(uri: string): Promise<void>;
+  /** Calls the listener when results for files change without an edit. Returns an unsubscribe function. */
+  onRefresh(listener: (uris: readonly string[]) => void): () => void;
+  dispose(): void;
+}
+
+/** Plans whole units, once their inputs are open and the live objects are read. */
+export interface UnitPlanner {
+  /** Opens a rendered unit, or replaces its earlier rendering, and returns its URI. Only the wanted objects are analyzed. */
+  openRenderedUnit(rendered: RenderedUnit, isWanted: (object: RenderedObject) => boolean): string;
+  readonly listLiveObjects: ListLiveObjects;
+  /** Reads one object from the cluster of a file. */
+  fetchLiveObject(file: string, key: ObjectKey): Promise<LiveLookupResult>;
+  /** Holds back the search of all kinds for a release's objects, until the returned function is called. `readRelease` makes it needless. */
+  pauseReleaseSearches(): () => void;
+  /** Predicts a unit that consists of these open files and renderings. */
+  planUnit(unit: ApplyUnit, uris: readonly string[], options: PlanOptions): Promise<PredictedUnit>;
+  /**
+   * Plans the deletion of objects that a generator, such as an ApplicationSet, no longer generates; undefined if there are none. `planned`
+   * is the generator's own plan entry. If that is a deletion, all its objects go, apart from `listedNames`. The cluster is listed once
+   * per session.
+   */
+  planUngenerated(
+    request: {
+      readonly unit: ApplyUnit;
+      readonly generator: DeployerObjectInFile;
+      readonly planned: PlannedObject;
+      readonly listedNames?: ReadonlySet<string>;
+    },
+    options: PlanOptions,
+  ): Promise<Plan | undefined>;
+  /**
+   * Like `EditorQueries.readReleaseAt`, for a named release in a file's cluster. `knownAnswer`: the result of a read that the
+   * caller has made.
+   */
+  readRelease(uri: string, release: ReadableHelmRelease, knownAnswer?: StoredReleaseResult): Promise<string | undefined>;
+}
+
+/** Answers questions about open files, always for the latest text. */
+export interface EditorQueries {
+  getDiagnostics(uri: string): Promise<readonly ShownFinding[]>;
+  /** Returns the plans of the units that a file belongs to or declares. A shared kustomize base gets one plan per candidate overlay. */
+  getPlans(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
+  /** Returns the hover at an offset. Waits at most 250 ms for a live object that has not been read yet. */
+  hoverAt(uri: string, offset: number): Promise<LocatedHover | undefined>;
+  /** The field managers of the lines in a range, at most one entry per line. */
+  ownersIn(uri: string, range: Range): Promise<readonly LocatedFieldOwners[]>;
+  /** The object that the text at an offset contributes to. */
+  objectKeyAt(uri: string, offset: number): Promise<ObjectKey | undefined>;
+  fixesAt(uri: string, range: Range): Promise<readonly LocatedFix[]>;
+  /**
+   * Combines a file's safe fixes; undefined if there are none. `isExplicit`: invoked by the user rather than on
+   * save.
+   */
+  getFixAll(uri: string, isExplicit: boolean): Promise<LocatedFix | undefined>;
+  /** Computes what the command "Remove Fields I Don't Own" would remove; undefined if the file is not open. */
+  getUnownedFields(uri: string, options: RemoveUnownedFieldsOptions): Promise<UnownedFieldRemoval | undefined>;
+  /** Validates the current text of a `.field-ownership.yaml`. Empty for other files. */
+  getRulesProblems(uri: string): Promise<readonly ProjectConfigProblem[]>;
+  /** Returns the code lenses of each object that is compared with a live object. */
+  getLenses(uri: string): Promise<readonly LocatedLens[]>;
+  /** Describes the dry run for the object at an offset, so that the user can confirm it before it is sent. */
+  verifyPlanAt(uri: string, offset: number): Promise<DryRunProposal>;
+  /** Sends the dry run, which changes nothing on the server, and compares its answer with the prediction. */
+  verifyAt(uri: string, offset: number, confirmedDryRun: PlannedDryRun): Promise<DryRunReport>;
+  /** Returns a live object for display. `offsetOrId` is an offset in the file, or an object ID from an earlier response. */
+  getLiveObject(uri: string, offsetOrId: number | string, extractForManager?: string): Promise<LiveObjectResponse>;
+  /** Resolves a resource name such as "deploy" to a kind, as kubectl would in the file's target cluster. */
+  findKind(uri: string, resourceName: string): Promise<Pick<ObjectKey, "apiVersion" | "kind"> | undefined>;
+  /** Previews the migration to server-side apply for the object at an offset. */
+  migrationAt(uri: string, offset: number): Promise<BeforeAfterPreview>;
+  /** Lists the Helm releases in the file's target cluster. */
+  listHelmReleases(uri: string): Promise<readonly DiscoveredRelease[]>;
+  /** Reads the Helm release Secret for the object at an offset. Returns an error message on failure. */
+  readReleaseAt(uri: string, offset: number): Promise<string | undefined>;
+  /** Predicts how a write request would change the live state of the object at an offset. Sends nothing to the cluster. */
+  explainWriteAt(uri: string, offset: number, write: UserWriteRequest): Promise<ExplainedWrite>;
+  /** Returns the status item's content; undefined if the file has no Kubernetes objects. */
+  getStatus(uri: string): Promise<StatusBarState | undefined>;
+  /** Returns the status bar item's menu for a cursor at `offset`; undefined if the file is not open. */
+  menuAt(uri: string, offset: number): Promise<StatusMenu | undefined>;
+  /** The cluster that a file is compared with, as its kubeconfig describes it. */
+  getTarget(uri: string): Promise<TargetClusterResponse>;
+}
+
+/** A code lens above an object: the apply summary or the dry-run check. */
+export interface LocatedLens {
+  /** The object's range in the file. */
+  readonly range: Range;
+  readonly title: string;
+  /** `unit` (an ID) and `object` select what to preview. Both are absent to preview everything in the file. */
+  readonly unit?: string;
+  readonly object?: ObjectKey;
+  /** Set if the lens says that the apply fails. */
+  readonly isFailure?: true;
+  /** What a click on the lens opens. */
+  readonly opens: "preview" | "menu";
+}
+
+/** A write request that the user wants explained. */
+export interface UserWriteRequest extends Omit<WriteRequest, "body"> {
+  /** The request body as YAML or JSON. If absent, the object in the file is used. */
+  readonly text?: string;
+}
+
+/** The predicted effect of a write, or why it can't be predicted. */
+export type ExplainedWrite = { readonly snapshot: Snapshot; readonly explanation: WriteExplanation } | LiveObjectUnavailable;
+
+/** The dry run for the user to confirm, or why none can be sent. */
+export type DryRunProposal = PlannedDryRun | { readonly problem: string };
