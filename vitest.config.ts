@@ -7,11 +7,11 @@ import { SlowFirstSequencer } from "./test/support/slowFirst.ts";
 const unixOnly = [
   "test/controllers/replay.test.ts",
   "test/server/cli/outputs.test.ts",
-  "test/server/cluster/{credentials,hostile,kubeconfigs,reach,rotation}.test.ts",
-  "test/server/files/{gitHistory,specialFiles}.test.ts",
-  "test/server/lsp/consent.test.ts",
-  "test/server/render/render.test.ts",
-  "test/server/session/history.test.ts",
+  "test/server/io/cluster/{credentials,hostile,kubeconfigs,reach,rotation}.test.ts",
+  "test/server/io/files/{gitHistory,specialFiles}.test.ts",
+  "test/server/editor/lsp/consent.test.ts",
+  "test/server/repository/render/render.test.ts",
+  "test/server/editor/session/history.test.ts",
 ];
 
 /** Tests whose stand-in for a program is a script with a shebang, which Windows cannot run. */

@@ -4,8 +4,8 @@ import { diff, stripVTControlCharacters, styleText } from "node:util";
 import { defaultCheckOptions } from "../server/cli/arguments.ts";
 import { runCommandLine } from "../server/cli/run.ts";
 import { toWorkspaceOptions } from "../server/cli/workspaceOptions.ts";
-import type { LocatedFix, Session } from "../server/unit/types/session.ts";
 import { openSession } from "../server/commit/planner/factory.ts";
+import type { LocatedFix, Session } from "../server/unit/types/session.ts";
 import { createLineIndex } from "../shared/manifest/lineIndex.ts";
 
 const root = path.resolve(import.meta.dirname, "..");

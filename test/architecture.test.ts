@@ -119,7 +119,9 @@ test("only server/repository/deployers imports from the folders of Flux, Argo CD
         .map((imported) => `${file} imports ${imported}`),
     );
   // The flag --helmfile names its tool, so the command line asks that tool's discovery directly.
-  expect(outsideImports.filter((entry) => entry !== "server/cli/subject.ts imports server/repository/deployers/helmfile/discovery.ts")).toEqual([]);
+  expect(
+    outsideImports.filter((entry) => entry !== "server/cli/subject.ts imports server/repository/deployers/helmfile/discovery.ts"),
+  ).toEqual([]);
 });
 
 test("rules reach source text only through writtenText.ts, which withholds Secret values", () => {

@@ -1,7 +1,8 @@
 /** The exit code of a command that planned its inputs. */
-import type { LiveStatus, Plan, PlanFinding } from "../unit/types/plan.ts";
+
 import { selectUncountedFiles } from "../unit/plan/openChanges.ts";
 import { countActions, listFindings, listSentObjects } from "../unit/plan/summary.ts";
+import type { LiveStatus, Plan, PlanFinding } from "../unit/types/plan.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "./model.ts";
 import { printLine } from "./printable.ts";

@@ -11,10 +11,17 @@ import type { Applier, ApplyMethod, LiveLookupResult } from "../../shared/owners
 import type { ObjectKey } from "../io/cluster/ports.ts";
 import type { ApplyUnit, NotCheckedReason, SourceLocation } from "../repository/deployers/applyUnit.ts";
 import type { UnitDecision } from "../repository/deployers/deployer.ts";
+import { isDeferred, isUncertain } from "../unit/plan/fate.ts";
+import {
+  type ActionCounts,
+  countActions,
+  listFindings,
+  listSentObjects,
+  listSkippedInputs,
+  type SentObject,
+} from "../unit/plan/summary.ts";
 import type { ChangedFile } from "../unit/types/changedFiles.ts";
 import type { DryRunReport, Gap, HelmReleaseStatus, Plan, PlanAction, PlanFinding, UnappliedChange } from "../unit/types/plan.ts";
-import { isDeferred, isUncertain } from "../unit/plan/fate.ts";
-import { type ActionCounts, countActions, listFindings, listSentObjects, listSkippedInputs, type SentObject } from "../unit/plan/summary.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "./model.ts";
 import { toOneBased } from "./reports/annotations.ts";
 

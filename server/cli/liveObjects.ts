@@ -11,8 +11,8 @@ import { describeLiveSource, formatObjectKey } from "../../shared/ownership/word
 import type { LiveObjectWithSchema } from "../checks/printers/liveObject.ts";
 import { hashWithProcessKey } from "../io/files/processDigest.ts";
 import { toSavedAnswer } from "../unit/liveState/liveAnswers.ts";
-import type { Plan } from "../unit/types/plan.ts";
 import { explainNoLiveObject } from "../unit/queries/liveDocuments.ts";
+import type { Plan } from "../unit/types/plan.ts";
 import { type ClusterOptions, defaultCheckOptions } from "./arguments.ts";
 import { failWith } from "./exitCode.ts";
 import { clusterFlags } from "./flagGroups.ts";

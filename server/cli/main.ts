@@ -5,9 +5,9 @@
 
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
-import { cleanUpOnSignals } from "../io/process/exitHandlers.ts";
 import { readStream } from "../io/files/readStream.ts";
 import { allowBlockingReads } from "../io/files/regularFile.ts";
+import { cleanUpOnSignals } from "../io/process/exitHandlers.ts";
 import { failWith } from "./exitCode.ts";
 import { limitHeapGrowth, limitHeapOfLongRun } from "./heapLimits.ts";
 import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs.ts";

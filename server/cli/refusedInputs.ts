@@ -2,15 +2,15 @@
 
 import path from "node:path";
 import { couldBeManifest } from "../../shared/manifest/couldBeManifest.ts";
-import { createRefusedFileUnit } from "../repository/catalog/units.ts";
 import { findRepositoryRoot, listFolderAndAncestors } from "../io/files/findFiles.ts";
 import type { Revision } from "../io/files/git/revision.ts";
 import { findInputRefusal, findReadRefusal, type ReadRefusal } from "../io/files/readPolicy.ts";
 import { getErrorCode } from "../io/files/regularFile.ts";
-import type { InputFileText, Plan } from "../unit/types/plan.ts";
+import { createRefusedFileUnit } from "../repository/catalog/units.ts";
 import { assemblePlan } from "../unit/plan/fragment.ts";
 import { createUnrenderedGap } from "../unit/plan/planBuild.ts";
 import { listFindings } from "../unit/plan/summary.ts";
+import type { InputFileText, Plan } from "../unit/types/plan.ts";
 import { describeUnreadable } from "./inputs.ts";
 import type { CliEnvironment } from "./model.ts";
 

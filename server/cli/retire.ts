@@ -1,10 +1,10 @@
 /** `migrate --retire`: previews the retirement of former deployers, and gives its command or script, and an undo script. */
 import { composeCommandLine } from "../../shared/ownership/text/kubectlCommands.ts";
-import type { ObjectKey } from "../io/cluster/ports.ts";
 import { allManagers, formatRetirements, planObjectRetirement, type RetiredObject } from "../commit/migrate/retirements.ts";
 import { writeScript } from "../commit/migrate/scripts.ts";
-import type { Plan } from "../unit/types/plan.ts";
+import type { ObjectKey } from "../io/cluster/ports.ts";
 import { countActions, listSentObjects } from "../unit/plan/summary.ts";
+import type { Plan } from "../unit/types/plan.ts";
 import type { MigrateOptions, RetireOptions } from "./arguments.ts";
 import { chooseExitCode, failWith } from "./exitCode.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";

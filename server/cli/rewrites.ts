@@ -5,8 +5,8 @@ import { rangesTouch, type TextEdit } from "../../shared/manifest/model.ts";
 import { getErrorCode, readRegularFile } from "../io/files/regularFile.ts";
 import { encodeLikeOriginal } from "../io/files/textEncoding.ts";
 import { writeAtomically } from "../io/files/writeAtomically.ts";
-import type { FileRewrite, Plan, PlannedFinding } from "../unit/types/plan.ts";
 import { redactForCodeFrames } from "../unit/plan/redactValues.ts";
+import type { FileRewrite, Plan, PlannedFinding } from "../unit/types/plan.ts";
 import { type DiffSide, printUnifiedDiff } from "./unifiedDiff.ts";
 
 interface MergedRewrites {

@@ -4,10 +4,12 @@ import { styleText } from "node:util";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { composeFindingHeadline, describeAdvisedCommand, type Severity } from "../../shared/ownership/finding.ts";
 import { findMostCommonString, formatCount, formatObjectKey } from "../../shared/ownership/words.ts";
+import { namespaceMissing } from "../checks/rules/validity/namespaces.ts";
+import { unknownKind } from "../checks/rules/validity/unknownKind.ts";
 import type { SourceLocation } from "../repository/deployers/applyUnit.ts";
-import type { Plan, PlanFinding, PlannedObject } from "../unit/types/plan.ts";
 import { isDeferred } from "../unit/plan/fate.ts";
 import { foldProblems } from "../unit/plan/foldProblems.ts";
+import type { FindingOccurrence } from "../unit/plan/listedFindings.ts";
 import { describeOpenChanges, selectUncountedFiles } from "../unit/plan/openChanges.ts";
 import { describeOutOfScope } from "../unit/plan/scope.ts";
 import {
@@ -19,9 +21,7 @@ import {
   willUnitFail,
 } from "../unit/plan/summary.ts";
 import { describeUnit, listVerdictLines } from "../unit/plan/verdicts.ts";
-import { namespaceMissing } from "../checks/rules/validity/namespaces.ts";
-import { unknownKind } from "../checks/rules/validity/unknownKind.ts";
-import type { FindingOccurrence } from "../unit/plan/listedFindings.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../unit/types/plan.ts";
 import { formatCodeFrame } from "./codeFrame.ts";
 import { countRunTotals, type PlanRun } from "./model.ts";
 import { sanitizeLine } from "./printable.ts";

@@ -5,8 +5,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { hashWithProcessKey } from "../../server/io/files/processDigest.ts";
 import { checkSnapshot } from "../../server/checks/rules/check.ts";
+import { hashWithProcessKey } from "../../server/io/files/processDigest.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../shared/manifest/model.ts";

@@ -2,10 +2,11 @@
  * Puts a Flux repository on the test server as kustomize-controller leaves it: with its field manager, labels and inventories. The objects
  * come from our own renderer, which is enough for timing. A kind that the server lacks gets a CRD with the fields that its objects use.
  */
-import { createCatalog } from "../../server/repository/catalog/catalog.ts";
+
 import { readInputs } from "../../server/cli/inputs.ts";
-import { createWorkspaceFiles } from "../../server/io/files/files.ts";
 import { openUnitTree } from "../../server/commit/selection/openUnitTree.ts";
+import { createWorkspaceFiles } from "../../server/io/files/files.ts";
+import { createCatalog } from "../../server/repository/catalog/catalog.ts";
 import { groupBy } from "../../shared/fieldpath/collections.ts";
 import { printJson } from "../../shared/fieldpath/json.ts";
 import { defaultSettings } from "../../shared/settings.ts";

@@ -2,10 +2,10 @@
 
 import path from "node:path";
 import type { CodeAction, Diagnostic } from "vscode-languageserver/node";
-import { createCluster } from "../../server/io/cluster/cluster.ts";
-import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
-import type { Session, ShownFinding } from "../../server/unit/types/session.ts";
 import { openSession } from "../../server/commit/planner/factory.ts";
+import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
+import { createCluster } from "../../server/io/cluster/cluster.ts";
+import type { Session, ShownFinding } from "../../server/unit/types/session.ts";
 import { deserializePath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { StatusBarState } from "../../shared/messages.ts";

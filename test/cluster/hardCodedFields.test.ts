@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, expect, inject, onTestFinished, test } from "vitest";
-import { createCluster } from "../../server/io/cluster/cluster.ts";
-import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { openSession } from "../../server/commit/planner/factory.ts";
+import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
+import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { folderWith } from "../support/folder.ts";
 import { createLoopbackResolver, createSourceEnvironment, startChartRepository } from "../support/remoteSources.ts";
 import { programsIn } from "./repositories/programs.ts";

@@ -5,13 +5,13 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { createCatalog } from "../../server/repository/catalog/catalog.ts";
-import { listKustomizationFiles } from "../../server/repository/catalog/renderings.ts";
+import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
-import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
-import type { LocatedFix, Session, ShownFinding } from "../../server/unit/types/session.ts";
+import { createCatalog } from "../../server/repository/catalog/catalog.ts";
+import { listKustomizationFiles } from "../../server/repository/catalog/renderings.ts";
 import { createSession } from "../../server/unit/session/session.ts";
+import type { LocatedFix, Session, ShownFinding } from "../../server/unit/types/session.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
 import { waitForCrd } from "./play.ts";

@@ -37,7 +37,7 @@ export async function startBridge(actions: () => Promise<Actions>): Promise<Brid
     const { status, body } = await answer(request);
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
   });
-  const certificates = path.join(import.meta.dirname, "../server/cluster/data");
+  const certificates = path.join(import.meta.dirname, "../server/io/cluster/data");
   const [cert, key] = ["server.crt.pem", "server.key.pem"].map((name) => readFileSync(path.join(certificates, name)));
   const cluster = createTlsServer({ cert, key }, (request, response) => {
     clusterRequests.push(request.url ?? "");

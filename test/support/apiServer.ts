@@ -39,7 +39,7 @@ export interface ApiServer {
   close(): Promise<void>;
 }
 
-const data = path.resolve(import.meta.dirname, "../server/cluster/data");
+const data = path.resolve(import.meta.dirname, "../server/io/cluster/data");
 /** A file of certificates and keys for tests. */
 export const dataFile = (name: string): string => path.join(data, name);
 export const certificateFile: string = path.join(data, "server.crt.pem");

@@ -28,9 +28,9 @@
  * In YAML, a missing apiVersion, kind (of the live object), metadata.name or metadata.namespace gets a default.
  */
 
-import { findReinstall } from "../../server/unit/analysis/reinstalls.ts";
 import { findOtherTrackingUnit } from "../../server/repository/deployers/otherUnit.ts";
 import { adjustApplierForDeployer, resolvePrunedObjects } from "../../server/repository/deployers/policy.ts";
+import { findReinstall } from "../../server/unit/analysis/reinstalls.ts";
 import { readObjectKey } from "../../server/unit/liveState/liveStore.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { stringAt } from "../../shared/fieldpath/value.ts";

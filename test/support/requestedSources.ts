@@ -1,5 +1,5 @@
-import type { Rendering } from "../../server/repository/render/model.ts";
 import type { RemoteSource } from "../../server/io/remoteSources/model.ts";
+import type { Rendering } from "../../server/repository/render/model.ts";
 import { openCatalog } from "./catalog.ts";
 
 /** Renders the first unit of a file without fetching. Returns the last source that it asked for, or else why it was refused. */

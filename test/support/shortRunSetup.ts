@@ -6,7 +6,7 @@ import { isShortRun } from "./shortRun.ts";
 const filesByStride: Readonly<Record<number, string>> = {
   2: `cluster/advice cluster/chartLocations cluster/chartLocks cluster/charts cluster/clientSideAdvice cluster/commandLine
       cluster/credentials cluster/flux cluster/helmRecorded cluster/languageServer cluster/recipes cluster/refusals cluster/remoteCharts
-      cluster/renderErrors server/cli/brokenBase server/cli/readPolicy`,
+      cluster/renderErrors server/commit/simulation/brokenBase server/cli/readPolicy`,
   3: `cluster/exports cluster/faults cluster/fluxReleases cluster/hardCodedFields cluster/helmLimits cluster/kustomize cluster/outcomes
       hostile/charts hostile/commandLine hostile/consent hostile/kubeconfigs hostile/kustomizations hostile/sources`,
   4: `cluster/chartLookups cluster/dataSafety cluster/kustomizeDifferential cluster/migration cluster/randomWrites cluster/references

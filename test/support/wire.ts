@@ -2,10 +2,10 @@
 import { PassThrough } from "node:stream";
 import { createConnection, createProtocolConnection } from "vscode-languageserver";
 import { StreamMessageReader, StreamMessageWriter } from "vscode-languageserver/node";
+import { runLanguageServer } from "../../server/editor/lsp/serve.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import type { RequestLimits } from "../../server/io/cluster/model.ts";
 import type { Cluster, Log } from "../../server/io/cluster/ports.ts";
-import { runLanguageServer } from "../../server/editor/lsp/serve.ts";
 import { type LspClient, type LspClientOptions, startLspClient } from "./lspClient.ts";
 import { patientLimits } from "./patientLimits.ts";
 

@@ -13,9 +13,9 @@ import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts
 import { formatList, formatShortFieldPath } from "../../../shared/ownership/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
+import { escapeMarkdown, formatCode } from "../printers/markdown.ts";
 import { describeFlips } from "./hoverFlips.ts";
 import { describeField, describeObject, type HoverRequest } from "./hoverLines.ts";
-import { escapeMarkdown, formatCode } from "../printers/markdown.ts";
 import {
   describeFieldCountsByOwner,
   describeFieldOwners,

@@ -4,8 +4,8 @@
  */
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { describeWhatNewClusterLacks } from "../../checks/fixes/unowned/unownedFields.ts";
-import type { FileRewrite } from "../../unit/types/plan.ts";
 import { countActions, listFindings } from "../../unit/plan/summary.ts";
+import type { FileRewrite } from "../../unit/types/plan.ts";
 import { type CheckOptions, defaultCheckOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, inputFlags, managerFlags } from "../flagGroups.ts";

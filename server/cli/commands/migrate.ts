@@ -10,8 +10,8 @@ import {
   mergeMigrationPlans,
   planMigration,
 } from "../../commit/migrate/plan.ts";
-import type { Plan } from "../../unit/types/plan.ts";
 import { estimatedRemovalsNote } from "../../unit/plan/planFile.ts";
+import type { Plan } from "../../unit/types/plan.ts";
 import { defaultCheckOptions, type MigrateOptions } from "../arguments.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, createOutputFlags, inputFlags, managerFlags, strictFlags } from "../flagGroups.ts";

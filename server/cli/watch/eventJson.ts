@@ -2,8 +2,8 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { isCollection, mapChildren, type Value } from "../../../shared/fieldpath/value.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { escapeInvisibleCharacters } from "../../checks/printers/invisible.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toJsonManager } from "../jsonReport.ts";
 import { describeSecretValues, describeWatchEvent } from "./eventText.ts";
 import type { WatchEvent } from "./objectEvents.ts";

@@ -5,14 +5,14 @@
 import path from "node:path";
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
-import { createDeclaredUnit, getUnitEntryFile } from "../../repository/catalog/units.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { getSettingsObjectKeys } from "../../repository/deployers/registry.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
 import { formatKindNamespaceName } from "../../io/files/index/indexedFile.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
 import { projectConfigName } from "../../io/files/projectConfig.ts";
+import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
+import { createDeclaredUnit, getUnitEntryFile } from "../../repository/catalog/units.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { getSettingsObjectKeys } from "../../repository/deployers/registry.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { type BuildRecords, createBuildRecords } from "./buildRecords.ts";
 import { createFileClosure, createTextLoader, type FileClosure, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";

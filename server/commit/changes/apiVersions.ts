@@ -2,11 +2,11 @@
 import { asMap, withEntry } from "../../../shared/fieldpath/value.ts";
 import { bundledKubernetesVersion, isBuiltInKind, listBundledKinds } from "../../../shared/schema/bundled.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
+import { unknownKind } from "../../checks/rules/validity/unknownKind.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
-import type { PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
 import { createObjectFinding, withFinding } from "../../unit/plan/linkedObjects.ts";
-import { unknownKind } from "../../checks/rules/validity/unknownKind.ts";
+import type { PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { ObjectVersion, ObjectVersions } from "./objectVersions.ts";
 import { withRenderedDiff } from "./renderedDiff.ts";

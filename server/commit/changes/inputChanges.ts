@@ -2,13 +2,13 @@
 
 import { basename } from "node:path";
 import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
 import { readTextWithin } from "../../io/files/git/repository.ts";
 import { kustomizationNames } from "../../io/files/index/kustomization.ts";
 import { toMountPath } from "../../io/files/mounts.ts";
-import type { InputChange, Plan } from "../../unit/types/plan.ts";
+import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
 import { locateWholeFile, parseLocatedDocuments } from "../../repository/render/locatedValues.ts";
+import type { InputChange, Plan } from "../../unit/types/plan.ts";
 import { listUnitPaths, type Sides } from "./changedInputs.ts";
 import { listEncryptedChanges } from "./encryptedChanges.ts";
 

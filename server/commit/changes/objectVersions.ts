@@ -8,11 +8,11 @@ import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.t
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
 import { toWorkingTreePath } from "../../io/files/mounts.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
 import { readObjectKey } from "../../unit/liveState/liveStore.ts";
 import type { BuiltUnit, UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";

@@ -6,10 +6,10 @@ import { getManagerRole } from "../../../shared/ownership/roles.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { buildPatchCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { describeUnknownApplier, formatCount, formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { findCommandHarm } from "../../checks/rules/commands/harm.ts";
 import { isAnonymous, isRetirable, planRetirement } from "../../checks/rules/retirement/planRetirement.ts";
 import { describeRetirement, maxCommandLength } from "../../checks/rules/retirement/retirementText.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { composePatchFromStdin } from "./scripts.ts";
 
 /** What a retirement does to one object. Holds no live object, since there may be thousands. */

@@ -8,10 +8,10 @@ import { isOperated, type Offer, type Target } from "../../../shared/ownership/r
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { describeController } from "../../repository/deployers/deployer.ts";
-import type { PredictedUnit } from "../../unit/types/plan.ts";
 import { isDeferred, isUncertain } from "../../unit/plan/fate.ts";
 import { withFinding } from "../../unit/plan/linkedObjects.ts";
 import { getTargetId, satisfies } from "../../unit/plan/unitLinks.ts";
+import type { PredictedUnit } from "../../unit/types/plan.ts";
 import { type BrokenReference, findNearestTarget, type Linked, toWrittenName, wordBrokenReferences } from "./referenceFindings.ts";
 
 export interface ReferenceContext {

@@ -3,14 +3,14 @@
 import { groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { projectRefuses } from "../../checks/rules/deployment/projectRefuses.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { CommitView } from "../../io/files/index/gitOps.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
 import { compareWithLastSync, getSettingsObjectKeys, isApplication, listValueSources } from "../../repository/deployers/registry.ts";
-import type { CommitView } from "../../io/files/index/gitOps.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
 import { isDeferred } from "../../unit/plan/fate.ts";
 import { runUnit } from "../../unit/plan/runUnit.ts";
-import { projectRefuses } from "../../checks/rules/deployment/projectRefuses.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
 import { listDeletedInputs } from "./deletedPrerequisites.ts";
 import type { CommitContext, CommitUnit } from "./model.ts";
 import { listAdoptedObjects } from "./movedObjects.ts";

@@ -7,17 +7,17 @@
 
 import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { removesObject } from "../../checks/rules/removals/removesObject.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { joinSourcePaths } from "../../repository/deployers/deployedBy.ts";
 import { type ControllerObject, startsNothing } from "../../repository/deployers/deployer.ts";
 import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
 import { findArtifactSource, listValueSources, mayKeepPackagedChart, readArtifactCommit } from "../../repository/deployers/registry.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
+import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
 import { isDeferred } from "../../unit/plan/fate.ts";
 import { withFinding } from "../../unit/plan/linkedObjects.ts";
 import { runUnit } from "../../unit/plan/runUnit.ts";
-import { removesObject } from "../../checks/rules/removals/removesObject.ts";
-import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
+import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
 import { isSameSpec } from "./commitView.ts";
 import { type CommitContext, type PredictAgain, withNote } from "./model.ts";
 import { createUnitOrder, describeUnit, getObjectIdInPlan, getRevisionSource, isRelease, type UnitOrder } from "./unitOrder.ts";

@@ -5,9 +5,9 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { startsNothing } from "../../repository/deployers/deployer.ts";
 import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
 import { findDeployer } from "../../repository/deployers/registry.ts";
-import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
 import { isCertainFailure, isDeferred } from "../../unit/plan/fate.ts";
 import { willUnitFail } from "../../unit/plan/summary.ts";
+import type { Gap, Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
 import { describeUnit, getUnitOrdering, type UnitOrder } from "./unitOrder.ts";
 
 interface Move {

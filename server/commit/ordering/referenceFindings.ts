@@ -7,12 +7,12 @@ import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../.
 import type { Offer, Target } from "../../../shared/ownership/references.ts";
 import { findMostSimilarName } from "../../../shared/ownership/text/nearestName.ts";
 import { formatList, formatObjectKey, pluralize } from "../../../shared/ownership/words.ts";
+import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/deployment/references.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { createFindingAt } from "../../unit/plan/linkedObjects.ts";
 import type { FieldSite, LinkedReference, ObjectLinks } from "../../unit/types/links.ts";
 import type { PlannedFinding, PlannedFix, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
-import { createFindingAt } from "../../unit/plan/linkedObjects.ts";
-import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/deployment/references.ts";
 
 export interface Linked {
   readonly run: PredictedUnit;

@@ -2,9 +2,10 @@
  * A release whose own object is not applied now still follows its chart. If the commit changes that chart, the release is upgraded or
  * reinstalled with the spec that the cluster has.
  */
-import type { PredictedUnit } from "../../unit/types/plan.ts";
+
 import { isCertainFailure, isDeferred } from "../../unit/plan/fate.ts";
 import { willUnitFail } from "../../unit/plan/summary.ts";
+import type { PredictedUnit } from "../../unit/types/plan.ts";
 import { type PredictWithLiveSpec, withNote } from "./model.ts";
 import { describeUnit, type UnitOrder } from "./unitOrder.ts";
 

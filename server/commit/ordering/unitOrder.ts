@@ -3,15 +3,15 @@
 import path from "node:path";
 import { collectReachable, groupBy, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { isWithin } from "../../io/files/findFiles.ts";
+import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { describeController, type UnitOrdering } from "../../repository/deployers/deployer.ts";
 import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
 import { findDeployer } from "../../repository/deployers/registry.ts";
-import { isWithin } from "../../io/files/findFiles.ts";
-import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
 import { getStoredKey } from "../../unit/plan/summary.ts";
+import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
 
 /** Units are passed as the plans from which the order was created. */
 export interface UnitOrder {

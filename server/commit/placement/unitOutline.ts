@@ -2,10 +2,10 @@
 
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import type { Placement } from "../../repository/deployers/destination.ts";
-import type { PlannedObject } from "../../unit/types/plan.ts";
 import { runUnit } from "../../unit/plan/runUnit.ts";
 import { listFindings } from "../../unit/plan/summary.ts";
 import { toPlan } from "../../unit/plan/toPlan.ts";
+import type { PlannedObject } from "../../unit/types/plan.ts";
 import type { PlannedSelection } from "../planner/planSelection.ts";
 
 export interface UnitOutline {

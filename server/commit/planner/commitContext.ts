@@ -1,12 +1,12 @@
 /** Answers what running a commit asks of the cluster and the repository. */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import type { CommitContext } from "../ordering/model.ts";
 import { readObjectKey } from "../../unit/liveState/liveStore.ts";
 import type { PlanningSession } from "../../unit/types/session.ts";
+import type { CommitContext } from "../ordering/model.ts";
+import type { UnitSelection } from "../selection/selectUnits.ts";
 import { findLiveController } from "./liveController.ts";
 import type { Planner } from "./planSelection.ts";
-import type { UnitSelection } from "../selection/selectUnits.ts";
 import { createUnitHistories } from "./unitHistories.ts";
 
 /** `getSession` returns a session that all units share, so that each kind is listed only once. `getPlanner` has the cluster as one unit sees it. */

@@ -1,14 +1,14 @@
 /** The one place that wires the disk, the catalog and the analysis together, for the editor and the command line alike. */
 
-import type { OwnershipService } from "../../unit/types/plan.ts";
-import type { Session, SessionOptions } from "../../unit/types/session.ts";
-import { createSharedKustomizeOutputs } from "../../repository/render/kustomize/sharedOutputs.ts";
-import type { RemoteSourceResolver } from "../../io/remoteSources/model.ts";
 import { withChanges } from "../../editor/background/changeSession.ts";
 import { createLiveReads } from "../../editor/background/liveReads.ts";
-import { createOwnershipService } from "./ownershipService.ts";
 import { createEditorRemoteSources, type EditorRemoteSources } from "../../editor/session/editorSources.ts";
+import type { RemoteSourceResolver } from "../../io/remoteSources/model.ts";
+import { createSharedKustomizeOutputs } from "../../repository/render/kustomize/sharedOutputs.ts";
 import { createSession } from "../../unit/session/session.ts";
+import type { OwnershipService } from "../../unit/types/plan.ts";
+import type { Session, SessionOptions } from "../../unit/types/session.ts";
+import { createOwnershipService } from "./ownershipService.ts";
 import { openServiceWorkspaces, openWorkspace, type WorkspaceOptions } from "./workspaces.ts";
 
 interface EditorOptions extends WorkspaceOptions {

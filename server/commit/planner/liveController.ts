@@ -1,7 +1,7 @@
 /** Reads a deployer's live object for a unit that has no rendering, and therefore no session that reads it. */
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { getControllerKey } from "../../repository/deployers/deployedBy.ts";
 import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import { getControllerKey } from "../../repository/deployers/deployedBy.ts";
 import type { PlanningSession } from "../../unit/types/session.ts";
 
 /** Undefined if the cluster of `file` does not have the object, or it cannot be listed. The session keeps the list for other calls. */

@@ -5,15 +5,15 @@
 
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { type DeployerObjectInFile, listDeployerObjects } from "../../repository/catalog/builtObjects.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { type DeployerObjectInFile, listDeployerObjects } from "../../repository/catalog/builtObjects.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { isApplicationSet } from "../../repository/deployers/registry.ts";
+import { isDeferred } from "../../unit/plan/fate.ts";
 import type { Plan, PlannedObject, PlanOptions } from "../../unit/types/plan.ts";
 import type { PlanningSession } from "../../unit/types/session.ts";
-import { isDeferred } from "../../unit/plan/fate.ts";
-import type { Planner } from "./planSelection.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
+import type { Planner } from "./planSelection.ts";
 
 /**
  * Plans the deletions that a unit's generators cause. `getSession` returns a session shared by all units, so that the cluster is listed

@@ -4,25 +4,23 @@ import { dirname } from "node:path";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
+import type { Cluster } from "../../io/cluster/ports.ts";
+import { readTextFile } from "../../io/files/regularFile.ts";
 import type { Workspace } from "../../repository/catalog/model.ts";
 import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { Cluster } from "../../io/cluster/ports.ts";
-import { listPrerequisites, type Prerequisite } from "../ordering/prerequisites.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import type { UnitDecision } from "../../repository/deployers/deployer.ts";
 import { findDeployer } from "../../repository/deployers/registry.ts";
-import { readTextFile } from "../../io/files/regularFile.ts";
+import { type CertainFailure, hasFieldSetInFile, type RenderedObject } from "../../repository/render/model.ts";
+import type { RenderContext } from "../../repository/render/renderer.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../../unit/liveState/chartTargets.ts";
-import type { InputFileText, Plan, PlanOptions, PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
-import type { PlanningSession } from "../../unit/types/session.ts";
 import { planRenderProblems } from "../../unit/plan/planBuild.ts";
 import { createSourceTexts } from "../../unit/plan/sourceTexts.ts";
 import { listFindings } from "../../unit/plan/summary.ts";
-import { type CertainFailure, hasFieldSetInFile, type RenderedObject } from "../../repository/render/model.ts";
-import type { RenderContext } from "../../repository/render/renderer.ts";
-import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
-import { fetchLiveController } from "./liveController.ts";
-import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";
+import type { InputFileText, Plan, PlanOptions, PredictedUnit, RuleSettings } from "../../unit/types/plan.ts";
+import type { PlanningSession } from "../../unit/types/session.ts";
+import { listPrerequisites, type Prerequisite } from "../ordering/prerequisites.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import {
   createConfigErrorPlan,
@@ -32,6 +30,8 @@ import {
   withRefusedDocuments,
   withUnusedInputs,
 } from "../selection/unplannedInputs.ts";
+import { fetchLiveController } from "./liveController.ts";
+import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";
 
 export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher {
   render(unit: ApplyUnit, context: Pick<RenderContext, "trace" | "signal" | "readLastRelease">): Promise<RenderedUnit>;

@@ -2,12 +2,12 @@
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import type { Target } from "../../../shared/ownership/references.ts";
-import type { ReferenceContext } from "../ordering/brokenReferences.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { generatedSourceKind } from "../../io/files/index/providedNames.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { readObjectKey } from "../../unit/liveState/liveStore.ts";
-import type { PredictedUnit } from "../../unit/types/plan.ts";
 import { listWrittenLinks, type WrittenLink } from "../../unit/queries/writtenLinks.ts";
+import type { PredictedUnit } from "../../unit/types/plan.ts";
+import type { ReferenceContext } from "../ordering/brokenReferences.ts";
 import { createRootFinder, getDestinationId } from "../placement/environments.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import type { UnitTree } from "../selection/unitTree.ts";

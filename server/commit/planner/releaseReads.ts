@@ -4,12 +4,12 @@
  */
 
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { RenderContext } from "../../repository/render/renderer.ts";
 import type { LastReleaseReader, ReleaseReadResult } from "../../unit/liveState/chartTargets.ts";
 import { describeRelease } from "../../unit/liveState/releases.ts";
+import { listSentObjects } from "../../unit/plan/summary.ts";
 import type { PlanOptions } from "../../unit/types/plan.ts";
 import type { PlanningSession } from "../../unit/types/session.ts";
-import { listSentObjects } from "../../unit/plan/summary.ts";
-import type { RenderContext } from "../../repository/render/renderer.ts";
 
 export interface HelmReleaseReader {
   /** Render options that let Helm reuse the values stored in the last release. */

@@ -8,7 +8,6 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { CustomKind } from "../../../shared/schema/fromCrd.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { WorkspaceFiles } from "../../io/files/files.ts";
 import {
   type CrdWithFile,
@@ -18,6 +17,7 @@ import {
   namespacePattern,
   parseCrds,
 } from "../../io/files/index/customKinds.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { InputFileText } from "../../unit/types/plan.ts";
 
 /**

@@ -1,12 +1,13 @@
 /** Opens the indexes and the catalog of a working tree and of its revisions. */
-import { type CatalogOptions, createCatalog } from "../../repository/catalog/catalog.ts";
-import type { Workspace } from "../../repository/catalog/model.ts";
+
 import { createWorkspaceFiles, type WorkspaceFilesOptions } from "../../io/files/files.ts";
 import type { Revision } from "../../io/files/git/revision.ts";
 import { toMountPath } from "../../io/files/mounts.ts";
 import { removeWorkspaceFromPath } from "../../io/files/programs/findProgram.ts";
-import type { SessionOptions } from "../../unit/types/session.ts";
+import { type CatalogOptions, createCatalog } from "../../repository/catalog/catalog.ts";
+import type { Workspace } from "../../repository/catalog/model.ts";
 import { createSharedKustomizeOutputs } from "../../repository/render/kustomize/sharedOutputs.ts";
+import type { SessionOptions } from "../../unit/types/session.ts";
 import type { ServiceOptions } from "../selection/openUnitTree.ts";
 
 export interface WorkspaceOptions extends Omit<SessionOptions, "files" | "renderings" | "openService"> {

@@ -3,10 +3,10 @@
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { judgeInnerUnit } from "../../repository/catalog/innerUnits.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import type { Plan } from "../../unit/types/plan.ts";
 import type { Rendering } from "../../repository/render/model.ts";
-import { flatMapUnits } from "../planner/concurrency.ts";
+import type { Plan } from "../../unit/types/plan.ts";
 import { toEvidence } from "../placement/unitEvidence.ts";
+import { flatMapUnits } from "../planner/concurrency.ts";
 import { type Planner, planSelectedUnit } from "../planner/planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 import { createCrashPlan } from "./unplannedInputs.ts";

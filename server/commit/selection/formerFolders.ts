@@ -4,11 +4,11 @@
  */
 
 import path from "node:path";
-import { getUnitEntryFile } from "../../repository/catalog/units.ts";
-import { unitDiscoveries } from "../../repository/deployers/registry.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
 import { pathExists } from "../../io/files/git/repository.ts";
 import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
+import { getUnitEntryFile } from "../../repository/catalog/units.ts";
+import { unitDiscoveries } from "../../repository/deployers/registry.ts";
 import { fetchLiveController } from "../planner/liveController.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";

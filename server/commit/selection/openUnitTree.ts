@@ -2,18 +2,18 @@
 
 import path from "node:path";
 import { isPodPolicy, toPodPolicyChange } from "../../../shared/ownership/admission/model.ts";
+import type { Cluster } from "../../io/cluster/ports.ts";
+import type { Revision } from "../../io/files/git/revision.ts";
 import type { Workspace } from "../../repository/catalog/model.ts";
 import { getUnitEntryFile } from "../../repository/catalog/units.ts";
-import type { Cluster } from "../../io/cluster/ports.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import type { Revision } from "../../io/files/git/revision.ts";
 import { createChartTargets } from "../../unit/liveState/chartTargets.ts";
 import { createSessionEnvironment } from "../../unit/liveState/environment.ts";
 import { readObjectKey } from "../../unit/liveState/liveStore.ts";
+import { createSession } from "../../unit/session/session.ts";
 import type { InputFileText } from "../../unit/types/plan.ts";
 import type { SessionOptions } from "../../unit/types/session.ts";
 import { createOtherClusterTest } from "../placement/environments.ts";
-import { createSession } from "../../unit/session/session.ts";
 import { createUnitFilesFactory } from "../planner/unitFiles.ts";
 import { selectUnits } from "./selectUnits.ts";
 import type { UnitTree } from "./unitTree.ts";

@@ -1,10 +1,10 @@
 /** Decides which apply units the input files belong to, and whether to plan all of each unit or only some of its objects. */
 import path from "node:path";
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
 import { findInnerUnits, type InnerUnit } from "../../repository/catalog/innerUnits.ts";
 import type { Workspace } from "../../repository/catalog/model.ts";
 import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
 import type { InputFileText } from "../../unit/types/plan.ts";
 import { findUnrenderedSource, isJsonnetOfOtherUnit, isUnlistedBelowKustomization, isUnusedInput } from "./unappliedInputs.ts";
 

@@ -1,12 +1,12 @@
 /** Finds the files of a searched folder that kubectl does not apply as they are: unused manifests, and the sources of tools that we never run. */
 import path from "node:path";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
-import type { UnitCatalog, Workspace } from "../../repository/catalog/model.ts";
-import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
-import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName, type NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../../io/files/files.ts";
 import { listFolderAndAncestors } from "../../io/files/findFiles.ts";
 import { kustomizationNames } from "../../io/files/index/kustomization.ts";
+import type { UnitCatalog, Workspace } from "../../repository/catalog/model.ts";
+import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
+import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName, type NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
 import type { InputFileText } from "../../unit/types/plan.ts";
 
 /** Whether a file that the user did not name is left out by the kustomizations around it. */

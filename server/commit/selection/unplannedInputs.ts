@@ -1,16 +1,16 @@
 /** Accounts for the units and files that yield no planned object, so that none of them goes unreported. */
 import path from "node:path";
+import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
+import { unusedFile } from "../../checks/rules/deployment/unusedFile.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
 import type { Workspace } from "../../repository/catalog/model.ts";
 import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import { getUnitEntryFile } from "../../repository/catalog/units.ts";
 import { getRepositoryRelativeName, locateFileStart, type SourceLocation } from "../../repository/deployers/applyUnit.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import type { Gap, InputFileText, Plan, RuleSettings, UnitFinding } from "../../unit/types/plan.ts";
-import { assemblePlan } from "../../unit/plan/fragment.ts";
 import { describeUnexpectedError } from "../../repository/render/refusals.ts";
-import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
-import { unusedFile } from "../../checks/rules/deployment/unusedFile.ts";
 import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
+import { assemblePlan } from "../../unit/plan/fragment.ts";
+import type { Gap, InputFileText, Plan, RuleSettings, UnitFinding } from "../../unit/types/plan.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 import { findDisabledEntry } from "./unappliedInputs.ts";
 

@@ -13,13 +13,18 @@ import { inferApplierForFirstApply } from "../../../shared/ownership/appliers/in
 import { predictStoredObject } from "../../../shared/ownership/comparison/storedObject.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { ObjectKey, StoredRelease } from "../../io/cluster/ports.ts";
-import { createAppliedStatus, listTrackingMetadata, storesRelease, type TrackingMetadata } from "../../repository/deployers/appliedState.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
-import { readObjectKey } from "../../unit/liveState/liveStore.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import {
+  createAppliedStatus,
+  listTrackingMetadata,
+  storesRelease,
+  type TrackingMetadata,
+} from "../../repository/deployers/appliedState.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { listRenderProblems } from "../../unit/builds/buildFailures.ts";
+import { readObjectKey } from "../../unit/liveState/liveStore.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 import { planSelectedUnit } from "../planner/planSelection.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";

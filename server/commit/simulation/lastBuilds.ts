@@ -2,11 +2,12 @@
  * A commit that does not build was never deployed, so the cluster still runs the last one that did. This searches the first parents of the
  * base for it, and applies the unit as it was then.
  */
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+
 import type { Revision } from "../../io/files/git/revision.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
 import { findInputRefusal } from "../../io/files/readPolicy.ts";
 import { readTextFile } from "../../io/files/regularFile.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import type { UnitChanges } from "../changes/affectedUnits.ts";
 import { createFileClosure, createTextLoader, hasChangedInput, type Sides } from "../changes/changedInputs.ts";
 import { printDeclaration } from "../changes/reach.ts";

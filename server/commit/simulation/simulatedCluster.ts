@@ -7,10 +7,10 @@ import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fi
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { Cluster, ObjectKey, StoredRelease, StoredReleaseResult } from "../../io/cluster/ports.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { addRenderOmissions } from "../../repository/render/refusals.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 import type { Planner } from "../planner/planSelection.ts";

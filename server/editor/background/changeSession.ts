@@ -7,16 +7,16 @@ import path from "node:path";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { StatusBarState } from "../../../shared/messages.ts";
+import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import type { WorkspaceOptions } from "../../commit/planner/workspaces.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
 import type { Plan } from "../../unit/types/plan.ts";
 import type { Session, ShownFinding } from "../../unit/types/session.ts";
 import { checkingStatus, describeChangeStatus } from "../queries/changeStatus.ts";
-import { removesObject } from "../../checks/rules/removals/removesObject.ts";
 import { agreeOnObjects, listChangePlans, selectFilePlans } from "../views/changes/filePlans.ts";
 import { type FindingRevision, followEdit, identifyFinding, reviseFindings } from "../views/changes/findings.ts";
 import { addPlannedFixes } from "../views/changes/fixes.ts";
 import { groupByDocument, type LensesByDocument, listChangeLenses, listOutdatedLenses } from "../views/changes/lenses.ts";
-import type { WorkspaceOptions } from "../../commit/planner/workspaces.ts";
 import type { LiveReads } from "./liveReads.ts";
 import { createChangeTracker } from "./tracker.ts";
 

@@ -4,18 +4,17 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
+import { createOwnershipService } from "../../commit/planner/ownershipService.ts";
+import { createPredictionCache } from "../../commit/planner/predictionCache.ts";
+import { openServiceWorkspaces, type WorkspaceOptions } from "../../commit/planner/workspaces.ts";
+import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
 import { findBaseRef, listCommittedFiles } from "../../io/files/git/changeBase.ts";
 import { openRevision, type Revision } from "../../io/files/git/revision.ts";
 import { toMountPath } from "../../io/files/mounts.ts";
 import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
-import type { ChangesQueries, Comparison } from "./model.ts";
-import type { Plan, PlanOptions, PredictionCache } from "../../unit/types/plan.ts";
 import { selectListedFiles } from "../../unit/plan/openChanges.ts";
-import { createOwnershipService } from "../../commit/planner/ownershipService.ts";
-import { createPredictionCache } from "../../commit/planner/predictionCache.ts";
-import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
-import { openServiceWorkspaces, type WorkspaceOptions } from "../../commit/planner/workspaces.ts";
+import type { Plan, PlanOptions, PredictionCache } from "../../unit/types/plan.ts";
 import {
   describeStates,
   explainSkippedInput,
@@ -27,6 +26,7 @@ import {
   UnreadableInputError,
 } from "./changedTexts.ts";
 import { type KeptWorkspace, keepWorkspace } from "./keptWorkspace.ts";
+import type { ChangesQueries, Comparison } from "./model.ts";
 import { classifyInSlices, yieldToTyping } from "./yielding.ts";
 
 export interface ComparisonRequest {

@@ -1,10 +1,10 @@
 /** A workspace that serves one plan after another. A service would read the whole repository each time; here only what an edit touched is. */
 
 import path from "node:path";
-import { createKeptParents } from "../../repository/catalog/keptParents.ts";
-import type { Workspace } from "../../repository/catalog/model.ts";
 import { kustomizationNames } from "../../io/files/index/kustomization.ts";
 import { projectConfigName } from "../../io/files/projectConfig.ts";
+import { createKeptParents } from "../../repository/catalog/keptParents.ts";
+import type { Workspace } from "../../repository/catalog/model.ts";
 import type { TextsByPath } from "./changedTexts.ts";
 
 export interface KeptWorkspace extends Workspace {

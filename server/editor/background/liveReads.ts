@@ -2,8 +2,8 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
-import { getClusterObjectId } from "../../unit/openFiles/targets.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { getClusterObjectId } from "../../unit/openFiles/targets.ts";
 
 export interface LiveReads {
   /** Wraps the editor's client, so that whatever it reads for open files is compared too. */

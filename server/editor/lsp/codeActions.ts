@@ -11,9 +11,9 @@ import {
   unownedFieldsRequest,
 } from "../../../shared/protocol/fixes.ts";
 import { describeWhatNewClusterLacks } from "../../checks/fixes/unowned/unownedFields.ts";
+import { maxExportLength } from "../../unit/queries/exportFix.ts";
 import type { Session } from "../../unit/types/session.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/unowned.ts";
-import { maxExportLength } from "../../unit/queries/exportFix.ts";
 import { handleRequest, type LspHandlerContext } from "./feature.ts";
 import {
   fromProtocolRange,

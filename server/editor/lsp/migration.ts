@@ -5,9 +5,7 @@ import type { LiveObjectUnavailable, MigrateFilesParams, MigrateFilesResponse } 
 import { predictMigration } from "../../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { replaceUnsafeCharacters } from "../../../shared/ownership/words.ts";
-import type { Log } from "../../io/cluster/ports.ts";
 import { buildMigrationDiff } from "../../checks/printers/migration.ts";
-import { getErrorCode, readTextFile } from "../../io/files/regularFile.ts";
 import { writeUndoScript } from "../../commit/migrate/commands.ts";
 import {
   describeMigrationVerdict,
@@ -18,10 +16,12 @@ import {
   mergeMigrationPlans,
   planMigration,
 } from "../../commit/migrate/plan.ts";
-import type { InputFileText } from "../../unit/types/plan.ts";
-import type { Session } from "../../unit/types/session.ts";
+import type { Log } from "../../io/cluster/ports.ts";
+import { getErrorCode, readTextFile } from "../../io/files/regularFile.ts";
 import { listSentObjects } from "../../unit/plan/summary.ts";
 import { explainNoLiveObject } from "../../unit/queries/liveDocuments.ts";
+import type { InputFileText } from "../../unit/types/plan.ts";
+import type { Session } from "../../unit/types/session.ts";
 import { toFilePath, toFilePaths } from "./editorSettings.ts";
 
 type MigrationDiff = Extract<MigrateFilesResponse, { readonly states: unknown }>["states"][number];

@@ -3,14 +3,14 @@
 import { setImmediate } from "node:timers/promises";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
-import { createFilesUnit } from "../../repository/deployers/applyUnit.ts";
+import { createPredictionCache } from "../../commit/planner/predictionCache.ts";
 import { getErrorCode, readTextFile } from "../../io/files/regularFile.ts";
+import { createFilesUnit } from "../../repository/deployers/applyUnit.ts";
+import { assemblePlan } from "../../unit/plan/fragment.ts";
+import { getViewObjectId } from "../../unit/plan/viewIds.ts";
 import type { InputFileText, OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/plan.ts";
 import type { Session } from "../../unit/types/session.ts";
-import { assemblePlan } from "../../unit/plan/fragment.ts";
-import { createPredictionCache } from "../../commit/planner/predictionCache.ts";
 import { agreeOnObjects, listChangePlans, selectFilePlans } from "../views/changes/filePlans.ts";
-import { getViewObjectId } from "../../unit/plan/viewIds.ts";
 import {
   mergeWorkspaceAndOpenFilePlans,
   type PlanWithOrigin,

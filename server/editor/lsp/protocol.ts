@@ -31,9 +31,9 @@ import type { Severity } from "../../../shared/ownership/finding.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
 import { buildWriteDiff } from "../../checks/printers/explainWrite.ts";
+import { getViewObjectId, toLineRange } from "../../unit/plan/viewIds.ts";
 import type { DryRunReport } from "../../unit/types/plan.ts";
 import type { DryRunProposal, ExplainedWrite, LocatedFix, LocatedLens, ShownFinding } from "../../unit/types/session.ts";
-import { getViewObjectId, toLineRange } from "../../unit/plan/viewIds.ts";
 import type { ClientAbilities } from "./abilities.ts";
 
 export function toProtocolRange(document: TextDocument, { start, end }: Range): ProtocolRange {

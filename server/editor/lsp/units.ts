@@ -17,17 +17,17 @@ import {
   unitProblemsRequest,
 } from "../../../shared/protocol/units.ts";
 import { printBeforeAndAfter } from "../../checks/printers/stateDiff.ts";
-import type { Changes } from "../background/model.ts";
+import { foldProblems } from "../../unit/plan/foldProblems.ts";
+import { listFindingsForEditor } from "../../unit/plan/listedFindings.ts";
+import { countActions, formatActionCounts } from "../../unit/plan/summary.ts";
+import { getViewFindingId, getViewObjectId, toFileLocation } from "../../unit/plan/viewIds.ts";
+import { buildLiveObjectResponse } from "../../unit/queries/liveObjectText.ts";
 import type { PlanFinding } from "../../unit/types/plan.ts";
 import type { Session, ShownFinding } from "../../unit/types/session.ts";
-import { foldProblems } from "../../unit/plan/foldProblems.ts";
-import { countActions, formatActionCounts } from "../../unit/plan/summary.ts";
+import type { Changes } from "../background/model.ts";
 import { describeHarmfulChanges } from "../queries/changeStatus.ts";
 import { listChangePlans } from "../views/changes/filePlans.ts";
 import { buildChangesTree } from "../views/changes/tree.ts";
-import { listFindingsForEditor } from "../../unit/plan/listedFindings.ts";
-import { getViewFindingId, getViewObjectId, toFileLocation } from "../../unit/plan/viewIds.ts";
-import { buildLiveObjectResponse } from "../../unit/queries/liveObjectText.ts";
 import { buildManagerTree } from "../views/managerTree.ts";
 import { createDetailedPlanOptions, type PreviewedObject, selectPreviewObjects } from "../views/preview.ts";
 import { buildUnitTree } from "../views/unitTree.ts";

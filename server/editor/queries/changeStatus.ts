@@ -1,9 +1,9 @@
 /** The status item by the plan of the user's changes. */
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
-import type { Changes } from "../background/model.ts";
-import type { Plan } from "../../unit/types/plan.ts";
 import { getUnitName, prefixUnitName } from "../../unit/plan/verdicts.ts";
+import type { Plan } from "../../unit/types/plan.ts";
+import type { Changes } from "../background/model.ts";
 import { listChangePlans } from "../views/changes/filePlans.ts";
 import { describePlanStatus, rankIcon } from "./statusItem.ts";
 

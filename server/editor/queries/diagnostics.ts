@@ -1,17 +1,17 @@
 /** The findings shown in an open file. */
 
-import type { OpenFile } from "../../unit/openFiles/openFile.ts";
-import type { Plan, UnitFinding } from "../../unit/types/plan.ts";
-import type { ShownFinding } from "../../unit/types/session.ts";
-import { planRenderProblems } from "../../unit/plan/planBuild.ts";
-import { isDecidedByComparison } from "../../unit/plan/runUnit.ts";
 import type { UnitBuild } from "../../unit/builds/builds.ts";
 import { listBuilds } from "../../unit/builds/fileUnits.ts";
 import { listDocumentsFromFile } from "../../unit/builds/sourceLocations.ts";
 import { listUnitFindings } from "../../unit/builds/unitFindings.ts";
+import type { OpenFile } from "../../unit/openFiles/openFile.ts";
+import { planRenderProblems } from "../../unit/plan/planBuild.ts";
+import { isDecidedByComparison } from "../../unit/plan/runUnit.ts";
 import type { QueryContext } from "../../unit/queries/context.ts";
 import { outlineFileUnits } from "../../unit/queries/plans.ts";
 import { listShownFindings } from "../../unit/queries/shownFindings.ts";
+import type { Plan, UnitFinding } from "../../unit/types/plan.ts";
+import type { ShownFinding } from "../../unit/types/session.ts";
 
 /** A file with more objects than this waits for its whole overlay instead of being analyzed first. */
 const maxObjectsLoadedEarly = 10;

@@ -2,29 +2,29 @@
 
 import { containsOffset, shiftRange } from "../../../shared/manifest/model.ts";
 import { decodeLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import type { FileAnalyzer } from "../../unit/analysis/analysis.ts";
-import { listFixesInRange } from "../../unit/analysis/fileFixes.ts";
-import { isComparedWithLive } from "../../unit/openFiles/documentCache.ts";
-import type { LocatedObject, OpenFile, YamlDocument } from "../../unit/openFiles/openFile.ts";
-import { hasUnparsedRanges, mapOffsetToLastParse, mapRangeToCurrentText } from "../../unit/openFiles/unfinished.ts";
+import { exportFixLink } from "../../checks/fixes/cleanExport.ts";
+import { listHoverLinkFixes } from "../../checks/fixes/fixes.ts";
 import { buildHover, buildLiveObjectHover, type Hover } from "../../checks/hovers/hover.ts";
 import type { HoverRequest } from "../../checks/hovers/hoverLines.ts";
 import { escapeMarkdown } from "../../checks/printers/markdown.ts";
-import { exportFixLink } from "../../checks/fixes/cleanExport.ts";
-import { listHoverLinkFixes } from "../../checks/fixes/fixes.ts";
-import { usesEmbeddedManagedFields } from "../../unit/liveState/dumps.ts";
-import type { DryRunReport } from "../../unit/types/plan.ts";
-import type { LocatedFix, LocatedHover } from "../../unit/types/session.ts";
-import { explainSkippedFileRole, formatNotChecked } from "../../unit/plan/skipping.ts";
-import { describeObjectVerdict } from "../../unit/plan/verdicts.ts";
+import type { FileAnalyzer } from "../../unit/analysis/analysis.ts";
+import { listFixesInRange } from "../../unit/analysis/fileFixes.ts";
 import type { UnitBuild } from "../../unit/builds/builds.ts";
 import { findUnitProblem, listBuilds } from "../../unit/builds/fileUnits.ts";
 import { adaptHoverToSource, buildOverriddenValueHover, findRenderedFieldAt } from "../../unit/builds/sourceHover.ts";
 import { listFindingsFromFile } from "../../unit/builds/sourceLocations.ts";
+import { usesEmbeddedManagedFields } from "../../unit/liveState/dumps.ts";
+import { isComparedWithLive } from "../../unit/openFiles/documentCache.ts";
+import type { LocatedObject, OpenFile, YamlDocument } from "../../unit/openFiles/openFile.ts";
+import { hasUnparsedRanges, mapOffsetToLastParse, mapRangeToCurrentText } from "../../unit/openFiles/unfinished.ts";
+import { explainSkippedFileRole, formatNotChecked } from "../../unit/plan/skipping.ts";
+import { describeObjectVerdict } from "../../unit/plan/verdicts.ts";
 import { isRenderedPosition, type QueryContext } from "../../unit/queries/context.ts";
 import { listFixesInScope } from "../../unit/queries/fixes.ts";
 import { listLeaveLinks } from "../../unit/queries/leaveFields.ts";
 import { outlineFileUnits } from "../../unit/queries/plans.ts";
+import type { DryRunReport } from "../../unit/types/plan.ts";
+import type { LocatedFix, LocatedHover } from "../../unit/types/session.ts";
 
 /** The longest that a hover waits for a live object. */
 const hoverWaitMs = 250;

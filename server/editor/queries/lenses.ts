@@ -7,16 +7,16 @@ import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { shiftRange } from "../../../shared/manifest/model.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { startsNothing } from "../../repository/deployers/deployer.ts";
+import { isOwnUnit } from "../../unit/builds/fileUnits.ts";
+import { listDocumentsFromFile, mapLensesToSourceFile } from "../../unit/builds/sourceLocations.ts";
 import { findDocumentAt, type OpenFile } from "../../unit/openFiles/openFile.ts";
-import type { Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
-import type { LocatedLens } from "../../unit/types/session.ts";
 import { isDeferred } from "../../unit/plan/fate.ts";
 import { formatActionCounts, rankByUrgency, summarize } from "../../unit/plan/summary.ts";
 import { appendVerdict, describeObjectVerdict, describeSummary, getUnitName } from "../../unit/plan/verdicts.ts";
-import { isOwnUnit } from "../../unit/builds/fileUnits.ts";
-import { listDocumentsFromFile, mapLensesToSourceFile } from "../../unit/builds/sourceLocations.ts";
 import type { QueryContext } from "../../unit/queries/context.ts";
 import { outlineFileUnits, type PlannedFileUnit } from "../../unit/queries/plans.ts";
+import type { Plan, PlanAction, PlannedObject } from "../../unit/types/plan.ts";
+import type { LocatedLens } from "../../unit/types/session.ts";
 
 /** What one unit says about an object. `outcome` decides which verdict leads the object's lens. */
 interface Verdict extends LocatedLens {

@@ -3,21 +3,21 @@
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
 import { findBundledKindByName } from "../../../shared/schema/kindNames.ts";
 import { findHelmReleaseOfObject } from "../../unit/liveState/releases.ts";
-import type { EditorQueries, UnitPlanner } from "../../unit/types/session.ts";
 import { createQueryContext, noObjectHereMessage, type QueriesOptions } from "../../unit/queries/context.ts";
-import { listDiagnostics } from "./diagnostics.ts";
 import { findFixAll, listQuickFixes } from "../../unit/queries/fixes.ts";
-import { findHover } from "./hover.ts";
-import { listLenses } from "./lenses.ts";
 import { buildLiveObjectDocument, previewMigration } from "../../unit/queries/liveDocuments.ts";
-import { listLineOwners } from "./owners.ts";
 import { planUnit, planWithDetails } from "../../unit/queries/plans.ts";
-import { buildStatusMenu } from "./statusMenu.ts";
 import { createGeneratorDeletionQueries } from "../../unit/queries/ungenerated.ts";
-import { describeFileStatus } from "./unitStatus.ts";
 import { getUnownedFields } from "../../unit/queries/unowned.ts";
 import { createFailedDryRunReport } from "../../unit/queries/verifications.ts";
 import { explainUserWriteRequest } from "../../unit/queries/writes.ts";
+import type { EditorQueries, UnitPlanner } from "../../unit/types/session.ts";
+import { listDiagnostics } from "./diagnostics.ts";
+import { findHover } from "./hover.ts";
+import { listLenses } from "./lenses.ts";
+import { listLineOwners } from "./owners.ts";
+import { buildStatusMenu } from "./statusMenu.ts";
+import { describeFileStatus } from "./unitStatus.ts";
 
 export function createQueries(options: QueriesOptions): EditorQueries & Pick<UnitPlanner, "planUnit" | "planUngenerated" | "readRelease"> {
   const context = createQueryContext(options);

@@ -7,21 +7,21 @@ import { getApplyMethod, mayApplyManifests } from "../../../shared/ownership/man
 import { isAppliedClientSide } from "../../../shared/ownership/migration.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { describeLiveSource, describeNamespaceOrigin, toSanitizedLine } from "../../../shared/ownership/words.ts";
-import { listObjects } from "../../unit/analysis/fileObjects.ts";
-import type { ClusterTarget } from "../../io/cluster/ports.ts";
-import { isComparedWithLive } from "../../unit/openFiles/documentCache.ts";
-import type { LocatedObject, OpenFile } from "../../unit/openFiles/openFile.ts";
 import { describeApplier } from "../../checks/printers/applierText.ts";
+import type { ClusterTarget } from "../../io/cluster/ports.ts";
 import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
-import { findHelmReleaseOfObject } from "../../unit/liveState/releases.ts";
-import type { LiveStatus, Plan } from "../../unit/types/plan.ts";
-import { needsApplierChoice } from "../../unit/plan/verdicts.ts";
+import { listObjects } from "../../unit/analysis/fileObjects.ts";
 import { listBuilds, type UnitBuild } from "../../unit/builds/fileUnits.ts";
 import { locateObjectSource } from "../../unit/builds/sourceLocations.ts";
+import { findHelmReleaseOfObject } from "../../unit/liveState/releases.ts";
+import { isComparedWithLive } from "../../unit/openFiles/documentCache.ts";
+import type { LocatedObject, OpenFile } from "../../unit/openFiles/openFile.ts";
 import { listFindingsForEditor } from "../../unit/plan/listedFindings.ts";
+import { needsApplierChoice } from "../../unit/plan/verdicts.ts";
 import { toFileLocation, toUri } from "../../unit/plan/viewIds.ts";
 import type { QueryContext } from "../../unit/queries/context.ts";
 import { outlineFileUnits, planOpenFile } from "../../unit/queries/plans.ts";
+import type { LiveStatus, Plan } from "../../unit/types/plan.ts";
 import { describeFileStatus, listUnitStatuses, needsHelmReleaseChoice } from "./unitStatus.ts";
 
 export async function buildStatusMenu(context: QueryContext, file: OpenFile, offset: number): Promise<StatusMenu> {

@@ -3,13 +3,13 @@
 import path from "node:path";
 import type { StatusBarState } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
-import type { OpenFile } from "../../unit/openFiles/openFile.ts";
+import { findUnitProblem, isOwnUnit } from "../../unit/builds/fileUnits.ts";
 import { isLiveDumpWithoutFindings } from "../../unit/liveState/dumps.ts";
+import type { OpenFile } from "../../unit/openFiles/openFile.ts";
 import { estimatedRemovalsNote } from "../../unit/plan/planFile.ts";
 import { formatNotChecked, listSkippedDocuments } from "../../unit/plan/skipping.ts";
 import { summarize } from "../../unit/plan/summary.ts";
 import { getUnitName, prefixUnitName } from "../../unit/plan/verdicts.ts";
-import { findUnitProblem, isOwnUnit } from "../../unit/builds/fileUnits.ts";
 import type { QueryContext } from "../../unit/queries/context.ts";
 import { outlineFileUnits, type PlannedFileUnit } from "../../unit/queries/plans.ts";
 import { describePlanStatus, iconsByUrgency, type PlanStatus, rankIcon } from "./statusItem.ts";

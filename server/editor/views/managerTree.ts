@@ -9,13 +9,19 @@ import { equalPaths, field, fieldPath, isAtOrBelow, serializePath } from "../../
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/managers.ts";
 import { isEntryOfApplier } from "../../../shared/ownership/owners.ts";
-import { describeWriteMethod, formatCount, formatShortFieldPath, formatShortValue, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import {
+  describeWriteMethod,
+  formatCount,
+  formatShortFieldPath,
+  formatShortValue,
+  toSanitizedLine,
+} from "../../../shared/ownership/words.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
 import { listFieldOwners, type OwnedField } from "../../checks/printers/fieldOwners.ts";
 import { isTooLargeToPrint, replaceMaskedSecretValues } from "../../checks/printers/liveObject.ts";
-import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
 import { makeIdsUnique, toFileLocation } from "../../unit/plan/viewIds.ts";
+import type { Plan, PlannedObject } from "../../unit/types/plan.ts";
 import { createNote } from "./unitTree.ts";
 
 const maxFieldsPerManager = 500;

@@ -8,11 +8,11 @@ import type { ApplyPreview, ObjectDiff, PreviewApplyParams, PreviewProblem } fro
 import { deducedType } from "../../../shared/schema/deduced.ts";
 import { composeDiff } from "../../checks/printers/diffDocuments.ts";
 import type { ObjectBeforeAndAfter } from "../../checks/printers/stateDiff.ts";
-import type { Plan, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../../unit/types/plan.ts";
+import { applyConflict } from "../../checks/rules/ownership/applyConflict.ts";
 import { countActions, formatActionCounts, isUnitFailure } from "../../unit/plan/summary.ts";
 import { describeObjectVerdict, getPlaceName, getUnitName } from "../../unit/plan/verdicts.ts";
-import { applyConflict } from "../../checks/rules/ownership/applyConflict.ts";
 import { getViewFindingId, getViewObjectId, makeIdsUnique, toFileLocation } from "../../unit/plan/viewIds.ts";
+import type { Plan, PlannedFinding, PlannedFix, PlannedObject, PlanOptions } from "../../unit/types/plan.ts";
 
 /** The number of diffs is limited, because each opens two documents. Further objects can be previewed one by one from the tree view. */
 const maxPreviewDiffs = 100;

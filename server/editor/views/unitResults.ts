@@ -2,9 +2,9 @@
 
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { getViewObjectId } from "../../unit/plan/viewIds.ts";
 import type { Plan } from "../../unit/types/plan.ts";
 import { agreeOnObjects } from "./changes/filePlans.ts";
-import { getViewObjectId } from "../../unit/plan/viewIds.ts";
 
 export interface UnitWithPlans {
   readonly unit: ApplyUnit;

@@ -2,9 +2,9 @@
 import { memoize } from "../../../shared/fieldpath/collections.ts";
 import { formatCount, formatObjectKey, toSanitizedLine } from "../../../shared/ownership/words.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
-import type { Gap, Plan, PlannedObject } from "../../unit/types/plan.ts";
 import { actionLabels, formatActionCounts, isUnitFailure, rankByUrgency, summarize } from "../../unit/plan/summary.ts";
 import { getViewObjectId, makeIdsUnique, toFileLocation, toUri } from "../../unit/plan/viewIds.ts";
+import type { Gap, Plan, PlannedObject } from "../../unit/types/plan.ts";
 import type { UnitWithPlans } from "./unitResults.ts";
 
 export function buildUnitTree(results: readonly UnitWithPlans[]): readonly OwnershipTreeNode[] {

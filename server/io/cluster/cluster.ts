@@ -1,8 +1,8 @@
 /** Implements the `Cluster` interface: one connection per cluster and user, read-only, returning failures as states instead of throwing. */
 
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import { LRUCache } from "../caching/lruCache.ts";
 import { createSemaphore, type Semaphore } from "../async/semaphore.ts";
+import { LRUCache } from "../caching/lruCache.ts";
 import { createCapabilityReader } from "./capabilities.ts";
 import { createKubeconfigResolver, type KubeconfigEnvironment, type PinnedClusterTarget } from "./config/kubeconfig.ts";
 import { type ApiServerConnection, createApiServerConnection } from "./connection.ts";

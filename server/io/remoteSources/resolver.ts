@@ -1,9 +1,9 @@
 /** Resolves remote sources from the cache, and fetches those whose host the user has allowed. */
 import { setMaxListeners } from "node:events";
 import path from "node:path";
-import { LRUCache } from "../caching/lruCache.ts";
 import { raceAbort } from "../async/orAborted.ts";
 import { createSemaphore } from "../async/semaphore.ts";
+import { LRUCache } from "../caching/lruCache.ts";
 import { findCacheFolder } from "../files/cacheFolder.ts";
 import { getErrorCode } from "../files/regularFile.ts";
 import { withTemporaryFolder } from "../files/temporaryFolder.ts";

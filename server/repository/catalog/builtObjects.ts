@@ -2,8 +2,8 @@
 import { createNameDeduplicator, getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import { unitDiscoveries } from "../deployers/registry.ts";
 import { findIndexedObjects, formatKindNamespaceName, type IndexedObject } from "../../io/files/index/indexedFile.ts";
+import { unitDiscoveries } from "../deployers/registry.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { RenderedObject, Rendering } from "../render/model.ts";

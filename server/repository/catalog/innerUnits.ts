@@ -2,10 +2,10 @@
 import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
-import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { WorkspaceFiles } from "../../io/files/files.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
 import type { InnerOverlay } from "../../io/files/index/innerOverlays.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { Rendering } from "../render/model.ts";
 import { createKustomizationUnit } from "./units.ts";
 

@@ -3,9 +3,9 @@
  * for the live Applications with those sources, which supply what it lacks.
  */
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
 import { findDestination } from "../deployers/registry.ts";
-import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
 
 export function isTemplate(declaration: ApplyDeclaration | undefined): boolean {
   return declaration?.deployer?.generatedBy !== undefined && `${declaration.name} ${findDestination(declaration.value)?.id}`.includes("{{");

@@ -2,10 +2,10 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { HelmCapabilities } from "../../io/cluster/ports.ts";
-import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
-import type { PreflightFinding } from "../deployers/preflight.ts";
 import type { FileRole } from "../../io/files/files.ts";
 import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { ApplyUnit, SourceLocation } from "../deployers/applyUnit.ts";
+import type { PreflightFinding } from "../deployers/preflight.ts";
 import type { LookupRequest } from "../render/helm/lookups.ts";
 import type { Release } from "../render/helm/release.ts";
 import { readKustomizationTree } from "../render/kustomize/layers.ts";

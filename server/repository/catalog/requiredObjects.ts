@@ -2,13 +2,13 @@
 import path from "node:path";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { fieldAt, itemsAt } from "../deployers/locatedFields.ts";
-import { disablesSubstitution, findDeployer } from "../deployers/registry.ts";
 import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
 import { kustomizationNames } from "../../io/files/index/kustomization.ts";
 import { generatedSourceKind } from "../../io/files/index/providedNames.ts";
 import type { RepositoryIndex } from "../../io/files/index/repositoryIndex.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { fieldAt, itemsAt } from "../deployers/locatedFields.ts";
+import { disablesSubstitution, findDeployer } from "../deployers/registry.ts";
 import { type LocatedValue, locateValue } from "../render/locatedValues.ts";
 import type { Rendering, RequiredObject } from "../render/model.ts";
 import type { RenderedUnit } from "./renderings.ts";

@@ -2,12 +2,12 @@
 
 import path from "node:path";
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
-import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { createConfiguredUnit, findChartWithoutRelease } from "../deployers/helm/discovery.ts";
 import type { WorkspaceFiles } from "../../io/files/files.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
 import { type AppliedFolder, findChartDeclarations } from "../../io/files/index/appliedFolders.ts";
 import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { createConfiguredUnit, findChartWithoutRelease } from "../deployers/helm/discovery.ts";
 import type { UnitCatalog } from "./model.ts";
 import { createDeclaredUnit, createKustomizationUnit, createUnusedValuesUnit, isSameDeclaration, withDeclaration } from "./units.ts";
 

@@ -3,21 +3,21 @@
 import path from "node:path";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import type { ApplyUnit } from "../deployers/applyUnit.ts";
-import { markUnresolvedValues } from "../deployers/chartValues.ts";
-import type { UnitWorkspace } from "../deployers/discovery.ts";
 import type { WorkspaceFiles } from "../../io/files/files.ts";
 import { countLevelsToCommonFolder, isWithin } from "../../io/files/findFiles.ts";
 import { pathExists } from "../../io/files/git/repository.ts";
 import { findReadRefusal, type GitSource, isLackedByDeployer, type ReadScope } from "../../io/files/readPolicy.ts";
 import { getErrorCode, readTextFile } from "../../io/files/regularFile.ts";
+import type { LocalRevisions } from "../../io/remoteSources/localRevisions.ts";
+import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { markUnresolvedValues } from "../deployers/chartValues.ts";
+import type { UnitWorkspace } from "../deployers/discovery.ts";
 import { describeReadError } from "../render/kustomize/inputFiles.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering, type RenderProblem } from "../render/model.ts";
 import { throwRenderError, throwRenderErrorAt, toReadProblem, toRenderProblem } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
-import type { LocalRevisions } from "../../io/remoteSources/localRevisions.ts";
 import type { RenderedUnit } from "./renderings.ts";
 
 /** What a deployer reads and reports while it renders a unit. */

@@ -1,6 +1,10 @@
 /** Constructors of apply units. Unit IDs are created only here, so that a unit has the same ID however it was found. */
 
 import path from "node:path";
+import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
+import type { UnindexedPath } from "../../io/files/index/unindexedPaths.ts";
+import type { ReadRefusal } from "../../io/files/readPolicy.ts";
+import { limitExceededCode } from "../../io/files/regularFile.ts";
 import {
   type ApplyUnit,
   getRepositoryRelativeName,
@@ -10,10 +14,6 @@ import {
   type UnitSource,
 } from "../deployers/applyUnit.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
-import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
-import type { UnindexedPath } from "../../io/files/index/unindexedPaths.ts";
-import type { ReadRefusal } from "../../io/files/readPolicy.ts";
-import { limitExceededCode } from "../../io/files/regularFile.ts";
 
 /** The unit of `kubectl apply -k FOLDER`. */
 export function createKustomizationUnit(folder: string, repositoryRoots: readonly string[]): ApplyUnit {

@@ -3,10 +3,10 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import { parseLocatedObjects } from "../deployers/locatedFields.ts";
-import { unitDiscoveries } from "../deployers/registry.ts";
 import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
 import { findIndexedObjects, type IndexedObject } from "../../io/files/index/indexedFile.ts";
+import { parseLocatedObjects } from "../deployers/locatedFields.ts";
+import { unitDiscoveries } from "../deployers/registry.ts";
 import { type LocatedValue, locateWholeFile, parseLocatedDocuments } from "../render/locatedValues.ts";
 import { RenderError } from "../render/model.ts";
 

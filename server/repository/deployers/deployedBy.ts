@@ -6,8 +6,8 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
-import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
+import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { DeployerObject } from "../../io/files/index/gitOps.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
 import { type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";

@@ -3,11 +3,11 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader, Repository } from "../../io/files/index/declarations.ts";
 import type { GitSource } from "../../io/files/readPolicy.ts";
+import type { RemoteSource } from "../../io/remoteSources/model.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { DeployerBuildOptions } from "../render/kustomize/layerModel.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering, RenderProblem } from "../render/model.ts";
-import type { RemoteSource } from "../../io/remoteSources/model.ts";
 import type { ReleaseRequest } from "./applyUnit.ts";
 
 export interface UnitDiscovery extends ApplyDeclarationReader {

@@ -3,9 +3,9 @@ import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { formatList } from "../../../shared/ownership/words.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import { unmatchedIgnoreRule } from "../../checks/rules/deployment/unmatchedIgnoreRule.ts";
 import { type LocatedValue, locateValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
-import { unmatchedIgnoreRule } from "../../checks/rules/deployment/unmatchedIgnoreRule.ts";
 import type { ApplyUnit, SourceLocation } from "./applyUnit.ts";
 import { type ApplyRequest, type ControllerObject, describeController, type IgnoreList, identifyObject } from "./deployer.ts";
 import { maxFieldSelectors } from "./fieldSelectors.ts";

@@ -2,10 +2,10 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { FindingStatement, Severity } from "../../../shared/ownership/finding.ts";
 import type { ApplyMethod, LiveLookupResult, LiveSource } from "../../../shared/ownership/snapshot.ts";
+import type { UnitRule } from "../../checks/rules/rule.ts";
 import type { ObjectKey, ReleaseRevision } from "../../io/cluster/ports.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { Rendering } from "../render/model.ts";
-import type { UnitRule } from "../../checks/rules/rule.ts";
 import type { SourceLocation } from "./applyUnit.ts";
 
 export interface PreflightRequest {

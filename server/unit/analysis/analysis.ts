@@ -11,14 +11,14 @@ import type { Finding } from "../../../shared/ownership/finding.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/outcome.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { getObjectNameWithoutContext } from "../../../shared/ownership/words.ts";
+import { checkSnapshot } from "../../checks/rules/check.ts";
+import { sameObjectTwice } from "../../checks/rules/deployment/sameObjectTwice.ts";
 import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { createPerDocumentCache, deferredParseMinLength, isComparedWithLive } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { isValidDespiteSyntaxErrors } from "../openFiles/unfinished.ts";
 import type { ObjectOutcome } from "../types/plan.ts";
-import { checkSnapshot } from "../../checks/rules/check.ts";
-import { sameObjectTwice } from "../../checks/rules/deployment/sameObjectTwice.ts";
 import {
   type ApplySet,
   buildApplySet,

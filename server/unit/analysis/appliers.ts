@@ -10,12 +10,12 @@ import { createFolderApplierTally, type MajorityApplier } from "../../../shared/
 import { inferApplier, inferApplierForFirstApply } from "../../../shared/ownership/appliers/inferApplier.ts";
 import { type Applier, getUpToDateLiveObject, isSimulated, type LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { type Derived, hasSameElements } from "../../io/caching/graph.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
 import { findTrackingController, getControllerKey, readDeployerConfig, readLiveController } from "../../repository/deployers/deployedBy.ts";
 import { adjustApplierForDeployer, findUnitApplier } from "../../repository/deployers/policy.ts";
+import type { SessionSources } from "../liveState/sources.ts";
 import { isComparedWithLive } from "../openFiles/documentCache.ts";
 import type { LocatedObject, ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import type { SessionSources } from "../liveState/sources.ts";
 import type { PlacementResolver } from "./placements.ts";
 
 export interface ApplierResolver {

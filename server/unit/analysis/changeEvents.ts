@@ -1,7 +1,7 @@
 /** Notifies listeners of files whose results changed since they were last delivered. */
 
-import type { OpenFile } from "../openFiles/openFile.ts";
 import type { SessionSources } from "../liveState/sources.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileAnalyzer } from "./analysis.ts";
 
 export interface ChangeEvents {

@@ -1,7 +1,7 @@
 /** Offers the commands of findings as copy actions, since a message in the editor cannot be copied in parts. */
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
 import { compareByDrawback } from "../../checks/fixes/drawbacks.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
 import type { LocatedFinding, LocatedFix } from "../types/session.ts";
 
 /**

@@ -13,10 +13,10 @@ import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
 import { lacksRequiredNamespace } from "../../../shared/ownership/outcome.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
+import { listIgnoredEdits } from "../../checks/rules/deployment/ignoredEdit.ts";
 import { deployers, isApplication, projectKind } from "../../repository/deployers/registry.ts";
 import type { ComparisonFacts } from "../../repository/deployers/unitRun.ts";
 import type { ObjectOutcome, PlanAction } from "../types/plan.ts";
-import { listIgnoredEdits } from "../../checks/rules/deployment/ignoredEdit.ts";
 
 /** Undefined for an object that has a name, and is neither a hook nor compared by its deployer before the apply. */
 export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): ComparisonFacts | undefined {

@@ -1,8 +1,8 @@
 /** Keeps what dry runs have shown, so that the rules see it while the object's text and live state are those that were tried. */
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { IncrementalGraph } from "../../io/caching/graph.ts";
-import type { LocatedObject } from "../openFiles/openFile.ts";
 import type { SavedObjectOrLiveAnswer } from "../liveState/liveStore.ts";
+import type { LocatedObject } from "../openFiles/openFile.ts";
 
 export interface DryRunFactStore {
   get(object: LocatedObject, live: SavedObjectOrLiveAnswer): Snapshot["dryRun"];

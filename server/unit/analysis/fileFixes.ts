@@ -7,12 +7,12 @@ import { type Range, rangesTouch, type TextEdit } from "../../../shared/manifest
 import { hasSecretValues } from "../../../shared/manifest/writtenText.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
-import { LRUCache } from "../../io/caching/lruCache.ts";
-import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import type { FindingToFix, SavedFile } from "../../checks/fixes/fix.ts";
 import { fixAll } from "../../checks/fixes/fixAll.ts";
 import { listSimulatedFixes } from "../../checks/fixes/fixes.ts";
 import { simulateEdits } from "../../checks/fixes/simulate.ts";
+import { LRUCache } from "../../io/caching/lruCache.ts";
+import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import type { LocatedFinding, LocatedFix } from "../types/session.ts";
 import type { FileAnalyzer } from "./analysis.ts";
 import { listObjects } from "./fileObjects.ts";

@@ -11,8 +11,8 @@ import { getControllerKey, readDeployerConfig } from "../../repository/deployers
 import type { Deployer } from "../../repository/deployers/deployer.ts";
 import { helmCliDeployer } from "../../repository/deployers/helm/command.ts";
 import { deployers, findDeployer } from "../../repository/deployers/registry.ts";
-import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
 import type { SessionSources } from "../liveState/sources.ts";
+import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
 
 type HookSources = Pick<SessionSources, "live" | "documentCache">;
 

@@ -5,9 +5,9 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
 import { listOtherApiVersions } from "../liveState/liveAnswers.ts";
 import type { SessionSources } from "../liveState/sources.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
 
 function findCrdKey({ live, kinds, crds }: SessionSources, { target }: OpenFile, key: ObjectKey): ObjectKey | undefined {
   const { apiVersion, kind } = key;

@@ -1,9 +1,9 @@
 /** Converts document-relative offsets to file offsets. */
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { type Range, shiftEdits, shiftRange } from "../../../shared/manifest/model.ts";
+import type { OfferedFix } from "../../checks/fixes/fix.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { mapRangeToCurrentText } from "../openFiles/unfinished.ts";
-import type { OfferedFix } from "../../checks/fixes/fix.ts";
 import type { LocatedFinding, LocatedFix, RelatedLocation } from "../types/session.ts";
 import type { DocumentAnalysis } from "./analysis.ts";
 import type { ObjectLocation } from "./applySet.ts";

@@ -12,8 +12,8 @@ import type { Deployer, TrackingOwner } from "../../repository/deployers/deploye
 import { helmCliDeployer } from "../../repository/deployers/helm/command.ts";
 import { indexObjectKeys } from "../../repository/deployers/inventory.ts";
 import { deployers, findCascadingDeletion, findDeployer, findDeployerOfApplier } from "../../repository/deployers/registry.ts";
-import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { SessionSources } from "../liveState/sources.ts";
+import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { ApplierResolver } from "./appliers.ts";
 
 interface TrackingUnit {

@@ -5,8 +5,9 @@
 
 import { getOrCompute, memoize } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
-import type { ClusterTarget } from "../../io/cluster/ports.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
+import type { ClusterTarget } from "../../io/cluster/ports.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
 import {
   belongsToOtherCluster,
   getControllerKey,
@@ -17,10 +18,9 @@ import {
 import { describeController } from "../../repository/deployers/deployer.ts";
 import type { Destination, OtherCluster, Placement } from "../../repository/deployers/destination.ts";
 import { findDestination } from "../../repository/deployers/registry.ts";
+import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getTargetId } from "../openFiles/targets.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
-import type { SessionSources } from "../liveState/sources.ts";
 
 export interface PlacementResolver {
   /** Undefined if no deployer applies the file, or the cluster does not show where it runs. */

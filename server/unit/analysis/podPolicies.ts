@@ -16,9 +16,9 @@ import {
 import { enforceLabel } from "../../../shared/ownership/admission/podSecurity.ts";
 import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/snapshot.ts";
 import { hasSameElements } from "../../io/caching/graph.ts";
-import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
 import { resourcePolicyKinds } from "../liveState/resourcePolicies.ts";
 import type { SessionSources } from "../liveState/sources.ts";
+import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
 import type { PlacementResolver } from "./placements.ts";
 import type { PruneAnalyzer } from "./pruning.ts";
 

@@ -5,9 +5,9 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import { toControllerObject } from "../../repository/deployers/deployer.ts";
 import { findCascadingDeletion, findDeployer, reinstallingKinds } from "../../repository/deployers/registry.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { SessionSources } from "../liveState/sources.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
 
 /** Only these kinds are read, since only they can hold data. */
 const kindsWithData: readonly string[] = [

@@ -8,20 +8,20 @@ import { containsOffset, type Range } from "../../../shared/manifest/model.ts";
 import type { PrunedObject } from "../../../shared/ownership/applyPolicy.ts";
 import { composeFindingHeadline } from "../../../shared/ownership/finding.ts";
 import type { LiveSource } from "../../../shared/ownership/snapshot.ts";
-import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
+import { escapeMarkdown } from "../../checks/printers/markdown.ts";
+import { createFindingUnlessSuppressed } from "../../checks/rules/check.ts";
+import { describePrunedObjects, explainPrunedObject, removesObject } from "../../checks/rules/removals/removesObject.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import { type RunningHook, readRunningHook } from "../../repository/deployers/helm/hooks.ts";
 import { indexObjectKeys, type NoLongerRenderedObject, type RenderedObjectKey } from "../../repository/deployers/inventory.ts";
 import { findDeployer } from "../../repository/deployers/registry.ts";
-import type { DocumentCache } from "../openFiles/documentCache.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
-import { escapeMarkdown } from "../../checks/printers/markdown.ts";
-import { readObjectKey } from "../liveState/liveStore.ts";
-import type { LocatedFinding, LocatedHover } from "../types/session.ts";
 import { createDisablingValueFinder, type DisablingChartValue } from "../../repository/render/helm/disablingValue.ts";
 import { plansHooks } from "../../repository/render/helm/hooks.ts";
-import { createFindingUnlessSuppressed } from "../../checks/rules/check.ts";
-import { describePrunedObjects, explainPrunedObject, removesObject } from "../../checks/rules/removals/removesObject.ts";
+import { readObjectKey } from "../liveState/liveStore.ts";
+import type { DocumentCache } from "../openFiles/documentCache.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import type { LocatedFinding, LocatedHover } from "../types/session.ts";
 import { findChartOfLiveObject, type IncludedChart, listIncludedCharts, locateChartLine, toSourceLocation } from "./chartLines.ts";
 
 interface RemovalLocation {

@@ -7,14 +7,14 @@ import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { findNewlyReplacedSecretName, isExternalSecret } from "../../../shared/ownership/externalSecrets.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
 import type { DeployerConfig, TrackingOwner } from "../../repository/deployers/deployer.ts";
 import { findLabelledHelmRelease, isStillUpgrading } from "../../repository/deployers/otherUnit.ts";
-import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { belongsToRelease } from "../liveState/inventories.ts";
 import type { SessionSources } from "../liveState/sources.ts";
+import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 
 /** The objects to read once those of the file have been. */
 export function listSecondOwnerReads(sources: SessionSources, file: OpenFile): readonly ObjectKey[] {

@@ -4,8 +4,8 @@ import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { findClassOfGrowingClaim } from "../../../shared/ownership/validation/claimExpansion.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { SessionSources } from "../liveState/sources.ts";
+import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 
 const isClaim = ({ kind }: ObjectKey): boolean => kind === "PersistentVolumeClaim";
 

@@ -1,9 +1,9 @@
 /** The analysis of the open files together with that of their builds. */
 
 import { memoize } from "../../../shared/fieldpath/collections.ts";
+import { hasSameElements } from "../../io/caching/graph.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
-import { hasSameElements } from "../../io/caching/graph.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { UnitBuilds } from "./builds.ts";
 import { listChartCrds } from "./chartCrds.ts";

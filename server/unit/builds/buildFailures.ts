@@ -1,13 +1,13 @@
 /** Reports the render problems on which the real tool fails too. */
 
 import { valueAt } from "../../../shared/fieldpath/value.ts";
+import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
+import { releaseBlocked } from "../../checks/rules/deployment/helmRelease.ts";
 import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { ApplyUnit, SourceLocation } from "../../repository/deployers/applyUnit.ts";
 import type { UnitDecision } from "../../repository/deployers/deployer.ts";
-import type { UnitFindingDraft } from "../types/plan.ts";
 import type { RenderProblem } from "../../repository/render/model.ts";
-import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
-import { releaseBlocked } from "../../checks/rules/deployment/helmRelease.ts";
+import type { UnitFindingDraft } from "../types/plan.ts";
 
 export function listRenderProblems({ rendering }: RenderedUnit): readonly RenderProblem[] {
   return [rendering.refusal ?? [], rendering.leftOut ?? []].flat();

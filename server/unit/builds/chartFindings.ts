@@ -9,7 +9,6 @@ import { compareCollections, explainEquivalentValues } from "../../../shared/own
 import { shortenDifferingValues } from "../../../shared/ownership/text/differingText.ts";
 import { findUnknownInputAffecting } from "../../../shared/ownership/unknownInputs.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/words.ts";
-import type { FieldSource, RenderedObject } from "../../repository/render/model.ts";
 import { adviseApplyingChartCrds } from "../../checks/rules/advice/charts.ts";
 import { adviseLeavingToController } from "../../checks/rules/advice/controllers.ts";
 import { adviseForce } from "../../checks/rules/advice/force.ts";
@@ -17,12 +16,18 @@ import { adviseOnIgnoreRule } from "../../checks/rules/advice/ignoreRule.ts";
 import { advisePlatformOptOut } from "../../checks/rules/advice/platforms.ts";
 import { isSecretData } from "../../checks/rules/advice/secrets.ts";
 import { replacesList } from "../../checks/rules/lists/replacesList.ts";
-import { adviseSafeResolution, applyConflict, describeConflict, getForceOptionUnlessAutoscaled } from "../../checks/rules/ownership/applyConflict.ts";
+import {
+  adviseSafeResolution,
+  applyConflict,
+  describeConflict,
+  getForceOptionUnlessAutoscaled,
+} from "../../checks/rules/ownership/applyConflict.ts";
 import { editedByHand } from "../../checks/rules/ownership/editedByHand.ts";
 import { takesOver } from "../../checks/rules/ownership/takesOver.ts";
 import { removesField } from "../../checks/rules/removals/removesField.ts";
 import { nullValue } from "../../checks/rules/validity/nullValue.ts";
 import { unknownField } from "../../checks/rules/validity/unknownField.ts";
+import type { FieldSource, RenderedObject } from "../../repository/render/model.ts";
 import type { UnitBuild } from "./builds.ts";
 
 type ChartFinding = Pick<Finding, "code" | "path" | "removalResult" | "severity" | "managers" | "command" | "advice" | "verdict">;

@@ -1,7 +1,6 @@
 /** The render problems that depend on the cluster: it lacks an object that the deployer reads, or an API that the chart looks up. */
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import { hasLiveObjects, type SnapshotDependencies } from "../analysis/snapshots.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
 import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
 import { isSameTrackingOwner } from "../../repository/deployers/deployer.ts";
@@ -9,6 +8,7 @@ import { getObjectId } from "../../repository/deployers/objectId.ts";
 import { deployers, findDeployer } from "../../repository/deployers/registry.ts";
 import type { RenderProblem, RequiredObject } from "../../repository/render/model.ts";
 import { withoutCertainty } from "../../repository/render/refusals.ts";
+import { hasLiveObjects, type SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { UnitBuild } from "./builds.ts";
 
 /** Returns the build with these problems in its rendering. */

@@ -1,10 +1,10 @@
 /** The units of an open file: those that apply it, and those that it configures or declares. */
 
-import type { RenderedInnerUnit, RenderedUnit, UnitLookup } from "../../repository/catalog/renderings.ts";
 import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
+import type { RenderedInnerUnit, RenderedUnit, UnitLookup } from "../../repository/catalog/renderings.ts";
 import { type ApplyUnit, createFilesUnit } from "../../repository/deployers/applyUnit.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
 import { hasFieldSetInFile, type RenderedObject } from "../../repository/render/model.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
 import { serializeRendering } from "./buildFiles.ts";
 
 export interface UnitBuild extends RenderedUnit {

@@ -2,13 +2,13 @@
 
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
-import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
 import { type DeployerConfig, startsNothing } from "../../repository/deployers/deployer.ts";
 import { findLastHelmApplyMethod, helmCliDeployer } from "../../repository/deployers/helm/command.ts";
 import type { LiveReleaseObject } from "../../repository/deployers/preflight.ts";
 import { findDeployer } from "../../repository/deployers/registry.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { Gap, UnitFindingDraft } from "../types/plan.ts";
 import type { UnitBuild, UnitBuilds } from "./builds.ts";

@@ -1,13 +1,13 @@
 /** Predicts the hooks of a rendered release through `Deployer.hooks`. */
 
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { isHook } from "../analysis/hooks.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
 import { startsNothing } from "../../repository/deployers/deployer.ts";
 import { findLastHelmApplyMethod } from "../../repository/deployers/helm/command.ts";
 import type { HookRun } from "../../repository/deployers/preflight.ts";
 import { findDeployer } from "../../repository/deployers/registry.ts";
+import { isHook } from "../analysis/hooks.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { UnitFindingDraft } from "../types/plan.ts";
 import type { UnitBuild } from "./builds.ts";

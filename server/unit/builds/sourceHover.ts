@@ -9,11 +9,11 @@ import { fieldPathAtOffset, findFieldLocations } from "../../../shared/manifest/
 import { containsOffset, type Range, rangesTouch, shiftRange } from "../../../shared/manifest/model.ts";
 import { formatShortValue } from "../../../shared/ownership/words.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { escapeMarkdown } from "../../checks/printers/markdown.ts";
+import { type FieldSource, findFieldSource, hasFieldSetInFile } from "../../repository/render/model.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { findDocumentAt, type LocatedObject, type OpenFile } from "../openFiles/openFile.ts";
-import { escapeMarkdown } from "../../checks/printers/markdown.ts";
 import type { LocatedHover } from "../types/session.ts";
-import { type FieldSource, findFieldSource, hasFieldSetInFile } from "../../repository/render/model.ts";
 import type { AnalyzedFiles } from "./buildAnalysis.ts";
 import type { UnitBuild } from "./builds.ts";
 import { formatSourceLine, isInFileDeclaringObject, listFindingsFromFile, listRenderedObjectIndexes } from "./sourceLocations.ts";

@@ -1,10 +1,10 @@
 /** Findings about a whole unit. Plans and the editor's diagnostics both read them here. */
 
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import type { SnapshotDependencies } from "../analysis/snapshots.ts";
-import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
-import type { UnitFinding, UnitFindingDraft } from "../types/plan.ts";
 import { createFindingUnlessSuppressed } from "../../checks/rules/check.ts";
+import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
+import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { UnitFinding, UnitFindingDraft } from "../types/plan.ts";
 import { listBuildFailures } from "./buildFailures.ts";
 import type { UnitBuild } from "./builds.ts";
 import { withClusterProblems } from "./clusterProblems.ts";

@@ -2,11 +2,11 @@
 
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { Cluster, ClusterTarget, DeployersHelm, ObjectKey } from "../../io/cluster/ports.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import { findDeployersHelm } from "../../repository/deployers/helmMajor.ts";
+import type { Cluster, ClusterTarget, DeployersHelm, ObjectKey } from "../../io/cluster/ports.ts";
 import type { WorkspaceFiles } from "../../io/files/files.ts";
 import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import { findDeployersHelm } from "../../repository/deployers/helmMajor.ts";
 
 type FindDeployersHelm = (
   controller: DeployerObject,

@@ -6,12 +6,18 @@
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { findOwningHelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import { formatList, pluralize } from "../../../shared/ownership/words.ts";
-import type { ClusterTarget, ObjectKey, ReleaseObjects } from "../../io/cluster/ports.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
+import type { ClusterTarget, ObjectKey, ReleaseObjects } from "../../io/cluster/ports.ts";
+import type { DeployerObject } from "../../io/files/index/gitOps.ts";
 import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
 import { getControllerKey, isTrackedBy, readLiveController } from "../../repository/deployers/deployedBy.ts";
-import { type Deployer, describeController, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../../repository/deployers/deployer.ts";
-import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import {
+  type Deployer,
+  describeController,
+  isSameTrackingOwner,
+  type LastHelmRelease,
+  type TrackingOwner,
+} from "../../repository/deployers/deployer.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import { getGapCauseOfRead } from "./liveAnswers.ts";
 import type { LiveObjectStore } from "./liveStore.ts";

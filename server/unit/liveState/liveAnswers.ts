@@ -7,8 +7,8 @@ import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import { decodeLiveObject, type LiveLookupResult, type LiveObject } from "../../../shared/ownership/snapshot.ts";
 import { getUid } from "../../../shared/ownership/text/kubectlCommands.ts";
 import type { Settings } from "../../../shared/settings.ts";
-import type { ClusterKind, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
+import type { ClusterKind, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { SavedLiveObject } from "../../io/files/savedObjects.ts";
 

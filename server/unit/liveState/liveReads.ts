@@ -7,8 +7,8 @@
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
-import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { computeBackoffMs } from "../../io/async/backoff.ts";
+import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import { type ClusterObjectKey, getClusterObjectId } from "../openFiles/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";

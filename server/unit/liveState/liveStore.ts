@@ -6,11 +6,11 @@
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
-import type { Cluster, ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import { getClusterObjectId } from "../openFiles/targets.ts";
+import type { Cluster, ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { SavedLiveObject } from "../../io/files/savedObjects.ts";
+import { getClusterObjectId } from "../openFiles/targets.ts";
 import { connectOffMessage, untrustedMessage } from "./consent.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import type { KindSchemaResolver } from "./kinds.ts";

@@ -5,8 +5,8 @@
 import { getOrCompute } from "../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { ClusterTarget, ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
+import type { ClusterTarget, ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";
 import { getTargetId } from "../openFiles/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";
 

@@ -17,8 +17,8 @@ import {
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { mayApplyManifests } from "../../../shared/ownership/managers.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/snapshot.ts";
-import type { ClusterTarget, DiscoveredRelease, ObjectKey, ReleaseRevision, StoredReleaseResult } from "../../io/cluster/ports.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
+import type { ClusterTarget, DiscoveredRelease, ObjectKey, ReleaseRevision, StoredReleaseResult } from "../../io/cluster/ports.ts";
 import { type DeployerConfig, isSameTrackingOwner, type LastHelmRelease, type TrackingOwner } from "../../repository/deployers/deployer.ts";
 import { helmCliDeployer } from "../../repository/deployers/helm/command.ts";
 import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";

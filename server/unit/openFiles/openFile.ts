@@ -12,11 +12,11 @@ import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.t
 import type { ConfiguredApplier } from "../../../shared/ownership/appliers/applier.ts";
 import type { RenderFacts } from "../../../shared/ownership/renderFacts.ts";
 import type { ManagerNameSettings, RuleSuppression, SeverityByRuleCode, Snapshot } from "../../../shared/ownership/snapshot.ts";
-import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { Derived, GraphInput, IncrementalGraph } from "../../io/caching/graph.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { FileRole } from "../../io/files/files.ts";
 import type { DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import type { SourceFile } from "../types/session.ts";
 
 /** One YAML document of an open file. It keeps its identity across edits unless the content to analyze changes. */

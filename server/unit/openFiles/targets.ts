@@ -6,8 +6,8 @@
 import type { ConfiguredApplier } from "../../../shared/ownership/appliers/applier.ts";
 import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../../shared/ownership/snapshot.ts";
 import type { Settings } from "../../../shared/settings.ts";
-import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { IncrementalGraph } from "../../io/caching/graph.ts";
+import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
 import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
 import type { FolderSettings } from "../types/session.ts";

@@ -5,6 +5,7 @@ import { type ExclusiveKey, listExclusiveKeys, rivalsByKind, takesOverAutoscaler
 import { decodeLiveObject, getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { composeKubectlCommand, formatResourceArgument, toAdvisedCommand } from "../../../shared/ownership/text/kubectlCommands.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
+import { predecessorCollision } from "../../checks/rules/deployment/references.ts";
 import type { ListableCustomResource, ObjectKey } from "../../io/cluster/ports.ts";
 import type { ApplySequence } from "../../repository/deployers/applySequence.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
@@ -13,7 +14,6 @@ import { deployers } from "../../repository/deployers/registry.ts";
 import { type LiveObjectStore, readObjectKey } from "../liveState/liveStore.ts";
 import type { LiveObjectListCache } from "../liveState/objectLists.ts";
 import type { PlannedFinding } from "../types/plan.ts";
-import { predecessorCollision } from "../../checks/rules/deployment/references.ts";
 import { createFindingAt, type LinkedObject } from "./linkedObjects.ts";
 
 export interface Collision {

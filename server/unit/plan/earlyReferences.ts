@@ -4,11 +4,11 @@ import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { listOffers } from "../../../shared/ownership/references.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/deployment/references.ts";
 import type { ApplySequence } from "../../repository/deployers/applySequence.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { LinkedReference, UnitLinks } from "../types/links.ts";
 import type { PlannedFinding } from "../types/plan.ts";
-import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/deployment/references.ts";
 import { createFindingAt, type LinkedObject } from "./linkedObjects.ts";
 import { fetchOnce, getTargetId, satisfies } from "./unitLinks.ts";
 

@@ -3,9 +3,9 @@
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeMessageWithCommand, rewordFinding } from "../../../shared/ownership/finding.ts";
 import { formatCount, formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
-import type { Plan, PlannedFinding } from "../types/plan.ts";
 import { reinstallsRelease } from "../../checks/rules/removals/reinstallsRelease.ts";
 import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import type { Plan, PlannedFinding } from "../types/plan.ts";
 
 /**
  * Folds the deletions at one location into the gravest, whatever their units. With `foldsRepeats`, so are the findings there that say the

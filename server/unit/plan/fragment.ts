@@ -1,13 +1,13 @@
 /** Assembles a plan from fragments. Each file or rendering of a unit contributes one fragment. */
 import type { Range } from "../../../shared/manifest/model.ts";
+import { findForceDamage } from "../../checks/rules/advice/force.ts";
+import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
-import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { UnitBuild } from "../builds/builds.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { DryRunReport, Plan, PlannedFix, PredictedUnit } from "../types/plan.ts";
 import type { LocatedFix } from "../types/session.ts";
-import { findForceDamage } from "../../checks/rules/advice/force.ts";
-import type { UnitBuild } from "../builds/builds.ts";
 import { createSourceTexts } from "./sourceTexts.ts";
 
 export interface PlanFragment extends Partial<Pick<Plan, "objects" | "findings" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes">> {

@@ -7,14 +7,14 @@ import { shiftRange } from "../../../shared/manifest/model.ts";
 import type { FindingStatement, Severity } from "../../../shared/ownership/finding.ts";
 import { getUpToDateLiveObject, type LiveSource } from "../../../shared/ownership/snapshot.ts";
 import { jsonPointerToFieldPath } from "../../../shared/typed/atPath.ts";
+import { createFindingUnlessSuppressed } from "../../checks/rules/check.ts";
+import type { UnitRule } from "../../checks/rules/rule.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { SequenceStep } from "../../repository/deployers/applySequence.ts";
+import type { UnitBuild } from "../builds/builds.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { FieldSite } from "../types/links.ts";
 import type { PlannedFinding, PlannedObject, RuleSettings } from "../types/plan.ts";
-import { createFindingUnlessSuppressed } from "../../checks/rules/check.ts";
-import type { UnitRule } from "../../checks/rules/rule.ts";
-import type { UnitBuild } from "../builds/builds.ts";
 import { getPlanFileName, type PlanContext } from "./fragment.ts";
 import { predictBeforeAfterStates } from "./states.ts";
 

@@ -1,10 +1,10 @@
 /** Lists the findings of plans for views and reports. */
 
 import { limitInformationFindings } from "../../checks/printers/foldFindings.ts";
+import { namespaceMissing } from "../../checks/rules/validity/namespaces.ts";
 import type { Plan, PlanFinding } from "../types/plan.ts";
 import { foldProblems } from "./foldProblems.ts";
 import { listFindings } from "./summary.ts";
-import { namespaceMissing } from "../../checks/rules/validity/namespaces.ts";
 
 export interface FindingOccurrence {
   readonly plan: Plan;

@@ -1,9 +1,9 @@
 /** Plans a unit that is for another cluster. Its objects stay in the plan and count as not checked, so that it is never an all-clear. */
 import { formatList } from "../../../shared/ownership/words.ts";
+import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
 import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
 import { adviseOnOtherCluster, type OtherCluster } from "../../repository/deployers/destination.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../types/plan.ts";
-import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
 
 /** Removes all that was predicted for this cluster. With `keepsValidation`, the findings that need no cluster stay. */
 export function setAside(plan: Plan, placement: OtherCluster, keepsValidation = false): PredictedUnit {

@@ -1,18 +1,17 @@
 /** Plans a rendered unit: the rendering is analyzed like a file, and its source map leads back to the user's files. */
 
 import { formatCount, formatObjectKey } from "../../../shared/ownership/words.ts";
-import { toSourceLocation } from "../analysis/chartLines.ts";
+import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
+import { releaseBlocked } from "../../checks/rules/deployment/helmRelease.ts";
+import { removesField } from "../../checks/rules/removals/removesField.ts";
+import { toolPathEnvVariables } from "../../io/files/programs/findTool.ts";
 import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import type { UnitDecision } from "../../repository/deployers/deployer.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { toolPathEnvVariables } from "../../io/files/programs/findTool.ts";
-import type { Gap, Plan, PlannedObject, PlanOptions, RuleSettings, UnitFinding } from "../types/plan.ts";
 import type { Release } from "../../repository/render/helm/release.ts";
 import { findFieldSource, gapCauseByRefusalCode, type Rendering, type RenderProblem } from "../../repository/render/model.ts";
-import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
-import { releaseBlocked } from "../../checks/rules/deployment/helmRelease.ts";
-import { removesField } from "../../checks/rules/removals/removesField.ts";
+import { toSourceLocation } from "../analysis/chartLines.ts";
 import { listBuildFailures, listRenderProblems, locateRenderProblem } from "../builds/buildFailures.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { withClusterProblems } from "../builds/clusterProblems.ts";
@@ -20,6 +19,7 @@ import { listPreflightGaps } from "../builds/preflight.ts";
 import { predictReleaseHooks } from "../builds/releaseHooks.ts";
 import { locateObjectSource, mapFindingToSource } from "../builds/sourceLocations.ts";
 import { createUnitFinding, listUnitFindings } from "../builds/unitFindings.ts";
+import type { Gap, Plan, PlannedObject, PlanOptions, RuleSettings, UnitFinding } from "../types/plan.ts";
 import { type PlanContext, type PlanFragment, selectFixesForFinding } from "./fragment.ts";
 import { planChartCrds } from "./planChartCrds.ts";
 import { planFile } from "./planFile.ts";

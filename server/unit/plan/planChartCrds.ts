@@ -5,10 +5,10 @@ import { isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { LiveObject } from "../../../shared/ownership/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
-import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
-import type { PlannedObject, PlanOptions } from "../types/plan.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { type ChartCrd, listChartCrds } from "../builds/chartCrds.ts";
+import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
+import type { PlannedObject, PlanOptions } from "../types/plan.ts";
 import type { PlanContext } from "./fragment.ts";
 
 export function planChartCrds(

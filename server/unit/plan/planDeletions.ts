@@ -1,11 +1,11 @@
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { decodeLiveObject } from "../../../shared/ownership/snapshot.ts";
+import { compareByDataLoss, deletionLosesData } from "../../checks/rules/removals/removesObject.ts";
+import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/applyUnit.ts";
 import type { Removals } from "../analysis/pruning.ts";
 import { createRemovalFinding } from "../analysis/removalFindings.ts";
-import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/applyUnit.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { PlannedObject, PlanOptions } from "../types/plan.ts";
-import { compareByDataLoss, deletionLosesData } from "../../checks/rules/removals/removesObject.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
 
 /**

@@ -1,8 +1,8 @@
 /** The warnings and notes that the base of a change has too. Errors and data loss always count, and so does what the apply changes. */
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import type { Plan, PlanFinding } from "../types/plan.ts";
 import { deployerOption } from "../../checks/rules/deployment/deployerOption.ts";
 import { unusedFile } from "../../checks/rules/deployment/unusedFile.ts";
+import type { Plan, PlanFinding } from "../types/plan.ts";
 import { listFindings } from "./summary.ts";
 
 /** The notes on an unused file and on an ignored option are never old, since they tell why the apply does not do what the files suggest. */

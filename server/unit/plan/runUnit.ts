@@ -3,16 +3,16 @@
  * unit again.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { deferredApply } from "../../checks/rules/deployment/deferredApply.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../../repository/deployers/deployer.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
 import { findDeployer, isApplication } from "../../repository/deployers/registry.ts";
 import { type ApplyStep, stopByFailure, type UnitSteps } from "../../repository/deployers/unitRun.ts";
 import { leaveUnstarted } from "../../repository/deployers/unstartedUnit.ts";
+import { createUnitFinding } from "../builds/unitFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { PlannedObject, PredictedUnit, RuleSettings } from "../types/plan.ts";
-import { deferredApply } from "../../checks/rules/deployment/deferredApply.ts";
-import { createUnitFinding } from "../builds/unitFindings.ts";
 import { isUncertain, withFate } from "./fate.ts";
 import { willUnitFail } from "./summary.ts";
 

@@ -2,11 +2,12 @@
  * Finds new objects that two units of one run would both create. Sharing of existing objects is detected from their tracking labels
  * instead.
  */
+
+import { releaseOwnership } from "../../checks/rules/deployment/releaseOwnership.ts";
+import { describeDoublyAppliedObject, sharedObject } from "../../checks/rules/deployment/sharedObject.ts";
 import { describeController } from "../../repository/deployers/deployer.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
 import type { Plan, PlannedObject, RuleSettings } from "../types/plan.ts";
-import { releaseOwnership } from "../../checks/rules/deployment/releaseOwnership.ts";
-import { describeDoublyAppliedObject, sharedObject } from "../../checks/rules/deployment/sharedObject.ts";
 import { createObjectFinding, withFinding } from "./linkedObjects.ts";
 import { getStoredKey } from "./summary.ts";
 

@@ -10,12 +10,12 @@ import { createLineIndex, type LineIndex } from "../../../shared/manifest/lineIn
 import { type ManifestDocument, type Range, shiftRange } from "../../../shared/manifest/model.ts";
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import type { FileRole } from "../../io/files/files.ts";
 import { explainUncompared, isHook } from "../analysis/hooks.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import { isLiveDumpWithoutFindings } from "../liveState/dumps.ts";
 import type { DocumentCache } from "../openFiles/documentCache.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
-import type { FileRole } from "../../io/files/files.ts";
-import { isLiveDumpWithoutFindings } from "../liveState/dumps.ts";
 import type { SkippedDocument } from "../types/session.ts";
 
 export const formatNotChecked = (reason: string): string => `Not checked: ${reason}`;

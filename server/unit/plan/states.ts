@@ -15,8 +15,8 @@ import { withDefaults } from "../../../shared/ownership/writes/defaults.ts";
 import { predictDriftCorrection } from "../../../shared/ownership/writes/driftCorrection.ts";
 import { getNormalizedSentObject } from "../../../shared/ownership/writes/sentObject.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { BeforeAfterStates, ObjectState } from "../types/plan.ts";
 import { findUndeployedReason } from "../../checks/rules/deployment/undeployedFile.ts";
+import type { BeforeAfterStates, ObjectState } from "../types/plan.ts";
 
 export function predictBeforeAfterStates(snapshot: Snapshot, locate: BeforeAfterStates["locate"]): BeforeAfterStates {
   const { live, kind, object, names } = snapshot;

@@ -1,9 +1,9 @@
 /** Turns a unit's run into its plan. This is the only place that words a predicted finding by what becomes of its object or unit. */
 import { type Finding, type FindingVerdict, rewordFinding } from "../../../shared/ownership/finding.ts";
-import type { Plan, PlannedObject, PredictedUnit, RuleSettings, UnitFinding } from "../types/plan.ts";
 import { ignoredEdit } from "../../checks/rules/deployment/ignoredEdit.ts";
 import { sharedObject } from "../../checks/rules/deployment/sharedObject.ts";
 import { removesObject } from "../../checks/rules/removals/removesObject.ts";
+import type { Plan, PlannedObject, PredictedUnit, RuleSettings, UnitFinding } from "../types/plan.ts";
 
 export function toPlan({ deployment, forceDamage, isSetAside, links: _, ...run }: PredictedUnit): Plan {
   function toPlannedObject(object: PlannedObject): PlannedObject {

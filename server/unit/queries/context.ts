@@ -4,13 +4,13 @@ import { containsOffset, type Range, rangesTouch } from "../../../shared/manifes
 import type { DocumentFinding, FileAnalyzer } from "../analysis/analysis.ts";
 import type { ChangeEvents } from "../analysis/changeEvents.ts";
 import { findObjectAt } from "../analysis/fileObjects.ts";
-import type { LocatedObject, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
-import { isMalformedInputFinding } from "../openFiles/unfinished.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { listBuilds } from "../builds/fileUnits.ts";
 import { findRenderedFieldAt, isFileEmbeddedAsValue, type RenderedFieldPosition } from "../builds/sourceHover.ts";
 import { listFindingsFromFile } from "../builds/sourceLocations.ts";
+import type { LocatedObject, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
+import { isMalformedInputFinding } from "../openFiles/unfinished.ts";
 import type { DryRuns } from "./verifications.ts";
 
 export const noObjectHereMessage = "There is no Kubernetes object here";

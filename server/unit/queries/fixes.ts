@@ -3,10 +3,10 @@
 import type { Range } from "../../../shared/manifest/model.ts";
 import { addCopyCommandFixes } from "../analysis/commandFixes.ts";
 import { hasConflict, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
-import type { LocatedFix } from "../types/session.ts";
 import { listBuilds } from "../builds/fileUnits.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../builds/fixes/sourceFixes.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import type { LocatedFix } from "../types/session.ts";
 import type { QueryContext } from "./context.ts";
 import { addExportFix } from "./exportFix.ts";
 import type { FixScope } from "./leaveFields.ts";

@@ -6,15 +6,15 @@ import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyE
 import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey, formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/words.ts";
-import { listObjects } from "../analysis/fileObjects.ts";
-import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { type LiveField, type OmittedField, selectLiveFields } from "../../checks/fixes/keepLive/liveFields.ts";
 import { buildLiveValueEdits, withLiveValue } from "../../checks/fixes/keepLive/writeLiveValue.ts";
 import { causesNewError, simulateEdits } from "../../checks/fixes/simulate.ts";
-import type { FileRewrite, KeepLiveOutcome } from "../types/plan.ts";
-import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
+import { listObjects } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { type FieldToKeep, keepLiveValues } from "../builds/fixes/keep/keepLiveValues.ts";
+import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
+import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
+import type { FileRewrite, KeepLiveOutcome } from "../types/plan.ts";
 import type { QueryContext } from "./context.ts";
 import { createCommitComparer } from "./lastCommit.ts";
 

@@ -8,7 +8,6 @@ import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
 import { findRepositoryRoot } from "../../io/files/findFiles.ts";
 import { readCommittedTexts } from "../../io/files/git/gitHistory.ts";
 import { openRevision } from "../../io/files/git/revision.ts";
@@ -16,6 +15,7 @@ import { toMountPath } from "../../io/files/mounts.ts";
 import { readTextFile } from "../../io/files/regularFile.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { findCounterpart } from "../builds/fixes/keep/keepLiveValues.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
 
 /** Resolves to undefined if no commit has the object. `objectIndex` is the object's position in the build. */
 export type CommitComparer = (snapshot: Snapshot, objectIndex: number, path: FieldPath) => Promise<boolean | undefined>;

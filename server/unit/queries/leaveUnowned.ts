@@ -2,11 +2,11 @@
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { formatOwnerNames } from "../../../shared/ownership/words.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
 import { keepsWritingField, type OwnedField } from "../../checks/fixes/leaveField.ts";
-import type { FileEdits, LocatedUnownedField, RemoveUnownedFieldsOptions } from "../types/unowned.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { leaveFieldToOwner } from "../builds/fixes/leave/leaveField.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import type { FileEdits, LocatedUnownedField, RemoveUnownedFieldsOptions } from "../types/unowned.ts";
 import type { QueryContext } from "./context.ts";
 import { collectUnrenderedTexts, findUnitToEdit, maxFieldSearches, toFileEdits } from "./leaveFields.ts";
 

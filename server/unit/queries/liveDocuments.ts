@@ -7,17 +7,17 @@ import { fieldPathAtOffset } from "../../../shared/manifest/locate.ts";
 import type { BeforeAfterPreview, LiveObjectResponse, LiveObjectUnavailable } from "../../../shared/messages.ts";
 import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { describeLiveSource } from "../../../shared/ownership/words.ts";
-import { listObjects } from "../analysis/fileObjects.ts";
-import { raceAbort } from "../../io/async/orAborted.ts";
-import { isComparedWithLive } from "../openFiles/documentCache.ts";
-import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { LiveObjectWithSchema } from "../../checks/printers/liveObject.ts";
 import { buildMigrationDiff } from "../../checks/printers/migration.ts";
+import { raceAbort } from "../../io/async/orAborted.ts";
+import { listObjects } from "../analysis/fileObjects.ts";
 import { usesEmbeddedManagedFields } from "../liveState/dumps.ts";
 import { type LiveAnswerWithObject, toSavedAnswer } from "../liveState/liveAnswers.ts";
+import { isComparedWithLive } from "../openFiles/documentCache.ts";
+import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { explainSkippedFileRole, formatNotChecked } from "../plan/skipping.ts";
-import { buildLiveObjectResponse } from "./liveObjectText.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
+import { buildLiveObjectResponse } from "./liveObjectText.ts";
 
 /** After this time an editor command reports a slow cluster instead of appearing to hang. The read continues in the background. */
 const maxLiveReadWaitMs = 3_000;

@@ -5,11 +5,12 @@
 
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
-import { listObjects } from "../analysis/fileObjects.ts";
 import type { ApplyUnit, SourceLocation } from "../../repository/deployers/applyUnit.ts";
 import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
+import { listObjects } from "../analysis/fileObjects.ts";
+import type { UnitBuild } from "../builds/builds.ts";
+import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../builds/fileUnits.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
-import type { DryRunReport, Gap, Plan, PlanOptions, PredictedUnit } from "../types/plan.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { type LinkedObject, linkObjects } from "../plan/linkedObjects.ts";
 import { setAside } from "../plan/otherCluster.ts";
@@ -21,8 +22,7 @@ import { isDecidedByComparison, runComparedUnit, runUnit, type UnitFacts } from 
 import { applyScope } from "../plan/scope.ts";
 import { summarize } from "../plan/summary.ts";
 import { toPlan } from "../plan/toPlan.ts";
-import type { UnitBuild } from "../builds/builds.ts";
-import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../builds/fileUnits.ts";
+import type { DryRunReport, Gap, Plan, PlanOptions, PredictedUnit } from "../types/plan.ts";
 import type { QueryContext } from "./context.ts";
 import { isUnitSaved, listFixesInScope } from "./fixes.ts";
 import { addRenderedFixesToObjects } from "./renderedFixes.ts";

@@ -10,14 +10,14 @@ import type { Range } from "../../../shared/manifest/model.ts";
 import { findUnsettledField, type UnsettledField } from "../../../shared/ownership/comparison/settling.ts";
 import { type Finding, rewordFinding } from "../../../shared/ownership/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
-import { listObjects } from "../analysis/fileObjects.ts";
+import { dropField } from "../../checks/fixes/dropField.ts";
 import { hasSameElements } from "../../io/caching/graph.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { dropField } from "../../checks/fixes/dropField.ts";
+import type { Rendering } from "../../repository/render/model.ts";
+import { listObjects } from "../analysis/fileObjects.ts";
+import { type ControllerFix, listControllerFixes } from "../builds/fixes/settle.ts";
 import type { PlannedFinding, PlannedFix, PlannedObject } from "../types/plan.ts";
 import type { LocatedFix } from "../types/session.ts";
-import type { Rendering } from "../../repository/render/model.ts";
-import { type ControllerFix, listControllerFixes } from "../builds/fixes/settle.ts";
 import { listChartValueEntries, mayNeedChartValue } from "./keepInChart.ts";
 import {
   adviseOnChartField,

@@ -1,15 +1,15 @@
 /** "Fix all", "Remove Fields I Don't Own" and `fix --keep-live` for every file of a unit. */
 
 import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
-import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
-import type { FileRewrite, RewriteKind } from "../types/plan.ts";
-import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
 import { hasFieldSetInFile } from "../../repository/render/model.ts";
+import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { toRenderedObjectFix } from "../builds/fixes/renderedFix.ts";
 import { buildOverlayOrValuesEdit, isClusterSpecificFix, listSafeFixesForSourceFile } from "../builds/fixes/sourceFixes.ts";
 import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
+import type { FileRewrite, RewriteKind } from "../types/plan.ts";
 import type { QueryContext } from "./context.ts";
 import { planKeepLiveRewrites } from "./keepLive.ts";
 import { leavePendingFields } from "./leaveUnowned.ts";

@@ -1,14 +1,15 @@
 /** The findings about objects that an open file shows. */
-import { listObjectFindings } from "../analysis/fileObjects.ts";
-import { getObjectId } from "../../repository/deployers/objectId.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
-import type { Plan } from "../types/plan.ts";
-import type { LocatedFinding } from "../types/session.ts";
-import { withSafeAdvice, wordFinding } from "../plan/toPlan.ts";
+
 import { findForceDamage } from "../../checks/rules/advice/force.ts";
+import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { listBuilds } from "../builds/fileUnits.ts";
 import { listChartLineNotes, listFindingsFromFile } from "../builds/sourceLocations.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import { withSafeAdvice, wordFinding } from "../plan/toPlan.ts";
+import type { Plan } from "../types/plan.ts";
+import type { LocatedFinding } from "../types/session.ts";
 import type { QueryContext } from "./context.ts";
 
 /** Lists the findings of a file's own objects, and of the units that it is a source of. `decidedPlans` revise them. */

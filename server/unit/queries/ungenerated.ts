@@ -4,10 +4,8 @@ import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/snapshot.ts";
 import { formatList, formatObjectKey } from "../../../shared/ownership/words.ts";
 import { getClusterLookupNamespace } from "../../../shared/ownership/writes/sentObject.ts";
-import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade.ts";
-import { mergeCascadedRemovals } from "../analysis/pruning.ts";
-import type { RemovedObject } from "../analysis/removalFindings.ts";
 import type { ClusterTarget, ObjectKey, ObjectList } from "../../io/cluster/ports.ts";
+import { formatKindNamespaceName } from "../../io/files/index/indexedFile.ts";
 import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
 import { isOwnedBy } from "../../repository/deployers/deployer.ts";
 import {
@@ -17,12 +15,14 @@ import {
   hasCascadingDeletion,
   isApplicationSet,
 } from "../../repository/deployers/registry.ts";
-import { getTargetId } from "../openFiles/targets.ts";
-import { formatKindNamespaceName } from "../../io/files/index/indexedFile.ts";
+import { findCascadedRemovals, readUntilNoNewObjects } from "../analysis/cascade.ts";
+import { mergeCascadedRemovals } from "../analysis/pruning.ts";
+import type { RemovedObject } from "../analysis/removalFindings.ts";
 import { readObjectKey } from "../liveState/liveStore.ts";
-import type { UnitPlanner } from "../types/session.ts";
+import { getTargetId } from "../openFiles/targets.ts";
 import { assemblePlan } from "../plan/fragment.ts";
 import { planRemovedObjects, toDeletionGap } from "../plan/planDeletions.ts";
+import type { UnitPlanner } from "../types/session.ts";
 import type { QueryContext } from "./context.ts";
 import { createPlanContext } from "./plans.ts";
 

@@ -11,16 +11,21 @@ import type { PlannedDryRun } from "../../../shared/messages.ts";
 import { maskSecret } from "../../../shared/ownership/secrets.ts";
 import type { DecidedApplier, DryRunOutcome, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { type DryRunVerification, verifyPrediction } from "../../../shared/ownership/verification.ts";
-import { describeLiveSource, describeUnknownApplier, getObjectNameWithoutContext, toSanitizedLine } from "../../../shared/ownership/words.ts";
+import {
+  describeLiveSource,
+  describeUnknownApplier,
+  getObjectNameWithoutContext,
+  toSanitizedLine,
+} from "../../../shared/ownership/words.ts";
 import { getSentObject } from "../../../shared/ownership/writes/sentObject.ts";
+import { describeDryRunVerification } from "../../checks/printers/verificationText.ts";
 import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import { isComparedWithLive } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
-import { describeDryRunVerification } from "../../checks/printers/verificationText.ts";
-import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { DryRunReport } from "../types/plan.ts";
 import type { DryRunProposal } from "../types/session.ts";
-import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 
 export interface DryRuns {
   /** Lists the objects that can get a dry run and a lens. `yamlDocuments` restricts the result to those documents. */

@@ -3,13 +3,13 @@
  * plans its rivals, so it happens in the background, once, and only for an overlay that shares its failing objects' files with others.
  */
 
-import type { OtherCluster } from "../../repository/deployers/destination.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
-import { getTargetId } from "../openFiles/targets.ts";
 import { readTextFile } from "../../io/files/regularFile.ts";
-import type { OwnershipService } from "../types/plan.ts";
+import type { OtherCluster } from "../../repository/deployers/destination.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import type { UnitBuild } from "../builds/builds.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import { getTargetId } from "../openFiles/targets.ts";
+import type { OwnershipService } from "../types/plan.ts";
 
 export interface OpenUnitPlacer {
   /** Call when the live objects of a build have been read. */

@@ -5,12 +5,12 @@ import { findWorkloadWithNewPods } from "../../../shared/ownership/admission/new
 import { listRaisedCharges } from "../../../shared/ownership/admission/objectQuotas.ts";
 import { dependsOnServerVersion, mayDependOnServerVersion } from "../../../shared/ownership/admission/podSecurity.ts";
 import { isSimulated } from "../../../shared/ownership/snapshot.ts";
+import type { Cluster, ObjectList, ObjectReadResult } from "../../io/cluster/ports.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { findPodNamespace } from "../analysis/podPolicies.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
-import type { Cluster, ObjectList, ObjectReadResult } from "../../io/cluster/ports.ts";
-import type { OpenFile } from "../openFiles/openFile.ts";
 import { resourcePolicyKinds } from "../liveState/resourcePolicies.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
 
 /** Reads the policies of the namespaces in which the file starts new pods, or takes more of a quota. */
 export async function fetchPodPolicies(

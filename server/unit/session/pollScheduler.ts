@@ -4,6 +4,7 @@
  */
 
 import type { LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { readUntilNoNewObjects } from "../analysis/cascade.ts";
 import { listObjects } from "../analysis/fileObjects.ts";
 import { listCrdsOfVersionedObjects } from "../analysis/liveCrds.ts";
@@ -11,13 +12,12 @@ import { listOtherUnitReads } from "../analysis/otherUnits.ts";
 import { listObjectsAtRisk } from "../analysis/reinstalls.ts";
 import { listSecondOwnerReads } from "../analysis/secondOwners.ts";
 import { listClassesOfGrowingClaims } from "../analysis/storageClasses.ts";
-import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
+import { fetchReleaseRevisions, listReleaseReads } from "../builds/preflight.ts";
 import { isComparedWithLive } from "../openFiles/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { listDeployerObjects } from "../openFiles/openFiles.ts";
 import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
-import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
-import { fetchReleaseRevisions, listReleaseReads } from "../builds/preflight.ts";
 import type { OpenUnitPlacer } from "./placeOpenUnits.ts";
 import { fetchPodPolicies } from "./podPolicyReads.ts";
 

@@ -1,10 +1,10 @@
 /** Keeps what a session knows of the disk and the cluster current, and limited to what its open files need. */
 import { listSecondOwnerReads } from "../analysis/secondOwners.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
+import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import { createDiskScanner, type DiskScanner } from "../openFiles/diskScanner.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { type ClusterObjectKey, getClusterObjectId } from "../openFiles/targets.ts";
-import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import { maxLiveAgeMs } from "./pollScheduler.ts";
 
 /** A scan also renders the units of the open files. */

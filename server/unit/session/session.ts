@@ -4,21 +4,21 @@
  * state is dropped.
  */
 
+import { createQueries } from "../../editor/queries/queries.ts";
+import { isSameJson } from "../../io/caching/graph.ts";
 import { createFileAnalyzer } from "../analysis/analysis.ts";
 import { type ChangeEvents, createChangeEvents } from "../analysis/changeEvents.ts";
 import { createSnapshotDependencies } from "../analysis/snapshots.ts";
-import { isSameJson } from "../../io/caching/graph.ts";
-import type { SessionConfig } from "../openFiles/targets.ts";
+import { type AnalyzedFiles, extendAnalysisWithBuilds } from "../builds/buildAnalysis.ts";
+import { createBuilds } from "../builds/builds.ts";
 import { createChartTargets } from "../liveState/chartTargets.ts";
 import type { SessionEnvironment } from "../liveState/environment.ts";
 import { createSessionSources } from "../liveState/sources.ts";
+import type { SessionConfig } from "../openFiles/targets.ts";
+import { fetchOnce } from "../plan/unitLinks.ts";
+import { createDryRuns, type DryRuns } from "../queries/verifications.ts";
 import type { OwnershipService } from "../types/plan.ts";
 import type { Session, SessionOptions, UnitPlanner } from "../types/session.ts";
-import { fetchOnce } from "../plan/unitLinks.ts";
-import { createQueries } from "../../editor/queries/queries.ts";
-import { createDryRuns, type DryRuns } from "../queries/verifications.ts";
-import { type AnalyzedFiles, extendAnalysisWithBuilds } from "../builds/buildAnalysis.ts";
-import { createBuilds } from "../builds/builds.ts";
 import { createOpenUnitPlacer } from "./placeOpenUnits.ts";
 import { createPollScheduler, maxLiveAgeMs, type PollScheduler } from "./pollScheduler.ts";
 import { createRefresher, evictUnusedObjects, type Refresher } from "./refresher.ts";

@@ -19,19 +19,19 @@ import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/snaps
 import type { WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
 import type { FieldOwners } from "../../../shared/protocol/owners.ts";
 import type { Settings } from "../../../shared/settings.ts";
+import type { FixWording } from "../../checks/fixes/fix.ts";
+import type { HoverAction } from "../../checks/hovers/hover.ts";
+import type { WriteExplanation } from "../../checks/printers/explainWrite.ts";
+import type { ChangesQueries } from "../../editor/background/model.ts";
+import type { Cluster, DiscoveredRelease, HelmCapabilities, Log, ObjectKey, StoredReleaseResult } from "../../io/cluster/ports.ts";
+import type { WorkspaceFiles } from "../../io/files/files.ts";
+import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
 import type { DeployerObjectInFile } from "../../repository/catalog/builtObjects.ts";
 import type { ListLiveObjects, UnitCatalog } from "../../repository/catalog/model.ts";
 import type { OpenFileUnitQueries, RenderedUnit } from "../../repository/catalog/renderings.ts";
-import type { Cluster, DiscoveredRelease, HelmCapabilities, Log, ObjectKey, StoredReleaseResult } from "../../io/cluster/ports.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import type { WriteExplanation } from "../../checks/printers/explainWrite.ts";
-import type { HoverAction } from "../../checks/hovers/hover.ts";
-import type { WorkspaceFiles } from "../../io/files/files.ts";
-import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
-import type { FixWording } from "../../checks/fixes/fix.ts";
 import type { UpgradeFlags } from "../../repository/render/helm/release.ts";
 import type { RenderedObject } from "../../repository/render/model.ts";
-import type { ChangesQueries } from "../../editor/background/model.ts";
 import type {
   DryRunReport,
   OwnershipService,

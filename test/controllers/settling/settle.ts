@@ -4,11 +4,11 @@
  */
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import { openSession } from "../../../server/commit/planner/factory.ts";
+import { readSettings } from "../../../server/editor/lsp/editorSettings.ts";
 import { createCluster } from "../../../server/io/cluster/cluster.ts";
 import { toolPathEnvVariables } from "../../../server/io/files/programs/findTool.ts";
-import { readSettings } from "../../../server/editor/lsp/editorSettings.ts";
 import type { LocatedFix } from "../../../server/unit/types/session.ts";
-import { openSession } from "../../../server/commit/planner/factory.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import type { ClusterClient } from "../../cluster/connect.ts";
 import { sampleInShortRun } from "../../support/shortRun.ts";

@@ -4,8 +4,8 @@ import type { PlanRun } from "../../../server/cli/model.ts";
 import { listStderrNotes } from "../../../server/cli/notes.ts";
 import { printTextReport } from "../../../server/cli/textReport.ts";
 import { createFilesUnit } from "../../../server/repository/deployers/applyUnit.ts";
-import type { PlannedFinding, PlannedObject } from "../../../server/unit/types/plan.ts";
 import { assemblePlan } from "../../../server/unit/plan/fragment.ts";
+import type { PlannedFinding, PlannedObject } from "../../../server/unit/types/plan.ts";
 import type { Applier, LiveLookupResult } from "../../../shared/ownership/snapshot.ts";
 
 const text = "# 😀\nspec: {replicas: 2}\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n";

@@ -1,11 +1,11 @@
 /** Selects what the plan of the user's changes says about one file. */
 import { memoize } from "../../../../shared/fieldpath/collections.ts";
 import { getObjectId } from "../../../repository/deployers/objectId.ts";
-import type { Changes } from "../../background/model.ts";
-import type { Plan, PlanFinding } from "../../../unit/types/plan.ts";
 import { losesData } from "../../../unit/plan/dataLoss.ts";
 import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
 import { isUnitFailure, listFindings } from "../../../unit/plan/summary.ts";
+import type { Plan, PlanFinding } from "../../../unit/types/plan.ts";
+import type { Changes } from "../../background/model.ts";
 
 export const listChangePlans: (changes: Changes) => readonly Plan[] = memoize(({ comparisons }) =>
   comparisons.flatMap(({ plans }) => plans),

@@ -3,18 +3,18 @@
 import { groupBy, memoize } from "../../../../shared/fieldpath/collections.ts";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch, shiftRange } from "../../../../shared/manifest/model.ts";
-import { getObjectId } from "../../../repository/deployers/objectId.ts";
-import type { Plan, PlanFinding } from "../../../unit/types/plan.ts";
-import type { ShownFinding } from "../../../unit/types/session.ts";
-import { foldProblems } from "../../../unit/plan/foldProblems.ts";
-import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
 import { undeployedFile } from "../../../checks/rules/deployment/undeployedFile.ts";
 import { unusedFile } from "../../../checks/rules/deployment/unusedFile.ts";
 import { removesObject } from "../../../checks/rules/removals/removesObject.ts";
 import { hasIgnoreComment } from "../../../checks/rules/suppression.ts";
 import { serverWarning } from "../../../checks/rules/validity/serverWarning.ts";
+import { getObjectId } from "../../../repository/deployers/objectId.ts";
+import { foldProblems } from "../../../unit/plan/foldProblems.ts";
 import { listFindingsForEditor, listOccurrences } from "../../../unit/plan/listedFindings.ts";
+import { isForOtherCluster } from "../../../unit/plan/otherCluster.ts";
 import { getViewFindingId, toUri } from "../../../unit/plan/viewIds.ts";
+import type { Plan, PlanFinding } from "../../../unit/types/plan.ts";
+import type { ShownFinding } from "../../../unit/types/session.ts";
 
 /** How the plan revises the findings of a text. */
 export interface FindingRevision {

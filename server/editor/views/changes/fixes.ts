@@ -1,8 +1,8 @@
 /** The quick fixes of the findings that only the plan of the user's changes has. */
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
+import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
 import type { Plan } from "../../../unit/types/plan.ts";
 import type { LocatedFix } from "../../../unit/types/session.ts";
-import { listOccurrences } from "../../../unit/plan/listedFindings.ts";
 import { toShownFinding } from "./findings.ts";
 
 /** `plans` must be current. `ownFixes` are those of the open file, which come first and are not repeated. */

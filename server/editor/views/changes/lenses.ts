@@ -3,11 +3,11 @@
 import { binarySearch, groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { findDocumentStarts } from "../../../../shared/manifest/documents.ts";
 import type { SourceLocation } from "../../../repository/deployers/applyUnit.ts";
-import type { Plan, PlannedObject } from "../../../unit/types/plan.ts";
-import type { LocatedLens } from "../../../unit/types/session.ts";
 import { describeDataLoss, findDataLoss, losesData } from "../../../unit/plan/dataLoss.ts";
 import { listFindings, rankByUrgency, summarize } from "../../../unit/plan/summary.ts";
 import { appendVerdict, describeObjectVerdict, describeSummary, getUnitName, prefixUnitName } from "../../../unit/plan/verdicts.ts";
+import type { Plan, PlannedObject } from "../../../unit/types/plan.ts";
+import type { LocatedLens } from "../../../unit/types/session.ts";
 import { agreeOnObjects, isHarm } from "./filePlans.ts";
 
 /** Lenses by the index of their document, which stays the same while the user types in it. */

@@ -8,7 +8,16 @@
 
 import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { isList, isMap, listAt, maxNestingDepth, stringAt, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
+import {
+  isList,
+  isMap,
+  listAt,
+  maxNestingDepth,
+  stringAt,
+  type Value,
+  type ValueMap,
+  valueAt,
+} from "../../../../shared/fieldpath/value.ts";
 import { copyText, splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
 import { type CustomKind, readCrdKindNames, readCrdKinds } from "../../../../shared/schema/fromCrd.ts";

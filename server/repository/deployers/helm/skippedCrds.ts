@@ -11,8 +11,8 @@ import { findKnownManager } from "../../../../shared/ownership/managers.ts";
 import { getUpToDateLiveObject, type LiveObject } from "../../../../shared/ownership/snapshot.ts";
 import { composeCommandLine, composeKubectlCommand, toAdvisedCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../../shared/ownership/words.ts";
-import type { Release } from "../../render/helm/release.ts";
 import { skippedCrds as rule } from "../../../checks/rules/deployment/helmRelease.ts";
+import type { Release } from "../../render/helm/release.ts";
 import type { PreflightFinding, PreflightRequest, SkippedCrd } from "../preflight.ts";
 
 export function findSkippedCrds(request: PreflightRequest): readonly PreflightFinding[] {

@@ -2,8 +2,8 @@
 import path from "node:path";
 import { getOrCompute } from "../../../../shared/fieldpath/collections.ts";
 import type { UnknownTemplateInput } from "../../../../shared/ownership/renderFacts.ts";
-import type { DeployersHelm } from "../../../io/cluster/ports.ts";
 import { LRUCache } from "../../../io/caching/lruCache.ts";
+import type { DeployersHelm } from "../../../io/cluster/ports.ts";
 import { findProgramOutsideRoots } from "../../../io/files/programs/findProgram.ts";
 import { findTool, type Tool, toolPathEnvVariables } from "../../../io/files/programs/findTool.ts";
 import { type IsolationOptions, runIsolated, withPrivateFolder } from "../runIsolated.ts";

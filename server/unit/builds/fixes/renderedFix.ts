@@ -12,8 +12,8 @@ import { parseDocument } from "../../../../shared/manifest/parseDocument.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
-import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/model.ts";
+import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import type { UnitBuild } from "../builds.ts";
 
 export interface RenderedObjectFix {

@@ -9,12 +9,12 @@ import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
 import { findUnsettledField, type UnsettledField } from "../../../../shared/ownership/comparison/settling.ts";
 import type { Snapshot } from "../../../../shared/ownership/snapshot.ts";
-import type { RenderedUnit } from "../../../repository/catalog/renderings.ts";
-import { resolveApplyPolicy } from "../../../repository/deployers/policy.ts";
-import { findDeployer, isApplication, listApplicationSettlingEdits } from "../../../repository/deployers/registry.ts";
 import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../../checks/fixes/titles.ts";
 import { hasPendingEdit } from "../../../checks/rules/advice/ignoreRule.ts";
 import { findDryRunOption } from "../../../checks/rules/deployment/staysOutOfSync.ts";
+import type { RenderedUnit } from "../../../repository/catalog/renderings.ts";
+import { resolveApplyPolicy } from "../../../repository/deployers/policy.ts";
+import { findDeployer, isApplication, listApplicationSettlingEdits } from "../../../repository/deployers/registry.ts";
 import type { TextsByPath } from "./leave/candidate.ts";
 import { addToController, setInController } from "./leave/controllerEdits.ts";
 

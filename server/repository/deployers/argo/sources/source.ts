@@ -2,9 +2,9 @@
 
 import path from "node:path";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
+import { isVersionRange, normalizeVersion } from "../../../../io/remoteSources/versionRanges.ts";
 import type { LocatedValue } from "../../../render/locatedValues.ts";
 import { readVersionField } from "../../../render/refusals.ts";
-import { isVersionRange, normalizeVersion } from "../../../../io/remoteSources/versionRanges.ts";
 import type { SourceFolder, UnitWorkspace } from "../../discovery.ts";
 import { fieldAt, hasNonZeroValue } from "../../locatedFields.ts";
 import { hasKustomization, openGitFolder } from "../../sourceFolders.ts";

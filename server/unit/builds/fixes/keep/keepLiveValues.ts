@@ -12,12 +12,12 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/owne
 import { formatList, formatShortFieldPath } from "../../../../../shared/ownership/words.ts";
 import { deducedType } from "../../../../../shared/schema/deduced.ts";
 import { valueAtPath } from "../../../../../shared/typed/atPath.ts";
-import type { FileAnalyzer } from "../../../analysis/analysis.ts";
-import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
-import type { OpenFile } from "../../../openFiles/openFile.ts";
 import type { LiveField } from "../../../../checks/fixes/keepLive/liveFields.ts";
 import { hasLiveValue, withLiveValue } from "../../../../checks/fixes/keepLive/writeLiveValue.ts";
+import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
 import { hasFieldSetInFile, type RenderedObject } from "../../../../repository/render/model.ts";
+import type { FileAnalyzer } from "../../../analysis/analysis.ts";
+import type { OpenFile } from "../../../openFiles/openFile.ts";
 import type { UnitBuild } from "../../builds.ts";
 import { computeSourceFileEdits } from "../inPlace.ts";
 import type { TextsByPath } from "../leave/candidate.ts";

@@ -8,7 +8,6 @@ import type { Snapshot } from "../../../../../shared/ownership/snapshot.ts";
 import { formatCount, formatOwnerNames } from "../../../../../shared/ownership/words.ts";
 import { compareLiveValueWithDefault } from "../../../../../shared/ownership/writes/defaults.ts";
 import { isRequiredField } from "../../../../../shared/ownership/writes/withoutField.ts";
-import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
 import {
   findResetPrevention,
   getInitialReplicas,
@@ -20,8 +19,9 @@ import {
 } from "../../../../checks/fixes/leaveField.ts";
 import { breaksObjectCreation } from "../../../../checks/fixes/simulate.ts";
 import { fitTextIntoTitle, maxTitleLength } from "../../../../checks/fixes/titles.ts";
-import type { Rendering } from "../../../../repository/render/model.ts";
 import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../checks/rules/advice/installOnly.ts";
+import type { RenderedUnit } from "../../../../repository/catalog/renderings.ts";
+import type { Rendering } from "../../../../repository/render/model.ts";
 import type { TextsByPath } from "./candidate.ts";
 import { type FoundEdit, type SearchResult, searchLeavingEdit } from "./search.ts";
 

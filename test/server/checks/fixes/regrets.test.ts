@@ -1,0 +1,164 @@
+/** The first fix keeps the user's edit and holds at the next apply, and no fix or advice forces over an injected value. */
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { parse } from "yaml";
+import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
+import { checkDiagnostics, fixIds, fixTitles } from "../../../support/check.ts";
+import { cli } from "../../../support/cli.ts";
+import { folderWith } from "../../../support/folder.ts";
+import { type SessionFixture, startSession } from "../../../support/session.ts";
+
+const read = (name: string): string => readFileSync(path.join(import.meta.dirname, "../../../data/fixes", name), "utf8");
+const uri = "manifest.yaml";
+
+function start(files: Readonly<Record<string, string>>, trusted = true): SessionFixture {
+  const fixture = startSession(files, { debounceMs: 0, trusted });
+  onTestFinished(() => fixture.session.dispose());
+  return fixture;
+}
+
+async function readMenu({ session }: SessionFixture, field: string) {
+  session.setVisible([uri]);
+  await session.getDiagnostics(uri);
+  await session.waitForLiveReads(uri);
+  const finding = (await session.getDiagnostics(uri)).find(({ path: at }) => JSON.stringify(at.at(-1)).includes(field));
+  if (finding === undefined) throw new Error(`no finding on ${field}`);
+  return { message: finding.message, fixes: await session.fixesAt(uri, finding.range) };
+}
+
+function commit({ root, write }: SessionFixture, text: string): void {
+  write(uri, text);
+  for (const args of [["init"], ["add", uri], ["commit", "-m", "Change the queue"]])
+    execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@example.test", "-c", "commit.gpgsign=false", ...args], {
+      cwd: root,
+      stdio: "ignore",
+    });
+}
+
+describe("the user replaces a list item while an operator has added one", () => {
+  const edited = read("shared-list/manifest.yaml");
+  const applied = edited.replace("refunds", "ledger");
+  const files = { "crd.yaml": read("shared-list/crd.yaml"), "live/live.yaml": read("shared-list/live.yaml"), [uri]: edited };
+  const listUsers = (text: string): string[] => parse(text).spec.users.map(({ name }: { name: string }) => name);
+
+  test.each<[string, (fixture: SessionFixture) => void]>([
+    [
+      "the text as opened",
+      ({ open, session }) => {
+        open(uri, applied);
+        session.change(uri, edited, 2);
+        session.save(uri);
+      },
+    ],
+    [
+      "the last commit",
+      (fixture) => {
+        commit(fixture, applied);
+        fixture.write(uri, edited);
+        fixture.open(uri, edited);
+      },
+    ],
+    [
+      "an earlier commit",
+      (fixture) => {
+        for (const text of [applied, edited]) commit(fixture, text);
+        fixture.open(uri, edited);
+      },
+    ],
+  ])("with %s as the base", async (_, arrange) => {
+    const fixture = start(files);
+    arrange(fixture);
+    const { message, fixes } = await readMenu(fixture, "users");
+    expect(message).toContain('users is missing the item "monitoring", which "mq-operator" added, and the file removes the item "ledger"');
+    expect(fixes.map(({ title }) => title)).toEqual([
+      "Merge: add monitoring to the file (then force once)",
+      expect.stringMatching(/^Copy flag to force-apply users \(drops others' items\)$/),
+      "Use the live value of users (undoes your edit)",
+      "Remove users from the file (undoes your edit)",
+    ]);
+    expect(listUsers(applyEdits(edited, fixes[0]?.edits ?? []))).toEqual(["checkout", "refunds", "monitoring"]);
+  });
+
+  test("an untrusted workspace runs no git, and without a base no item is attributed", async () => {
+    const fixture = start(files, false);
+    for (const text of [applied, edited]) commit(fixture, text);
+    fixture.open(uri, edited);
+    const { message, fixes } = await readMenu(fixture, "users");
+    expect(message).toContain('"mq-operator" set users as a whole, and the file is missing the items "ledger" and "monitoring"');
+    expect(listUsers(applyEdits(edited, fixes[0]?.edits ?? []))).toEqual(["checkout", "refunds", "ledger", "monitoring"]);
+  });
+});
+
+test("a client-side apply takes the base from the last-applied annotation", () => {
+  const fixture = (tolerations: string, mark: string): string => `
+//- manifest manager=kubectl-client-side-apply with=client-side
+kind: PodTemplate
+template:
+  spec:
+    containers: [{name: a, image: a}]
+    tolerations: ${tolerations}
+    ^^^^^^^^^^^ warning ${mark}
+//- live
+metadata:
+  name: web
+  namespace: shop
+  annotations:
+    kubectl.kubernetes.io/last-applied-configuration: '{"template":{"spec":{"tolerations":[{"key":"old","operator":"Exists"}]}}}'
+template:
+  spec:
+    containers: [{name: a, image: a}]
+    tolerations: [{key: old, operator: Exists}, {key: theirs, operator: Exists}]   # @pool=Update
+`;
+  const replaced = fixture("[{key: new, operator: Exists}]", 'replaces-list 💡 remove the item "theirs" from tolerations, added by "pool"');
+  checkDiagnostics(replaced);
+  expect(fixTitles(replaced)[0]).toBe("Merge: add theirs to the file");
+});
+
+test("a count that the autoscaler moves is pinned last, and says so", () => {
+  const fixture =
+    "\n//- manifest\nkind: Deployment\nspec:\n  replicas: 3\n  paused: true\n//- live\nspec:\n  replicas: 5   # @kube-controller-manager=Update/scale\n";
+  expect(fixTitles(fixture)).toEqual([expect.stringMatching(/^Remove replicas/), "Use the live value 5 (pins a moving value)"]);
+});
+
+test("force is not offered where fewer replicas delete claims", () => {
+  const spec = "  persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}\n  volumeClaimTemplates: [{metadata: {name: data}}]\n";
+  const fixture = `\n//- manifest\nkind: StatefulSet\nspec:\n  $0replicas: 1\n${spec}//- live\nspec:\n  replicas: 3   # @kubectl=Update/scale\n${spec}`;
+  expect(fixIds(fixture)).toEqual(["use-live-value", "drop-field"]);
+});
+
+test("a renamed claim template is not restored without its mount", () => {
+  const spec = (name: string, mount: string, owner = ""): string =>
+    `spec:${owner}\n  template: {spec: {containers: [{name: db, image: db, volumeMounts: [{name: ${mount}, mountPath: /data}]}]}}\n  volumeClaimTemplates: [{metadata: {${owner === "" ? "$0" : ""}name: ${name}}}]\n`;
+  const fixture = (mount: string): string =>
+    `\n//- manifest\nkind: StatefulSet\n${spec("new", mount)}//- live\n${spec("old", "old", " # @ci")}`;
+  expect([fixIds(fixture("new")), fixIds(fixture("old"))]).toEqual([[], ["use-live-value"]]);
+});
+
+describe("while an injected caBundle conflicts", () => {
+  const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  namespace: pay\n";
+  const owner =
+    '  managedFields: [{manager: ops, operation: Apply, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: {"f:data": {"f:level": {}}}}]\n';
+  const manifest = `# field-manager: kubectl\n${read("injected-ca/manifest.yaml")}---\n${settings}data: {level: info}\n`;
+  const files = {
+    [uri]: manifest,
+    "live/a.yaml": read("injected-ca/live.yaml"),
+    "live/b.yaml": `${settings}${owner}data: {level: debug}\n`,
+  };
+
+  test.each(["caBundle", "namespaceSelector", "level"])("%s has neither a fix nor advice to force", async (field) => {
+    const fixture = start(files);
+    fixture.open(uri, manifest);
+    const { message, fixes } = await readMenu(fixture, field);
+    expect(fixes.length).toBeGreaterThan(0);
+    expect(JSON.stringify([message, fixes.map(({ copies }) => copies)])).not.toContain("--force-conflicts");
+  });
+
+  test("the command line says why", async () => {
+    const { stdout } = await cli(`check -f ${uri} --live live -o json`, { cwd: folderWith(files).root });
+    const { findings }: JsonReport = JSON.parse(stdout);
+    expect(findings.filter(({ advice }) => advice?.endsWith("force would also overwrite the injected caBundle"))).toHaveLength(2);
+  });
+});

@@ -1,0 +1,157 @@
+/** "Remove Fields I Don't Own": which fields it lists, and which of them it ticks. */
+import { describe, expect, test } from "vitest";
+import { findUnownedFields } from "../../../../server/checks/fixes/unowned/unownedFields.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/words.ts";
+import { readFixture } from "../../../support/fixture.ts";
+
+function listFields(source: string): readonly string[] {
+  return readFixture(source)
+    .snapshots.flatMap(findUnownedFields)
+    .map(({ state, path, cause, reason }) => `${state} ${formatShortFieldPath(path)}: ${reason || cause}`);
+}
+
+/** An export of the live object, which `edit` may change. */
+function listInExport(live: string, options = "", edit = (text: string): string => text): readonly string[] {
+  const object = `metadata:\n  uid: u1\n${live.replace(/^\n/, "")}`;
+  return listFields(`\n//- manifest ${options}\n${edit(object)}//- live\n${object}`).filter((row) => !row.endsWith("serverSet"));
+}
+
+describe("a manifest", () => {
+  test("keeps own, shared, new and unowned fields", () =>
+    expect(
+      listFields(`
+//- manifest manager=ci
+kind: ConfigMap
+data: {own: a, shared: a, added: a, nobodys: a, same: a, other: a, edited: a}
+//- live
+data:
+  own: a      # @ci
+  shared: a   # @ci @ops
+  nobodys: a
+  same: a     # @ops
+  other: b    # @ops
+  edited: b   # @kubectl-edit=Update
+`),
+    ).toEqual([
+      'ticked data.same: set by "ops"',
+      'ticked data.other: set by "ops"',
+      "unticked data.edited: set by kubectl edit; may be your own field, changed in the cluster",
+    ]));
+
+  test("is not emptied when another tool has applied all of it", () =>
+    expect(listFields("\n//- manifest manager=ci\nkind: ConfigMap\ndata: {a: x}\n//- live\ndata:\n  a: x  # @helm\n")).toEqual([
+      "unticked data.a: set by Helm; this file owns nothing in the cluster yet",
+    ]));
+
+  const withSidecar = (more: string): string => `
+//- manifest manager=ci
+kind: Deployment
+spec:
+  template:
+    spec:
+      containers:
+        - {name: app, image: "app:1"}
+        - {name: proxy, image: "proxy:1"${more}}
+//- live
+spec:
+  template:
+    spec:
+      containers:
+        - name: app        # .@ci @ci
+          image: app:1     # @ci
+        - name: proxy      # .@mesh @mesh
+          image: proxy:1   # @mesh
+`;
+
+  test("loses another manager's list item as a whole", () =>
+    expect(listFields(withSidecar(""))).toEqual(['ticked containers[proxy]: set by "mesh"']));
+
+  test("keeps an item to which it adds a field, with what that item requires", () =>
+    expect(listFields(withSidecar(", tty: true"))).toEqual([
+      'locked containers[proxy].image: set by "mesh"; the object cannot be created without it',
+    ]));
+
+  test("keeps what a CRD requires", () =>
+    expect(
+      listFields(`
+//- manifest manager=ci
+apiVersion: example.dev/v1
+kind: Widget
+spec: {size: 1, colour: red, own: x}
+//- live
+spec:
+  size: 2      # @ops
+  colour: red  # @ops
+  own: x       # @ci
+//- definition
+type: object
+properties:
+  spec: {type: object, required: [size], properties: {size: {type: integer}, colour: {type: string}, own: {type: string}}}
+`),
+    ).toEqual(['locked size: set by "ops"; the object cannot be created without it', 'ticked colour: set by "ops"']));
+
+  test("keeps an anchor that other fields use", () =>
+    expect(
+      listFields("\n//- manifest manager=ci\nkind: ConfigMap\ndata: {a: &x v, b: *x}\n//- live\ndata:\n  a: v  # @ops\n  b: v  # @ci\n"),
+    ).toEqual(['locked data.a: set by "ops"; it holds the anchor &x, which other fields use']));
+});
+
+describe("an export", () => {
+  const service = `
+kind: Service
+spec:
+  clusterIP: 10.0.0.7
+  sessionAffinity: None
+  type: ClusterIP     # @ci
+  ports:
+    - port: 80        # .@ci @ci
+      protocol: TCP
+      targetPort: 80
+`;
+
+  test("loses defaults and assigned addresses, but not a default that the user applied", () =>
+    expect(listInExport(service, "manager=ci")).toEqual([
+      "ticked clusterIP: default",
+      "ticked sessionAffinity: default",
+      "ticked ports[80/TCP].protocol: default",
+      "ticked ports[80/TCP].targetPort: default",
+    ]));
+
+  test("keeps a default that the user has changed since", () => {
+    const edited = listInExport(service, "manager=ci", (text) => text.replace("None", "ClientIP"));
+    expect(edited).toEqual(listInExport(service, "manager=ci").filter((row) => !row.includes("sessionAffinity")));
+  });
+
+  test("keeps one of two fields that default to each other", () =>
+    expect(
+      listInExport(`
+kind: Deployment
+spec:    # @kubectl-create=Update
+  template:
+    spec:
+      hostname: web
+      serviceAccount: web
+      serviceAccountName: web
+`),
+    ).toEqual(["ticked serviceAccount: default"]));
+
+  test("ticks the replicas that a command keeps from being reset", () =>
+    expect(
+      listInExport(
+        `
+  annotations:   # @kubectl-client-side-apply=Update
+    kubectl.kubernetes.io/last-applied-configuration: '{"spec":{"replicas":2,"paused":true}}'
+kind: Deployment
+spec:
+  replicas: 5    # @kube-controller-manager=Update/scale
+  paused: true   # @kubectl-client-side-apply=Update
+`,
+        "manager=kubectl-client-side-apply with=client-side",
+      ),
+    ).toEqual(["ticked replicas: set by the autoscaler"]));
+
+  test("keeps a value without a manager that is no default", () =>
+    expect(listInExport("kind: ConfigMap\ndata:\n  a: x  # @ci\n  b: x\n", "manager=ci")).toEqual([
+      "unticked data.b: no manager owns it, but it is not a known default",
+    ]));
+});

@@ -1,0 +1,217 @@
+/** A field that a controller keeps writing is left to it, and an ignore rule for that controller does not hide the user's edits unnoticed. */
+
+import { expect, onTestFinished, test } from "vitest";
+import { listSimulatedFixes } from "../../../../server/checks/fixes/fixes.ts";
+import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { toControllerObject } from "../../../../server/repository/deployers/deployer.ts";
+import { runRelease } from "../../../../server/repository/deployers/flux/releaseRun.ts";
+import { findOtherTrackingUnit } from "../../../../server/repository/deployers/otherUnit.ts";
+import type { ApplyStep } from "../../../../server/repository/deployers/unitRun.ts";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
+import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
+import { decodeLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { readFixture } from "../../../support/fixture.ts";
+import { startSession } from "../../../support/session.ts";
+
+const readSnapshot = (source: string): Snapshot => readFixture(source).snapshots[0] ?? expect.unreachable();
+
+function findFirstAdviceAndFix(snapshot: Snapshot): readonly (string | undefined)[] {
+  const finding = checkSnapshot(snapshot).find(({ managers }) => managers.length > 0) ?? expect.unreachable();
+  return [finding.advice, listSimulatedFixes({ ...finding, snapshot })[0]?.id];
+}
+
+const createReplicaConflict = (applier: string, manager: string): Snapshot =>
+  readSnapshot(`
+//- manifest ${applier}
+kind: Deployment
+spec:
+  replicas: 2
+  minReadySeconds: 5
+//- live
+spec:
+  replicas: 0 # @${manager}=Update
+  minReadySeconds: 5 # @ci
+`);
+
+test.each(["flagger", "Reloader", "kyverno", "background-controller", "db-operator", "manager"])(
+  "a value of %s is left to it",
+  (manager) => {
+    for (const applier of ["manager=ci", "manager=ci force=on"])
+      expect(findFirstAdviceAndFix(createReplicaConflict(applier, manager))).toEqual([
+        expect.stringMatching(/^Remove the line to/),
+        "drop-field",
+      ]);
+  },
+);
+
+test("the role that the user sets decides", () => {
+  const withRole = (manager: string, role: "controller" | "unknown"): Snapshot => {
+    const snapshot = createReplicaConflict("manager=ci", manager);
+    return { ...snapshot, names: { ...snapshot.names, roles: { [manager]: role } } };
+  };
+  expect(findFirstAdviceAndFix(withRole("tuner", "controller"))).toEqual(["Remove the line to keep 0", "drop-field"]);
+  expect(findFirstAdviceAndFix(withRole("db-operator", "unknown"))[1]).toBe("use-live-value");
+});
+
+const createSelectorFight = (applier: string, selector: string, deployer = ""): Snapshot =>
+  readSnapshot(`
+//- manifest ${applier}
+kind: Service
+spec:
+  selector: {app: web}
+  ports: [{port: 80}]
+//- live
+spec:
+  selector: ${selector} # @flagger=Update
+  ports: [{port: 80, protocol: TCP}] # @${/=(\S+)/.exec(applier)?.[1]}
+${deployer && `//- deployer\n${deployer}`}
+`);
+
+const helmRelease =
+  "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: web}\nspec: {driftDetection: {mode: enabled}}";
+const application =
+  "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: shop}\nspec: {syncPolicy: {syncOptions: [ServerSideApply=true]}}";
+
+test("a map that its controller has replaced is removed from the file", () => {
+  expect(findFirstAdviceAndFix(createSelectorFight("manager=ci", "{app: web-primary}"))).toEqual([
+    "Remove it from the file to leave it to Flagger",
+    "drop-field",
+  ]);
+});
+
+test.each([
+  ["helm-controller", helmRelease, "{app: web-primary}", "to leave it to Flagger, and add it to driftDetection.ignore"],
+  ["helm-controller", helmRelease, "{app: web, hash: a1}", "To leave it to Flagger between upgrades, add it to driftDetection.ignore"],
+  ["argocd-controller", application, "{app: web, hash: a1}", "add it to ignoreDifferences"],
+])("under %s, the deployer's own way is advised (%#)", (manager, deployer, selector, advice) => {
+  expect(findFirstAdviceAndFix(createSelectorFight(`manager=${manager} force=on`, selector, deployer))[0]).toContain(advice);
+});
+
+test("a field that the object needs is neither removed nor copied", () => {
+  const snapshot = readSnapshot(`
+//- manifest manager=ci force=on
+kind: Pod
+spec:
+  containers:
+    - name: web
+      image: web:1
+//- live
+spec:
+  containers:
+    - name: web # @ci
+      image: web:2 # @image-controller=Update
+`);
+  expect(findFirstAdviceAndFix(snapshot)[0]).toMatch(/^The file can't leave it to "image-controller": configure .*, use the live value$/);
+});
+
+const createRoutes = (weight: number, timeout: string, ...others: readonly object[]): object => ({
+  apiVersion: "networking.istio.io/v1",
+  kind: "VirtualService",
+  metadata: { name: "web", namespace: "shop" },
+  spec: { http: [{ name: "main", timeout, route: [{ destination: { host: "stable" }, weight }] }, ...others] },
+});
+
+function listIgnoreFindings(file: object, committed: readonly object[], option = "", manager = "rollouts-controller"): readonly string[] {
+  const snapshot = readSnapshot(`
+//- manifest manager=argocd-controller force=on
+${JSON.stringify(file, undefined, 1)}
+//- live
+metadata:
+  annotations:
+    argocd.argoproj.io/tracking-id: shop:networking.istio.io/VirtualService:shop/web # @argocd-controller
+spec:
+  http: [{name: main, timeout: 5s, route: [{destination: {host: stable}, weight: 80}]}] # @${manager}=Update
+//- deployer
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: shop}
+spec:
+  syncPolicy: {syncOptions: [ServerSideApply=true, ${option}]}
+  ignoreDifferences: [{group: networking.istio.io, kind: VirtualService, managedFieldsManagers: [${manager}]}]
+`);
+  const history = committed.map((manifest) => fromPlainJson(JSON.parse(JSON.stringify(manifest))));
+  return checkSnapshot({ ...snapshot, committed: () => history }).flatMap(({ code, severity, message }) =>
+    code.startsWith("ignored-") ? `${severity} ${message}` : [],
+  );
+}
+
+const [deployed, edited] = [createRoutes(100, "5s"), createRoutes(100, "9s")];
+const narrowerRule = "in managedFieldsManagers with jqPathExpressions: ['.spec.http[].route[].weight']";
+
+test.each<[string, object, readonly object[], string, readonly RegExp[]]>([
+  ["an edit that Git shows", edited, [edited, deployed], "", [/^warning This edit of http starts no sync.*"tuner" changed it/]],
+  ["a new item", createRoutes(100, "5s", { name: "docs" }), [], "", [/^warning .*jqPathExpressions for only the fields that "tuner" sets/]],
+  ["a difference without a history", edited, [], "", [/^information An edit of http/]],
+  ["only the controller's change", deployed, [deployed, deployed], "", []],
+  ["an edit that a sync discards", edited, [deployed], "RespectIgnoreDifferences=true", [/^warning .*Replace tuner.*once without it/]],
+])("a rule for a manager and %s", (_, file, committed, option, patterns) => {
+  expect(listIgnoreFindings(file, committed, option, "tuner")).toEqual(patterns.map((pattern) => expect.stringMatching(pattern)));
+});
+
+test("the narrower rule selects what the manager changed, and not the user's edit", () => {
+  expect(listIgnoreFindings(edited, [deployed], "", "tuner")).toEqual([expect.stringContaining(narrowerRule)]);
+});
+
+test("the weights of Argo Rollouts are told from an edit without a history", () => {
+  expect(listIgnoreFindings(deployed, [])).toEqual([]);
+  expect(listIgnoreFindings(edited, [])).toEqual([expect.stringMatching(/^warning .*Replace rollouts-controller .*route\[\]\.weight/)]);
+});
+
+test.each([
+  ["2026-01-03T00:00:00Z", ["The helm command also upgrades this release"]],
+  ["2026-01-01T00:00:00Z", []],
+])("a HelmRelease whose object the helm command wrote at %s", (time, details) => {
+  const entry = (manager: string, entryTime: string) => ({
+    manager,
+    operation: "Update",
+    apiVersion: "v1",
+    time: entryTime,
+    fieldsType: "FieldsV1",
+    fieldsV1: { "f:data": {} },
+  });
+  const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "shop" };
+  const live = decodeLiveObject(
+    fromPlainJson({ metadata: { annotations, managedFields: [entry("helm-controller", "2026-01-02T00:00:00Z"), entry("helm", time)] } }),
+  );
+  const controller = toControllerObject(fromPlainJson({ kind: "HelmRelease", metadata: { name: "shop", namespace: "shop" } }));
+  const snapshot = createSelectorFight("manager=helm-controller force=on", "{app: web}", helmRelease);
+  const sharedWith = findOtherTrackingUnit({ controller, release: { name: "shop", namespace: "shop" } }, live);
+  const findings = checkSnapshot({ ...snapshot, sharedWith }).filter(({ code }) => code === "shared-object");
+  expect(findings.map(({ detail }) => detail)).toEqual(details.map((detail) => expect.stringContaining(detail)));
+});
+
+test.each([
+  [undefined, "Set driftDetection.mode: enabled"],
+  ["Flagger", expect.stringMatching(/^Leave the changed fields to Flagger/)],
+])("without an upgrade, drift correction is advised only if it fights no controller (%s)", (overwrittenControllers, advice) => {
+  const drift = { deployedObjects: [], isCorrected: false, advice: "Set driftDetection.mode: enabled" };
+  const step: ApplyStep = {
+    ...{ object: { apiVersion: "v1", kind: "Service", namespace: "shop", name: "web" }, action: "update", role: "member" },
+    ...{ isUncertain: false, exists: true, mayHaveDrifted: true, hasCorrectedDrift: false, isKindMissing: false },
+    ...{ overwrittenControllers, sharedWith: undefined, facts: undefined, getLiveObject: () => undefined },
+  };
+  const unit = { name: "web", steps: [step], hasAllObjects: true, hasGaps: false, failsToBuild: false, isFromChart: false, now: 0 };
+  const { findings = [] } = runRelease({ decision: { action: "nothing", cause: "unchanged", reason: "", drift } }, unit);
+  expect(findings.map((finding) => finding.advice)).toEqual([advice]);
+});
+
+test("in the editor, an ignore rule is the first fix for a map that a controller extends", async () => {
+  const service =
+    "apiVersion: v1\nkind: Service\nmetadata: {name: web, namespace: shop}\nspec:\n  selector: {app: web}\n  ports: [{port: 80}]\n";
+  const { live } = createSelectorFight("manager=argocd-controller force=on", "{app: web, hash: a1}");
+  const liveObject = JSON.parse(printJson("live" in live ? live.live.object : null));
+  Object.assign(liveObject.metadata, { name: "web", namespace: "shop" });
+  const source = 'source: {repoURL: "https://git.example.test/shop.git", path: app}, destination: {namespace: shop}, syncPolicy:';
+  const { session, open } = startSession({
+    ".git/config": '[remote "origin"]\n\turl = https://git.example.test/shop.git\n',
+    "argo/app.yaml": application.replace("syncPolicy:", source),
+    "app/web.yaml": service,
+    "live/web.json": JSON.stringify(liveObject),
+  });
+  onTestFinished(() => session.dispose());
+  open("app/web.yaml", service);
+  await session.getDiagnostics("app/web.yaml");
+  await session.waitForLiveReads("app/web.yaml");
+  const finding = (await session.getDiagnostics("app/web.yaml")).find(({ code }) => code === "replaces-list") ?? expect.unreachable();
+  expect((await session.fixesAt("app/web.yaml", finding.range))[0]?.title).toBe("Leave selector to Flagger: add an ignore rule");
+});

@@ -1,0 +1,76 @@
+import { describe, test } from "vitest";
+import { checkDiagnostics } from "../../../support/check.ts";
+
+const container = (env: string): string => `spec:
+  template:
+    spec:
+      containers:
+        - name: app # @ci
+          env:
+            - name: A # @ci
+              ${env}
+`;
+const against = (here: string, live: string, options = ""): void =>
+  checkDiagnostics(`
+//- manifest manager=ci ${options}
+kind: Deployment
+${here.replaceAll(" # @ci", "")}
+//- live
+${live}
+`);
+const from = "valueFrom: { fieldRef: { fieldPath: metadata.name } }";
+const mark = '\n              ^^^^^^^^^ error excluded-field "ops" set it';
+
+test("valueFrom against a value owned by another manager", () => against(container(`${from}${mark}`), container("value: a # @ops=Update")));
+
+test("Helm 3 may remove a value that was edited by hand, if its last release had it", () =>
+  against(
+    container(`${from}\n              ^^^^^^^^^ warning excluded-field unless the last release had env[A].value`),
+    container("value: a # @ops=Update"),
+    "with=helm3",
+  ));
+
+test("a volume that was defaulted to emptyDir", () => {
+  const volume = (source: string): string => `spec:
+  template:
+    spec:
+      volumes:
+        - name: v # @ci
+${source}`;
+  against(
+    volume("          secret: { secretName: s }\n          ^^^^^^ error excluded-field nobody has set it"),
+    volume("          emptyDir: {}\n"),
+  );
+});
+
+test("both fields in the file give invalid-field", () =>
+  against(
+    container(`value: b\n              ${from}\n              ^^^^^^^^^ error invalid-field can't be combined with value`),
+    container("value: a # @ci"),
+  ));
+
+describe("no finding", () => {
+  test("the apply removes the applier's own excluded field", () =>
+    against(
+      container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ information removes-field\n"),
+      container("value: a # @ci"),
+    ));
+  test("the live value is empty", () => against(container(from), container('value: "" # @ops=Update')));
+  test("the file sets neither field", () => against(container("# left to ops"), container("value: a # @ops=Update")));
+  test("the strategy type allows the field", () =>
+    against(
+      "spec:\n  minReadySeconds: 5 # @ci\n  strategy: { type: RollingUpdate }",
+      "spec:\n  minReadySeconds: 5 # @ci\n  strategy:\n    type: RollingUpdate\n    rollingUpdate: { maxSurge: 1 }",
+    ));
+  test("client-side apply removes the field if it is in last-applied", () =>
+    against(
+      container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ information removes-field\n"),
+      `metadata:
+  name: app
+  annotations:
+    kubectl.kubernetes.io/last-applied-configuration: '{"spec":{"template":{"spec":{"containers":[{"name":"app","env":[{"name":"A","value":"a"}]}]}}}}'
+${container("value: a")}`,
+      "with=client-side",
+    ));
+  test("a placeholder", () => against(container("valueFrom: <FROM>"), container("value: a # @ops=Update")));
+});

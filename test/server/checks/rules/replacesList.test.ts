@@ -1,0 +1,115 @@
+import { describe, test } from "vitest";
+import { checkDiagnostics } from "../../../support/check.ts";
+
+describe("replaced by force", () => {
+  test("a list: the removed items are named", () =>
+    checkDiagnostics(`
+//- manifest force=on
+kind: Pod
+spec:
+  tolerations:
+  ^^^^^^^^^^^ warning replaces-list 💡 Apply will remove the item "spot" from tolerations, which "pools" set
+    - key: gpu
+//- live
+spec:
+  tolerations:         # @pools=Update
+    - key: gpu
+      operator: Equal
+    - key: spot
+      operator: Equal
+`));
+
+  test("an empty list", () =>
+    checkDiagnostics(`
+//- manifest manager=helm force=on
+kind: ClusterRole
+metadata: { name: reports }
+rules: []
+^^^^^ warning replaces-list 💡 Apply will briefly remove the item "pods" from rules
+//- live
+metadata: { name: reports }
+rules:                 # @clusterrole-aggregation-controller
+  - verbs: [get]
+    apiGroups: [""]
+    resources: [pods]
+`));
+
+  test("a map", () =>
+    checkDiagnostics(`
+//- manifest force=on
+kind: Deployment
+spec:
+  template:
+    spec:
+      nodeSelector: { zone: a }
+      ^^^^^^^^^^^^ warning replaces-list 💡 Apply will remove the key "disk" from nodeSelector, which "pools" set
+//- live
+spec:
+  template:
+    spec:
+      nodeSelector:        # @pools
+        disk: ssd
+        zone: a
+`));
+});
+
+describe("no finding, or only takes-over", () => {
+  test("only defaults differ", () =>
+    checkDiagnostics(`
+//- manifest force=on
+kind: NetworkPolicy
+spec:
+  ingress: [{ ports: [{ port: 80 }] }]
+  ^^^^^^^ warning takes-over 💡 Apply will overwrite ingress, which "a" set, and change nothing but defaults
+//- live
+spec:
+  ingress:             # @a
+    - ports: [{ port: 80, protocol: TCP }]
+`));
+
+  test.each([
+    ["a sole owner", "force=on", "# @ci"],
+    ["nobody's", "force=on", ""],
+    ["client-side", "with=client-side", "# @pools"],
+  ])("%s", (_, options, owner) =>
+    checkDiagnostics(`
+//- manifest ${options}
+kind: Deployment
+spec:
+  template:
+    spec:
+      nodeSelector: { zone: a }
+//- live
+metadata: { name: web, namespace: shop, labels: { a: b } }
+spec:
+  template:
+    spec:
+      nodeSelector:        ${owner}
+        disk: ssd
+      hostname: x          # @other
+`),
+  );
+
+  test.each(["denied", "stale", "ownersUnknown"])("the live object is %s", (state) =>
+    checkDiagnostics(`
+//- manifest force=on
+kind: Pod
+spec:
+  nodeSelector: { zone: a }
+//- live state=${state}
+spec:
+  nodeSelector: { disk: ssd }
+`),
+  );
+
+  test("text that does not parse", () =>
+    checkDiagnostics(`
+//- manifest force=on
+kind: Pod
+spec: {
+  nodeSelector: { zone: a }
+//- live
+spec:
+  nodeSelector: { disk: ssd }    # @pools
+`));
+});

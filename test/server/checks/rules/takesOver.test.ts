@@ -1,0 +1,213 @@
+import { describe, expect, test } from "vitest";
+import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkDiagnostics, fixIds } from "../../../support/check.ts";
+import { readFixture } from "../../../support/fixture.ts";
+
+describe("taken by force", () => {
+  test("from the autoscaler, which will write it again", () =>
+    checkDiagnostics(`
+//- manifest manager=kustomize-controller force=on
+kind: Deployment
+spec:
+  replicas: 3
+  ^^^^^^^^ warning takes-over 💡 Each apply will cut replicas from 5 to 3 until the autoscaler raises it again. Remove the line to leave it to the autoscaler
+//- live age=3h
+spec:
+  replicas: 5        # @kube-controller-manager=Update/scale
+`));
+
+  test.each([
+    ["kubectl-edit=Update", "undo a change … kubectl edit: data.mode"],
+    ["cert-manager-cainjector=Update", "until cert-manager writes it again … Remove the line to leave it to cert-manager"],
+    ["other", 'which "other" set'],
+    ["argocd-controller", "until Argo CD writes it again"],
+    ["tuner=Update", 'which "tuner" set'],
+  ])("from %s", (owner, words) =>
+    checkDiagnostics(`
+//- manifest force=on
+kind: ConfigMap
+data:
+  mode: fast
+  ^^^^ warning takes-over 💡 ${words}
+//- live
+data:
+  mode: slow       # @${owner}
+`),
+  );
+
+  test("an atomic list that loses nothing", () =>
+    checkDiagnostics(`
+//- manifest force=on
+kind: NetworkPolicy
+spec:
+  policyTypes: [Ingress, Egress]
+  ^^^^^^^^^^^ warning takes-over Apply will undo a change made in the cluster with kubectl edit
+//- live
+spec:
+  policyTypes:     # @kubectl-edit=Update
+    - Ingress
+`));
+
+  test("is uncertain without a schema", () => {
+    const [finding] = readFixture(`
+//- manifest force=on
+apiVersion: example.dev/v1
+kind: Widget
+spec:
+  size: 3
+//- live
+spec:
+  size: 5          # @tuner=Update
+`).snapshots.flatMap(checkSnapshot);
+    expect(finding).toMatchObject({ code: "takes-over", certainty: { kind: "serverDecides" } });
+  });
+});
+
+test("drop-field is offered but not preferred", () => {
+  const offered = (owner: string): string[] =>
+    fixIds(`
+//- manifest force=on
+kind: ConfigMap
+data:
+  mode: fast
+  other: x
+//- live
+data:
+  mode: slow       # @${owner}
+`);
+  expect(offered("tuner=Update")).toEqual(["drop-field"]);
+  expect(offered("kubectl-edit=Update")).toEqual(["drop-field"]);
+});
+
+test.each([
+  ["client-side", "💡 "],
+  // Removing the line would delete the field that the chart sent before.
+  ["helm3", ""],
+])("%s overwrites without a conflict", (way, fix) =>
+  checkDiagnostics(`
+//- manifest with=${way}
+kind: ConfigMap
+data:
+  mode: fast
+  ^^^^ warning takes-over ${fix}Apply will overwrite data.mode, which "a" set (live "slow", file "fast")
+//- live
+data:
+  mode: slow       # @a
+`),
+);
+
+describe("an autoscaler, client-side", () => {
+  const fixture = (options: string, message: string, sent: string): string => `
+//- manifest ${options}
+kind: Deployment
+spec:
+  paused: true
+  replicas: 3
+  ^^^^^^^^ warning takes-over ${message}
+//- live
+metadata:
+  name: web
+  namespace: shop
+  annotations:
+    kubectl.kubernetes.io/last-applied-configuration: '{"spec":{"paused":true${sent}}}'   # @ci=Update
+spec:
+  paused: true       # @ci=Update
+  replicas: 5        # @kube-controller-manager=Update/scale
+`;
+  const cut = "Each apply will cut replicas from 5 to 3 until the autoscaler raises it again";
+
+  test("replicas in last-applied: the advice is to edit that first", () =>
+    checkDiagnostics(
+      fixture("with=client-side", `💡 ${cut}. Remove the line, but first make kubectl forget that it set this field`, ',"replicas":3'),
+    ));
+  test("replicas not in last-applied: the line can be removed", () =>
+    checkDiagnostics(fixture("with=client-side", `💡 ${cut}. Remove the line to leave it to the autoscaler`, "")));
+  test("Helm 3: the advice warns of one reset to the default", () =>
+    checkDiagnostics(
+      fixture("with=helm3", `💡 ${cut}. Remove the line to leave it to the autoscaler, after one reset to the default`, ""),
+    ));
+});
+
+describe("no finding", () => {
+  test.each([
+    ["equal values", "fast", "", "  mode: fast   # @a"],
+    ["the applier's own value", "fast", "", "  mode: slow   # @ci"],
+    ["an unowned value", "fast", "", "  mode: slow"],
+    ["a placeholder", "<MODE>", "", "  mode: slow   # @a"],
+  ])("%s", (_, value, options, live) =>
+    checkDiagnostics(`
+//- manifest force=on ${options}
+kind: ConfigMap
+data:
+  mode: ${value}
+//- live
+data:
+${live}
+  b: x             # @b
+`),
+  );
+
+  test.each(["absent", "denied", "unreachable", "slow", "stale", "ownersUnknown"])("the live object is %s", (state) =>
+    checkDiagnostics(`
+//- manifest force=on
+kind: ConfigMap
+data:
+  mode: fast
+//- live state=${state}
+data:
+  mode: slow
+`),
+  );
+
+  test("the applier is undecided", () =>
+    checkDiagnostics(`
+//- manifest manager=auto force=on
+kind: ConfigMap
+^^^^ information who-applies 💡
+data:
+  mode: fast
+//- live
+data:
+  mode: slow       # @kubectl-edit=Update
+`));
+
+  test("text that does not parse", () =>
+    checkDiagnostics(`
+//- manifest force=on
+kind: ConfigMap
+data: {
+  mode: fast
+//- live
+data:
+  mode: slow       # @a
+`));
+});
+
+describe("the generators of an ApplicationSet, to which its controller has added empty templates", () => {
+  const header = "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet";
+  const sent = (folder: string): string => `[{git: {directories: [{path: ${folder}}]}}]`;
+  const lastApplied = JSON.stringify({
+    apiVersion: "argoproj.io/v1alpha1",
+    kind: "ApplicationSet",
+    metadata: { name: "web", namespace: "shop" },
+    spec: { generators: [{ git: { directories: [{ path: "apps" }] } }] },
+  });
+  const against = (folder: string, liveFolder: string, mark = ""): void =>
+    checkDiagnostics(`
+//- manifest with=client-side
+${header}
+spec:
+  generators: ${sent(folder)}${mark}
+//- live
+metadata:
+  name: web
+  annotations:
+    kubectl.kubernetes.io/last-applied-configuration: '${lastApplied}'
+spec:
+  generators: [{git: {directories: [{path: ${liveFolder}}], template: {metadata: {}, spec: {destination: {}, project: ""}}}}] # @argocd-applicationset-controller=Update
+`);
+
+  test("are not overwritten if the file is the same", () => against("apps", "apps"));
+  test("are not overwritten by an edit of the file", () => against("services", "apps"));
+  test("are overwritten if they were edited in the cluster", () => against("apps", "services", "\n  ^^^^^^^^^^ warning replaces-list 💡"));
+});

@@ -1,0 +1,139 @@
+import { test } from "vitest";
+import { checkDiagnostics } from "../../../support/check.ts";
+
+test("asks for the applier of an object created by an unknown program", () =>
+  checkDiagnostics(`
+//- manifest manager=auto
+kind: ConfigMap
+^^^^ information who-applies 💡 "provisioner" … 2 fields
+data:
+  a: one
+  b: two
+  c: three
+//- live
+data:
+  a: one         # @provisioner=Update
+  b: two         # @provisioner=Update
+  c: other     # @kubectl-edit=Update
+`));
+
+test("asks if only a status manager is recorded", () =>
+  checkDiagnostics(`
+//- manifest manager=auto
+kind: ConfigMap
+^^^^ information who-applies 💡 no manager
+data:
+  a: one
+//- live
+data:
+  a: one
+metadata:
+  name: web
+  namespace: shop
+  labels:
+    touched: yes   # @status-writer=Update/status
+`));
+
+test("a backup tool that restored the object is no applier", () =>
+  checkDiagnostics(`
+//- manifest manager=auto
+kind: ConfigMap
+^^^^ information who-applies 💡 "gkebackup"
+data:
+  a: one
+  b: two
+//- live
+data:
+  a: one         # @gkebackup=Update
+  b: old         # @gkebackup=Update
+`));
+
+test("does not ask if the applier is inferred", () =>
+  checkDiagnostics(`
+//- manifest manager=auto
+kind: ConfigMap
+data:
+  a: one
+  b: two
+  c: three
+//- live
+data:
+  a: one   # @ci
+  b: two   # @ci
+  c: three   # @ci
+`));
+
+test("does not ask in an assumed namespace, where the live object may be unrelated", () =>
+  checkDiagnostics(`
+//- manifest manager=auto
+kind: ConfigMap
+metadata: { name: web }
+data:
+  a: one
+  b: two
+  c: three
+//- live
+data:
+  other: x   # @ci
+`));
+
+test("does not ask if the owners are unknown", () =>
+  checkDiagnostics(`
+//- manifest manager=auto
+kind: ConfigMap
+data:
+  a: one
+//- live state=ownersUnknown
+data:
+  a: one
+`));
+
+test("text that does not parse", () =>
+  checkDiagnostics(`
+//- manifest manager=auto
+kind: ConfigMap
+data: [
+//- live
+data:
+  a: one   # @provisioner=Update
+`));
+
+test("does not ask about a stale live object", () =>
+  checkDiagnostics(`
+//- manifest manager=auto
+kind: ConfigMap
+data:
+  a: new
+  b: new
+//- live state=stale context=prod
+data:
+  a: one   # @provisioner=Update
+  b: one   # @provisioner=Update
+`));
+
+test.each(["eks", "cluster-version-operator", "deploy@node-1"])("%s is not taken for the user, and may revert the edit", (manager) =>
+  checkDiagnostics(`
+//- manifest manager=auto
+kind: ConfigMap
+^^^^ warning controlled-object An edit may be reverted: "${manager}" manages this ConfigMap and sets data.b
+^^^^ information who-applies 💡 "${manager}" set most of its fields
+data:
+  a: one
+  b: edited
+//- live
+data:
+  a: one         # @${manager}
+  b: two         # @${manager}
+`),
+);
+
+test("a user who applies under an operator's name gets no warning", () =>
+  checkDiagnostics(`
+//- manifest manager=release-operator
+kind: ConfigMap
+data:
+  a: edited
+//- live
+data:
+  a: one         # @release-operator
+`));

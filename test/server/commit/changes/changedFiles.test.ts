@@ -1,0 +1,274 @@
+/** No change slips through a review: each changed file is accounted for, and each plan agrees with the renderings of base and head. */
+import { rmSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import { cli } from "../../../support/cli.ts";
+import { application, fluxKustomization, repositoryUrl, toYaml } from "../../../support/environments.ts";
+import { pathWithHelm } from "../../../support/helm.ts";
+import { repositoryWith } from "../../../support/repository.ts";
+
+type Files = Readonly<Record<string, string>>;
+/** The texts of files; undefined deletes one. */
+type Change = Readonly<Record<string, string | undefined>>;
+
+const manifest = (kind: string, name: string, rest: string, apiVersion = "v1", metadata = ", namespace: shop"): string =>
+  `apiVersion: ${apiVersion}\nkind: ${kind}\nmetadata: {name: ${name}${metadata}}\n${rest}\n`;
+const settings = (mode: string, name = "settings"): string => manifest("ConfigMap", name, `data: {mode: ${mode}}`);
+const claim = manifest("PersistentVolumeClaim", "orders", "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}");
+const hookMetadata = (event: string): string => `, namespace: shop, annotations: {helm.sh/hook: ${event}}`;
+const hook = (argument: string, event = "pre-upgrade"): string =>
+  manifest(
+    "Job",
+    "migrate",
+    `spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: a, args: [${argument}]}]}}}`,
+    "batch/v1",
+    hookMetadata(event),
+  );
+const underFlux = { "cluster/apps.yaml": toYaml(fluxKustomization("apps", "./apps")) };
+const chart = {
+  "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+  "chart/values.yaml": '{"dns": "None"}\n',
+  "chart/templates/settings.yaml": settings("a"),
+};
+const release = { ".field-ownership.yaml": "paths: [{path: chart/, release: shop, namespace: shop}]\n" };
+
+function prepare(before: Files, change: Change) {
+  const { root, write, git } = repositoryWith(before);
+  git("remote", "add", "origin", repositoryUrl);
+  for (const [name, text] of Object.entries(change))
+    if (text === undefined) rmSync(path.join(root, name), { recursive: true });
+    else write(name, text);
+  const variables = { PATH: [pathWithHelm(), process.env.PATH].join(path.delimiter) };
+  const run = (flags: string, inputs = "-R -f . --base HEAD") =>
+    cli(`check ${inputs} --changed-since HEAD ${flags}`, { cwd: root, variables, cluster: {} });
+  return {
+    run,
+    getComment: async (): Promise<string> => (await run("-o markdown")).stdout,
+    /** Lists the status of each changed file, and the objects that are not simply unchanged. */
+    async describe(flags = "-o json", inputs?: string): Promise<readonly string[]> {
+      const { changedFiles = [], units }: JsonReport = JSON.parse((await run(flags, inputs)).stdout);
+      const objects = units.flatMap(({ objects, unapplied = [] }) => [
+        ...objects.flatMap(({ action, object }) => (action === "unchanged" ? [] : `${action} ${object.kind} ${object.name}`)),
+        ...unapplied.map(({ change, object }) => `only ${change} ${object.kind} ${object.name}`),
+      ]);
+      return [...changedFiles.map(({ file, change, status }) => `${file} ${change}: ${status}`), ...objects];
+    },
+  };
+}
+
+describe("a changed file", () => {
+  const apps = {
+    "apps/web/kustomization.yaml": "resources: [settings.yaml]\n",
+    "apps/web/settings.yaml": settings("a"),
+    "apps/db/kustomization.yaml": "resources: [claim.yaml]\n",
+    "apps/db/claim.yaml": claim,
+  };
+
+  test.each<[string, Files, Change, string[]]>([
+    ["is shown", apps, { "apps/web/settings.yaml": settings("b") }, ["apps/web/settings.yaml changed: shown", "update ConfigMap settings"]],
+    ["has no effect", apps, { "apps/web/settings.yaml": `${settings("a")}\n` }, ["apps/web/settings.yaml changed: noEffect"]],
+    ["is read by no unit", apps, { "envs/production.yaml": "replicas: 0\n" }, ["envs/production.yaml added: unread"]],
+    ["is a test's input", apps, { "apps/web/tests/a.yaml": settings("a", "test") }, ["apps/web/tests/a.yaml added: unread"]],
+    [
+      "lies in a chart that does not read it",
+      { ...chart, ...release, "chart/envs/prod.yaml": "a: 1\n" },
+      { "chart/envs/prod.yaml": "a: 2\n" },
+      ["chart/envs/prod.yaml changed: unread"],
+    ],
+    ["is a deleted values file", { ...apps, "helm/values.yaml": "a: 1\n" }, { helm: undefined }, ["helm/values.yaml deleted: notChecked"]],
+    [
+      "is the last overlay of a base",
+      { ...apps, "prod/kustomization.yaml": "resources: [../apps/web]\n" },
+      { prod: undefined },
+      ["prod/kustomization.yaml deleted: notChecked"],
+    ],
+    [
+      "is in a renamed folder, whose objects are not new",
+      apps,
+      { "apps/db": undefined, "apps/store/kustomization.yaml": apps["apps/db/kustomization.yaml"], "apps/store/claim.yaml": claim },
+      [
+        "apps/db/claim.yaml renamed: notChecked",
+        "apps/db/kustomization.yaml renamed: notChecked",
+        "apps/store/claim.yaml added: noEffect",
+        "apps/store/kustomization.yaml added: noEffect",
+      ],
+    ],
+    [
+      "is plainly no input",
+      apps,
+      {
+        ".github/workflows/test.yaml": "on: push\n",
+        "docs/tables.yaml": "a: 1\n",
+        "docker-compose.yml": "services: {}\n",
+        "package.json": "{}\n",
+        "README.md": "Text\n",
+      },
+      [],
+    ],
+    [
+      "is excluded",
+      { ...apps, ".field-ownership.yaml": "paths: [{path: src/, deploymentInput: false}]\n" },
+      { "src/texts.yaml": "a: 1\n" },
+      [],
+    ],
+  ])("%s", async (_, before, change, lines) => expect(await prepare(before, change).describe()).toEqual(lines));
+
+  test("of a deleted folder is listed with its objects in every format, and fails only --strict", async () => {
+    const { run } = prepare(apps, { "apps/db": undefined });
+    for (const format of ["text", "markdown", "github", "gitlab", "sarif"]) {
+      const { code, stdout } = await run(`-o ${format}`);
+      expect([code, stdout]).toEqual([0, expect.stringContaining("apps/db/claim.yaml (deleted; loses PersistentVolumeClaim shop/orders)")]);
+      expect(stdout).not.toMatch(/No changes|no apply unit|empty plan|no findings/);
+    }
+    expect([(await run("--strict")).code, (await run("--strict --out-of-scope unknown-applier")).code]).toEqual([1, 0]);
+  });
+
+  test("is listed against a cluster too, by one shard, and only within the inputs", async () => {
+    const { describe } = prepare(apps, { "apps/notes.yaml": "a: 1\n", "other/notes.yaml": "a: 1\n" });
+    const shares = [await describe("-o json --shard 1/2", "-R -f apps"), await describe("-o json --shard 2/2", "-R -f apps")];
+    expect(shares.flat()).toEqual(["apps/notes.yaml added: unread"]);
+  });
+
+  test("that a generator reads is no stray file", async () => {
+    const { metadata, spec } = application("{{name}}", "apps/web");
+    const generators = [{ git: { repoURL: repositoryUrl, files: [{ path: "tenants/*.yaml" }] } }];
+    const set = { ...application("set", ""), kind: "ApplicationSet", spec: { generators, template: { metadata, spec } } };
+    const before = { ...apps, "argo/set.yaml": toYaml(set), "tenants/a.yaml": "name: a\n" };
+    expect(await prepare(before, { "tenants/a.yaml": "name: a\nowner: b\n" }).describe()).toEqual(["tenants/a.yaml changed: noEffect"]);
+  });
+});
+
+describe("an object whose rendering differs", () => {
+  const database = (version: string): string => manifest("Database", "orders", "spec: {size: 1}", `db.example.com/${version}`);
+  const crd = (...versions: readonly string[]): string =>
+    toYaml({
+      apiVersion: "apiextensions.k8s.io/v1",
+      kind: "CustomResourceDefinition",
+      metadata: { name: "databases.db.example.com" },
+      spec: {
+        group: "db.example.com",
+        scope: "Namespaced",
+        names: { kind: "Database", plural: "databases" },
+        versions: versions.map((name, index) => ({
+          name,
+          served: true,
+          storage: index === 0,
+          schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+        })),
+      },
+    });
+  const budget = (version: string): string => manifest("PodDisruptionBudget", "web", "spec: {minAvailable: 1}", `policy/${version}`);
+
+  test.each<[string, Files]>([
+    ["Helm", release],
+    ["Argo CD", { "argo/shop.yaml": toYaml(application("shop", "chart")) }],
+  ])("is counted if it is a hook of %s", async (_, deployer) => {
+    const withHook = { ...chart, ...deployer, "chart/templates/migrate.yaml": hook("check") };
+    const edited = await prepare(withHook, { "chart/templates/migrate.yaml": hook("drop-tables") }).getComment();
+    expect(edited).toMatch(/^### Apply plan: 1 to update.*\n- +- check\n\+ +- drop-tables\n/s);
+    const added = await prepare({ ...chart, ...deployer }, { "chart/templates/migrate.yaml": hook("check") }).describe();
+    expect(added).toContain("create Job migrate");
+    expect(await prepare(withHook, { "chart/templates/migrate.yaml": undefined }).describe()).toContain("only removed Job migrate");
+  });
+
+  test("is named if it is a hook that an upgrade does not run", async () => {
+    const [before, change] = ["check", "drop-tables"].map((argument) => ({ "chart/templates/a.yaml": hook(argument, "pre-delete") }));
+    expect(await prepare({ ...chart, ...release, ...before }, { ...change }).getComment()).toMatch(
+      /^### Apply plan: 1 unchanged; 1 edit not applied.*the hook Job shop\/migrate changed, and this upgrade does not run it/s,
+    );
+  });
+
+  test("hides its values if it is a Secret and a hook", async () => {
+    const secret = (value: string): Files => ({
+      "chart/templates/login.yaml": manifest("Secret", "login", `stringData: {word: planted-${value}}`, "v1", hookMetadata("pre-upgrade")),
+    });
+    const comment = await prepare({ ...chart, ...release, ...secret("a") }, secret("b")).getComment();
+    expect(comment).toContain("(hidden, 9 bytes, changed)");
+    expect(comment).not.toMatch(/planted|cGxhbnRlZ/);
+  });
+
+  test.each<[string, Files, string, RegExp]>([
+    ["that its CRD lacks", { "apps/crd.yaml": crd("v1") }, database("v2"), /^### Apply will fail.*does not serve db.example.com\/v2/s],
+    [
+      "that its CRD has",
+      { "apps/crd.yaml": crd("v1", "v2") },
+      database("v2"),
+      /^### Apply plan: 1 to update.*\+apiVersion: db.example.com\/v2/s,
+    ],
+    ["without a CRD", {}, database("v2"), /^### Apply plan: 1 not checked.*\+apiVersion: db.example.com\/v2/s],
+    ["that Kubernetes has removed", { "apps/a.yaml": budget("v1") }, budget("v1beta1"), /Apply may fail: .* at policy\/v1beta1/],
+  ])("is shown with an apiVersion %s", async (_, files, text, expected) => {
+    const before = { ...underFlux, "apps/a.yaml": database("v1"), ...files };
+    expect(await prepare(before, { "apps/a.yaml": text }).getComment()).toMatch(expected);
+  });
+
+  test("may be deleted beside a remote base", async () => {
+    const listing = (names: string): string => `resources: [${names}, "https://git.example.com/vendor/addon//deploy?ref=v1.0.0"]\n`;
+    const before = {
+      ...underFlux,
+      "apps/kustomization.yaml": listing("a.yaml, b.yaml"),
+      "apps/a.yaml": settings("a"),
+      "apps/b.yaml": claim,
+    };
+    const { run } = prepare(before, { "apps/kustomization.yaml": listing("a.yaml"), "apps/b.yaml": undefined });
+    const { code, stdout } = await run("--fail-on data-loss");
+    expect([code, stdout]).toEqual([1, expect.stringContaining("Apply may delete PersistentVolumeClaim shop/orders")]);
+  });
+
+  test("is named with its own file and namespace if kubectl leaves it behind", async () => {
+    const before = { "k8s/blue.yaml": settings("a"), "k8s/green.yaml": settings("a").replace("shop", "green") };
+    expect(await prepare(before, { "k8s/green.yaml": undefined }).getComment()).toMatch(
+      /^### Apply plan: 1 unchanged; 1 removed from the files.*k8s\/green.yaml no longer has ConfigMap green\/settings/s,
+    );
+  });
+
+  test("has one identity if it moves without a namespace", async () => {
+    const rule = manifest("ClusterRule", "audit", "spec: {level: 1}", "policy.example.com/v1", "");
+    const before = {
+      ...underFlux,
+      "cluster/audit.yaml": toYaml(fluxKustomization("audit", "./audit")),
+      "apps/a.yaml": settings("a"),
+      "apps/rule.yaml": rule,
+      "audit/b.yaml": settings("b", "other"),
+    };
+    const comment = await prepare(before, { "apps/rule.yaml": undefined, "audit/rule.yaml": rule }).getComment();
+    expect(comment).toContain("delete ClusterRule audit");
+    expect(comment).not.toMatch(/default\/audit|namespace: default/);
+  });
+});
+
+describe("an object whose rendering is equal", () => {
+  const edit = { "k8s/other.yaml": settings("b", "other") };
+  const other = { "k8s/other.yaml": settings("a", "other") };
+  const shown = ["k8s/other.yaml changed: shown", "update ConfigMap other"];
+  const twice = { ...other, "k8s/a.yaml": settings("one"), "k8s/b.yaml": settings("two") };
+
+  test("is not created for its hook annotation", async () =>
+    expect(await prepare({ ...other, "k8s/smoke.yaml": hook("check", "test") }, edit).describe()).toEqual(shown));
+
+  test("is not updated because another file defines it too", async () => {
+    const { describe, getComment } = prepare(twice, edit);
+    expect(await describe()).toEqual(shown);
+    expect(await getComment()).toContain("k8s/a.yaml and k8s/b.yaml define ConfigMap shop/settings");
+  });
+
+  test("does not hide the edit of the other definition", async () =>
+    expect(await prepare(twice, { "k8s/a.yaml": settings("two") }).getComment()).toContain("-  mode: one\n+  mode: two"));
+
+  test("is not created because its chart moves", async () => {
+    const moved = Object.entries({ ...chart, ...release }).map(([name, text]) =>
+      [name, text].map((one) => one.replace("chart/", "moved/")),
+    );
+    const comment = await prepare({ ...chart, ...release }, { chart: undefined, ...Object.fromEntries(moved) }).getComment();
+    expect(comment).toMatch(/^### No changes: 1 unchanged/);
+  });
+
+  test("still runs if it is a hook", async () => {
+    const { run } = prepare(
+      { ...chart, ...release, "chart/templates/job.yaml": hook("a") },
+      { "chart/templates/settings.yaml": settings("b") },
+    );
+    expect((await run("-o text")).stdout).toContain("1 to update, 1 hook to run");
+  });
+});

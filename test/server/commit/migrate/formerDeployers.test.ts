@@ -1,0 +1,87 @@
+/** Former deployers and edits by hand on the command line, against saved objects. */
+import { cpSync, existsSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import type { JsonReport } from "../../../../server/cli/jsonReport.ts";
+import { droppedFields, listFieldsSaidToStay } from "../../../cluster/handOvers/play.ts";
+import { readRecordedHandOvers } from "../../../controllers/handOvers/recorded.ts";
+import { cli } from "../../../support/cli.ts";
+import { folderWith } from "../../../support/folder.ts";
+
+const data = path.join(import.meta.dirname, "../../../data/formerDeployers");
+
+async function check(flags: string, cwd: string): Promise<JsonReport["findings"]> {
+  const { findings }: JsonReport = JSON.parse((await cli(`check ${flags} -o json`, { cwd })).stdout);
+  return findings;
+}
+
+const recorded = readRecordedHandOvers();
+
+test("the moves with the real Flux and Argo CD are recorded", () => expect(recorded).toHaveLength(16));
+
+test.each(recorded)("as recorded: $name", async ({ stays, manifest, checkArguments, before, after, cured }) => {
+  const { root, write } = folderWith({ "web.yaml": manifest });
+  const checkAgainst = (live: unknown): Promise<JsonReport["findings"]> =>
+    check(`${checkArguments.join(" ")} --live ${write("live.json", JSON.stringify(live))}`, root);
+  for (const live of [before, after]) expect(listFieldsSaidToStay(await checkAgainst(live))).toEqual(stays ? droppedFields : []);
+  expect(await checkAgainst(cured)).toEqual([]);
+});
+
+test("an edit that also changed the last-applied annotation is still an edit by hand", async () => {
+  const findings = await check("-f manifest.yaml --live live.yaml", path.join(data, "edit-also-hit-annotation"));
+  expect(findings).toMatchObject([{ code: "edited-by-hand", path: expect.stringMatching(/\.command$/) }]);
+});
+
+test("a CronJob that was suspended by hand under Argo CD needs suspend: false", async () => {
+  const { root } = folderWith();
+  cpSync(path.join(data, "suspended-by-hand"), root, { recursive: true });
+  const findings = await check("-f argo -f apps -R --live live.yaml --crds crds.yaml", root);
+  expect(findings).toMatchObject([{ code: "edited-by-hand", advice: expect.stringContaining("write suspend: false") }]);
+});
+
+describe("migrate --retire", () => {
+  const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: flags, namespace: shop}\ndata: {a: x, b: x}\n";
+  const toEntry = (manager: string, ...keys: readonly string[]): object => ({
+    ...{ manager, operation: "Apply", apiVersion: "v1", fieldsType: "FieldsV1" },
+    fieldsV1: { "f:data": Object.fromEntries(keys.map((key) => [`f:${key}`, {}])) },
+  });
+  const open = (managedFields: readonly object[], files: Readonly<Record<string, string>> = {}) => {
+    const metadata = { name: "flags", namespace: "shop", uid: "1", managedFields };
+    const live = { apiVersion: "v1", kind: "ConfigMap", metadata, data: { a: "x", b: "x", old: "x" } };
+    const { root } = folderWith({ "flags.yaml": manifest, "live.json": JSON.stringify(live), ...files });
+    return { root, run: (line: string) => cli(`${line} -f flags.yaml --live live.json --field-manager ci --server-side`, { cwd: root }) };
+  };
+  const entries = [toEntry("ci", "a", "b"), toEntry("jenkins", "a", "b", "old")];
+
+  test("prints the preview and a command that tests the uid of a saved object, and writes the undo", async () => {
+    const { root, run } = open(entries);
+    const { code, stdout } = await run("migrate --retire all");
+    expect(stdout).toMatch(/pass from "jenkins" to "ci".*\n {2}The next apply then deletes data\.old .*"path":"\/metadata\/uid"/s);
+    expect([code, existsSync(path.join(root, "undo-retirement.sh"))]).toEqual([1, true]);
+  });
+
+  test("another name has nothing to retire", async () =>
+    expect(await open(entries).run("migrate --retire helm")).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^Nothing to retire/),
+    }));
+
+  test("malformed managedFields get a message and no command", async () => {
+    const { code, stdout } = await open([...entries, { manager: "broken", operation: "Apply" }]).run("migrate --retire jenkins");
+    expect([code, stdout]).toEqual([1, expect.stringContaining("No command: its managedFields cannot be read")]);
+    expect(stdout).not.toContain("kubectl patch");
+  });
+
+  test("an object that the inputs lack is an error", async () =>
+    expect(await open(entries).run("migrate --retire all --object ConfigMap/other")).toMatchObject({ code: 2, stdout: "" }));
+
+  test("an existing script is not overwritten, and no command is printed", async () =>
+    expect(await open(entries, { "undo.sh": "mine" }).run("migrate --retire all --undo undo.sh")).toMatchObject({ code: 2, stdout: "" }));
+
+  test("a role in .field-ownership.yaml is followed by check, migrate and blame", async () => {
+    const { run, root } = open(entries, { ".field-ownership.yaml": 'paths:\n- {path: "**", roles: {jenkins: controller}}\n' });
+    expect((await run("check")).stdout).toContain("no findings");
+    expect((await run("migrate --retire jenkins")).stdout).toMatch(/^Nothing to retire/);
+    expect((await cli("blame -f flags.yaml --live live.json", { cwd: root })).stdout).toContain('"jenkins" (Apply), a controller');
+  });
+});

@@ -1,0 +1,37 @@
+/** An exception is shown as a gap. An empty list, or the last status, would pass for an all-clear. */
+import { expect, test, vi } from "vitest";
+import type { Connection } from "vscode-languageserver";
+import { TextDocument } from "vscode-languageserver-textdocument";
+import type { Planner } from "../../../../server/commit/planner/planSelection.ts";
+import { confirmInnerOverlays } from "../../../../server/commit/selection/confirmInnerOverlays.ts";
+import type { ClientAbilities } from "../../../../server/editor/lsp/abilities.ts";
+import { createEditorResultPublisher } from "../../../../server/editor/lsp/display.ts";
+import { createKustomizationUnit } from "../../../../server/repository/catalog/units.ts";
+import type { Session } from "../../../../server/unit/types/session.ts";
+
+const crash = (): Promise<never> => Promise.reject(new RangeError("planted-secret"));
+
+test("the editor gets a diagnostic, a status and a lens that say so", async () => {
+  const [sendDiagnostics, sendNotification, error] = [vi.fn(), vi.fn(), vi.fn()];
+  const connection = { sendDiagnostics, sendNotification, console: { error } } as unknown as Connection;
+  const documents = new Map([["a.yaml", TextDocument.create("a.yaml", "yaml", 1, "")]]);
+  const session = { getDiagnostics: crash, getStatus: crash, getLenses: crash } as unknown as Session;
+  const publisher = createEditorResultPublisher(connection, { pullsDiagnostics: false } as ClientAbilities, documents);
+  await publisher.show(session, "a.yaml");
+  const message = expect.stringContaining("Not checked: an unexpected error occurred (RangeError)");
+  expect(sendDiagnostics.mock.calls).toMatchObject([[{ diagnostics: [{ message }] }]]);
+  expect(sendNotification.mock.calls[0]?.[1]).toMatchObject({ status: { icon: "information", text: "not checked", tooltip: message } });
+  expect(await publisher.getCodeLenses(session, "a.yaml")).toMatchObject([{ command: { title: message } }]);
+  expect(error).toHaveBeenCalled();
+  expect(JSON.stringify([sendDiagnostics, sendNotification, error].map(({ mock }) => mock.calls))).not.toContain("planted-secret");
+});
+
+test("an included overlay whose check throws is a gap", async () => {
+  const [unit, includer] = [createKustomizationUnit("/repo/prod", ["/repo"]), createKustomizationUnit("/repo/all", ["/repo"])];
+  const overlay = { folder: "/repo/prod", isEnvironment: true, isPassedOn: false, isRenamed: true, choosesIdentity: true };
+  const crashingPlanner = { render: crash } as unknown as Planner;
+  const selections = await confirmInnerOverlays(crashingPlanner, [
+    { unit, inputs: [], isWhole: true, inner: { ...overlay, unit, includers: [includer] } },
+  ]);
+  expect(selections).toMatchObject([{ unit: { name: "prod", source: { kind: "unavailable", cause: "internal-error" } } }]);
+});

@@ -1,0 +1,98 @@
+/** What can be done from a hover: links for our own client, names for other editors, nothing in an untrusted workspace. */
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { afterEach, expect, test } from "vitest";
+import { type ApplyWorkspaceEditParams, ApplyWorkspaceEditRequest, type Hover } from "vscode-languageserver";
+import { formatHoverLinks } from "../../../../server/editor/lsp/hoverLinks.ts";
+import { type ApplyFixParams, applyFixRequest, workspaceTrustedNotification } from "../../../../shared/messages.ts";
+import { folderWith } from "../../../support/folder.ts";
+import { liveObject, manifest } from "../../../support/shop.ts";
+import { startWire, type WireOptions } from "../../../support/wire.ts";
+
+const toClose: (() => Promise<void>)[] = [];
+afterEach(async () => {
+  for (const close of toClose.splice(0).reverse()) await close();
+});
+
+const replicas = { line: 6, character: 3 };
+
+async function start(options: WireOptions) {
+  const { root } = folderWith({ "live/web.json": JSON.stringify(liveObject()) });
+  const settings = { live: { files: ["live/**"] }, cluster: { connect: "off" } };
+  const editor = await startWire({ settings, folderUri: pathToFileURL(root).href, ...options });
+  toClose.push(() => editor.stop());
+  const uri = pathToFileURL(path.join(root, "web.yaml")).href;
+  await editor.open(uri, manifest);
+  await editor.diagnostics(uri);
+  return { editor, uri, lastLine: async () => last(await editor.hover(uri, replicas)) };
+}
+
+function last(hover: Hover | null): string | undefined {
+  return (hover?.contents as { value: string } | undefined)?.value.split("  \n").at(-1);
+}
+
+/** The links of a line: label, command and argument. */
+function linksOf(line: string | undefined) {
+  return [...(line ?? "").matchAll(/\[([^\]]*)\]\(command:([\w.]+)\?([^\s)]*)(?: "([^"]*)")?\)/g)].map(
+    ([, label, command, args, hint]) => ({
+      label,
+      command,
+      hint,
+      argument: JSON.parse(decodeURIComponent(args ?? ""))[0],
+    }),
+  );
+}
+
+test("the VS Code client gets command links, and a fix link applies its edit", async () => {
+  const { editor, uri, lastLine } = await start({ connected: [] });
+  const links = linksOf(await lastLine());
+  expect(links.map(({ command }) => command)).toEqual([
+    "fieldOwnership.applyFix",
+    "fieldOwnership.applyFix",
+    "fieldOwnership.openLiveObject",
+  ]);
+  const [drop] = await editor.fixes(uri, { start: replicas, end: replicas }, await editor.diagnostics(uri));
+  expect(links[0]?.argument).toEqual({ uri, position: { line: 6, character: 2 }, title: drop?.title });
+
+  const asked: ApplyWorkspaceEditParams[] = [];
+  editor.connection.onRequest(ApplyWorkspaceEditRequest.type, (params) => {
+    asked.push(params);
+    return { applied: true };
+  });
+  const params: ApplyFixParams = links[0]?.argument;
+  expect(await editor.connection.sendRequest(applyFixRequest, params)).toBeNull();
+  const range = { start: { line: 6, character: 0 }, end: { line: 7, character: 0 } };
+  expect(asked).toEqual([
+    { label: drop?.title, edit: { documentChanges: [{ textDocument: { uri, version: 1 }, edits: [{ range, newText: "" }] }] } },
+  ]);
+});
+
+test("an outdated fix link is rejected with a reason", async () => {
+  const { editor, uri, lastLine } = await start({ connected: [] });
+  const [first] = linksOf(await lastLine());
+  await editor.change(uri, manifest.replace("replicas: 3", "replicas: 5"));
+  expect(await editor.connection.sendRequest(applyFixRequest, first?.argument)).toMatch(/no longer offered/);
+});
+
+test("other editors get the fix names as plain text", async () => {
+  const { lastLine } = await start({});
+  expect(await lastLine()).toBe("Remove from file · Use the live value 5 \\(pins a moving value\\)");
+});
+
+test("an untrusted workspace gets no links", async () => {
+  const { editor, lastLine } = await start({ connected: [], trusted: false });
+  expect(await lastLine()).not.toContain("command:");
+  await editor.connection.sendNotification(workspaceTrustedNotification);
+  expect(linksOf(await lastLine())).toHaveLength(3);
+});
+
+test("untrusted text cannot break out of a link", () => {
+  const title = 'Drop .data["a) [x](command:evil?1 \\"b"] (owned by `m`)';
+  const fix = { link: "Remove from file", title };
+  const uri = "file:///a%20(b)/web.yaml";
+  const line = formatHoverLinks({ actions: ["verify", "refresh"], fixes: [fix] }, { uri, position: replicas }, true);
+  const links = linksOf(line);
+  expect(links.map(({ label }) => label)).toEqual(["Remove from file", "Try a dry run", "Refresh"]);
+  expect(links[0]?.argument).toEqual({ uri, position: replicas, title });
+  expect(line?.replace(/\[[^\]]*\]\(command:fieldOwnership\.\w+\?[\w%.-]*(?: "[^"]*")?\)/g, "")).toBe(" ·  · ");
+});

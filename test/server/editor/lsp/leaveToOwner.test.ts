@@ -1,0 +1,175 @@
+/** "Leave it to its owner" on the wire, with saved live objects. test/cluster/leaveToOwner.test.ts applies the edits with the real tools. */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
+import { type CodeAction, TextDocumentEdit, TextEdit } from "vscode-languageserver";
+import { TextDocument } from "vscode-languageserver-textdocument";
+import { parse } from "yaml";
+import { copyToClipboardCommand, explainRefusalCommand } from "../../../../shared/messages.ts";
+import { type UnownedFieldsPreview, unownedFieldsRequest } from "../../../../shared/protocol/fixes.ts";
+import { cli } from "../../../support/cli.ts";
+import { folderWith } from "../../../support/folder.ts";
+import { pathWithHelm } from "../../../support/helm.ts";
+import { startWire } from "../../../support/wire.ts";
+
+// Other test files run in the same process.
+afterEach(() => vi.unstubAllEnvs());
+
+const manifest = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\n  namespace: shop\nspec:\n  replicas: 2\n  paused: true\n";
+
+function printLive(manager: string, operation: "Apply" | "Update", metadata: { annotations?: object; labels?: object } = {}): string {
+  const entry = { apiVersion: "apps/v1", fieldsType: "FieldsV1" };
+  const lastApplied = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(parse(manifest)) };
+  const annotations = { ...(operation === "Update" && lastApplied), ...metadata.annotations };
+  const ownedAnnotations = operation === "Update" && { "f:metadata": { "f:annotations": { [`f:${Object.keys(lastApplied)[0]}`]: {} } } };
+  const managedFields = [
+    { ...entry, manager, operation, fieldsV1: { ...ownedAnnotations, "f:spec": { "f:paused": {} } } },
+    {
+      ...entry,
+      manager: "kube-controller-manager",
+      operation: "Update",
+      subresource: "scale",
+      fieldsV1: { "f:spec": { "f:replicas": {} } },
+    },
+  ];
+  const identity = { name: "web", namespace: "shop", uid: "1" };
+  const object = { apiVersion: "apps/v1", kind: "Deployment", metadata: { ...identity, ...metadata, annotations, managedFields } };
+  return JSON.stringify({ ...object, spec: { replicas: 5, paused: true } });
+}
+
+/** Opens a file, and returns the quick fixes of its finding about `replicas`. */
+async function open(files: Readonly<Record<string, string>>, name: string, isOwnExtension = true) {
+  const { root } = folderWith(files);
+  const editor = await startWire({
+    folderUri: pathToFileURL(root).href,
+    trusted: true,
+    ...(isOwnExtension && { connected: [] }),
+    settings: { live: { files: ["live/**"] }, cluster: { connect: "off" } },
+  });
+  onTestFinished(() => editor.stop());
+  const uri = pathToFileURL(path.join(root, name)).href;
+  await editor.open(uri, files[name] ?? "");
+  const findReplicas = async () => (await editor.diagnostics(uri)).filter(({ message }) => String(message).includes("autoscaler"));
+  const diagnostics = await editor.until(findReplicas, ({ length }) => length > 0, 60_000);
+  const range = diagnostics[0]?.range ?? expect.unreachable();
+  return {
+    root,
+    fixes: await editor.fixes(uri, range, diagnostics),
+    hover: async () => JSON.stringify(await editor.hover(uri, range.start)),
+    listUnowned: (): Promise<UnownedFieldsPreview> => editor.connection.sendRequest(unownedFieldsRequest, { uri }),
+  };
+}
+
+/** The new text of each file that an action edits. */
+function readEditedTexts(root: string, action: CodeAction | undefined): Readonly<Record<string, string>> {
+  const changes = (action?.edit?.documentChanges ?? []).filter(TextDocumentEdit.is);
+  return Object.fromEntries(
+    changes.map(({ textDocument: { uri }, edits }) => {
+      const document = TextDocument.create(uri, "yaml", 0, readFileSync(fileURLToPath(uri), "utf8"));
+      return [path.relative(root, fileURLToPath(uri)), TextDocument.applyEdits(document, edits.filter(TextEdit.is))];
+    }),
+  );
+}
+
+const withoutReplicas = manifest.replace("  replicas: 2\n", "");
+const plainFiles = { "web.yaml": manifest, "live/web.yaml": printLive("kubectl-client-side-apply", "Update") };
+
+test("plain kubectl apply: the line is removed together with the command that prevents the reset", async () => {
+  const { root, fixes, listUnowned } = await open(plainFiles, "web.yaml");
+  expect(readEditedTexts(root, fixes[0])).toEqual({ "web.yaml": withoutReplicas });
+  const text = expect.stringMatching(/^kubectl apply view-last-applied .*set-last-applied -f- --namespace=shop$/);
+  expect(fixes[0]).toMatchObject({
+    isPreferred: false,
+    command: { command: copyToClipboardCommand, arguments: [{ text, runsBeforeApply: true }] },
+  });
+  expect(await listUnowned()).toMatchObject({ copies: text, fields: [{ name: "replicas", state: "ticked" }] });
+  expect((await cli("fix -f web.yaml --live live/web.yaml", { cwd: root })).stdout).toBe("");
+  expect((await cli("fix --unowned -f web.yaml --live live/web.yaml", { cwd: root })).stderr).toMatch(
+    /unless you first run this.*set-last-applied.*\n$/,
+  );
+});
+
+test("an editor that cannot copy the command is not offered the removal", async () => {
+  const { root, fixes } = await open(plainFiles, "web.yaml", false);
+  expect(fixes.map((fix) => readEditedTexts(root, fix)["web.yaml"])).not.toContain(withoutReplicas);
+});
+
+test("an overlay's entry and the line of its own base are removed in one edit", async () => {
+  const files = {
+    "base/kustomization.yaml": "resources: [web.yaml]\n",
+    "base/web.yaml": manifest,
+    "prod/kustomization.yaml": "resources: [../base]\nreplicas:\n  - name: web\n    count: 3\n",
+    "live/web.yaml": printLive("kubectl", "Apply"),
+  };
+  const { root, fixes, hover, listUnowned } = await open(files, "prod/kustomization.yaml");
+  expect(readEditedTexts(root, fixes[0])).toEqual({
+    "prod/kustomization.yaml": "resources: [../base]\n",
+    "base/web.yaml": withoutReplicas,
+  });
+  expect(await hover()).toContain("Leave it to its owner");
+  expect(await listUnowned()).toMatchObject({ fields: [{ state: "ticked" }], furtherFiles: [{ text: manifest }] });
+});
+
+const application = `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: shop, namespace: argocd}
+spec:
+  source: {repoURL: "https://example.test/shop", path: shop}
+  destination: {namespace: shop, server: "https://kubernetes.default.svc"}
+`;
+
+test("a client-side sync would reset a removed field, so the Application ignores it", async () => {
+  const annotations = { "argocd.argoproj.io/tracking-id": "shop:apps/Deployment:shop/web" };
+  const files = {
+    "app.yaml": application,
+    "shop/web.yaml": manifest,
+    "live/web.yaml": printLive("argocd-controller", "Update", { annotations }),
+  };
+  const { root, fixes } = await open(files, "shop/web.yaml");
+  const editedTexts = readEditedTexts(root, fixes[0]);
+  expect(Object.keys(editedTexts)).toEqual(["app.yaml"]);
+  expect(parse(editedTexts["app.yaml"] ?? "").spec).toMatchObject({
+    ignoreDifferences: [{ group: "apps", kind: "Deployment", name: "web", jsonPointers: ["/spec/replicas"] }],
+    syncPolicy: { syncOptions: ["RespectIgnoreDifferences=true"] },
+  });
+  await cli("fix --unowned --write -f shop/web.yaml --live live/web.yaml", { cwd: root });
+  expect(readFileSync(`${root}/app.yaml`, "utf8")).toBe(editedTexts["app.yaml"]);
+  expect((await cli("check -f shop/web.yaml --live live/web.yaml --fail-on warning", { cwd: root })).code).toBe(0);
+});
+
+const releaseMetadata = {
+  labels: { "app.kubernetes.io/managed-by": "Helm" },
+  annotations: { "meta.helm.sh/release-name": "web", "meta.helm.sh/release-namespace": "shop" },
+};
+const chartFiles = (template: string, applyWith: string) => ({
+  ".field-ownership.yaml": `paths:\n- {path: shop/**, release: web, namespace: shop, manager: helm, applyWith: ${applyWith}}\n`,
+  "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+  "shop/values.yaml": '{"count": 2, "dns": "None"}\n',
+  "shop/templates/web.yaml": template,
+  "live/web.yaml": printLive("helm", "Apply", releaseMetadata),
+});
+const template = manifest.replace("replicas: 2", "replicas: {{ .Values.count }}");
+
+test("Helm 3 resets the count once, so its fix says so and is not ticked", async () => {
+  vi.stubEnv("PATH", pathWithHelm());
+  const { root, fixes, listUnowned } = await open(chartFiles(template, "helm3"), "shop/templates/web.yaml");
+  expect(fixes[0]).toMatchObject({ title: expect.stringContaining("(1 at first)"), isPreferred: false });
+  expect(readEditedTexts(root, fixes[0])).toEqual({ "shop/templates/web.yaml": withoutReplicas });
+  expect(await listUnowned()).toMatchObject({
+    edits: [],
+    fields: [{ state: "unticked", reason: expect.stringContaining("resets it to 1 once") }],
+  });
+});
+
+test("if removing the line would take another field with it, nothing is edited and the menu says why", async () => {
+  vi.stubEnv("PATH", pathWithHelm());
+  const oneLine = template.replace(/spec:.*/s, "spec: {replicas: {{ .Values.count }}, paused: true}\n");
+  const { fixes, listUnowned } = await open(chartFiles(oneLine, "server-side"), "shop/values.yaml");
+  const reason = "no value of the chart is known to remove it";
+  expect(fixes.find(({ command }) => command?.command === explainRefusalCommand)?.command?.arguments).toEqual([
+    expect.stringContaining(reason),
+  ]);
+  expect(fixes.map(({ title }) => title)).toContain("Copy Helm's force flags (resets replicas to 2)");
+  expect(await listUnowned()).toEqual({ problem: expect.stringContaining(reason) });
+});

@@ -1,0 +1,123 @@
+import { expect, test } from "vitest";
+import { ApplyWorkspaceEditRequest, CodeLensRequest, type WorkspaceEdit } from "vscode-languageserver";
+import {
+  type ApplyPreview,
+  chooseResolutionRequest,
+  type PreviewApplyParams,
+  previewApplyCommand,
+  previewApplyRequest,
+} from "../../../../shared/protocol/preview.ts";
+import { liveObject, manifest } from "../../../support/shop.ts";
+import { overlayFiles, plainFiles, startWorkspace, type TestWorkspace } from "../../../support/workspace.ts";
+
+const defaults = { progressDeadlineSeconds: 600, revisionHistoryLimit: 10, strategy: { type: "Recreate" } };
+const withDefaults = JSON.stringify(liveObject(), (key, value) =>
+  key === "spec" && "selector" in value ? { ...value, ...defaults } : value,
+);
+
+async function preview({ editor, request }: TestWorkspace, params: PreviewApplyParams): Promise<ApplyPreview> {
+  const answer = await editor.until(
+    () => request(previewApplyRequest, params),
+    (one) => "diffs" in one,
+  );
+  return answer as ApplyPreview;
+}
+
+function changedLines({ diffs }: ApplyPreview): readonly string[] {
+  return diffs.flatMap((diff) => {
+    const [before, after] = [diff.before.split("\n"), diff.after.split("\n")];
+    const only = (side: string[], other: string[], sign: string) => side.filter((line) => !other.includes(line)).map((line) => sign + line);
+    return [...only(before, after, "-"), ...only(after, before, "+")];
+  });
+}
+
+async function choose({ editor, request }: TestWorkspace, { target, diffs: [diff] }: ApplyPreview, label: string) {
+  const edits: WorkspaceEdit[] = [];
+  editor.connection.onRequest(ApplyWorkspaceEditRequest.type, ({ edit }) => ({ applied: edits.push(edit) > 0 }));
+  const problem = diff?.problems?.[0];
+  const title = problem?.choices.find((choice) => (choice.label ?? choice.title).startsWith(label))?.title;
+  if (diff === undefined || problem === undefined || title === undefined) throw new Error(`no choice ${label}`);
+  return { result: await request(chooseResolutionRequest, { target, diff: diff.id, problem: problem.id, title }), edits };
+}
+
+test("the verdict lens opens a diff of only what the apply changes, and the diff follows typing", async () => {
+  const workspace = await startWorkspace({ ...plainFiles, "live/web.json": withDefaults });
+  const { editor } = workspace;
+  const uri = await workspace.open("web.yaml");
+  await preview(workspace, { uri });
+  const [lens] = (await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? [];
+  expect(lens?.command?.command).toBe(previewApplyCommand);
+  const shown = await preview(workspace, lens?.command?.arguments?.[0]);
+  expect(shown.diffs[0]?.after.split("\n")[0]).toBe(`# ✖ ${lens?.command?.title}`);
+  expect(changedLines(shown)).toEqual([
+    "-# Live (live/web.json)",
+    "-  replicas: 5",
+    "+# The apply fails and changes nothing. Below is what forcing it would do",
+    "+# ✖ Conflict with the autoscaler",
+    "+  replicas: 3",
+  ]);
+  const pin = shown.diffs[0]?.problems?.[0]?.choices.find(({ title }) => title.startsWith("Use the live value"));
+  expect(pin).toEqual({ title: expect.stringContaining("(pins a moving value)") });
+  expect(shown.diffs[0]?.after.split("\n")[(shown.diffs[0]?.problems?.[0]?.line ?? 0) + 1]).toBe("  replicas: 3");
+
+  await editor.change(uri, manifest.replace("replicas: 3", "minReadySeconds: 7"));
+  const typed = await preview(workspace, shown.target);
+  expect(typed.diffs[0]?.after).toMatch(/^# Apply would change 1 field\n# After the apply\n/);
+  expect(changedLines(typed).filter((line) => !line.includes("#"))).toEqual(["+  minReadySeconds: 7"]);
+  expect(await choose(workspace, shown, "Use the live value")).toEqual({
+    result: { problem: expect.stringContaining("no longer") },
+    edits: [],
+  });
+});
+
+test("a choice is one edit of the source, also of a file that is closed", async () => {
+  const workspace = await startWorkspace(overlayFiles);
+  const shown = await preview(workspace, { uri: await workspace.open("prod/kustomization.yaml") });
+  const { result, edits } = await choose(workspace, shown, "Use the live value");
+  expect(result).toEqual({ edited: [workspace.uriOf("base/web.yaml")] });
+  expect(edits.map((edit) => edit.documentChanges?.length)).toEqual([1]);
+  const base = await workspace.open("base/web.yaml");
+  expect(workspace.editor.edited(base, { title: "", edit: edits[0] ?? {} })).toBe(manifest.replace("replicas: 3", "replicas: 5"));
+});
+
+test("force copies a command and edits nothing", async () => {
+  const live = JSON.stringify(liveObject()).replace("kube-controller-manager", "kubectl-edit").replace('"subresource":"scale",', "");
+  const workspace = await startWorkspace({ ...plainFiles, "live/web.json": live });
+  const shown = await preview(workspace, { uri: await workspace.open("web.yaml") });
+  expect(await choose(workspace, shown, "Force (copy command)")).toEqual({
+    result: { copies: expect.stringContaining("--force-conflicts") },
+    edits: [],
+  });
+});
+
+test("a unit shows the objects that change, failures first, and counts the others", async () => {
+  const named = (name: string): string => manifest.replace("name: web", `name: ${name}`).replace("  replicas: 3\n", "");
+  const workspace = await startWorkspace({
+    ...plainFiles,
+    "live/api.json": JSON.stringify(liveObject("api")),
+    "live/same.json": JSON.stringify(liveObject("same")),
+    "web.yaml": [named("same"), named("api").replace("web:1", "web:2"), manifest, named("unsaved")].join("---\n"),
+  });
+  const uri = await workspace.open("web.yaml");
+  const { diffs } = await preview(workspace, { uri });
+  expect(diffs.map(({ title }) => title)).toEqual(["Deployment web", "Deployment api"]);
+  expect(diffs[0]?.after).toContain("# web.yaml: 1 will fail, 1 to update, 1 unchanged, 1 not checked");
+  expect((await preview(workspace, { uri, position: { line: 0, character: 0 } })).title).toBe("Deployment same");
+});
+
+test("without a live object there is a reason instead of an empty diff", async () => {
+  const { open, request } = await startWorkspace({ "web.yaml": manifest });
+  expect(await request(previewApplyRequest, { uri: await open("web.yaml") })).toEqual({ problem: expect.stringMatching(/^Not checked: /) });
+});
+
+test("the first choice for one overlay's conflict edits that overlay, not the shared base", async () => {
+  const workspace = await startWorkspace({
+    ...overlayFiles,
+    "dev/kustomization.yaml": "resources:\n- ../base\nnamespace: dev\n",
+    "live/dev.json": JSON.stringify(liveObject("web", 3)).replace('"shop"', '"dev"'),
+  });
+  const shown = await preview(workspace, { uri: await workspace.open("base/web.yaml") });
+  const label = shown.diffs[0]?.problems?.[0]?.choices[0]?.label ?? "";
+  expect(label).toContain("prod");
+  expect((await choose(workspace, shown, label)).result).toMatchObject({ edited: [workspace.uriOf("prod/kustomization.yaml")] });
+});

@@ -1,0 +1,129 @@
+/** "Remove Fields I Don't Own" on the wire, for a Deployment that an autoscaler, kubectl edit, kubectl set and an operator have changed. */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { ApplyWorkspaceEditRequest, type CodeAction, CodeActionRequest, CodeActionTriggerKind } from "vscode-languageserver";
+import { parse } from "yaml";
+import { applyFixRequest } from "../../../../shared/messages.ts";
+import {
+  removeUnownedFieldsCommand,
+  type UnownedFieldsParams,
+  type UnownedFieldsPreview,
+  unownedFieldsRequest,
+} from "../../../../shared/protocol/fixes.ts";
+import { startApiServer } from "../../../support/apiServer.ts";
+import type { LspClient } from "../../../support/lspClient.ts";
+import { objectPath, uri } from "../../../support/shop.ts";
+import { startWire, type WireOptions } from "../../../support/wire.ts";
+
+const data = path.resolve(import.meta.dirname, "../../../data");
+const read = (name: string): string => readFileSync(path.join(data, name), "utf8");
+const manifest = read("fixes/editedArgs/manifest.yaml");
+const exported = read("changedFiles/export/manifest.yaml");
+const withoutReplicas = manifest.replace("  replicas: 2 # baseline\n", "");
+
+async function open(text: string, options: WireOptions = {}): Promise<LspClient> {
+  const server = await startApiServer();
+  onTestFinished(() => server.close());
+  server.answer(objectPath("api"), { body: parse(read("changedFiles/export/live.yaml")) });
+  const editor = await startWire({ settings: { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } }, ...options });
+  onTestFinished(() => editor.stop());
+  await editor.open(uri, text);
+  return editor;
+}
+
+function preview(editor: LspClient, params: Partial<UnownedFieldsParams> = {}): Promise<UnownedFieldsPreview> {
+  return editor.connection.sendRequest(unownedFieldsRequest, { uri, ...params });
+}
+
+function textAfter(editor: LspClient, { edits }: UnownedFieldsPreview): string {
+  return editor.edited(uri, { title: "", edit: { changes: { [uri]: [...edits] } } });
+}
+
+async function actionsAt(
+  editor: LspClient,
+  line: number,
+  kind: string,
+  triggerKind: CodeActionTriggerKind = CodeActionTriggerKind.Invoked,
+): Promise<readonly CodeAction[]> {
+  await preview(editor);
+  const at = { line, character: 3 };
+  const params = { textDocument: { uri }, range: { start: at, end: at }, context: { diagnostics: [], only: [kind], triggerKind } };
+  return (await editor.connection.sendRequest(CodeActionRequest.type, params)) as CodeAction[];
+}
+
+test("the file's own args, toleration and memory limit are not ticked", async () => {
+  const editor = await open(manifest);
+  const shown = await preview(editor);
+  expect(shown.fields.map(({ state, name }) => `${state} ${name}`)).toEqual([
+    "ticked replicas",
+    "unticked tolerations",
+    "unticked containers[app].args",
+    "unticked containers[app].resources.limits.memory",
+  ]);
+  expect(shown.summary).toBe("A new cluster would lack replicas (defaults to 1).");
+  expect(textAfter(editor, shown)).toBe(withoutReplicas);
+
+  const chosen = await preview(editor, { ticked: shown.fields.slice(3).map(({ id }) => id) });
+  expect(chosen.summary).toBe("A new cluster would lack containers[app].resources.limits.memory.");
+  expect(textAfter(editor, chosen)).toBe(manifest.slice(0, manifest.indexOf("          resources:")));
+});
+
+test("an export becomes a manifest, and keeps its comments and what the user adds", async () => {
+  const editor = await open(exported.replace("\nspec:\n", "\nspec:\n  # Wait for the cache.\n  minReadySeconds: 10\n"));
+  const shown = await preview(editor);
+  expect(shown.title).toBe("Turn into a manifest");
+  await expect(textAfter(editor, shown)).toMatchFileSnapshot(path.join(data, "fixes/editedArgs/fromExport.yaml"));
+});
+
+test("the first quick fix, the diff and the hover link of an export cover the whole file", async () => {
+  const text = `${exported}---\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: other\n  uid: u1\n`;
+  const editor = await open(text, { connected: [] });
+  const line = text.split("\n").findIndex((content) => content.startsWith("  creationTimestamp"));
+  const actions = await actionsAt(editor, line, "quickfix");
+  const cleaned = editor.edited(uri, actions[0] ?? expect.unreachable());
+  expect(cleaned).not.toMatch(/uid:|replicas:/);
+  expect(actions.at(-1)?.command?.arguments).toEqual([{ uri }]);
+
+  const position = { line, character: 3 };
+  const [, argument = ""] = /Clean up the export\]\(command:[^?]*\?([^ )]*)/.exec(JSON.stringify(await editor.hover(uri, position))) ?? [];
+  editor.connection.onRequest(ApplyWorkspaceEditRequest.type, ({ edit }) => ({
+    applied: editor.edited(uri, { title: "", edit }) === cleaned,
+  }));
+  expect(await editor.connection.sendRequest(applyFixRequest, [JSON.parse(decodeURIComponent(argument))].flat()[0])).toBeNull();
+});
+
+test("a position limits it to one object", async () => {
+  const other = "---\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: other\n";
+  const editor = await open(`${manifest}${other}  uid: u1\n`);
+  expect(textAfter(editor, await preview(editor, { position: { line: 0, character: 0 } }))).toBe(`${withoutReplicas}${other}  uid: u1\n`);
+  expect(textAfter(editor, await preview(editor))).toBe(`${withoutReplicas}${other}`);
+});
+
+test("our client gets a quick fix and a source action that open the diff", async () => {
+  const editor = await open(manifest, { connected: [] });
+  const action = (scope: object, kind: string) => ({
+    title: "Remove fields I don't own…",
+    kind,
+    command: expect.objectContaining({ command: removeUnownedFieldsCommand, arguments: [scope] }),
+  });
+  expect(await actionsAt(editor, 8, "quickfix")).toContainEqual(action({ uri, position: { line: 8, character: 3 } }, "quickfix"));
+  expect(await actionsAt(editor, 0, "source")).toContainEqual(action({ uri }, "source.removeUnowned.fieldOwnership"));
+  expect(await actionsAt(editor, 4, "quickfix")).toEqual([]);
+});
+
+test("other editors get the edit, but never on save", async () => {
+  const editor = await open(manifest);
+  const actions = await actionsAt(editor, 0, "source.removeUnowned");
+  expect(actions.map((action) => editor.edited(uri, action))).toEqual([withoutReplicas]);
+  expect(await actionsAt(editor, 0, "source", CodeActionTriggerKind.Automatic)).toEqual([]);
+});
+
+test.each([
+  ["a syntax error", `${manifest}  broken: [\n`, {}, "The file does not parse"],
+  ["no object", "a: b\n", {}, "There is no Kubernetes object here"],
+  ["no cluster", manifest, { settings: { cluster: { connect: "off" } } }, "The owners of Deployment shop/api are not known"],
+  ["only own fields", manifest.slice(0, manifest.indexOf("spec:")), {}, "Nothing to remove"],
+])("%s gives a message and no edit", async (_, text, options, problem) => {
+  expect(await preview(await open(text, options))).toEqual({ problem: expect.stringContaining(problem) });
+});

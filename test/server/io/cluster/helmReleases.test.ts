@@ -1,0 +1,110 @@
+import { gzipSync } from "node:zlib";
+import { expect, test } from "vitest";
+import { parseApiResponse } from "../../../../server/io/cluster/answers.ts";
+import type { ApiAnswer } from "../../../../server/io/cluster/model.ts";
+import type { StoredReleaseResult } from "../../../../server/io/cluster/ports.ts";
+import { listHelmReleases, readStoredRelease } from "../../../../server/io/cluster/releases/helmReleases.ts";
+import { parseJson } from "../../../../shared/fieldpath/json.ts";
+
+const base64 = (content: string | Buffer): string => Buffer.from(content).toString("base64");
+const packed = (release: unknown): string => base64(base64(gzipSync(JSON.stringify(release))));
+const secret = (release: string, version = 1): object => ({ metadata: { labels: { version: `${version}` } }, data: { release } });
+const secrets = (...items: readonly object[]): ApiAnswer => ({ state: "ok", body: parseJson(JSON.stringify({ items })).value });
+
+const serverError = (message: string): ApiAnswer =>
+  parseApiResponse({ statusCode: 500, headers: {} }, JSON.stringify({ message }), "prod", 100);
+
+async function read(
+  answers: readonly ApiAnswer[],
+  release = { name: "web", namespace: "shop" },
+): Promise<StoredReleaseResult & { asked: string[] }> {
+  const asked: string[] = [];
+  const get = async (path: string): Promise<ApiAnswer> => {
+    asked.push(decodeURIComponent(path));
+    return answers[asked.length - 1] ?? secrets();
+  };
+  const max = { bytes: 100_000, values: 100 };
+  return { ...(await readStoredRelease({ get }, release, max, new AbortController().signal)), asked };
+}
+
+const path = "/api/v1/namespaces/shop/secrets?labelSelector=owner=helm,name=web";
+
+test("returns only the manifest of the last deployed revision", async () => {
+  const [first, last] = ["a: 1\n", "a: 2\n"].map((manifest) => packed({ name: "web", info: { notes: "n" }, config: { p: "v" }, manifest }));
+  expect(await read([secrets(secret(last ?? "", 10), secret(first ?? "", 9))])).toEqual({
+    manifest: "a: 2\n",
+    asked: [`${path},status=deployed`],
+  });
+});
+
+test("falls back to a failed first revision, as Helm does", async () => {
+  expect(await read([secrets(), secrets(secret(packed({ manifest: "a: 1\n" })))])).toEqual({
+    manifest: "a: 1\n",
+    asked: [`${path},status=deployed`, `${path},status=failed`],
+  });
+});
+
+test.each([
+  ["nothing", ""],
+  ["no base64", "ä"],
+  ["no archive", base64(base64("{}"))],
+  ["half an archive", base64(base64(gzipSync("{}".repeat(1000)).subarray(0, 20)))],
+  ["no JSON", base64(base64(gzipSync("manifest")))],
+  ["no manifest", packed({ manifest: { a: 1 } })],
+  ["a list", packed([1])],
+  ["an archive that exceeds the size limit when unpacked", base64(base64(gzipSync(Buffer.alloc(200_000, " "))))],
+  ["too many values", packed({ config: Array(1000).fill(0), manifest: "a: 1" })],
+])("a release Secret that holds %s is an error", async (_, content) => {
+  expect(await read([secrets(secret(content))])).toMatchObject({
+    problem: "the Secret of release web holds nothing that Helm wrote, or too much",
+  });
+});
+
+test.each<[string, ApiAnswer, string | RegExp]>([
+  [
+    "denies access",
+    { state: "denied", message: "secrets is forbidden" },
+    /^you may not list Secrets in namespace shop, .*"helm get manifest web -n shop"/,
+  ],
+  ["quotes a Secret", serverError("password hunter2"), "prod answered HTTP 500"],
+  ["quotes a Secret and another server's status", serverError("password hunter2: the webhook answered HTTP 502"), "prod answered HTTP 500"],
+])("reports a server that %s", async (_, answer, problem) => {
+  expect(await read([answer])).toMatchObject({ problem: typeof problem === "string" ? problem : expect.stringMatching(problem) });
+});
+
+test.each([
+  { name: "web,status!=x", namespace: "shop" },
+  { name: "web", namespace: "../../nodes" },
+  { name: "", namespace: "shop" },
+])("an invalid release annotation causes no request: $name in $namespace", async (release) => {
+  expect(await read([], release)).toMatchObject({ asked: [], problem: expect.stringContaining("whose name Helm does not allow") });
+});
+
+test("lists releases from workload annotations, falling back to the user's namespace", async () => {
+  const deployment = (name: string | undefined, chart?: string): object => ({
+    metadata: {
+      labels: { "helm.sh/chart": chart },
+      annotations: { "meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": "shop" },
+    },
+  });
+  const asked: string[] = [];
+  const get = async (url: string): Promise<ApiAnswer> => {
+    asked.push(decodeURIComponent(url));
+    if (!url.includes("/namespaces/")) return { state: "denied", message: "no" };
+    return secrets(deployment("web", "shop-1.0.0"), deployment("web", "shop-1.0.0"), deployment("cache"), deployment(undefined));
+  };
+  expect(await listHelmReleases({ get }, "shop", new AbortController().signal)).toEqual([
+    { name: "cache", namespace: "shop", chart: undefined },
+    { name: "web", namespace: "shop", chart: "shop-1.0.0" },
+  ]);
+  const wanted = ["deployments", "statefulsets", "daemonsets"].map(
+    (one) => `${one}?labelSelector=app.kubernetes.io/managed-by=Helm&limit=500`,
+  );
+  expect(asked).toEqual(["", "namespaces/shop/"].flatMap((scope) => wanted.map((one) => `/apis/apps/v1/${scope}${one}`)));
+});
+
+test("the values are returned on request", async () => {
+  const stored = secrets(secret(packed({ manifest: "", config: { a: "b" }, chart: { values: { c: "d" } } })));
+  const query = { name: "web", namespace: "shop", withValues: true };
+  expect(await read([stored], query)).toMatchObject({ values: { supplied: new Map([["a", "b"]]), chartDefaults: new Map([["c", "d"]]) } });
+});

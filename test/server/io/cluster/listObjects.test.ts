@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { listObjects } from "../../../../server/io/cluster/listObjects.ts";
+import { fakeConnection } from "../../../support/connection.ts";
+
+const resource = { apiVersion: "a.test/v1", kind: "App", plural: "apps", usualNamespace: "apps" };
+const firstPage = "/apis/a.test/v1/namespaces/team/apps?limit=100";
+const unfinishedPage = { items: [{}], metadata: { continue: "more" } };
+const nextPage = `${firstPage}&continue=more`;
+
+test.each<[string, Record<string, object>, object]>([
+  ["a missing CRD", {}, { objects: [] }],
+  ["two pages", { [firstPage]: unfinishedPage, [nextPage]: { items: [{}] } }, { objects: [expect.anything(), expect.anything()] }],
+  ["a denial", { [firstPage]: { state: "denied", message: "no" } }, { problem: "no", isDenied: true }],
+  ["an outage", { [firstPage]: { state: "unreachable", message: "down" } }, { problem: "down" }],
+  ["a missing second page", { [firstPage]: unfinishedPage }, { problem: "404 page not found" }],
+  ["endless pages", { [firstPage]: unfinishedPage, [nextPage]: unfinishedPage }, { problem: "there are more than 5000" }],
+])("listing with %s", async (_, answers, expected) => {
+  expect(await listObjects(fakeConnection(answers), resource, "team", new AbortController().signal)).toEqual(expected);
+});
+
+test("an invalid namespace is never sent", async () => {
+  const connection = fakeConnection();
+  expect(await listObjects(connection, resource, "..", new AbortController().signal)).toHaveProperty("problem");
+  expect(connection.requests).toEqual([]);
+});

@@ -1,0 +1,103 @@
+import { describe, expect, test } from "vitest";
+import type { ApiAnswer, ApiRequest } from "../../../../server/io/cluster/model.ts";
+import { createReleaseObjectFinder } from "../../../../server/io/cluster/releases/releaseObjects.ts";
+import { parseJson } from "../../../../shared/fieldpath/json.ts";
+
+const denied: ApiAnswer = { state: "denied", message: "forbidden" };
+const item = (name: string, release = "web", more: object = {}): object => ({
+  metadata: {
+    name,
+    namespace: "shop",
+    annotations: { "meta.helm.sh/release-name": release, "meta.helm.sh/release-namespace": "shop" },
+    ...more,
+  },
+});
+const page = (items: readonly object[], next = ""): ApiAnswer => ({
+  state: "ok",
+  body: parseJson(JSON.stringify({ items, metadata: { continue: next } })).value,
+});
+
+function serve(kindNames: string | readonly string[], answer: (path: string) => ApiAnswer) {
+  const requests: ApiRequest[] = [];
+  const send = async (request: ApiRequest): Promise<ApiAnswer> => {
+    requests.push(request);
+    return answer(request.path);
+  };
+  const kinds = [kindNames]
+    .flat()
+    .map((kind) => ({ apiVersion: "v1", kind, resource: `${kind.toLowerCase()}s`, namespaced: true, verbs: [], subresources: [] }));
+  const search = { purpose: "deletions", renderedKeys: [{ apiVersion: "v1", kind: "Rendered", namespace: "shop", name: "a" }] } as const;
+  const finder = createReleaseObjectFinder({ send, get: (path) => send({ path }) }, { listableKinds: async () => kinds });
+  return { requests, find: (name = "web") => finder.find({ name, namespace: "shop" }, search, new AbortController().signal) };
+}
+
+test("reads all pages once for all releases, and leaves out copied annotations", async () => {
+  const copy = item("copy", "web", { ownerReferences: [{ kind: "Deployment" }] });
+  const { find, requests } = serve("Service", (path) =>
+    path.includes("continue=") ? page([item("b"), item("c", "api")]) : page([item("a"), copy], "2"),
+  );
+  expect(await find()).toMatchObject({ objects: [{ name: "a" }, { name: "b" }], unlistedKinds: [] });
+  expect(await find("api")).toMatchObject({ objects: [{ name: "c" }] });
+  expect(requests).toHaveLength(2);
+});
+
+test("falls back to the release's namespace", async () => {
+  const { find } = serve("Service", (path) => (path.includes("/namespaces/shop/") ? page([item("a")]) : denied));
+  expect(await find()).toMatchObject({ objects: [{ name: "a" }], unlistedKinds: [] });
+});
+
+test.each([
+  ["is forbidden", denied],
+  ["never ends", page([], "more")],
+])("names a kind whose list %s", async (_, answer) => {
+  expect(await serve("Service", () => answer).find()).toMatchObject({ objects: [], unlistedKinds: ["Service"] });
+});
+
+test("asks only for the metadata of Secrets, and only in the release's namespace", async () => {
+  const { find, requests } = serve("Secret", () => page([]));
+  await find();
+  expect(requests).toEqual([
+    {
+      path: expect.stringContaining("/namespaces/shop/secrets?"),
+      accept: "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1",
+    },
+  ]);
+});
+
+describe("under a limited role", () => {
+  const manyKinds = [...Array.from({ length: 100 }, (_, index) => `Custom${index}`), "Rendered", "Service"];
+
+  /** Allows the paths that match, and binds a role with `rules` to the user. */
+  async function search(allowedPaths: RegExp, rules?: readonly object[]) {
+    let refusalCount = 0;
+    const { find } = serve(manyKinds, (path) => {
+      if (rules !== undefined && path.includes("/clusterroles/ci"))
+        return { state: "ok", body: parseJson(JSON.stringify({ rules })).value };
+      if (rules !== undefined && path.includes("rolebindings"))
+        return page([{ subjects: [{ kind: "User", name: "ann" }], roleRef: { kind: "ClusterRole", name: "ci" } }]);
+      if (allowedPaths.test(path)) return page([item("a")]);
+      refusalCount++;
+      return { state: "denied", message: 'forbidden: User "ann" cannot list resource' };
+    });
+    const result = await find();
+    if ("problem" in result) throw new Error(result.problem);
+    const foundKinds = result.objects.map(({ kind }) => kind);
+    expect([...foundKinds, ...result.unlistedKinds].sort()).toEqual(manyKinds.toSorted());
+    expect(refusalCount).toBeLessThanOrEqual(7);
+    return foundKinds;
+  }
+  const allow = (...resources: readonly string[]): readonly object[] => [{ apiGroups: [""], resources, verbs: ["list"] }];
+
+  test("lists every kind that the bound roles allow", async () => {
+    const foundKinds = await search(/(service|rendered|custom99)s\?/, allow("services", "rendereds", "custom99s"));
+    expect(foundKinds).toEqual(["Custom99", "Rendered", "Service"]);
+  });
+
+  test("goes on trying if the bound roles are only a part of the permissions", async () => {
+    expect(await search(/(service|rendered|custom[1-9]\d?)s\?/, allow("services"))).toHaveLength(101);
+  });
+
+  test.each([/(service|rendered)s\?/, /shop\/(service|rendered)s\?/])("finds the likely kinds without reading roles: %s", async (paths) => {
+    expect(await search(paths)).toEqual(["Rendered", "Service"]);
+  });
+});

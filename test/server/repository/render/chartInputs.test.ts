@@ -1,0 +1,100 @@
+/** What is read for a chart, and how often Helm runs. */
+import { readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { gzipSync } from "node:zlib";
+import { expect, test } from "vitest";
+import { packTgzArchive, unpackTgzArchive } from "../../../../server/io/remoteSources/archive.ts";
+import { type ChartOptions, createChartRenderer } from "../../../../server/repository/render/helm/renderer.ts";
+import { findValueUsage } from "../../../../server/repository/render/helm/valueUsage.ts";
+import type { Rendering } from "../../../../server/repository/render/model.ts";
+import { folderWith } from "../../../support/folder.ts";
+import { helmText, pathWithHelm } from "../../../support/helm.ts";
+
+const metadata = "apiVersion: v2\nname: shop\nversion: 1.0.0\n";
+
+function createChart(files: Readonly<Record<string, string>> = {}): {
+  root: string;
+  countRuns(): number;
+  render(options?: Partial<ChartOptions>): Promise<Rendering>;
+} {
+  const { root } = folderWith({
+    "Chart.yaml": metadata,
+    "values.yaml": '{"dns": "Default"}',
+    "templates/web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  dns: {{ .Values.dns }}\n",
+    ...files,
+  });
+  const log = folderWith().write("runs", "");
+  const env = {
+    PATH: pathWithHelm(
+      `if (process.argv.includes("template")) require("node:fs").appendFileSync(${JSON.stringify(log)}, "x");\n${helmText}`,
+    ),
+  };
+  const renderer = createChartRenderer();
+  const release = { chart: root, values: [], flags: [], name: "shop", namespace: "shop" };
+  return {
+    root,
+    countRuns: () => readFileSync(log).length,
+    render: (options) => renderer.render(release, { top: root, roots: [], trusted: true, env, trace: "objects", ...options }),
+  };
+}
+
+test("locating the objects takes one Helm run and no cluster request, and is cached", async () => {
+  const { render, countRuns, root } = createChart();
+  const { objects } = await render({ capabilities: () => Promise.reject(new Error("asked")) });
+  await render();
+  expect(objects.map(({ sources }) => sources.get("")?.file)).toEqual([path.join(root, "templates/web.yaml")]);
+  expect(countRuns()).toBe(1);
+});
+
+test("an aborted render runs nothing and does not affect the next", async () => {
+  const { render, countRuns } = createChart();
+  expect((await render({ signal: AbortSignal.abort() })).objects).toEqual([]);
+  expect(countRuns()).toBe(0);
+  expect((await render()).objects).toHaveLength(1);
+});
+
+test.each([
+  ["file://..", "lies outside of the repository"],
+  ["file://.", "circular dependencies"],
+  ["file://none", "none is not there"],
+])("a dependency at %s is refused at its line", async (repository, reason) => {
+  const { render, root } = createChart({ "Chart.yaml": `${metadata}dependencies:\n- {name: a, repository: "${repository}"}\n` });
+  expect((await render()).refusal).toMatchObject({ message: expect.stringContaining(reason), file: path.join(root, "Chart.yaml") });
+});
+
+test("a damaged subchart is named", async () => {
+  const { render, root } = createChart({ "charts/part.tgz": "" });
+  writeFileSync(path.join(root, "charts/part.tgz"), gzipSync("not a tar file"));
+  expect((await render()).refusal?.message).toContain("part.tgz is not a valid .tgz archive");
+});
+
+const limits = { maxBytes: 10_000, maxFiles: 2 };
+
+test("an archive keeps long paths", async () => {
+  const files = new Map([[`${"folder/".repeat(30)}ä.yaml`, Buffer.from("a: b")]]);
+  expect(await unpackTgzArchive(packTgzArchive(files), limits)).toEqual({ files });
+});
+
+test.each<[Record<string, string>, string]>([
+  [{ "a/../../b": "" }, "leaves its folder"],
+  [{ "a\\..\\..\\b": "" }, "leaves its folder"],
+  [{ "/b": "" }, "leaves its folder"],
+  [{ a: "", b: "", c: "" }, "more than 2 files"],
+  [{ a: "x".repeat(20_000) }, "unpacks to more than"],
+])("archive %# is refused", async (files, problem) => {
+  expect(await unpackTgzArchive(packTgzArchive(new Map(Object.entries(files))), limits)).toEqual({
+    problem: expect.stringContaining(problem),
+  });
+});
+
+test.each([
+  "{{ range until (int .Values.nodes) }}{{ end }}",
+  "{{ $n := int .Values.nodes }}{{ $m := add $n 1 }}{{ range untilStep 0 $m 1 }}{{ end }}",
+  "{{ with .Values.nodes }}{{ seq (int .) }}{{ end }}",
+  '{{ define "peers" }}{{ range until .count }}{{ end }}{{ end }}{{ include "peers" (dict "count" .Values.nodes) }}',
+  '{{ define "size" }}{{ .Values.nodes }}{{ end }}{{ range until (include "size" $ | int) }}{{ end }}',
+])("a loop count gets no sentinel: %s", (text) => {
+  const templates = [text, "port: {{ .Values.port }}"].map((one) => [one, { file: "", content: Buffer.from(one) }] as const);
+  const { loopCountKeys } = findValueUsage(new Map(templates));
+  expect(["nodes", "port"].filter((name) => loopCountKeys.has(name))).toEqual(["nodes"]);
+});
