@@ -8,7 +8,7 @@ import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import type { CommandEffect } from "../../../../shared/ownership/commandEffect.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
-const root = path.join(import.meta.dirname, "../..", "../..", "../..");
+const root = path.join(import.meta.dirname, "../../../..");
 
 /** The files that compose a command line without attaching a `CommandEffect`, each with what models its commands instead. */
 const modelsByFile: Readonly<Record<string, string>> = {
