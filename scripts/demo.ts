@@ -4,8 +4,9 @@ import { diff, stripVTControlCharacters, styleText } from "node:util";
 import { defaultCheckOptions } from "../server/cli/arguments.ts";
 import { runCommandLine } from "../server/cli/run.ts";
 import { toWorkspaceOptions } from "../server/cli/workspaceOptions.ts";
-import { openSession } from "../server/commit/planner/factory.ts";
-import type { LocatedFix, Session } from "../server/unit/types/session.ts";
+import type { Session } from "../server/editor/session/model.ts";
+import { openSession } from "../server/editor/session/openSession.ts";
+import type { LocatedFix } from "../server/unit/types/session.ts";
 import { createLineIndex } from "../shared/manifest/lineIndex.ts";
 
 const root = path.resolve(import.meta.dirname, "..");

@@ -2,17 +2,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 
-/** What every layer of the server may import. Only the front ends see more of the cluster module than its ports. */
+/** What every group above `checks` may import. Only the front ends see more of the cluster module than its ports. */
 const foundation = [
-  ...["shared/", "server/common/", "server/io/files/", "server/checks/rules/", "server/checks/fixes/", "server/checks/printers/"],
-  ...["server/io/cluster/ports.ts", "node:"],
+  ...["async", "caching", "files", "process", "remoteSources"].map((name) => `server/io/${name}/`),
+  ...["server/io/cluster/ports.ts", "shared/", "node:"],
 ];
-
-/** The server's layers, lowest first: each may import those before it. */
-const layers = [
-  ...["sources", "render", "deployers", "catalog", "model", "documents", "live"],
-  ...["analysis", "units", "plan", "commit", "views", "explain", "queries", "service", "migrate"],
-].map((name) => `server/${name}/`);
+const belowFrontEnds = ["shared/", "node:", ...["io", "checks", "repository", "unit", "commit"].map((group) => `server/${group}/`)];
 
 /**
  * The import rules as data (the table of ARCHITECTURE.md). A module may always import itself. An entry that ends in `/` is a
@@ -30,32 +25,13 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/messages.ts": [],
   "shared/protocol/": ["shared/messages.ts"],
   "shared/settings.ts": [],
-  "server/checks/rules/": ["shared/", "server/io/cluster/ports.ts"],
-  "server/checks/fixes/": ["shared/", "server/checks/rules/", "server/io/files/processDigest.ts", "server/io/cluster/ports.ts"],
-  "server/checks/printers/": ["shared/", "server/io/cluster/ports.ts"],
-  "server/common/": ["lru-cache"],
-  "server/io/files/": ["shared/manifest/", "shared/fieldpath/", "shared/schema/", "server/common/", "node:"],
-  "server/io/cluster/": [
-    "shared/fieldpath/",
-    "shared/schema/",
-    "shared/typed/",
-    "shared/manifest/",
-    "shared/ownership/snapshot.ts",
-    "server/common/",
-    "server/io/files/programs/findProgram.ts",
-    "server/io/files/regularFile.ts",
-    "server/io/files/cacheFolder.ts",
-    "server/io/files/releaseSecret.ts",
-    "server/io/files/programs/runProgram.ts",
-    "server/io/files/textEncoding.ts",
-    "node:",
-    "socks",
-  ],
-  ...Object.fromEntries(layers.map((layer, index) => [layer, [...foundation, ...layers.slice(0, index)]])),
-  "server/io/remoteSources/": [...foundation, "server/io/cluster/transport/anonymousGet.ts", "semver/functions/"],
-  "server/repository/deployers/": [...foundation, "server/io/remoteSources/", "server/repository/render/"],
-  "server/editor/lsp/": [...foundation, ...layers, "server/io/cluster/", "vscode-languageserver", "vscode-languageserver-textdocument"],
-  "server/cli/": [...foundation, ...layers, "server/io/cluster/", "commander", "diff"],
+  "server/io/": ["shared/", "node:", "lru-cache", "socks", "semver/functions/"],
+  "server/checks/": ["shared/", "server/io/cluster/ports.ts", "server/io/files/processDigest.ts"],
+  "server/repository/": [...foundation, "server/checks/"],
+  "server/unit/": [...foundation, "server/checks/", "server/repository/"],
+  "server/commit/": [...foundation, "server/checks/", "server/repository/", "server/unit/"],
+  "server/editor/": [...belowFrontEnds, "vscode-languageserver", "vscode-languageserver-textdocument"],
+  "server/cli/": [...belowFrontEnds, "commander", "diff"],
   "client/": [
     "shared/messages.ts",
     "shared/protocol/",
@@ -115,7 +91,7 @@ test("only server/repository/deployers imports from the folders of Flux, Argo CD
     .filter((file) => !file.startsWith("server/repository/deployers/"))
     .flatMap((file) =>
       importsOf(file)
-        .filter((imported) => /^server\/deployers\/(?:flux|argo|helmfile)\//.test(imported))
+        .filter((imported) => /^server\/repository\/deployers\/(?:flux|argo|helmfile)\//.test(imported))
         .map((imported) => `${file} imports ${imported}`),
     );
   // The flag --helmfile names its tool, so the command line asks that tool's discovery directly.

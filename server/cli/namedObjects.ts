@@ -3,10 +3,10 @@ import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
 import { readCrdKinds } from "../../shared/schema/fromCrd.ts";
 import { findBundledKindByName, isNameOfKind, type NamedKind } from "../../shared/schema/kindNames.ts";
-import { openSession } from "../commit/planner/factory.ts";
+import { openObjectSession } from "../commit/planner/factory.ts";
 import type { ApiVersionKind } from "../io/cluster/ports.ts";
 import { readObjectKey } from "../unit/liveState/liveStore.ts";
-import type { Session } from "../unit/types/session.ts";
+import type { UnitSession } from "../unit/session/session.ts";
 import { type ClusterOptions, defaultCheckOptions } from "./arguments.ts";
 import { readCrdFiles, readInputs } from "./inputs.ts";
 import type { CliEnvironment } from "./model.ts";
@@ -21,7 +21,7 @@ export async function openSessionForNamedObjects(
   referenceOrObjects: string | readonly Value[],
   options: ClusterOptions & { readonly isOffline?: boolean },
   environment: CliEnvironment,
-): Promise<Session | Problem> {
+): Promise<UnitSession | Problem> {
   const savedLiveFiles = await readInputs(options.live === undefined ? [] : [options.live], environment);
   const { definitions, problems } = await readCrdFiles(options.crds, environment);
   const [problem] = [...savedLiveFiles.problems, ...problems];
@@ -33,7 +33,7 @@ export async function openSessionForNamedObjects(
   const sessionFlags = { ...options, ...defaultCheckOptions };
   const filesOptions = { ...(await toSavedLiveFilesOptions(sessionFlags, environment.cwd)), definitions };
   const workspaceOptions = toWorkspaceOptions(sessionFlags, filesOptions, environment);
-  const session = openSession(
+  const session = openObjectSession(
     options.isOffline ? { ...workspaceOptions, settings: { ...workspaceOptions.settings, "cluster.connect": "off" } } : workspaceOptions,
   );
   const openStubDocument = (text: string): void => session.open({ uri: stubManifestUri, path: undefined, text, version: 1 });

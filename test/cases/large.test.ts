@@ -4,7 +4,7 @@
  */
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Session } from "../../server/unit/types/session.ts";
+import type { Session } from "../../server/editor/session/model.ts";
 import type { Value } from "../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { liveCluster } from "../support/cluster.ts";

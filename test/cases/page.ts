@@ -18,9 +18,10 @@
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
+import type { Session } from "../../server/editor/session/model.ts";
 import type { Cluster, ClusterKind, ObjectKey } from "../../server/io/cluster/ports.ts";
 import { findKindInCrds, parseCrds } from "../../server/io/files/index/customKinds.ts";
-import type { LocatedFix, Session, ShownFinding } from "../../server/unit/types/session.ts";
+import type { LocatedFix, ShownFinding } from "../../server/unit/types/session.ts";
 import type { ManagerIdentity, ObjectWithManagedFields } from "../../shared/apply/model.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { has as holds, iteratePaths } from "../../shared/fieldpath/set.ts";

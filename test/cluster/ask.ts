@@ -2,10 +2,11 @@
 
 import path from "node:path";
 import type { CodeAction, Diagnostic } from "vscode-languageserver/node";
-import { openSession } from "../../server/commit/planner/factory.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
+import type { Session } from "../../server/editor/session/model.ts";
+import { openSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
-import type { Session, ShownFinding } from "../../server/unit/types/session.ts";
+import type { ShownFinding } from "../../server/unit/types/session.ts";
 import { deserializePath } from "../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import type { StatusBarState } from "../../shared/messages.ts";

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { beforeAll, expect, inject, onTestFinished, test } from "vitest";
-import { openSession } from "../../server/commit/planner/factory.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
+import { openSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { folderWith } from "../support/folder.ts";

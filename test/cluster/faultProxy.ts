@@ -58,7 +58,7 @@ const certificates = {
   otherHost: { cert: "otherHost.crt.pem", key: "server.key.pem" },
   expired: { cert: "expired.crt.pem", key: "server.key.pem" },
 } as const;
-const data = join(import.meta.dirname, "..", "server", "cluster", "data");
+const data = join(import.meta.dirname, "..", "server", "io", "cluster", "data");
 const giantBytes = 80 * 1024 * 1024;
 
 export async function startFaultProxy(to: Pick<ClusterAddress, "url" | "authority">): Promise<FaultProxy> {

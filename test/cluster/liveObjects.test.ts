@@ -3,10 +3,10 @@
 import { dirname } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
+import type { Session } from "../../server/editor/session/model.ts";
+import { createSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
-import { createSession } from "../../server/unit/session/session.ts";
-import type { Session } from "../../server/unit/types/session.ts";
 import { listObjectReports } from "../support/objectReports.ts";
 import type { ClusterClient } from "./connect.ts";
 import { startServer } from "./server.ts";

@@ -1,5 +1,5 @@
+import type { Session } from "../../server/editor/session/model.ts";
 import { listSentObjects, type SentObject } from "../../server/unit/plan/summary.ts";
-import type { Session } from "../../server/unit/types/session.ts";
 import type { Snapshot } from "../../shared/ownership/snapshot.ts";
 
 type ObjectReport = Omit<SentObject, "snapshot" | "live"> & Pick<Snapshot, "live">;

@@ -1,11 +1,11 @@
 /** A session on a folder of its own, offline unless a cluster is given. */
 import path from "node:path";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
+import type { Session } from "../../server/editor/session/model.ts";
+import { createSession } from "../../server/editor/session/openSession.ts";
 import type { Cluster, Log } from "../../server/io/cluster/ports.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
 import { createCatalog } from "../../server/repository/catalog/catalog.ts";
-import { createSession } from "../../server/unit/session/session.ts";
-import type { Session } from "../../server/unit/types/session.ts";
 import { folderWith } from "./folder.ts";
 
 export interface SessionFixture {

@@ -10,7 +10,7 @@ import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { createChartTargets } from "../../unit/liveState/chartTargets.ts";
 import { createSessionEnvironment } from "../../unit/liveState/environment.ts";
 import { readObjectKey } from "../../unit/liveState/liveStore.ts";
-import { createSession } from "../../unit/session/session.ts";
+import { createUnitSession } from "../../unit/session/session.ts";
 import type { InputFileText } from "../../unit/types/plan.ts";
 import type { SessionOptions } from "../../unit/types/session.ts";
 import { createOtherClusterTest } from "../placement/environments.ts";
@@ -76,7 +76,7 @@ export function openUnitTree(
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
     openSession(rendered, { states, snapshots, detailsFor, commit, runsHere } = {}, wrapCluster) {
       const { cluster: loadCluster } = options;
-      return createSession({
+      return createUnitSession({
         ...options,
         commit,
         podPolicies: (rendered?.rendering.objects ?? []).flatMap(({ value }) => {

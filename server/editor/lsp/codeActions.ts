@@ -12,8 +12,8 @@ import {
 } from "../../../shared/protocol/fixes.ts";
 import { describeWhatNewClusterLacks } from "../../checks/fixes/unowned/unownedFields.ts";
 import { maxExportLength } from "../../unit/queries/exportFix.ts";
-import type { Session } from "../../unit/types/session.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/unowned.ts";
+import type { Session } from "../session/model.ts";
 import { handleRequest, type LspHandlerContext } from "./feature.ts";
 import {
   fromProtocolRange,

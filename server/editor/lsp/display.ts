@@ -16,7 +16,8 @@ import { composeMessageWithCommand } from "../../../shared/ownership/finding.ts"
 import { limitInformationFindings } from "../../checks/printers/foldFindings.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import { describeUnexpectedError } from "../../repository/render/refusals.ts";
-import type { Session, ShownFinding } from "../../unit/types/session.ts";
+import type { ShownFinding } from "../../unit/types/session.ts";
+import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { createConnectionLog } from "./log.ts";
 import { diagnosticSource, toCodeLens, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";

@@ -3,7 +3,7 @@ import { liveObjectsStaleNotification } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { explainErrorRequest, liveObjectByNameRequest } from "../../../shared/protocol/explain.ts";
 import { createErrorExplainer, noErrorRecognizedMessage } from "../../commit/explain/explainErrors.ts";
-import type { Session } from "../../unit/types/session.ts";
+import type { Session } from "../session/model.ts";
 import { toFilePaths } from "./editorSettings.ts";
 import { handleRequest, type LspHandlerContext, notifyClient, requestFailed, toAbortSignal } from "./feature.ts";
 import type { PlanStore } from "./planStore.ts";

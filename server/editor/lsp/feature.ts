@@ -2,7 +2,7 @@
 import type { CancellationToken, Connection } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import type { NotificationType, RequestType } from "../../../shared/messages.ts";
-import type { Session } from "../../unit/types/session.ts";
+import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
 
 export interface LspHandlerContext {

@@ -44,7 +44,7 @@ import {
 } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
-import type { Session } from "../../unit/types/session.ts";
+import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { handleCodeActions } from "./codeActions.ts";
 import { createEditorResultPublisher } from "./display.ts";

@@ -21,7 +21,7 @@ import { getErrorCode, readTextFile } from "../../io/files/regularFile.ts";
 import { listSentObjects } from "../../unit/plan/summary.ts";
 import { explainNoLiveObject } from "../../unit/queries/liveDocuments.ts";
 import type { InputFileText } from "../../unit/types/plan.ts";
-import type { Session } from "../../unit/types/session.ts";
+import type { Session } from "../session/model.ts";
 import { toFilePath, toFilePaths } from "./editorSettings.ts";
 
 type MigrationDiff = Extract<MigrateFilesResponse, { readonly states: unknown }>["states"][number];

@@ -5,7 +5,7 @@ import type { InlayHint } from "vscode-languageserver";
 import { endOfLine } from "../../../shared/manifest/lineIndex.ts";
 import { toSanitizedLine } from "../../../shared/ownership/words.ts";
 import { type LineOwners, type LineOwnersParams, lineOwnersRequest } from "../../../shared/protocol/owners.ts";
-import type { Session } from "../../unit/types/session.ts";
+import type { Session } from "../session/model.ts";
 import { handleRequest, type LspHandlerContext } from "./feature.ts";
 
 /** Limits the lines per request, because some editors request the hints of a whole file after each keystroke. */

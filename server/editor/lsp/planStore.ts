@@ -9,7 +9,7 @@ import { createFilesUnit } from "../../repository/deployers/applyUnit.ts";
 import { assemblePlan } from "../../unit/plan/fragment.ts";
 import { getViewObjectId } from "../../unit/plan/viewIds.ts";
 import type { InputFileText, OwnershipService, Plan, PlanOptions, PredictionCache } from "../../unit/types/plan.ts";
-import type { Session } from "../../unit/types/session.ts";
+import type { Session } from "../session/model.ts";
 import { agreeOnObjects, listChangePlans, selectFilePlans } from "../views/changes/filePlans.ts";
 import {
   mergeWorkspaceAndOpenFilePlans,

@@ -6,7 +6,7 @@ import { chooseResolutionRequest, type PreviewApplyParams, previewApplyRequest }
 import { joinCommandsToRunFirst } from "../../unit/analysis/commandFixes.ts";
 import { getViewFindingId, getViewObjectId, toUri } from "../../unit/plan/viewIds.ts";
 import type { Plan } from "../../unit/types/plan.ts";
-import type { Session } from "../../unit/types/session.ts";
+import type { Session } from "../session/model.ts";
 import { buildPreview, createDetailedPlanOptions, selectPreviewObjects } from "../views/preview.ts";
 import { handleRequest, type LspHandlerContext, requestFailed } from "./feature.ts";
 import type { PlanStore } from "./planStore.ts";

@@ -14,7 +14,8 @@ import {
 import { fetchHostNotAllowedNotification } from "../../../shared/messages.ts";
 import type { Cluster, Log } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
-import type { Session, SessionOptions } from "../../unit/types/session.ts";
+import type { SessionOptions } from "../../unit/types/session.ts";
+import type { Session } from "../session/model.ts";
 import { type ClientAbilities, readClientAbilities } from "./abilities.ts";
 import {
   listWorkspaceRoots,
@@ -79,7 +80,7 @@ async function startSession(
     client.supportsConfiguration ? requestInitialSettings(connection, workspaceFolders, log) : undefined,
   );
   await new Promise((resolve) => setImmediate(resolve));
-  const { openSession } = await import("../../commit/planner/factory.ts");
+  const { openSession } = await import("../session/openSession.ts");
   const { trusted = false, connected, contexts, settings: initialSettings } = client.options;
   // Load folder settings before any cluster request, since a folder may target a different cluster than the window.
   const roots = listWorkspaceRoots(workspaceFolders);

@@ -13,7 +13,7 @@ import { listBuilds } from "../../unit/builds/fileUnits.ts";
 import type { OpenFile, YamlDocument } from "../../unit/openFiles/openFile.ts";
 import { mapOffsetToLastParse } from "../../unit/openFiles/unfinished.ts";
 import type { QueryContext } from "../../unit/queries/context.ts";
-import type { LocatedFieldOwners } from "../../unit/types/session.ts";
+import type { LocatedFieldOwners } from "../session/model.ts";
 
 export function listLineOwners({ analysis, builds }: QueryContext, file: OpenFile, range: Range): readonly LocatedFieldOwners[] {
   const build = builds.getBuild(file);

@@ -1,17 +1,14 @@
-/** All queries about open files, with the work done in one module per feature. Each answer is about the newest text. */
+/** The editor's queries about open files, with the work done in one module per feature. Each answer is about the newest text. */
 
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
-import { findBundledKindByName } from "../../../shared/schema/kindNames.ts";
 import { findHelmReleaseOfObject } from "../../unit/liveState/releases.ts";
-import { createQueryContext, noObjectHereMessage, type QueriesOptions } from "../../unit/queries/context.ts";
+import { noObjectHereMessage, type QueryContext } from "../../unit/queries/context.ts";
 import { findFixAll, listQuickFixes } from "../../unit/queries/fixes.ts";
 import { buildLiveObjectDocument, previewMigration } from "../../unit/queries/liveDocuments.ts";
-import { planUnit, planWithDetails } from "../../unit/queries/plans.ts";
-import { createGeneratorDeletionQueries } from "../../unit/queries/ungenerated.ts";
 import { getUnownedFields } from "../../unit/queries/unowned.ts";
 import { createFailedDryRunReport } from "../../unit/queries/verifications.ts";
-import { explainUserWriteRequest } from "../../unit/queries/writes.ts";
-import type { EditorQueries, UnitPlanner } from "../../unit/types/session.ts";
+import type { ObjectQueries } from "../../unit/types/session.ts";
+import type { EditorQueries } from "../session/model.ts";
 import { listDiagnostics } from "./diagnostics.ts";
 import { findHover } from "./hover.ts";
 import { listLenses } from "./lenses.ts";
@@ -19,8 +16,7 @@ import { listLineOwners } from "./owners.ts";
 import { buildStatusMenu } from "./statusMenu.ts";
 import { describeFileStatus } from "./unitStatus.ts";
 
-export function createQueries(options: QueriesOptions): EditorQueries & Pick<UnitPlanner, "planUnit" | "planUngenerated" | "readRelease"> {
-  const context = createQueryContext(options);
+export function createEditorQueries(context: QueryContext): Omit<EditorQueries, keyof ObjectQueries> {
   const { withFile, withObjectAt, analysis, verifications } = context;
   const { openFiles, clusters, releases } = context.sources;
   const noObject = { problem: noObjectHereMessage };
@@ -39,33 +35,19 @@ export function createQueries(options: QueriesOptions): EditorQueries & Pick<Uni
       const file = openFiles.get(uri);
       return file?.role.kind === "rules" ? parsePathRules(file.text).problems : [];
     },
-    getPlans: (uri, planOptions = {}) => withFile(uri, [], (file) => planWithDetails(context, file, planOptions)),
     objectKeyAt: (uri, offset) => withObjectAt(uri, offset, undefined, ({ summary }) => summary.key),
-    planUnit: (unit, uris, planOptions) => planUnit(context, unit, uris, planOptions),
-    ...createGeneratorDeletionQueries(context),
     getLiveObject: (uri, offsetOrId, manager) =>
       withFile(uri, { problem: "Open a manifest first: its live object is the one to show" }, (file) =>
         buildLiveObjectDocument(context, file, offsetOrId, manager),
       ),
-    findKind: (uri, type) =>
-      withFile(
-        uri,
-        undefined,
-        async ({ target }) =>
-          findBundledKindByName(type) ?? (await clusters.loadAllowed())?.findKindByName(target, type, new AbortController().signal),
-      ),
     migrationAt: (uri, offset) => withObjectAt(uri, offset, noObject, (object) => previewMigration(context, object)),
     listHelmReleases: (uri) => withFile(uri, [], (file) => releases.listClusterReleases(file.target)),
-    readRelease: (uri, release, knownAnswer) =>
-      withFile<string | undefined>(uri, noObjectHereMessage, (file) => releases.readReleaseSecret(file.target, release, knownAnswer)),
     readReleaseAt: (uri, offset) =>
       withObjectAt<string | undefined>(uri, offset, noObjectHereMessage, (object) => {
         const snapshot = analysis.getSnapshot(object);
         const release = snapshot && findHelmReleaseOfObject(snapshot);
         return release === undefined ? "Helm doesn't apply this object" : releases.readReleaseSecret(object.file.target, release);
       }),
-    explainWriteAt: (uri, offset, write) =>
-      withObjectAt(uri, offset, noObject, (object) => explainUserWriteRequest(context, object, write)),
     verifyPlanAt: (uri, offset) => withObjectAt(uri, offset, noObject, verifications.propose),
     verifyAt: (uri, offset, confirmedDryRun) =>
       withObjectAt(uri, offset, createFailedDryRunReport(noObjectHereMessage), (object) => verifications.run(object, confirmedDryRun)),

@@ -4,7 +4,7 @@ import type { Settings } from "../../../shared/settings.ts";
 import { toolPathEnvVariables } from "../../io/files/programs/findTool.ts";
 import type { RemoteSourceResolver, SourceLookupResult } from "../../io/remoteSources/model.ts";
 import { createSourceResolver, type FetchingSourceResolver } from "../../io/remoteSources/resolver.ts";
-import type { Session } from "../../unit/types/session.ts";
+import type { Session } from "./model.ts";
 
 export interface EditorRemoteSourcesOptions {
   readonly env: NodeJS.ProcessEnv;

@@ -4,7 +4,6 @@
  * state is dropped.
  */
 
-import { createQueries } from "../../editor/queries/queries.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
 import { createFileAnalyzer } from "../analysis/analysis.ts";
 import { type ChangeEvents, createChangeEvents } from "../analysis/changeEvents.ts";
@@ -16,21 +15,28 @@ import type { SessionEnvironment } from "../liveState/environment.ts";
 import { createSessionSources } from "../liveState/sources.ts";
 import type { SessionConfig } from "../openFiles/targets.ts";
 import { fetchOnce } from "../plan/unitLinks.ts";
+import { createQueryContext, type QueryContext } from "../queries/context.ts";
+import { createUnitQueries } from "../queries/unitQueries.ts";
 import { createDryRuns, type DryRuns } from "../queries/verifications.ts";
 import type { OwnershipService } from "../types/plan.ts";
-import type { Session, SessionOptions, UnitPlanner } from "../types/session.ts";
+import type { ObjectQueries, SessionHost, SessionOptions, UnitPlanner } from "../types/session.ts";
 import { createOpenUnitPlacer } from "./placeOpenUnits.ts";
 import { createPollScheduler, maxLiveAgeMs, type PollScheduler } from "./pollScheduler.ts";
 import { createRefresher, evictUnusedObjects, type Refresher } from "./refresher.ts";
 
-interface SessionParts extends AnalyzedFiles, Pick<Session, "filesChanged"> {
+interface SessionParts extends AnalyzedFiles, Pick<SessionHost, "filesChanged"> {
   readonly refresher: Refresher;
   readonly scheduler: PollScheduler;
   readonly changeEvents: ChangeEvents;
   readonly verifications: DryRuns;
 }
 
-export function createSession(options: SessionOptions): Session & UnitPlanner {
+export interface UnitSession extends SessionHost, UnitPlanner, ObjectQueries {
+  /** What the editor builds its own queries on. A batch run has no use for them. */
+  readonly queryContext: QueryContext;
+}
+
+export function createUnitSession(options: SessionOptions): UnitSession {
   const sessionSources = createSessionSources(options, {
     onGitOpsChange: () => refresher.scan([]),
     // A kind that was missing may have been installed.
@@ -68,13 +74,16 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
   disk.configure({ liveGlobs: options.settings["live.files"], trusted: options.trusted });
   refresher.scan();
 
+  const queryContext = createQueryContext({
+    ...parts,
+    waitUntilReady: waitForDiskScan,
+    waitUntilReadyWhileTyping: async () => (refresher.isInBackground() ? undefined : waitForDiskScan()),
+    isVisible: scheduler.isVisible,
+  });
+
   return {
-    ...createQueries({
-      ...parts,
-      waitUntilReady: waitForDiskScan,
-      waitUntilReadyWhileTyping: async () => (refresher.isInBackground() ? undefined : waitForDiskScan()),
-      isVisible: scheduler.isVisible,
-    }),
+    queryContext,
+    ...createUnitQueries(queryContext),
     ...createFileHandlers(parts),
     ...createSettingHandlers(parts),
     ...createWaits(parts),
@@ -108,7 +117,7 @@ export function createSession(options: SessionOptions): Session & UnitPlanner {
   };
 }
 
-function createFileHandlers(parts: SessionParts): Pick<Session, "open" | "change" | "save" | "close"> {
+function createFileHandlers(parts: SessionParts): Pick<SessionHost, "open" | "change" | "save" | "close"> {
   const { sources, analysis, builds, refresher, scheduler, changeEvents, verifications, filesChanged } = parts;
   const { config, openFiles, documentCache, appliers, pruning } = sources;
   return {
@@ -157,7 +166,7 @@ function createFileHandlers(parts: SessionParts): Pick<Session, "open" | "change
   };
 }
 
-type SettingHandlers = Pick<Session, "configure" | "setRoots" | "connect" | "setContextOverrides" | "markWorkspaceTrusted" | "refresh">;
+type SettingHandlers = Pick<SessionHost, "configure" | "setRoots" | "connect" | "setContextOverrides" | "markWorkspaceTrusted" | "refresh">;
 
 function createSettingHandlers({ sources, refresher, scheduler, filesChanged }: SessionParts): SettingHandlers {
   const { files: disk, config, clusters, inventories } = sources;
@@ -210,7 +219,7 @@ function createSettingHandlers({ sources, refresher, scheduler, filesChanged }: 
   };
 }
 
-function createWaits(parts: SessionParts): Pick<Session, "hasLiveObjects" | "whenFilesAreRead" | "waitForLiveReads"> {
+function createWaits(parts: SessionParts): Pick<SessionHost, "hasLiveObjects" | "whenFilesAreRead" | "waitForLiveReads"> {
   const { sources, analysis, builds, refresher, scheduler } = parts;
   const { files: disk, targets, openFiles, clusters, kinds, crds } = sources;
   return {

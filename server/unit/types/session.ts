@@ -3,27 +3,16 @@
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { ProjectConfigProblem } from "../../../shared/manifest/pathRules.ts";
-import type {
-  BeforeAfterPreview,
-  LiveObjectResponse,
-  LiveObjectUnavailable,
-  PlannedDryRun,
-  StatusBarState,
-  StatusMenu,
-  TargetClusterResponse,
-} from "../../../shared/messages.ts";
+import type { LiveObjectUnavailable, PlannedDryRun } from "../../../shared/messages.ts";
 import type { PodPolicyChange } from "../../../shared/ownership/admission/model.ts";
 import type { Finding } from "../../../shared/ownership/finding.ts";
 import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { WriteRequest } from "../../../shared/ownership/writes/predictWrite.ts";
-import type { FieldOwners } from "../../../shared/protocol/owners.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import type { FixWording } from "../../checks/fixes/fix.ts";
 import type { HoverAction } from "../../checks/hovers/hover.ts";
 import type { WriteExplanation } from "../../checks/printers/explainWrite.ts";
-import type { ChangesQueries } from "../../editor/background/model.ts";
-import type { Cluster, DiscoveredRelease, HelmCapabilities, Log, ObjectKey, StoredReleaseResult } from "../../io/cluster/ports.ts";
+import type { Cluster, HelmCapabilities, Log, ObjectKey, StoredReleaseResult } from "../../io/cluster/ports.ts";
 import type { WorkspaceFiles } from "../../io/files/files.ts";
 import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
 import type { DeployerObjectInFile } from "../../repository/catalog/builtObjects.ts";
@@ -32,17 +21,8 @@ import type { OpenFileUnitQueries, RenderedUnit } from "../../repository/catalog
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import type { UpgradeFlags } from "../../repository/render/helm/release.ts";
 import type { RenderedObject } from "../../repository/render/model.ts";
-import type {
-  DryRunReport,
-  OwnershipService,
-  Plan,
-  PlannedFix,
-  PlannedObject,
-  PlanOptions,
-  PredictedUnit,
-  ReadableHelmRelease,
-} from "./plan.ts";
-import type { FileEdits, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "./unowned.ts";
+import type { OwnershipService, Plan, PlannedFix, PlannedObject, PlanOptions, PredictedUnit, ReadableHelmRelease } from "./plan.ts";
+import type { FileEdits } from "./unowned.ts";
 
 /** A file to open. Its initial text counts as saved. */
 export interface SourceFile {
@@ -154,10 +134,6 @@ export interface SkippedDocument {
 /** The Helm release that a chart is rendered as. */
 export type RenderedHelmRelease = NonNullable<RenderedUnit["release"]>;
 
-export interface LocatedFieldOwners extends FieldOwners {
-  readonly offset: number;
-}
-
 export interface LocatedHover {
   readonly markdown: string;
   readonly range: Range | undefined;
@@ -175,12 +151,6 @@ export interface LocatedFix extends Omit<PlannedFix, "file" | "text" | "drawback
   /** The file that `edits` change, if it is not the file for which fixes were requested. */
   readonly otherFile?: Omit<FileEdits, "edits">;
   readonly version: number;
-}
-
-/** The analysis pipeline of the editor and of the commands that look at single objects. */
-export interface Session extends SessionHost, EditorQueries {
-  /** The plan of the user's Git changes. Only the editor's session has one. */
-  readonly changes?: ChangesQueries;
 }
 
 /** The short-lived session in which a service plans a unit. */
@@ -256,51 +226,14 @@ export interface UnitPlanner {
   readRelease(uri: string, release: ReadableHelmRelease, knownAnswer?: StoredReleaseResult): Promise<string | undefined>;
 }
 
-/** Answers questions about open files, always for the latest text. */
-export interface EditorQueries {
-  getDiagnostics(uri: string): Promise<readonly ShownFinding[]>;
+/** The questions about open files that the command line asks too. */
+export interface ObjectQueries {
   /** Returns the plans of the units that a file belongs to or declares. A shared kustomize base gets one plan per candidate overlay. */
   getPlans(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
-  /** Returns the hover at an offset. Waits at most 250 ms for a live object that has not been read yet. */
-  hoverAt(uri: string, offset: number): Promise<LocatedHover | undefined>;
-  /** The field managers of the lines in a range, at most one entry per line. */
-  ownersIn(uri: string, range: Range): Promise<readonly LocatedFieldOwners[]>;
-  /** The object that the text at an offset contributes to. */
-  objectKeyAt(uri: string, offset: number): Promise<ObjectKey | undefined>;
-  fixesAt(uri: string, range: Range): Promise<readonly LocatedFix[]>;
-  /**
-   * Combines a file's safe fixes; undefined if there are none. `isExplicit`: invoked by the user rather than on
-   * save.
-   */
-  getFixAll(uri: string, isExplicit: boolean): Promise<LocatedFix | undefined>;
-  /** Computes what the command "Remove Fields I Don't Own" would remove; undefined if the file is not open. */
-  getUnownedFields(uri: string, options: RemoveUnownedFieldsOptions): Promise<UnownedFieldRemoval | undefined>;
-  /** Validates the current text of a `.field-ownership.yaml`. Empty for other files. */
-  getRulesProblems(uri: string): Promise<readonly ProjectConfigProblem[]>;
-  /** Returns the code lenses of each object that is compared with a live object. */
-  getLenses(uri: string): Promise<readonly LocatedLens[]>;
-  /** Describes the dry run for the object at an offset, so that the user can confirm it before it is sent. */
-  verifyPlanAt(uri: string, offset: number): Promise<DryRunProposal>;
-  /** Sends the dry run, which changes nothing on the server, and compares its answer with the prediction. */
-  verifyAt(uri: string, offset: number, confirmedDryRun: PlannedDryRun): Promise<DryRunReport>;
-  /** Returns a live object for display. `offsetOrId` is an offset in the file, or an object ID from an earlier response. */
-  getLiveObject(uri: string, offsetOrId: number | string, extractForManager?: string): Promise<LiveObjectResponse>;
   /** Resolves a resource name such as "deploy" to a kind, as kubectl would in the file's target cluster. */
   findKind(uri: string, resourceName: string): Promise<Pick<ObjectKey, "apiVersion" | "kind"> | undefined>;
-  /** Previews the migration to server-side apply for the object at an offset. */
-  migrationAt(uri: string, offset: number): Promise<BeforeAfterPreview>;
-  /** Lists the Helm releases in the file's target cluster. */
-  listHelmReleases(uri: string): Promise<readonly DiscoveredRelease[]>;
-  /** Reads the Helm release Secret for the object at an offset. Returns an error message on failure. */
-  readReleaseAt(uri: string, offset: number): Promise<string | undefined>;
   /** Predicts how a write request would change the live state of the object at an offset. Sends nothing to the cluster. */
   explainWriteAt(uri: string, offset: number, write: UserWriteRequest): Promise<ExplainedWrite>;
-  /** Returns the status item's content; undefined if the file has no Kubernetes objects. */
-  getStatus(uri: string): Promise<StatusBarState | undefined>;
-  /** Returns the status bar item's menu for a cursor at `offset`; undefined if the file is not open. */
-  menuAt(uri: string, offset: number): Promise<StatusMenu | undefined>;
-  /** The cluster that a file is compared with, as its kubeconfig describes it. */
-  getTarget(uri: string): Promise<TargetClusterResponse>;
 }
 
 /** A code lens above an object: the apply summary or the dry-run check. */

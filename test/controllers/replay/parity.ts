@@ -1,14 +1,14 @@
 /** Plans a recorded commit in each way that the product offers, since all of them must give the answer of the whole run. */
 import { deepStrictEqual, doesNotMatch, match, strictEqual } from "node:assert";
 import { join, relative } from "node:path";
-import { openSession } from "../../../server/commit/planner/factory.ts";
 import type { LspHandlerContext } from "../../../server/editor/lsp/feature.ts";
 import { createPlanStore } from "../../../server/editor/lsp/planStore.ts";
+import type { Session } from "../../../server/editor/session/model.ts";
+import { openSession } from "../../../server/editor/session/openSession.ts";
 import { manifestExtensions } from "../../../server/io/files/inputNames.ts";
 import { losesData } from "../../../server/unit/plan/dataLoss.ts";
 import { listFindings } from "../../../server/unit/plan/summary.ts";
 import type { Plan, PlanFinding } from "../../../server/unit/types/plan.ts";
-import type { Session } from "../../../server/unit/types/session.ts";
 import { defaultSettings } from "../../../shared/settings.ts";
 import { buildScenario } from "../generate/scenario.ts";
 import type { Commit, Outcome } from "../model.ts";

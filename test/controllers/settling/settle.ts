@@ -4,8 +4,8 @@
  */
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { openSession } from "../../../server/commit/planner/factory.ts";
 import { readSettings } from "../../../server/editor/lsp/editorSettings.ts";
+import { openSession } from "../../../server/editor/session/openSession.ts";
 import { createCluster } from "../../../server/io/cluster/cluster.ts";
 import { toolPathEnvVariables } from "../../../server/io/files/programs/findTool.ts";
 import type { LocatedFix } from "../../../server/unit/types/session.ts";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { openSession } from "../../../../server/commit/planner/factory.ts";
 import { readSettings } from "../../../../server/editor/lsp/editorSettings.ts";
+import { openSession } from "../../../../server/editor/session/openSession.ts";
 import {
   application,
   applied,

@@ -6,8 +6,8 @@ import type { Planner } from "../../../../server/commit/planner/planSelection.ts
 import { confirmInnerOverlays } from "../../../../server/commit/selection/confirmInnerOverlays.ts";
 import type { ClientAbilities } from "../../../../server/editor/lsp/abilities.ts";
 import { createEditorResultPublisher } from "../../../../server/editor/lsp/display.ts";
+import type { Session } from "../../../../server/editor/session/model.ts";
 import { createKustomizationUnit } from "../../../../server/repository/catalog/units.ts";
-import type { Session } from "../../../../server/unit/types/session.ts";
 
 const crash = (): Promise<never> => Promise.reject(new RangeError("planted-secret"));
 

@@ -6,7 +6,7 @@ import { withChanges } from "../../../../server/editor/background/changeSession.
 import { createComparisonPlanner } from "../../../../server/editor/background/comparison.ts";
 import { createLiveReads } from "../../../../server/editor/background/liveReads.ts";
 import { readSettings } from "../../../../server/editor/lsp/editorSettings.ts";
-import { createSession } from "../../../../server/unit/session/session.ts";
+import { createSession } from "../../../../server/editor/session/openSession.ts";
 import { configMap, deployerObject } from "../../../support/catalog.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 

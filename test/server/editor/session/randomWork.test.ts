@@ -5,8 +5,8 @@
 import fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
 import { readSettings } from "../../../../server/editor/lsp/editorSettings.ts";
+import type { Session } from "../../../../server/editor/session/model.ts";
 import type { Cluster, ObjectReadResult, WatchListener } from "../../../../server/io/cluster/ports.ts";
-import type { Session } from "../../../../server/unit/types/session.ts";
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
 import { startSession } from "../../../support/session.ts";

@@ -1,6 +1,6 @@
 /** A field that the manager owns and the file lacks is reported, conditionally where the manager may send more than the file. */
 import { expect, test } from "vitest";
-import type { Session } from "../../../../server/unit/types/session.ts";
+import type { Session } from "../../../../server/editor/session/model.ts";
 import { startSession } from "../../../support/session.ts";
 
 const keys = ["a", "b", "c", "d", "e"];

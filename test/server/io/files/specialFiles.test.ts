@@ -5,7 +5,7 @@ import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { readSettings } from "../../../../server/editor/lsp/editorSettings.ts";
-import { createSession } from "../../../../server/unit/session/session.ts";
+import { createSession } from "../../../../server/editor/session/openSession.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { listSkipped } from "../../../support/plans.ts";
 import { startSession } from "../../../support/session.ts";

@@ -3,7 +3,7 @@ import path from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { buildJsonReport, type JsonReport } from "../../../../server/cli/jsonReport.ts";
 import { createProgressLine } from "../../../../server/cli/progress.ts";
-import { openSession } from "../../../../server/commit/planner/factory.ts";
+import { openSession } from "../../../../server/editor/session/openSession.ts";
 import { migrateFilesRequest } from "../../../../shared/messages.ts";
 import { type Settings, settings } from "../../../../shared/settings.ts";
 import { cli } from "../../../support/cli.ts";

@@ -1,6 +1,6 @@
 /** Fix all for whole files, through the session. */
 import { afterEach, expect, test } from "vitest";
-import type { Session } from "../../../../server/unit/types/session.ts";
+import type { Session } from "../../../../server/editor/session/model.ts";
 import { applied } from "../../../support/check.ts";
 import { startSession } from "../../../support/session.ts";
 

@@ -1,0 +1,75 @@
+import type { Range } from "../../../shared/manifest/model.ts";
+import type { ProjectConfigProblem } from "../../../shared/manifest/pathRules.ts";
+import type {
+  BeforeAfterPreview,
+  LiveObjectResponse,
+  PlannedDryRun,
+  StatusBarState,
+  StatusMenu,
+  TargetClusterResponse,
+} from "../../../shared/messages.ts";
+import type { FieldOwners } from "../../../shared/protocol/owners.ts";
+import type { DiscoveredRelease, ObjectKey } from "../../io/cluster/ports.ts";
+import type { DryRunReport } from "../../unit/types/plan.ts";
+import type {
+  DryRunProposal,
+  LocatedFix,
+  LocatedHover,
+  LocatedLens,
+  ObjectQueries,
+  SessionHost,
+  ShownFinding,
+} from "../../unit/types/session.ts";
+import type { RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../../unit/types/unowned.ts";
+import type { ChangesQueries } from "../background/model.ts";
+
+/** The editor's session: it takes changes, and answers questions about open files. */
+export interface Session extends SessionHost, EditorQueries {
+  /** The plan of the user's Git changes. Only the editor's session has one. */
+  readonly changes?: ChangesQueries;
+}
+
+/** Answers questions about open files, always for the latest text. */
+export interface EditorQueries extends ObjectQueries {
+  getDiagnostics(uri: string): Promise<readonly ShownFinding[]>;
+  /** Returns the hover at an offset. Waits at most 250 ms for a live object that has not been read yet. */
+  hoverAt(uri: string, offset: number): Promise<LocatedHover | undefined>;
+  /** The field managers of the lines in a range, at most one entry per line. */
+  ownersIn(uri: string, range: Range): Promise<readonly LocatedFieldOwners[]>;
+  /** The object that the text at an offset contributes to. */
+  objectKeyAt(uri: string, offset: number): Promise<ObjectKey | undefined>;
+  fixesAt(uri: string, range: Range): Promise<readonly LocatedFix[]>;
+  /**
+   * Combines a file's safe fixes; undefined if there are none. `isExplicit`: invoked by the user rather than on
+   * save.
+   */
+  getFixAll(uri: string, isExplicit: boolean): Promise<LocatedFix | undefined>;
+  /** Computes what the command "Remove Fields I Don't Own" would remove; undefined if the file is not open. */
+  getUnownedFields(uri: string, options: RemoveUnownedFieldsOptions): Promise<UnownedFieldRemoval | undefined>;
+  /** Validates the current text of a `.field-ownership.yaml`. Empty for other files. */
+  getRulesProblems(uri: string): Promise<readonly ProjectConfigProblem[]>;
+  /** Returns the code lenses of each object that is compared with a live object. */
+  getLenses(uri: string): Promise<readonly LocatedLens[]>;
+  /** Describes the dry run for the object at an offset, so that the user can confirm it before it is sent. */
+  verifyPlanAt(uri: string, offset: number): Promise<DryRunProposal>;
+  /** Sends the dry run, which changes nothing on the server, and compares its answer with the prediction. */
+  verifyAt(uri: string, offset: number, confirmedDryRun: PlannedDryRun): Promise<DryRunReport>;
+  /** Returns a live object for display. `offsetOrId` is an offset in the file, or an object ID from an earlier response. */
+  getLiveObject(uri: string, offsetOrId: number | string, extractForManager?: string): Promise<LiveObjectResponse>;
+  /** Previews the migration to server-side apply for the object at an offset. */
+  migrationAt(uri: string, offset: number): Promise<BeforeAfterPreview>;
+  /** Lists the Helm releases in the file's target cluster. */
+  listHelmReleases(uri: string): Promise<readonly DiscoveredRelease[]>;
+  /** Reads the Helm release Secret for the object at an offset. Returns an error message on failure. */
+  readReleaseAt(uri: string, offset: number): Promise<string | undefined>;
+  /** Returns the status item's content; undefined if the file has no Kubernetes objects. */
+  getStatus(uri: string): Promise<StatusBarState | undefined>;
+  /** Returns the status bar item's menu for a cursor at `offset`; undefined if the file is not open. */
+  menuAt(uri: string, offset: number): Promise<StatusMenu | undefined>;
+  /** The cluster that a file is compared with, as its kubeconfig describes it. */
+  getTarget(uri: string): Promise<TargetClusterResponse>;
+}
+
+export interface LocatedFieldOwners extends FieldOwners {
+  readonly offset: number;
+}

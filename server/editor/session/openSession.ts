@@ -1,0 +1,60 @@
+/** Wires the disk, the catalog, the analysis and the editor's queries together. */
+
+import { openOwnershipService } from "../../commit/planner/factory.ts";
+import { openWorkspace, type WorkspaceOptions } from "../../commit/planner/workspaces.ts";
+import type { RemoteSourceResolver } from "../../io/remoteSources/model.ts";
+import { createSharedKustomizeOutputs } from "../../repository/render/kustomize/sharedOutputs.ts";
+import { createUnitSession } from "../../unit/session/session.ts";
+import type { SessionOptions } from "../../unit/types/session.ts";
+import { withChanges } from "../background/changeSession.ts";
+import { createLiveReads } from "../background/liveReads.ts";
+import { createEditorQueries } from "../queries/queries.ts";
+import { createEditorRemoteSources, type EditorRemoteSources } from "./editorSources.ts";
+import type { Session } from "./model.ts";
+
+interface EditorOptions extends WorkspaceOptions {
+  /** Called with each host that the session needs but may not download from. */
+  readonly onHostNeeded?: (host: string) => void;
+  /** Plans the user's Git changes in the background, and gives open files their verdicts from that plan. */
+  readonly followsChanges?: boolean;
+}
+
+/** Creates a session, which analyzes open files incrementally as they are edited. */
+export function openSession(options: EditorOptions): Session {
+  const sources: EditorRemoteSources = createEditorRemoteSources({
+    env: options.catalog?.env ?? process.env,
+    getWorkspaceState: () => ({
+      settings: fileSession.settings(),
+      trusted: files.getWorkspaceScope().trusted,
+      roots: files.getWorkspaceScope().repositoryRoots,
+    }),
+    onChange: () => session.filesChanged(),
+    onConsentNeeded: (host) => options.onHostNeeded?.(host),
+  });
+  const { env, backgroundResolver, blockingResolver } = sources;
+  const catalogOptions = { ...options.catalog, env, sharedOutputs: createSharedKustomizeOutputs() };
+  const { files, catalog } = openWorkspace({ ...options, catalog: { sources: backgroundResolver, ...catalogOptions } });
+  const toWorkspaceOptions = (serviceOptions: SessionOptions, resolver: RemoteSourceResolver): WorkspaceOptions => ({
+    ...serviceOptions,
+    catalog: { sources: resolver, ...catalogOptions },
+    disk: { ...options.disk, roots: files.getWorkspaceScope().repositoryRoots },
+  });
+  const liveReads = options.followsChanges ? createLiveReads(options.now) : undefined;
+  const { cluster: loadCluster } = options;
+  const fileSession = createSession({
+    ...options,
+    ...(liveReads && loadCluster && { cluster: () => loadCluster().then(liveReads.observe) }),
+    files,
+    renderings: catalog,
+    openService: (serviceOptions) => openOwnershipService(toWorkspaceOptions(serviceOptions, blockingResolver)),
+  });
+  const getOptions = (): WorkspaceOptions => toWorkspaceOptions(fileSession.getServiceOptions(), backgroundResolver);
+  const session: Session = liveReads === undefined ? fileSession : withChanges(fileSession, getOptions, liveReads);
+  return sources.wrapSession(session);
+}
+
+/** Puts the editor's queries on top of a session for units. */
+export function createSession(options: SessionOptions): Session {
+  const unitSession = createUnitSession(options);
+  return { ...unitSession, ...createEditorQueries(unitSession.queryContext) };
+}

@@ -1,0 +1,32 @@
+/** The queries that both front ends need: plans, and questions about single objects. */
+
+import { findBundledKindByName } from "../../../shared/schema/kindNames.ts";
+import type { ObjectQueries, UnitPlanner } from "../types/session.ts";
+import { noObjectHereMessage, type QueryContext } from "./context.ts";
+import { planUnit, planWithDetails } from "./plans.ts";
+import { createGeneratorDeletionQueries } from "./ungenerated.ts";
+import { explainUserWriteRequest } from "./writes.ts";
+
+export function createUnitQueries(
+  context: QueryContext,
+): ObjectQueries & Pick<UnitPlanner, "planUnit" | "planUngenerated" | "readRelease"> {
+  const { withFile, withObjectAt } = context;
+  const { clusters, releases } = context.sources;
+  const noObject = { problem: noObjectHereMessage };
+  return {
+    getPlans: (uri, planOptions = {}) => withFile(uri, [], (file) => planWithDetails(context, file, planOptions)),
+    planUnit: (unit, uris, planOptions) => planUnit(context, unit, uris, planOptions),
+    ...createGeneratorDeletionQueries(context),
+    findKind: (uri, type) =>
+      withFile(
+        uri,
+        undefined,
+        async ({ target }) =>
+          findBundledKindByName(type) ?? (await clusters.loadAllowed())?.findKindByName(target, type, new AbortController().signal),
+      ),
+    readRelease: (uri, release, knownAnswer) =>
+      withFile<string | undefined>(uri, noObjectHereMessage, (file) => releases.readReleaseSecret(file.target, release, knownAnswer)),
+    explainWriteAt: (uri, offset, write) =>
+      withObjectAt(uri, offset, noObject, (object) => explainUserWriteRequest(context, object, write)),
+  };
+}
