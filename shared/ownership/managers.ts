@@ -289,10 +289,22 @@ const wildcardManagerProfiles = knownManagerProfiles
 function findManagerProfile({ manager, operation, subresource }: Omit<ManagerIdentity, "apiVersion">): ManagerProfile | undefined {
   const isApplicable = (row: ManagerProfile): boolean =>
     (row.subresource === undefined || row.subresource === subresource) && (row.operation === undefined || row.operation === operation);
-  return (
-    profilesByExactManagerName.get(manager)?.find(isApplicable) ??
-    wildcardManagerProfiles.find(({ row, fits: matches }) => matches(manager) && isApplicable(row))?.row
-  );
+  return profilesByExactManagerName.get(manager)?.find(isApplicable) ?? listWildcardProfiles(manager).find(isApplicable);
+}
+
+/** Cached, because every finding, fix and hover asks about each of an object's managers several times. */
+const wildcardProfilesByManager = new Map<string, readonly ManagerProfile[]>();
+const maxCachedManagers = 2_000;
+/** The API server allows no longer name. */
+const maxManagerNameLength = 128;
+
+function listWildcardProfiles(manager: string): readonly ManagerProfile[] {
+  const cachedRows = wildcardProfilesByManager.get(manager);
+  if (cachedRows !== undefined) return cachedRows;
+  const rows = wildcardManagerProfiles.filter(({ fits }) => fits(manager)).map(({ row }) => row);
+  if (wildcardProfilesByManager.size >= maxCachedManagers) wildcardProfilesByManager.clear();
+  if (manager.length <= maxManagerNameLength) wildcardProfilesByManager.set(manager, rows);
+  return rows;
 }
 
 /** The row for a manager's Apply operations. */
