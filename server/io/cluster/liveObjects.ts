@@ -34,14 +34,15 @@ interface GetRequestBatch {
   hasResponse: boolean;
   /** The failure to return for the remaining objects once the batch gives up. */
   finalFailure: ApiAnswer | undefined;
-  /** For a collection that the user may well not read: the responses to the first GETs, which the others wait for. */
-  readonly probes: Promise<ApiAnswer>[] | undefined;
+  /** How many GETs the others wait for, where the collection may well be forbidden or failing. Otherwise 0. */
+  readonly probeCount: number;
+  readonly probes: Promise<ApiAnswer>[];
 }
 
 /** Give up on a batch after this many failures without a success, to spare a struggling server. */
 const maxBatchFailures = 3;
 /** Give up on a batch if this many of its first GETs are refused, since each refusal is an entry in the audit log. */
-const probeCount = 2;
+const maxBatchRefusals = 2;
 /** The minimum number of objects for which LIST replaces individual GETs. */
 export const minObjectsForList = 8;
 /** The same within a namespace, which seldom holds many other objects of the kind. */
@@ -81,26 +82,27 @@ export function createLiveObjectReader(connection: ApiServerConnection): LiveObj
       if (pendingRead.isDone || pendingRead.isStarted) return;
       pendingRead.isStarted = true;
       if (pendingRead.signal.aborted) return finishRead(pendingRead, abortedAnswer);
-      const { probes } = batch;
-      if (probes?.length === probeCount && (await Promise.all(probes)).every(({ state }) => state === "denied"))
+      const { probes, probeCount } = batch;
+      if (probeCount > 0 && probes.length === probeCount && (await Promise.all(probes)).every(({ state }) => state === "denied"))
         return finishRead(pendingRead, toUnrequestedAnswer(pendingRead.location));
       const request = batch.finalFailure
         ? Promise.resolve(batch.finalFailure)
         : connection.get(getObjectPath(pendingRead.location), pendingRead.signal, "object");
-      if (probes !== undefined && probes.length < probeCount) probes.push(request);
+      if (probes.length < probeCount) probes.push(request);
       const response = await request;
       if (!pendingRead.signal.aborted) recordResponse(batch, response);
       finishRead(pendingRead, toClusterAnswer(response, pendingRead.location));
     };
   }
 
-  function createGetJobs(reads: readonly PendingRead[]): readonly RequestJob[] {
+  function createGetJobs(reads: readonly PendingRead[], hasListFailed = false): readonly RequestJob[] {
     const mayBeForbidden = reads[0] !== undefined && !mayUseListRequest(reads[0].location);
     const batch: GetRequestBatch = {
       failureCount: 0,
       hasResponse: false,
       finalFailure: undefined,
-      probes: mayBeForbidden ? [] : undefined,
+      probeCount: mayBeForbidden ? maxBatchRefusals : hasListFailed ? maxBatchFailures : 0,
+      probes: [],
     };
     return reads.map((read) => createGetJob(read, batch));
   }
@@ -110,13 +112,18 @@ export function createLiveObjectReader(connection: ApiServerConnection): LiveObj
       const readsByName = new Map(
         reads.filter(({ isDone, signal }) => !isDone && !signal.aborted).map((read) => [read.location.key.name, read]),
       );
-      if (readsByName.size > 0) await resolveReadsByListing(collection, readsByName);
+      const listResult = readsByName.size > 0 ? await resolveReadsByListing(collection, readsByName) : undefined;
       // Fall back to GET for the remaining objects: RBAC may allow get but not list.
-      enqueueJobs(createGetJobs(reads.filter(({ isDone }) => !isDone)));
+      enqueueJobs(
+        createGetJobs(
+          reads.filter(({ isDone }) => !isDone),
+          listResult?.failure === "unreachable",
+        ),
+      );
     };
   }
 
-  async function resolveReadsByListing(collection: string, readsByName: ReadonlyMap<string, PendingRead>): Promise<void> {
+  async function resolveReadsByListing(collection: string, readsByName: ReadonlyMap<string, PendingRead>): Promise<ListResult> {
     const onFound = (name: string, item: Value): void => {
       const pendingRead = readsByName.get(name);
       if (pendingRead === undefined) return;
@@ -126,8 +133,9 @@ export function createLiveObjectReader(connection: ApiServerConnection): LiveObj
     const signal = abortWhenAllAbort([...readsByName.values()].map((read) => read.signal));
     const listResult = await findObjectsByListing(connection, collection, new Set(readsByName.keys()), onFound, signal);
     if (listResult.resourceVersion !== undefined) listVersionByCollection.set(collection, listResult.resourceVersion);
-    else if (listResult.isDenied) deniedUntilByCollection.set(collection, performance.now() + listDeniedTtlMs);
+    else if (listResult.failure === "denied") deniedUntilByCollection.set(collection, performance.now() + listDeniedTtlMs);
     if (listResult.isComplete) for (const read of readsByName.values()) finishRead(read, { state: "absent", source: read.location.source });
+    return listResult;
   }
 
   function scheduleReads(): void {
@@ -193,7 +201,8 @@ interface ListResult {
   readonly isComplete: boolean;
   /** The list's resourceVersion, from which a watch can start; undefined if nothing was listed. */
   readonly resourceVersion: string | undefined;
-  readonly isDenied?: boolean;
+  /** The state of the request that failed, if one did. */
+  readonly failure?: ApiAnswer["state"];
 }
 
 const maxPageSize = 100;
@@ -229,7 +238,7 @@ async function findObjectsByListing(
     if (response.state !== "ok") {
       // HTTP 410 means that the continue token expired, so restart once.
       const canRestart = continueToken !== "" && "status" in response && response.status === 410 && !hasRestarted;
-      if (!canRestart) return { isComplete: false, resourceVersion, isDenied: response.state === "denied" };
+      if (!canRestart) return { isComplete: false, resourceVersion, failure: response.state };
       [hasRestarted, continueToken, listedCount, resourceVersion] = [true, "", 0, undefined];
       continue;
     }

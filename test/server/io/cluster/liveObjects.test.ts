@@ -144,6 +144,5 @@ test("a failing server is not queried for all fifty objects; a failed list alone
   collection.fail({ list: failure, get: failure });
   const answers = await ask(collection, every(1, 50));
   expect(answers.every((answer) => answer.state === "unreachable" && answer.message === failure.message)).toBe(true);
-  // Four are under way when the third fails.
-  expect(collection.requests.length - before).toBeLessThanOrEqual(1 + 6);
+  expect(kinds(collection.requests.slice(before))).toEqual({ lists: 1, gets: 3 });
 });
