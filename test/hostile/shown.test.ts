@@ -73,7 +73,10 @@ test.concurrent.each(before)("a manager name listed after %j is shown as plain t
   );
   const victim = await startVictim(sandboxWith(files), { stage: "trusted", settings: { live: { files: ["live/*"] } } });
   const found: string[] = [];
-  for (const at of names.keys()) found.push(...(await victim.look(await victim.open(`m${at}.yaml`))).flatMap(foreign));
+  for (const at of names.keys()) {
+    victim.begin();
+    found.push(...(await victim.look(await victim.open(`m${at}.yaml`))).flatMap(foreign));
+  }
   expect(await victim.stop()).toEqual([]);
   expect(found).toEqual([]);
 });
@@ -88,7 +91,10 @@ test("a file's names, fields, values and managers are shown as plain text", asyn
   );
   const victim = await startVictim(sandboxWith(files), { stage: "trusted", settings: { live: { files: ["live/*"] } } });
   const found: string[] = [];
-  for (const at of names.keys()) found.push(...(await victim.look(await victim.open(`m${at}.yaml`))).flatMap(foreign));
+  for (const at of names.keys()) {
+    victim.begin();
+    found.push(...(await victim.look(await victim.open(`m${at}.yaml`))).flatMap(foreign));
+  }
   expect(await victim.stop()).toEqual([]);
   expect(found).toEqual([]);
 });
@@ -106,7 +112,10 @@ test.concurrent("strings from the project config are shown as plain text", async
   );
   const victim = await startVictim(sandboxWith(files), { stage: "trusted", settings: { live: { files: ["live/*"] } } });
   const found: string[] = [];
-  for (const at of names.keys()) found.push(...(await victim.look(await victim.open(`f${at}/m.yaml`))).flatMap(foreign));
+  for (const at of names.keys()) {
+    victim.begin();
+    found.push(...(await victim.look(await victim.open(`f${at}/m.yaml`))).flatMap(foreign));
+  }
   expect(await victim.stop()).toEqual([]);
   expect(found).toEqual([]);
 });

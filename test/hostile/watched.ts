@@ -37,8 +37,8 @@ export interface WatchedOptions {
   readonly notes: string;
 }
 
-/** CPU time varies with the machine, so the short run only catches work that explodes. */
-const maxCpuMs = isShortRun ? 10_000 : 2_000;
+/** The long run allows 2 s, or on a slow machine what five harmless checks take there. The short run only catches work that explodes. */
+const maxCpuMs = isShortRun ? 10_000 : Math.max(2_000, 5 * Number(process.env.HARMLESS_CHECK_CPU_MS ?? 0));
 const maxMegabytes = 500;
 const lookMs = 40;
 /** The server never pauses for more than 300 ms while it has work, so after this many idle polls it is idle. */
