@@ -2,6 +2,7 @@
  * Reads the live objects for `blame` and `extract`. They are identified by TYPE/NAME or by manifests, or passed as saved objects with
  * managedFields.
  */
+
 import { stringAt, valueAt } from "../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../shared/manifest/documents.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
@@ -18,6 +19,7 @@ import { failWith } from "./exitCode.ts";
 import { clusterFlags } from "./flagGroups.ts";
 import { type FlagGroup, UsageError } from "./flags.ts";
 import { readInputs } from "./inputs.ts";
+import { readManagerNames } from "./managerNames.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";
 import { openSessionForNamedObjects, stubManifestUri } from "./namedObjects.ts";
 import { planInputs } from "./planInputs.ts";
@@ -72,10 +74,16 @@ export async function readLiveObjects(options: LiveObjectOptions, environment: C
   );
   if ("problem" in session) return fail(session.problem);
   const plans = await session.getPlans(stubManifestUri, { snapshots: true }).finally(() => session.dispose());
-  if (!areSavedLiveObjects) return collectLiveObjects(plans, options, environment);
+  const names = await readManagerNames(environment);
+  if (!areSavedLiveObjects) {
+    const { objects, exitCode } = collectLiveObjects(plans, options, environment);
+    return { objects: objects.map((object) => ({ ...object, names })), exitCode };
+  }
   const objects = inputObjects.flatMap(({ name, value }, index) => {
     const snapshot = plans[0]?.objects[index]?.snapshot;
-    return snapshot === undefined ? [] : { ...snapshot, live: toSavedAnswer(maskSecret(value, hashWithProcessKey), name, Number.NaN) };
+    return snapshot === undefined
+      ? []
+      : { ...snapshot, names, live: toSavedAnswer(maskSecret(value, hashWithProcessKey), name, Number.NaN) };
   });
   return { objects, exitCode: exitCodes.clean };
 }

@@ -56,3 +56,15 @@ test("--watch refuses saved objects", async () => {
       stderr: expect.stringContaining("--watch needs a cluster"),
     });
 });
+
+test.each(["deploy/web -n shop --live live", "-f web.yaml --live live", "-f live/web.json"])(
+  "%s follows the configured roles",
+  async (args) => {
+    const config = "paths:\n- path: '**'\n  roles: {team-cd: hand}\n";
+    const { root } = folderWith({ ...plainFiles, ".field-ownership.yaml": config });
+    const { stdout } = await cli(`blame ${args} -o json`, { cwd: root });
+    const fields: { managers: { manager: string; role: string }[] }[] = JSON.parse(stdout).objects[0].fields;
+    const managers = fields.flatMap((field) => field.managers);
+    expect(new Set(managers.filter(({ manager }) => manager === "team-cd").map(({ role }) => role))).toEqual(new Set(["hand"]));
+  },
+);
