@@ -122,6 +122,8 @@ export class OpenFile implements FileConfig {
   version: number;
   /** `performance.now()` of the last edit. */
   editedAt: number = Number.NEGATIVE_INFINITY;
+  /** The other objects that were last read for the file's plan, such as a StorageClass. They stay cached while the file is open. */
+  relatedObjectKeys: readonly ObjectKey[] = [];
   private readonly config: Derived<FileConfig>;
   private readonly documentsInput: GraphInput<readonly YamlDocument[]>;
   private readonly savedVersionsInput: GraphInput<SavedVersions>;

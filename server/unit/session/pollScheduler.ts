@@ -97,15 +97,16 @@ export function createPollScheduler(
       // Which further objects the plan depends on is known only now.
       const otherUnits = listOtherUnitReads(sources, file, listObjects(analysis, file));
       const readKeys = listEagerlyReadObjects(file).map(({ key }) => key);
+      file.relatedObjectKeys = [
+        ...listReleaseReads(sources, builds, file),
+        ...listObjectsAtRisk(sources, file),
+        ...listClassesOfGrowingClaims(sources, file),
+        ...listCrdsOfVersionedObjects(sources, file, readKeys),
+        ...listSecondOwnerReads(sources, file),
+        ...otherUnits.keys,
+      ];
       await Promise.all([
-        fetchDueObjects([
-          ...listReleaseReads(sources, builds, file),
-          ...listObjectsAtRisk(sources, file),
-          ...listClassesOfGrowingClaims(sources, file),
-          ...listCrdsOfVersionedObjects(sources, file, readKeys),
-          ...listSecondOwnerReads(sources, file),
-          ...otherUnits.keys,
-        ]),
+        fetchDueObjects(file.relatedObjectKeys),
         ...otherUnits.releases.map((release) => sources.releases.fetchRevisions(file.target, release)),
       ]);
       await fetchPodPolicies(sources, analysis, file, ageMs);

@@ -1,5 +1,4 @@
 /** Keeps what a session knows of the disk and the cluster current, and limited to what its open files need. */
-import { listSecondOwnerReads } from "../analysis/secondOwners.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
 import { createDiskScanner, type DiskScanner } from "../openFiles/diskScanner.ts";
@@ -109,7 +108,7 @@ export function evictUnusedObjects(sources: SnapshotDependencies): void {
   const { openFiles, live, namespaces, releases, pruning } = sources;
   const listRelatedObjects = (file: OpenFile): readonly ClusterObjectKey[] => [
     ...pruning.listPruneCandidates(file),
-    ...listSecondOwnerReads(sources, file).map((key) => ({ target: file.target, key })),
+    ...file.relatedObjectKeys.map((key) => ({ target: file.target, key })),
   ];
   const objects = openFiles.listObjectKeys();
   const usedObjectIds = new Set(

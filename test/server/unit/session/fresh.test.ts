@@ -287,3 +287,14 @@ test("a kind without the patch verb is reported as not tracking owners", async (
   expect(await session.getDiagnostics("p.yaml")).toEqual([]);
   session.dispose();
 });
+
+test("closing another file keeps the related objects that a plan has read", async () => {
+  const one = start({});
+  const externalSecret = "apiVersion: external-secrets.io/v1\nkind: ExternalSecret\nmetadata: {name: a}\nspec: {target: {name: keys}}\n";
+  one.open(externalSecret);
+  expect(await one.settled()).toContain("keys");
+  one.session.open({ uri: "other.yaml", path: undefined, text: "", version: 1 });
+  one.session.close("other.yaml");
+  expect(await one.settled()).toEqual([]);
+  one.session.dispose();
+});
