@@ -114,7 +114,7 @@ function measureExtent(snapshot: Snapshot, action: PlanAction): Pick<ObjectOutco
     : { extent: { ...noExtent, fields: change.fields }, ...(change.rollsOut && { restartsPods: true }) };
 }
 
-const readReleaseAdvice = "Read it with --read-release, or from the status bar";
+const readReleaseAdvice = "Read it with --read-release";
 
 function listCaveats(snapshot: Snapshot, action: PlanAction, possibleReset: string | undefined): readonly NotCheckedReason[] {
   const caveats: NotCheckedReason[] = [];

@@ -130,8 +130,7 @@ function listCaveatGaps({ caveats = [], object, file, range }: PlannedObject): r
 }
 
 /** Helm 3 removes fields based on its last release, which the live object doesn't reveal. */
-export const estimatedRemovalsNote =
-  "removed fields are estimated, since Helm's last release was not read. Read it with --read-release, or from the status bar";
+export const estimatedRemovalsNote = "removed fields are estimated, since Helm's last release was not read. Read it with --read-release";
 
 /** Marks an outcome as failed because the server rejected the dry run, which overrides the prediction. */
 function toRefusedOutcome({ notChecked: _, ...outcome }: ObjectOutcome): ObjectOutcome {

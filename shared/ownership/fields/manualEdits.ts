@@ -25,8 +25,6 @@ export interface ManualEdit {
   readonly live: Value;
   /** The manifest's value; undefined if the manifest lacks the field. */
   readonly sent: Value | undefined;
-  /** True if the manifest lacks the field and the deployer takes over its entry, so the next apply deletes it. */
-  readonly isDeletedByNextApply: boolean;
 }
 
 /** The changed values, then the added fields. Empty if the live object or the applier is unknown. */
@@ -43,7 +41,7 @@ export const findManualEdits: (snapshot: Snapshot) => readonly ManualEdit[] = me
   }
   const additions = findLeftovers(snapshot)
     .filter(({ role }) => role === "hand")
-    .map(({ path, owner, live: value, fate }) => ({ path, owner, live: value, sent: undefined, isDeletedByNextApply: fate !== "stays" }));
+    .map(({ path, owner, live: value }) => ({ path, owner, live: value, sent: undefined }));
   return [...changesByPath.values(), ...additions];
 });
 
@@ -53,9 +51,7 @@ function findChangedValue(snapshot: Snapshot, live: LiveObject, owner: ManagedFi
   const [liveValue, sentValue] = [valueAtPath(live.object, leaf, kind.type), findSentValue(snapshot, leaf)];
   if (liveValue === undefined || sentValue === undefined || mayResolveToLiveValue(object, leaf, kind.type, liveValue)) return undefined;
   const isEquivalent = equalValues(liveValue, sentValue) || findNotationDifferences(snapshot, leaf, liveValue, sentValue) !== undefined;
-  return isEquivalent || isMap(sentValue) !== isMap(liveValue)
-    ? undefined
-    : { path: leaf, owner, live: liveValue, sent: sentValue, isDeletedByNextApply: false };
+  return isEquivalent || isMap(sentValue) !== isMap(liveValue) ? undefined : { path: leaf, owner, live: liveValue, sent: sentValue };
 }
 
 /** The manifest's value at a path. A Secret's stringData counts as data, because the server converts it. */
