@@ -16,11 +16,15 @@ const known = readKnownDifferences();
 const recordings = tools.flatMap(({ name }) => readRecordings(toRecordingFile(name)));
 const races = recordings.filter(({ tool, recipe }) => pinnedRaces[tool]?.[recipe.seed] !== undefined);
 const replayed = [
-  ...recordings.filter((recording) => !races.includes(recording)),
+  ...sampleInShortRun(
+    "recorded commits",
+    recordings.filter((recording) => !races.includes(recording)),
+    3,
+  ),
   ...sampleInShortRun("recorded races", races, races.length),
 ];
 const ofControllers = replayed.filter(({ commit }) => commit.command === undefined);
-const inEachFrontEnd = new Set(sampleInShortRun("recorded commits in each front end", ofControllers, 7));
+const inEachFrontEnd = new Set(sampleInShortRun("recorded commits in each front end", ofControllers, 4));
 
 describe.concurrent("recorded commits", () => {
   for (const recording of replayed) {

@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { build } from "esbuild";
-import { isShortRun } from "../support/shortRun.ts";
+import { sampleInShortRun } from "../support/shortRun.ts";
 import { type Actions, startBridge } from "./bridge.ts";
 import { codeServer } from "./codeServer.ts";
 import { desktop } from "./desktop.ts";
@@ -21,8 +21,6 @@ import type { Page } from "./playwright.ts";
 
 const repository = path.resolve(import.meta.dirname, "../..");
 const screenshots = path.join(repository, "out/screenshots");
-/** One suite each for the extension without trust, with a cluster, and with its views and renderers. */
-const shortRunSuites = ["changes", "restricted", "cluster", "views"];
 const suiteMilliseconds = 900_000;
 /** Resolves once no line, lens or light bulb has moved or changed for longer than VS Code's delays. Frames are counted too, as a busy page draws none. */
 const standsStillScript = `new Promise((resolve) => {
@@ -45,14 +43,14 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => 
 const counts = { passed: 0, failed: 0 };
 try {
   const { values, positionals } = parseArgs({ allowPositionals: true, options: { vscode: { type: "string" } } });
-  const wanted = isShortRun && positionals.length === 0 ? shortRunSuites : positionals;
-  if (wanted === shortRunSuites) console.log(`Short run: ${wanted.length} of ${launches.length} suites`);
+  const wanted =
+    positionals.length === 0 ? sampleInShortRun("editor suites", launches, 6) : launches.filter(({ suite }) => positionals.includes(suite));
   const editor = await chosenEditor(values.vscode);
   const extensions = path.join(folder, "extensions");
   editor.install(packageExtension(), path.join(folder, "install"), extensions);
   rmSync(screenshots, { recursive: true, force: true });
   mkdirSync(screenshots, { recursive: true });
-  for (const launch of launches.filter(({ suite }) => wanted.length === 0 || wanted.includes(suite))) {
+  for (const launch of wanted) {
     await run(launch, editor, extensions).catch((error: unknown) => fail(`${launch.suite}: ${error}`));
   }
 } catch (error) {

@@ -5,7 +5,6 @@ const config: ViteUserConfig = defineConfig({
   test: {
     include: ["test/hostile/**/*.test.ts"],
     globalSetup: ["test/hostile/globalSetup.ts"],
-    setupFiles: ["test/support/shortRunSetup.ts"],
     // Attacks mostly wait.
     maxConcurrency: 8,
     maxWorkers: 2,

@@ -1,17 +1,21 @@
-/** A vitest setup file: in the short run, each file below runs its first test and then every nth. The others are reported as skipped. */
+/** A vitest setup file: in the short run, each file below runs every nth test. The others are reported as skipped. */
 import { beforeEach, type RunnerTask } from "vitest";
-import { isShortRun } from "./shortRun.ts";
+import { isInSample, isShortRun } from "./shortRun.ts";
 
-/** The costly files by their n. No test in them may depend on another. A file that is not listed runs whole. */
+/**
+ * The costly files by their n. No test in them may depend on another. A file that is not listed runs whole, and those of data safety,
+ * Secret values and hostile input are never listed.
+ */
 const filesByStride: Readonly<Record<number, string>> = {
   2: `cluster/advice cluster/chartLocations cluster/chartLocks cluster/charts cluster/clientSideAdvice cluster/commandLine
-      cluster/credentials cluster/flux cluster/helmRecorded cluster/languageServer cluster/recipes cluster/refusals cluster/remoteCharts
-      cluster/renderErrors server/commit/simulation/brokenBase server/cli/readPolicy`,
+      cluster/credentials cluster/effects cluster/flux cluster/helmRecorded cluster/languageServer cluster/recipes cluster/refusals
+      cluster/remoteCharts cluster/renderErrors`,
   3: `cluster/exports cluster/faults cluster/fluxReleases cluster/hardCodedFields cluster/helmLimits cluster/kustomize cluster/outcomes
-      hostile/charts hostile/commandLine hostile/consent hostile/kubeconfigs hostile/kustomizations hostile/sources`,
-  4: `cluster/chartLookups cluster/dataSafety cluster/kustomizeDifferential cluster/migration cluster/randomWrites cluster/references
-      cluster/releaseState cluster/remoteBases cluster/remoteUnits hostile/clusters hostile/shown`,
-  5: "cluster/chartCrds cluster/helmfileServerSide hostile/specialFiles hostile/texts server/checks/fixes/fixes.property",
+      cases/large server/commit/causes/causes server/commit/changes/changedSince server/commit/changes/reviews
+      server/commit/ordering/references server/commit/simulation/base server/commit/simulation/brokenBase`,
+  4: `cluster/chartLookups cluster/formerDeployers cluster/keepLive cluster/kustomizeDifferential cluster/migration cluster/randomWrites
+      cluster/references cluster/releaseState cluster/remoteBases cluster/remoteUnits`,
+  5: "cluster/chartCrds cluster/helmfileServerSide server/checks/fixes/fixes.property",
   8: "cluster/chartRelease cluster/helmUpgrades cluster/leaveToOwner cluster/verdicts",
   10: "cluster/chartRendering cluster/overlays cluster/overrideFixes cluster/requiredFields",
 };
@@ -26,5 +30,7 @@ function listTests(task: RunnerTask): readonly RunnerTask[] {
 
 beforeEach(({ task, skip }) => {
   const stride = isShortRun ? strides.get(task.file.name) : undefined;
-  if (stride !== undefined && listTests(task.file).indexOf(task) % stride !== 0) skip("left to .ci/run --long");
+  if (stride === undefined) return;
+  const tests = listTests(task.file);
+  if (!isInSample(tests.indexOf(task), tests.length, stride)) skip("left to .ci/run --long");
 });

@@ -111,15 +111,18 @@ async function checkSequence(fixture: SessionFixture, text: string): Promise<voi
   }
 }
 
+let casesPlayed = 0;
+
 test.each(recorded)(
   "$name: the first fix clears its finding or says that force is still needed, and no fix or sequence of fixes causes an error",
   async ({ text, start }) => {
     const fixture = start();
     onTestFinished(() => fixture.session.dispose());
+    casesPlayed++;
     const variants = [text, ...variantsOf(text, text.length)];
     for (const variant of variants) await checkFixes(fixture, variant);
     for (const variant of variants.slice(0, 2)) await checkSequence(fixture, variant);
   },
 );
 
-afterAll(() => expect(fixesMade).toBeGreaterThan(recorded.length));
+afterAll(() => expect(fixesMade).toBeGreaterThan(casesPlayed));
