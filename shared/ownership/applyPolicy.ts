@@ -14,6 +14,8 @@ import type { FindingStatement, Severity } from "./finding.ts";
 export interface ApplyPolicy {
   /** The name shown to users: "Flux", "Argo CD", "Helm". */
   readonly tool: string;
+  /** Set if a person or a pipeline runs the deployer, and may pass it values that are not in Git. */
+  readonly isCommand?: true;
   /** Why the deployer is not applying anything at present. */
   readonly pauseReason?: "suspended" | "no upgrade" | "manual sync" | undefined;
   /** How the deployer decides that an apply is due; absent if it does not compare. */
@@ -145,6 +147,8 @@ export interface DeployerAdviceTexts {
   readonly takeOwnership?: string;
   /** The option that switches to server-side apply. */
   readonly serverSideOption?: string;
+  /** The command that renders with the cluster's inputs and applies nothing. Completes "Compare with …". */
+  readonly dryRunCommand?: string;
   /**
    * The annotation that makes the deployer create the object but never update it. It is suggested in place of a configured merge option,
    * which cannot protect atomic lists.

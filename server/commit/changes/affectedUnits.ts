@@ -12,7 +12,8 @@ import { projectConfigName } from "../../io/files/projectConfig.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
 import { createDeclaredUnit, getUnitEntryFile } from "../../repository/catalog/units.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { getSettingsObjectKeys } from "../../repository/deployers/registry.ts";
+import { getSettingsObjectKeys, projectKind } from "../../repository/deployers/registry.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { type BuildRecords, createBuildRecords } from "./buildRecords.ts";
 import { createFileClosure, createTextLoader, type FileClosure, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";
@@ -143,7 +144,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     const listReferenceable = (built: BuiltUnit | undefined): readonly Value[] =>
       (built?.rendered?.rendering.objects ?? [])
         .map(({ value }) => value)
-        .filter((value) => (after.children.length > 0 ? isReferenceable(value) : stringAt(value, "kind") === "AppProject"));
+        .filter((value) => (after.children.length > 0 ? isReferenceable(value) : stringAt(value, "kind") === projectKind));
     // A unit that is known to differ is built in the base only to tell which other units do.
     const before = builtFormer ?? (after.children.length + listReferenceable(after).length > 0 ? await buildFormer() : undefined);
     const children = pairChildren(after, before);
@@ -242,7 +243,7 @@ async function addUnitsWithoutInputs({ head, base, revision }: Sides): Promise<v
 /** A unit of plain manifests is named after its files, and gets another ID when one is added or a kustomization is put beside them. */
 function createKubectlUnitMatcher({ head, base, revision }: Sides): (unit: ApplyUnit) => ApplyUnit | undefined {
   const listPaths = ({ tool, source }: ApplyUnit): readonly string[] => {
-    if (tool !== "kubectl") return [];
+    if (!getToolProfile({ tool }).isAssumed) return [];
     if (source.kind === "files") return [...source.files, ...source.files.map((file) => path.dirname(file))];
     return source.kind === "kustomization" ? [source.folder] : [];
   };
@@ -259,7 +260,8 @@ function findFormerOfLiveUnit({ selections }: UnitTree, { declaration, tool, nam
 
 /** A kustomization that has lost its deployer, or its last overlay, looks like a new one for kubectl, but nothing applies it. */
 function isAbandoned({ base, revision }: Sides, changed: FileClosure, { unit, former }: UnitPair): boolean {
-  if (former !== undefined || unit.tool !== "kubectl" || unit.source.kind !== "kustomization" || unit.deployer !== undefined) return false;
+  if (former !== undefined || !getToolProfile(unit).isAssumed || unit.source.kind !== "kustomization" || unit.deployer !== undefined)
+    return false;
   const entryFile = getUnitEntryFile(unit);
   const formerUsers = base.catalog.findUnitsUsing(toMountPath(revision, entryFile));
   return formerUsers.some(({ id, deployer }) => deployer !== undefined || (id !== unit.id && !changed.files.has(entryFile)));

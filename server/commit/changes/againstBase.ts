@@ -6,6 +6,7 @@ import { projectConfigName } from "../../io/files/projectConfig.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { describeController } from "../../repository/deployers/deployer.ts";
 import { indexObjectKeys } from "../../repository/deployers/inventory.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import { createUnitFinding } from "../../unit/builds/unitFindings.ts";
 import { isForOtherCluster } from "../../unit/plan/otherCluster.ts";
 import { markPreexisting, mayBePreexisting } from "../../unit/plan/preexisting.ts";
@@ -99,7 +100,7 @@ export function createBaseComparison(sides: Sides, changes: UnitChanges, findClu
     // A real cluster answers for all that a deployer applies but its hooks, so a further build would seldom add anything.
     const isAnsweredByCluster =
       findClusterView === undefined &&
-      plan.unit.tool !== "kubectl" &&
+      getToolProfile(plan.unit).keepsInventory &&
       plan.objects.every(({ hook, unnamed }) => hook === undefined && unnamed === undefined);
     if (isAnsweredByCluster && records.needsBaseBuild(plan.unit)) return plan;
     const versions = await records.findVersions(selection.unit);

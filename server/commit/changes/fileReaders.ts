@@ -6,6 +6,7 @@ import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
 import { uniqueById } from "../../repository/catalog/units.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/applyUnit.ts";
 import { parseSlashMatchingGlob } from "../../repository/deployers/globs.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { Plan } from "../../unit/types/plan.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import { isManifest } from "./buildRecords.ts";
@@ -61,7 +62,7 @@ export function createFileReaderFinder(sides: Sides, changes: UnitChanges, plans
     if (deployer?.generatedBy !== undefined && droppedIds.has(id)) return true;
     return (parent ? [parent] : base.catalog.findUnitsUsing(declaration.file)).some((applier) => {
       const successor = findSuccessor(applier);
-      return applier.tool !== "kubectl" && (successor ? affectedIds.has(successor.id) : isRemovalShown(applier, seenIds));
+      return getToolProfile(applier).keepsInventory && (successor ? affectedIds.has(successor.id) : isRemovalShown(applier, seenIds));
     });
   }
 

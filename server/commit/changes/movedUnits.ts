@@ -3,6 +3,7 @@ import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { toMountPath, toWorkingTreePath } from "../../io/files/mounts.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
@@ -16,7 +17,9 @@ export function matchMovedUnits(
   findFormerByPath: (unit: ApplyUnit) => ApplyUnit | undefined,
 ): ReadonlyMap<string, ApplyUnit> {
   const listOwnSelections = (tree: UnitTree, other: UnitTree): readonly UnitSelection[] =>
-    [...tree.selections.values()].filter(({ unit, isUnused }) => unit.tool === "kubectl" && !isUnused && !other.selections.has(unit.id));
+    [...tree.selections.values()].filter(
+      ({ unit, isUnused }) => getToolProfile(unit).isAssumed && !isUnused && !other.selections.has(unit.id),
+    );
   const newSelections = listOwnSelections(head, base);
   const continuedIds = new Set(newSelections.map(({ unit }) => findFormerByPath(unit)?.id));
   const removedSelections = listOwnSelections(base, head).filter(({ unit }) => !continuedIds.has(unit.id));
@@ -45,7 +48,7 @@ export function matchMovedUnits(
 /** A release of the helm command stays the same one when its chart moves. */
 export function findFormerRelease({ head, base }: Sides, unit: ApplyUnit): ApplyUnit | undefined {
   const identify = ({ tool, source }: ApplyUnit): string | undefined =>
-    tool === "helm" && source.kind === "chart"
+    getToolProfile({ tool }).charts.isStandaloneRelease && source.kind === "chart"
       ? JSON.stringify([source.release.rules?.context, source.release.namespace, source.release.name])
       : undefined;
   const identity = identify(unit);

@@ -12,6 +12,7 @@ import { getRepositoryRelativeName } from "../../repository/deployers/applyUnit.
 import { getIdentityWithoutHash, indexObjectKeys } from "../../repository/deployers/inventory.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
 import { resolvePrunedObjects } from "../../repository/deployers/policy.ts";
+import { getToolProfile, isSyncHook } from "../../repository/deployers/tools.ts";
 import { createObjectFinding, withFinding } from "../../unit/plan/linkedObjects.ts";
 import type { Gap, Plan, PlannedObject, UnappliedChange } from "../../unit/types/plan.ts";
 import type { Sides } from "./changedInputs.ts";
@@ -51,8 +52,8 @@ export async function reportRemovedObjects(plan: Plan, versions: ObjectVersions,
     if (deletedKeys.has(key) || isUnreadable(version.file) || (mayBeLeftOut && isStillWritten(version))) continue;
     const change = toUnappliedRemoval(plan, version);
     if (keptKeys.has(key)) unapplied.push(change);
-    else if (unit.tool === "kubectl") leftByKubectl.push(version);
-    else if (isChartCrd || (describeHelmOrArgoHook(value) !== undefined && (unit.tool === "argo" || unit.source.kind === "chart")))
+    else if (!getToolProfile(unit).keepsInventory) leftByKubectl.push(version);
+    else if (isChartCrd || isSyncHook(unit, value) || (unit.source.kind === "chart" && describeHelmOrArgoHook(value) !== undefined))
       unapplied.push({ ...change, note: `${unit.name} no longer has ${isChartCrd ? "" : "the hook "}${formatObjectKey(key)}` });
     else if ((!context.isSimulated && !mayBeLeftOut) || (await context.isMoved(key))) continue;
     else {

@@ -7,7 +7,7 @@ import { projectRefuses } from "../../checks/rules/deployment/projectRefuses.ts"
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { CommitView } from "../../io/files/index/gitOps.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { compareWithLastSync, getSettingsObjectKeys, isApplication, listValueSources } from "../../repository/deployers/registry.ts";
+import { findDeployer, getSettingsObjectKeys, listValueSources } from "../../repository/deployers/registry.ts";
 import { isDeferred } from "../../unit/plan/fate.ts";
 import { runUnit } from "../../unit/plan/runUnit.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/plan.ts";
@@ -30,8 +30,8 @@ export function createCommitPredictor(
     const run = ownRuns[index] ?? prediction;
     const { deployer: controller, declaredAt } = run.unit;
     const needs = listNeeds(run, provided, order);
-    const { gap, ...lastSync } =
-      controller && isApplication(controller.value) ? await compareWithLastSync(controller, await getHistory(run)) : {};
+    const compareWithLastSync = findDeployer({ controller })?.compareWithLastSync;
+    const { gap, ...lastSync } = controller && compareWithLastSync ? await compareWithLastSync(controller, await getHistory(run)) : {};
     const adoptedObjects = listAdoptedObjects(run, order);
     const deletedInputs = listDeletedInputs(run, order);
     const view: CommitView = {

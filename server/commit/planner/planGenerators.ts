@@ -8,7 +8,7 @@ import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type DeployerObjectInFile, listDeployerObjects } from "../../repository/catalog/builtObjects.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
-import { isApplicationSet } from "../../repository/deployers/registry.ts";
+import { findGeneratorTool, isApplicationSet } from "../../repository/deployers/registry.ts";
 import { isDeferred } from "../../unit/plan/fate.ts";
 import type { Plan, PlannedObject, PlanOptions } from "../../unit/types/plan.ts";
 import type { PlanningSession } from "../../unit/types/session.ts";
@@ -36,7 +36,7 @@ export async function planGeneratorDeletions(
   const plans: Plan[] = [];
   async function addDeletions(generator: DeployerObjectInFile, planned: PlannedObject, listedNames?: ReadonlySet<string>): Promise<void> {
     const { value, file, key, range } = generator;
-    const tool = isApplicationSet(value) ? "argo" : parent.tool;
+    const tool = findGeneratorTool(value) ?? parent.tool;
     const source = { kind: "files", files: [file] } as const;
     const unit: ApplyUnit = { id: `${tool}:${key}@${parent.id}`, name: planned.object.name, tool, source, declaredAt: { file, range } };
     const deletionPlan = await getSession().planUngenerated({ unit, generator, planned, ...(listedNames && { listedNames }) }, options);

@@ -12,6 +12,7 @@ import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import type { UnitDecision } from "../../repository/deployers/deployer.ts";
 import { findDeployer } from "../../repository/deployers/registry.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import { type CertainFailure, hasFieldSetInFile, type RenderedObject } from "../../repository/render/model.ts";
 import type { RenderContext } from "../../repository/render/renderer.ts";
 import type { LastReleaseReader, ReleasePrefetcher } from "../../unit/liveState/chartTargets.ts";
@@ -61,7 +62,7 @@ export async function planSelectedUnit(planner: Planner, selection: UnitSelectio
 function startHelmReleasePrefetch(planner: Planner, { unit, isWhole }: UnitSelection, { readReleases }: PlanOptions): () => void {
   const controller = new AbortController();
   // The real search repeats a request that fails here, and reports it.
-  if (isWhole && unit.tool === "helm" && unit.source.kind === "chart" && readReleases === undefined)
+  if (isWhole && getToolProfile(unit).charts.isStandaloneRelease && unit.source.kind === "chart" && readReleases === undefined)
     planner.prefetchRelease(unit, unit.source.release.name, controller.signal).catch(() => undefined);
   return () => controller.abort();
 }

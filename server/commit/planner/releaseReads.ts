@@ -4,6 +4,7 @@
  */
 
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { RenderContext } from "../../repository/render/renderer.ts";
 import type { LastReleaseReader, ReleaseReadResult } from "../../unit/liveState/chartTargets.ts";
 import { describeRelease } from "../../unit/liveState/releases.ts";
@@ -38,8 +39,7 @@ export function createHelmReleaseReader(
   };
 
   return {
-    // Only the helm command reuses stored values: Flux, Argo CD and helmfile send all of theirs.
-    renderContext: unit.tool === "helm" ? { readLastRelease } : {},
+    renderContext: getToolProfile(unit).charts.reusesStoredValues ? { readLastRelease } : {},
     async loadLastReleaseManifests(session, uris) {
       const valuesReadResult = await valuesReadPromise;
       if (readCallbacks === undefined && valuesReadResult === undefined) return;

@@ -9,12 +9,13 @@ import { pathExists } from "../../io/files/git/repository.ts";
 import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
 import { getUnitEntryFile } from "../../repository/catalog/units.ts";
 import { unitDiscoveries } from "../../repository/deployers/registry.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import { fetchLiveController } from "../planner/liveController.ts";
 import type { Planner } from "../planner/planSelection.ts";
 import type { UnitSelection } from "./selectUnits.ts";
 
 export async function dropFormerFolders(planner: Planner, selections: readonly UnitSelection[]): Promise<readonly UnitSelection[]> {
-  const lacksDeployer = ({ unit }: UnitSelection): boolean => unit.tool === "kubectl" && unit.deployer === undefined;
+  const lacksDeployer = ({ unit }: UnitSelection): boolean => getToolProfile(unit).isAssumed && unit.deployer === undefined;
   if (!selections.some(lacksDeployer)) return selections;
   const inputFiles = new Set(selections.flatMap(({ inputs }) => inputs.map((input) => input.path)));
   const inputFolders = new Set([...inputFiles].map((file) => file && path.dirname(file)));

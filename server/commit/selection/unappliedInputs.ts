@@ -7,6 +7,7 @@ import { kustomizationNames } from "../../io/files/index/kustomization.ts";
 import type { UnitCatalog, Workspace } from "../../repository/catalog/model.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/unitFinder.ts";
 import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName, type NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { InputFileText } from "../../unit/types/plan.ts";
 
 /** Whether a file that the user did not name is left out by the kustomizations around it. */
@@ -64,7 +65,7 @@ export function findDisabledEntry(
 
 /** A kustomization in `base/` that no overlay includes is not one for kubectl, if Flux or Argo CD deploys those beside it. */
 function isUnusedBase(catalog: UnitCatalog, { tool, source }: ApplyUnit, inputPaths: ReadonlySet<string | undefined>): boolean {
-  const parent = tool === "kubectl" && source.kind === "kustomization" ? path.dirname(source.folder) : "";
+  const parent = getToolProfile({ tool }).isAssumed && source.kind === "kustomization" ? path.dirname(source.folder) : "";
   if (!/^bases?$/.test(path.basename(parent)) || catalog.listDeployedUnits().length === 0) return false;
   const isDeployed = (file: string): boolean => catalog.findUnitsUsing(file).some(({ deployer }) => deployer !== undefined);
   return [...inputPaths].some((file) => file?.startsWith(parent + path.sep) && isDeployed(file));
@@ -116,7 +117,9 @@ export function isJsonnetOfOtherUnit(
 ): boolean {
   if (isNamed || !file.endsWith(".jsonnet")) return false;
   return listFolderAndAncestors(path.dirname(file)).some(
-    (folder) => inputPaths.has(path.join(folder, "Chart.yaml")) || files.index.findNaming(folder).some(({ tool }) => tool === "argo"),
+    (folder) =>
+      inputPaths.has(path.join(folder, "Chart.yaml")) ||
+      files.index.findNaming(folder).some((declaration) => getToolProfile(declaration).folders.evaluatesJsonnet),
   );
 }
 

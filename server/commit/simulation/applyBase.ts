@@ -16,13 +16,9 @@ import type { Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey, StoredRelease } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
-import {
-  createAppliedStatus,
-  listTrackingMetadata,
-  storesRelease,
-  type TrackingMetadata,
-} from "../../repository/deployers/appliedState.ts";
+import { listTrackingMetadata, storesRelease, type TrackingMetadata } from "../../repository/deployers/appliedState.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { getToolProfile, isSyncHook } from "../../repository/deployers/tools.ts";
 import { listRenderProblems } from "../../unit/builds/buildFailures.ts";
 import { readObjectKey } from "../../unit/liveState/liveStore.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
@@ -30,7 +26,7 @@ import { planSelectedUnit } from "../planner/planSelection.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import { describeUnrendered, listMissingObjects } from "./baseGaps.ts";
-import { type AppliedObject, type AppliedUnit, emptyClusterView, isSyncHook, withSimulatedCluster } from "./simulatedCluster.ts";
+import { type AppliedObject, type AppliedUnit, emptyClusterView, withSimulatedCluster } from "./simulatedCluster.ts";
 
 /** Stands in a removed unit's inventory for the objects that are not known. It cannot be read, so the cascade is reported as incomplete. */
 const unknownObjectKey: ObjectKey = { apiVersion: "v1", kind: "Unknown", namespace: undefined, name: "unknown" };
@@ -85,7 +81,7 @@ export async function applyUnit(
     hooks: new Set(rendering?.objects.flatMap(({ value }) => (isSyncHook(unit, value) ? printJson(value) : []))),
     controller: deployer && {
       ...storeAsWritten(withMetadata(deployer.value, describeGenerated(deployer))),
-      status: isComplete || isRemoved ? createAppliedStatus(unit.tool, deployer, keys, release) : undefined,
+      status: isComplete || isRemoved ? getToolProfile(unit).records?.createStatus(deployer, keys, release) : undefined,
     },
     release:
       rendered && isComplete && storesRelease(unit, release) ? { name: release.name, ...storeRelease(rendered, plan.objects) } : undefined,
@@ -93,9 +89,10 @@ export async function applyUnit(
   return { applied, children: childUnits };
 }
 
-/** A Flux Kustomization has no default namespace, so an unknown kind that it applies without one is cluster-scoped. */
-function isTakenForClusterScoped({ tool, source }: ApplyUnit, key: ObjectKey, { kind }: Snapshot): boolean {
-  return tool === "flux" && source.kind === "kustomization" && key.namespace === undefined && kind.schemaSource === "deduced";
+/** An unknown kind is cluster-scoped if a tool that has no default namespace applies it without one. */
+function isTakenForClusterScoped(unit: ApplyUnit, key: ObjectKey, { kind }: Snapshot): boolean {
+  const { lacksDefaultNamespace = false } = getToolProfile(unit).folders;
+  return lacksDefaultNamespace && unit.source.kind === "kustomization" && key.namespace === undefined && kind.schemaSource === "deduced";
 }
 
 /** Predicts the object that the API server stores; undefined if it would refuse the object, or if that cannot be known. */

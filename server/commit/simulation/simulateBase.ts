@@ -6,7 +6,7 @@ import { groupByEachKey } from "../../../shared/fieldpath/collections.ts";
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toWorkingTreePath } from "../../io/files/mounts.ts";
-import { createAppliedStatus } from "../../repository/deployers/appliedState.ts";
+import { createGeneratorStatus } from "../../repository/deployers/appliedState.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { isOwnedBy, toControllerObject } from "../../repository/deployers/deployer.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
@@ -114,7 +114,7 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       const generatedKeys = deployedUnits.flatMap((other) =>
         isOwnedBy(other.controller?.value, value) && hasSameRoot(other) ? (other.controller?.key ?? []) : [],
       );
-      return withStatus(object, createAppliedStatus("argo", toControllerObject(value), generatedKeys));
+      return withStatus(object, createGeneratorStatus(toControllerObject(value), generatedKeys));
     }
     return {
       own,

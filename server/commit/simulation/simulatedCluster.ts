@@ -5,12 +5,12 @@
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { describeHelmOrArgoHook } from "../../../shared/ownership/deployers.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { Cluster, ObjectKey, StoredRelease, StoredReleaseResult } from "../../io/cluster/ports.ts";
 import { formatKindAndName } from "../../io/files/index/indexedFile.ts";
 import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import { getToolProfile, isSyncHook } from "../../repository/deployers/tools.ts";
 import { addRenderOmissions } from "../../repository/render/refusals.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 import type { Planner } from "../planner/planSelection.ts";
@@ -79,19 +79,14 @@ export function withSimulatedCluster(planner: Planner, selection: UnitSelection,
 function addBaseGaps(rendered: RenderedUnit, own: AppliedUnit | undefined): RenderedUnit {
   const { unit, rendering } = rendered;
   if (own === undefined || rendering.refusal !== undefined) return rendered;
-  // kubectl deletes nothing, and each of its objects says by itself if it could not be compared.
-  const omissions = (unit.tool === "kubectl" ? [] : selectNewGaps(own.gaps, rendered)).map((gap) => ({
+  // A tool without an inventory deletes nothing, and each of its objects says by itself if it could not be compared.
+  const omissions = (getToolProfile(unit).keepsInventory ? selectNewGaps(own.gaps, rendered) : []).map((gap) => ({
     ...{ nextStep, ...gap, ...unit.declaredAt },
     message: `deletions were not checked: ${gap.message}`,
     kinds: [],
   }));
   const noted = own.note === undefined ? rendering : { ...rendering, notes: [...(rendering.notes ?? []), own.note] };
   return noted === rendering && omissions.length === 0 ? rendered : { ...rendered, rendering: addRenderOmissions(noted, omissions) };
-}
-
-/** Argo CD keeps a hook out of its inventory. */
-export function isSyncHook({ tool }: ApplyUnit, object: Value): boolean {
-  return tool === "argo" && describeHelmOrArgoHook(object) !== undefined;
 }
 
 function markEditedHooks(rendered: RenderedUnit, own: AppliedUnit | undefined): RenderedUnit {

@@ -5,6 +5,7 @@ import { kustomizationNames } from "../../io/files/index/kustomization.ts";
 import { projectConfigName } from "../../io/files/projectConfig.ts";
 import { createKeptParents } from "../../repository/catalog/keptParents.ts";
 import type { Workspace } from "../../repository/catalog/model.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { TextsByPath } from "./changedTexts.ts";
 
 export interface KeptWorkspace extends Workspace {
@@ -51,7 +52,8 @@ export async function keepWorkspace({ files, catalog }: Workspace): Promise<Kept
     async prepare(texts, openFiles) {
       await refresh([...texts.keys()]);
       for (const { parent } of openFiles.flatMap(catalog.findUnitsUsing).slice(0, maxPreparedUnits))
-        if (parent?.tool === "flux") await catalog.render(parent, { open: texts, parents, trace: "fields" });
+        if (parent && getToolProfile(parent).folders.isClusterIndependent)
+          await catalog.render(parent, { open: texts, parents, trace: "fields" });
       parents.clearClusterDependent();
     },
     files: {

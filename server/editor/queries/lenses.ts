@@ -7,6 +7,7 @@ import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { shiftRange } from "../../../shared/manifest/model.ts";
 import { formatCount } from "../../../shared/ownership/words.ts";
 import { startsNothing } from "../../repository/deployers/deployer.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import { isOwnUnit } from "../../unit/builds/fileUnits.ts";
 import { listDocumentsFromFile, mapLensesToSourceFile } from "../../unit/builds/sourceLocations.ts";
 import { findDocumentAt, type OpenFile } from "../../unit/openFiles/openFile.ts";
@@ -95,7 +96,7 @@ function formatReleaseTitle(plan: Plan, name: string): string {
   const { outcome, counts, extent } = summary;
   const isFirstInstall = counts.create > 0 && counts.create === plan.objects.length;
   const helmOperation = plan.decision?.action === "reinstall" ? "Reinstall" : isFirstInstall ? "Install" : "Upgrade";
-  const operation = plan.unit.tool === "argo" ? "Sync" : helmOperation;
+  const operation = getToolProfile(plan.unit).operation ?? helmOperation;
   const isLater = startsNothing(plan.decision) && plan.objects.some(isDeferred);
   const subject = `${isLater ? `A later ${operation.toLowerCase()}` : operation} of ${name}`;
   if (outcome === "unchanged" || outcome === "notChecked") return `${subject}: ${describeSummary(summary)}`;

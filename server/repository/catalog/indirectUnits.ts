@@ -16,6 +16,7 @@ import { listDeclaredPaths } from "../../io/files/index/repositoryIndex.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { isOwnedBy } from "../deployers/deployer.ts";
 import { applicationResource, deploysFromRepository, unitDiscoveries } from "../deployers/registry.ts";
+import { getToolProfile } from "../deployers/tools.ts";
 import type { RenderProblem } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { listRenderedDeployerObjects } from "./builtObjects.ts";
@@ -150,7 +151,7 @@ export function createIndirectUnitDiscovery(
     if (index.findDeclaredIn(file).some((declaration) => declaration.renderBlocker !== undefined || isTemplate(declaration))) return true;
     const isSelfContained = files.getRole(file).kind === "manifest" && /^kind:/m.test(text) && text.includes("namespace:");
     const hasKnownDeployer = (unit: ApplyUnit): boolean =>
-      unit.tool !== "kubectl" &&
+      !getToolProfile(unit).isAssumed &&
       unit.source.kind !== "unavailable" &&
       !isTemplate(unit.declaration) &&
       !listUnitAndAncestors(unit).some(({ declaration }) => declaration?.isLive);

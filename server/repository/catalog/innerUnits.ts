@@ -6,6 +6,7 @@ import type { WorkspaceFiles } from "../../io/files/files.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
 import type { InnerOverlay } from "../../io/files/index/innerOverlays.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { getToolProfile } from "../deployers/tools.ts";
 import type { Rendering } from "../render/model.ts";
 import { createKustomizationUnit } from "./units.ts";
 
@@ -20,7 +21,7 @@ export interface InnerUnit extends InnerOverlay {
  * `.field-ownership.yaml` rules them out.
  */
 export function findInnerUnits(files: WorkspaceFiles, file: string, units: readonly ApplyUnit[]): readonly InnerUnit[] {
-  if (units.length === 0 || units.some(({ tool }) => tool !== "kubectl")) return [];
+  if (units.length === 0 || units.some((unit) => !getToolProfile(unit).isAssumed)) return [];
   const rules = files.getRules(file);
   const chosenFolder = rules?.overlay && path.resolve(path.dirname(rules.file), rules.overlay);
   const createUnit = (folder: string): ApplyUnit => createKustomizationUnit(folder, files.getWorkspaceScope().repositoryRoots);

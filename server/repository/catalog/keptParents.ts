@@ -6,6 +6,7 @@ import { hasSameElements } from "../../io/caching/graph.ts";
 import type { WorkspaceFiles } from "../../io/files/files.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
+import { getToolProfile } from "../deployers/tools.ts";
 import type { RenderedUnit } from "./renderings.ts";
 
 type TextsByPath = ReadonlyMap<string, string>;
@@ -64,9 +65,9 @@ export function createKeptParents(index: Pick<WorkspaceFiles["index"], "findFile
     has: ({ id }) => keptById.has(id),
     clear: () => keptById.clear(),
     clearClusterDependent() {
-      // Argo CD's kustomize can inflate charts, which ask for the cluster's capabilities.
       for (const [id, { unit }] of keptById)
-        if (unit.tool !== "flux" || unit.source.kind !== "kustomization" || unit.declaration?.isLive) keptById.delete(id);
+        if (!getToolProfile(unit).folders.isClusterIndependent || unit.source.kind !== "kustomization" || unit.declaration?.isLive)
+          keptById.delete(id);
     },
   };
 }

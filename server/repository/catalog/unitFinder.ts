@@ -8,6 +8,7 @@ import { type AppliedFolder, findChartDeclarations } from "../../io/files/index/
 import type { ApplyDeclaration } from "../../io/files/index/declarations.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { createConfiguredUnit, findChartWithoutRelease } from "../deployers/helm/discovery.ts";
+import { getToolProfile } from "../deployers/tools.ts";
 import type { UnitCatalog } from "./model.ts";
 import { createDeclaredUnit, createKustomizationUnit, createUnusedValuesUnit, isSameDeclaration, withDeclaration } from "./units.ts";
 
@@ -70,7 +71,7 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlayChoice)
     const allUnits = [...releases, ...folders.flatMap(listUnits)];
     const chosenUnits = chosenOverlay ? allUnits.filter((unit) => matchesOverlay(unit, chosenOverlay)) : [];
     // Prefer the chosen overlay, then units with a deployer: a file that a deployer applies is not also applied with kubectl.
-    return [chosenUnits, allUnits.filter(({ tool }) => tool !== "kubectl")].find(({ length }) => length > 0) ?? allUnits;
+    return [chosenUnits, allUnits.filter((unit) => !getToolProfile(unit).isAssumed)].find(({ length }) => length > 0) ?? allUnits;
   }
 
   function findUnitsOfDeclaration(declaration: ApplyDeclaration): readonly ApplyUnit[] {

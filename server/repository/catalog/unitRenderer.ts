@@ -22,6 +22,7 @@ import { findChartFile } from "../deployers/helm/discovery.ts";
 import { checkIgnoreEntries, listEntryLines } from "../deployers/ignoreEntries.ts";
 import { fieldAt } from "../deployers/locatedFields.ts";
 import { findDeployer, unitDiscoveries } from "../deployers/registry.ts";
+import { getToolProfile } from "../deployers/tools.ts";
 import { createChartRenderer } from "../render/helm/renderer.ts";
 import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";
 import { attachTemplateLocations, type LocatedValue, locateGeneratedText, parseLocatedDocuments } from "../render/locatedValues.ts";
@@ -102,7 +103,7 @@ export function createUnitRenderer(
       release,
       rendering: await helmRenderer.render(release, {
         ...buildRenderOptions(unit, context),
-        isHelmCommand: isHelmCliRelease && unit.tool === "helm",
+        isHelmCommand: isHelmCliRelease && getToolProfile(unit).charts.isStandaloneRelease === true,
         hasRelease: async () => getChartTargets()?.hasRelease(unit, release),
         readLookup: async (lookup) => getChartTargets()?.readLookup(unit, release, lookup),
         top: rootFolder ?? findRepositoryRoot(path.dirname(entryFile)),

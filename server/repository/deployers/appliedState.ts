@@ -4,36 +4,32 @@ import { managedByLabel, releaseNameAnnotation, releaseNamespaceAnnotation } fro
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
-import { createArgoStatus, listArgoTrackingAnnotations } from "./argo/appliedState.ts";
+import { createArgoStatus } from "./argo/appliedState.ts";
 import type { ControllerObject } from "./deployer.ts";
-import { createFluxStatus, listFluxOwnerLabels } from "./flux/appliedState.ts";
+import { getToolProfile } from "./tools.ts";
 
 export type TrackingMetadata = Readonly<Record<"labels" | "annotations", Readonly<Record<string, string>>>>;
 
 /** Whether Helm stores a release for the unit. Argo CD and `helm template` only render the chart. */
-export function storesRelease({ tool }: ApplyUnit, release: Release | undefined): release is Release {
-  return release !== undefined && tool !== "argo" && tool !== "kubectl";
+export function storesRelease(unit: ApplyUnit, release: Release | undefined): release is Release {
+  return release !== undefined && getToolProfile(unit).charts.storesRelease;
 }
 
 /** Lists the labels and annotations by which the unit's deployer recognizes an object. */
 export function listTrackingMetadata(unit: ApplyUnit, release: Release | undefined, key: ObjectKey): TrackingMetadata {
-  const { tool, deployer } = unit;
+  const { deployer } = unit;
+  const { records } = getToolProfile(unit);
   const isReleased = storesRelease(unit, release);
   return {
-    labels: { ...(tool === "flux" && deployer && listFluxOwnerLabels(deployer)), ...(isReleased && { [managedByLabel]: "Helm" }) },
+    labels: { ...(deployer && records?.listTrackingLabels?.(deployer)), ...(isReleased && { [managedByLabel]: "Helm" }) },
     annotations: {
-      ...(tool === "argo" && deployer && listArgoTrackingAnnotations(deployer, key)),
+      ...(deployer && records?.listTrackingAnnotations?.(deployer, key)),
       ...(isReleased && { [releaseNameAnnotation]: release.name, [releaseNamespaceAnnotation]: release.namespace }),
     },
   };
 }
 
-/** Creates the status of a deployer object that has applied, or generated, these objects. */
-export function createAppliedStatus(
-  tool: ApplyUnit["tool"],
-  controller: ControllerObject,
-  keys: readonly ObjectKey[],
-  release?: Release,
-): Value {
-  return tool === "flux" ? createFluxStatus(controller, keys, release) : createArgoStatus(controller, keys);
+/** Creates the status of a generator that has generated these controller objects. */
+export function createGeneratorStatus(generator: ControllerObject, keys: readonly ObjectKey[]): Value {
+  return createArgoStatus(generator, keys);
 }

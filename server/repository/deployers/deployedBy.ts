@@ -12,6 +12,7 @@ import type { DeployerObject } from "../../io/files/index/gitOps.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
 import { type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";
 import { findDeployer, getSettingsObjectKeys, hasSameTarget } from "./registry.ts";
+import { getToolProfile } from "./tools.ts";
 
 interface LiveObjectLookup {
   answer(target: ClusterTarget, key: ObjectKey): LiveLookupResult;
@@ -50,7 +51,9 @@ export function readDeployerConfig(
   const release = chartRelease && { name: chartRelease.name, namespace: isNamespaceUnset ? undefined : chartRelease.namespace };
   // A chart that a controller or kubectl applies is not a release of the helm command.
   if (controller === undefined)
-    return unit?.deployer === undefined && unit?.tool !== "kubectl" ? { release, upgradeFlags: chartRelease?.upgradeFlags } : {};
+    return unit?.deployer === undefined && !(unit && getToolProfile(unit).isAssumed)
+      ? { release, upgradeFlags: chartRelease?.upgradeFlags }
+      : {};
   const settingsKeys = getSettingsObjectKeys(controller);
   const readObject = (key: ObjectKey | undefined): Value | undefined => key && getUpToDateLiveObject(liveObjects.answer(target, key));
   const liveController = readLiveController(liveObjects, target, controller);

@@ -5,12 +5,12 @@ import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../../shared/ownership/applyPolicy.ts";
 import type { ApplyMethod, LiveObject } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { CommitView, DeployerObject } from "../../io/files/index/gitOps.ts";
+import type { CommitView, DeployerObject, GitOpsObject } from "../../io/files/index/gitOps.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { ChartIdentity } from "../render/model.ts";
 import type { NotCheckedReason } from "./applyUnit.ts";
 import type { UnitDiscovery } from "./discovery.ts";
-import type { FieldHandover, FieldOfObject } from "./fieldHandover.ts";
+import type { FieldHandover, FieldOfObject, SettlingEdits } from "./fieldHandover.ts";
 import type { HookRequest, HookRun, PreflightFinding, PreflightRequest } from "./preflight.ts";
 import type { ApplyStep, Fate, StepFinding, UnitSteps } from "./unitRun.ts";
 
@@ -27,6 +27,12 @@ export interface Deployer {
   decide?(request: DecisionRequest): UnitDecision | undefined;
   /** The run stage: the tool's reconcile loop. Absent for a command, whose plan shows every object's own result. */
   run?(config: DeployerConfig, unit: UnitSteps): UnitRun;
+  /** Set if the tool starts a run only for a difference from the live objects. `run` is then part of each prediction, with the stored spec. */
+  readonly decidesByComparison?: true;
+  /** The decide stage: finds where the live controller object will not follow the commit. */
+  compareWithLastSync?(controller: GitOpsObject, history: UnitHistory): Promise<LastSyncFacts>;
+  /** Set if a pending revision fails the next upgrade, so that the release's revisions must be read. */
+  readonly failsOnPendingRelease?: true;
   /** The decide stage: what the tool checks or discards of a release as a whole, before it applies any object. */
   preflight?(request: PreflightRequest): readonly PreflightFinding[];
   /** Absent if the tool applies an object with a hook annotation like any other. */
@@ -43,6 +49,8 @@ export interface Deployer {
   getControllerKey?(owner: TrackingOwner): ObjectKey;
   /** Lists the objects without which the controller applies nothing. It reads them from its own cluster. */
   listRequiredObjects?(controller: ControllerObject): readonly ObjectReference[];
+  /** Returns the keys of the objects that hold the tool's settings for a controller object. */
+  getSettingsObjectKeys?(controller: ControllerObject): SettingsObjectKeys;
   /** Lists the objects that the deployer last applied, from the status of its live controller object. */
   inventory?(liveController: Value): readonly ObjectKey[];
   /** Returns the objects that are deleted along with `owner`. Undefined if there are none, or `owner` is not one of this tool's objects. */
@@ -52,6 +60,8 @@ export interface Deployer {
   readonly ignoreList?: IgnoreList;
   /** Returns the edits of a controller object that leave a field of one of its objects to another manager. */
   handOverField?(controller: Value, field: FieldOfObject): FieldHandover;
+  /** Returns the edits of a controller object that end a lasting difference in these fields of one of its objects. */
+  listSettlingEdits?(controller: Value, object: Value, fields: readonly KeyPath[]): SettlingEdits;
   readonly migrationAdvice: MigrationAdvice;
 }
 

@@ -1,9 +1,11 @@
-/** All deployers. A new one needs its folder and an entry here. */
+/** All deployers. A new one needs its folder, an entry here, and a profile in `tools.ts`. */
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { Applier } from "../../../shared/ownership/snapshot.ts";
+import type { ApplyUnit } from "./applyUnit.ts";
 import { argoApplicationDeployer } from "./argo/application.ts";
+import { isApplicationSet } from "./argo/cascade.ts";
 import { readApplicationDestination } from "./argo/destination.ts";
-import type { CascadingDeletion, Deployer, DeployerConfig, MigrationAdvice } from "./deployer.ts";
+import type { CascadingDeletion, ControllerObject, Deployer, DeployerConfig, MigrationAdvice, SettingsObjectKeys } from "./deployer.ts";
 import type { Destination } from "./destination.ts";
 import type { UnitDiscovery } from "./discovery.ts";
 import { readKubeConfigDestination } from "./flux/destination.ts";
@@ -12,13 +14,11 @@ import { fluxKustomization } from "./flux/kustomization.ts";
 import { helmCliDeployer } from "./helm/command.ts";
 import { helmfileDiscovery } from "./helmfile/discovery.ts";
 
-// What only one tool has is no part of `Deployer`.
-export { getSettingsObjectKeys, hasSameTarget, isApplication } from "./argo/application.ts";
+// What only one tool has is no part of `Deployer`. test/support/toolBranches.ts lists the files that may use it.
+export { hasSameTarget } from "./argo/application.ts";
 export { isApplicationSet } from "./argo/cascade.ts";
 export { applicationResource, deploysFromRepository } from "./argo/discovery.ts";
 export { findNoLongerGeneratedApps, getSetPrunePolicy } from "./argo/sets/ungenerated.ts";
-export { listApplicationSettlingEdits } from "./argo/settlingEdits.ts";
-export { compareWithLastSync } from "./argo/sync/lastSync.ts";
 export { findHelmStorageNamespace } from "./flux/helmRelease.ts";
 export { findArtifactSource, listValueSources, mayKeepPackagedChart, readArtifactCommit } from "./flux/inputs.ts";
 export { disablesSubstitution } from "./flux/substitution.ts";
@@ -39,6 +39,16 @@ export const unitDiscoveries: readonly UnitDiscovery[] = [...deployers.flatMap((
 export function findDeployer({ controller, release }: DeployerConfig): Deployer | undefined {
   if (controller === undefined) return release && helmCliDeployer;
   return deployers.find(({ kind }) => kind === (stringAt(controller.value, "kind") ?? ""));
+}
+
+/** The keys of the objects that hold the deployer's settings for a controller object, such as argocd-cm. */
+export function getSettingsObjectKeys(controller: ControllerObject): SettingsObjectKeys {
+  return findDeployer({ controller })?.getSettingsObjectKeys?.(controller) ?? {};
+}
+
+/** The tool whose controller generates units from this object; undefined if it generates none. */
+export function findGeneratorTool(object: Value): ApplyUnit["tool"] | undefined {
+  return isApplicationSet(object) ? "argo" : undefined;
 }
 
 /** The cluster that a deployer object names; undefined if it deploys to the one in which it lives. */

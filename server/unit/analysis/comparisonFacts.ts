@@ -14,7 +14,8 @@ import { lacksRequiredNamespace } from "../../../shared/ownership/outcome.ts";
 import { predict } from "../../../shared/ownership/predict.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import { listIgnoredEdits } from "../../checks/rules/deployment/ignoredEdit.ts";
-import { deployers, isApplication, projectKind } from "../../repository/deployers/registry.ts";
+import { toControllerObject } from "../../repository/deployers/deployer.ts";
+import { deployers, findDeployer, projectKind } from "../../repository/deployers/registry.ts";
 import type { ComparisonFacts } from "../../repository/deployers/unitRun.ts";
 import type { ObjectOutcome, PlanAction } from "../types/plan.ts";
 
@@ -54,7 +55,8 @@ export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, 
   const isProject = object.kind === projectKind;
   if (!(declaresUnit || isProject) || object.hasMaskedValues || containsPlaceholder(object)) return {};
   const after = valueAt(predict(snapshot).result?.object, "spec");
-  if (isProject || isApplication(object.value)) return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after } };
+  const isCompared = findDeployer({ controller: toControllerObject(object.value) })?.decidesByComparison;
+  if (isProject || isCompared) return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after } };
   // The plan of any other unit is that of its written spec, even if that is applied later. Only what others keep in it is added.
   const written = valueAt(object.value, "spec");
   const isKept = (key: string): boolean =>

@@ -223,9 +223,9 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
   if (kind.schemaSource === "deduced") return { cause: "no-schema", reason, nextStep: "Provide its CustomResourceDefinition" };
   const inputStep = renderFacts?.unknownInputs?.find(({ name }) => reason.endsWith(name))?.nextStep;
   if (inputStep !== undefined) return { cause: "unknown-input", reason, nextStep: inputStep };
-  // Suggest Helm's dry run: this tool's own would send the same rendering, with the same unknown fields.
-  if (policy?.tool === "Helm" && renderFacts?.unknownInputs)
-    return { cause: "unknown-input", reason, nextStep: "Compare with helm upgrade --dry-run=server" };
+  // Suggest the deployer's dry run: this tool's own would send the same rendering, with the same unknown fields.
+  if (policy?.advice?.dryRunCommand !== undefined && renderFacts?.unknownInputs)
+    return { cause: "unknown-input", reason, nextStep: `Compare with ${policy.advice.dryRunCommand}` };
   return {
     cause: live.state === "live" && live.stale !== undefined ? "stale" : "unknown-input",
     reason,

@@ -16,6 +16,7 @@ import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import { type RunningHook, readRunningHook } from "../../repository/deployers/helm/hooks.ts";
 import { indexObjectKeys, type NoLongerRenderedObject, type RenderedObjectKey } from "../../repository/deployers/inventory.ts";
 import { findDeployer } from "../../repository/deployers/registry.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import { createDisablingValueFinder, type DisablingChartValue } from "../../repository/render/helm/disablingValue.ts";
 import { plansHooks } from "../../repository/render/helm/hooks.ts";
 import { readObjectKey } from "../liveState/liveStore.ts";
@@ -105,7 +106,8 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
     isSourceAssumed: rendering.hasKnownSource !== true,
     hasEncryptedInput:
       release === undefined &&
-      renderedUnit.deployer?.tool === "flux" &&
+      renderedUnit.deployer !== undefined &&
+      getToolProfile(renderedUnit.deployer).folders.decryptsSops === true &&
       [...files.values()].some((text) => text.includes("ENC[AES256_GCM,")),
     defaultLocation,
     includedCharts: listIncludedCharts(renderedUnit),

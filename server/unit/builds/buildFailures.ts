@@ -6,6 +6,7 @@ import { releaseBlocked } from "../../checks/rules/deployment/helmRelease.ts";
 import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { ApplyUnit, SourceLocation } from "../../repository/deployers/applyUnit.ts";
 import type { UnitDecision } from "../../repository/deployers/deployer.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { RenderProblem } from "../../repository/render/model.ts";
 import type { UnitFindingDraft } from "../types/plan.ts";
 
@@ -51,7 +52,8 @@ function findFailureCondition(
 }
 
 function nameOperation({ unit, release }: RenderedUnit): UnitFindingDraft["operation"] {
-  if (unit.tool === "argo") return "Sync";
+  const { operation } = getToolProfile(unit);
+  if (operation !== undefined) return operation;
   if (unit.source.kind !== "chart" || release?.operation === "template") return "Apply";
   return release?.operation === "install" ? "Install" : "Upgrade";
 }

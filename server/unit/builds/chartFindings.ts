@@ -27,6 +27,7 @@ import { takesOver } from "../../checks/rules/ownership/takesOver.ts";
 import { removesField } from "../../checks/rules/removals/removesField.ts";
 import { nullValue } from "../../checks/rules/validity/nullValue.ts";
 import { unknownField } from "../../checks/rules/validity/unknownField.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { FieldSource, RenderedObject } from "../../repository/render/model.ts";
 import type { UnitBuild } from "./builds.ts";
 
@@ -160,7 +161,7 @@ function adviseOnHardCodedField({ build, object, snapshot, finding }: TracedFind
 /** Helm's own post-renderers are not advised: they are not modelled, so the finding would stay. */
 export function describeHowToPatchChart({ unit }: UnitBuild, { chartEntry }: RenderedObject): string | undefined {
   if (chartEntry !== undefined) return "with a patch in the kustomization";
-  return unit.tool === "flux" ? "with a patch in postRenderers of the HelmRelease" : undefined;
+  return getToolProfile(unit).charts.patchAdvice;
 }
 
 /** Whether the rule has no better advice for this conflict than to write the live value. */

@@ -6,6 +6,7 @@ import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
 import { isSameTrackingOwner } from "../../repository/deployers/deployer.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
 import { deployers, findDeployer } from "../../repository/deployers/registry.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { RenderProblem, RequiredObject } from "../../repository/render/model.ts";
 import { withoutCertainty } from "../../repository/render/refusals.ts";
 import { hasLiveObjects, type SnapshotDependencies } from "../analysis/snapshots.ts";
@@ -41,7 +42,7 @@ function judgeMissingKind(
   const isUpgrade = hasLiveObjects(sources, file);
   if (!isJudged || (missingKind.isInChartCrds && (isUpgrade ? release?.upgradesCrds !== undefined : !release?.skipsCrds))) return undefined;
   const mayBeInstalledFirst =
-    unit.tool !== "helm" &&
+    !getToolProfile(unit).charts.isStandaloneRelease &&
     missingKind.apiVersion.includes(".") &&
     (unit.deployer === undefined ||
       listUnitAndAncestors(unit).some(({ deployer }) => valueAt(deployer?.value, "spec", "dependsOn") !== undefined) ||

@@ -5,7 +5,7 @@ import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
 import { type DeployerConfig, startsNothing } from "../../repository/deployers/deployer.ts";
-import { findLastHelmApplyMethod, helmCliDeployer } from "../../repository/deployers/helm/command.ts";
+import { findLastHelmApplyMethod } from "../../repository/deployers/helm/command.ts";
 import type { LiveReleaseObject } from "../../repository/deployers/preflight.ts";
 import { findDeployer } from "../../repository/deployers/registry.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
@@ -67,7 +67,8 @@ export function listPreflightGaps(build: UnitBuild, sources: SnapshotDependencie
     const answer = sources.live.answer(file.target, key);
     return (answer.state === "live" || answer.state === "absent") && answer.source.from === "cluster";
   };
-  if (findDeployer(readConfig(build, sources)) !== helmCliDeployer || !listRenderedKeys(build, sources).some(isReadFromCluster)) return [];
+  if (!findDeployer(readConfig(build, sources))?.failsOnPendingRelease || !listRenderedKeys(build, sources).some(isReadFromCluster))
+    return [];
   return [
     {
       cause: "unlisted-kinds",
@@ -94,7 +95,7 @@ export async function fetchReleaseRevisions(sources: SnapshotDependencies, build
   const build = builds.findBuild(file);
   for (const { failure } of build?.rendering.leftOut ?? [])
     if (failure?.missingKind) sources.crds.hasCrdForKind(failure.missingKind.apiVersion, failure.missingKind.kind);
-  if (build?.release !== undefined && findDeployer(readConfig(build, sources)) === helmCliDeployer)
+  if (build?.release !== undefined && findDeployer(readConfig(build, sources))?.failsOnPendingRelease)
     await sources.releases.fetchRevisions(file.target, build.release);
 }
 

@@ -11,6 +11,7 @@ import type { ApplySequence } from "../../repository/deployers/applySequence.ts"
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
 import { deployers } from "../../repository/deployers/registry.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import { type LiveObjectStore, readObjectKey } from "../liveState/liveStore.ts";
 import type { LiveObjectListCache } from "../liveState/objectLists.ts";
 import type { PlannedFinding } from "../types/plan.ts";
@@ -40,10 +41,10 @@ export async function findCollisions(
   { live, objectLists }: { readonly live: LiveObjectStore; readonly objectLists: LiveObjectListCache },
 ): Promise<readonly Collision[]> {
   const removals = objects.filter(({ planned, key }) => planned.removal !== undefined && holderKinds.has(key.kind));
-  // kubectl keeps no inventory, so only the cluster knows the predecessor.
-  const hasInventory = unit.tool !== "kubectl";
+  // Without an inventory, only the cluster knows the predecessor.
+  const { keepsInventory, prunesOnRequest } = getToolProfile(unit);
   const copies = findCopiedNodePorts(unit, objects);
-  if (hasInventory && removals.length === 0) return copies;
+  if (keepsInventory && removals.length === 0) return copies;
   const removalsByKey = groupByEachKey(removals, ({ getLive }) => listKeyIds(getLive()));
   const plannedNames = new Set(objects.map(({ key }) => formatObjectKey(key)));
   const lists = new Map<string, Promise<readonly Value[]>>();
@@ -60,7 +61,7 @@ export async function findCollisions(
 
   async function listHolders(object: LinkedObject, id: string): Promise<readonly Holder[]> {
     const { key, getStep } = object;
-    if (hasInventory)
+    if (keepsInventory)
       return (removalsByKey.get(id) ?? [])
         .filter((removal) => removal.planned.action !== "delete" || !getSequence()?.deletesFirst(removal.getStep(), getStep()))
         .map((removal) => ({ live: removal.getLive() ?? null, removal }));
@@ -111,7 +112,7 @@ export async function findCollisions(
       // A Service of another namespace may be another team's, so deleting it is not advised. A base stands in for all clusters.
       if (isElsewhere && key.namespace !== undefined) return isSimulated ? [] : reportTakenPort(unit, object, exclusive, holderKey);
       // A person may sync with pruning, and without a cluster nothing shows that it is kubectl that applies the files.
-      const isCertain = webhook === undefined && (isDeleted || (unit.tool !== "argo" && (hasInventory || !isSimulated)));
+      const isCertain = webhook === undefined && (isDeleted || (!prunesOnRequest && (keepsInventory || !isSimulated)));
       // A controller restores an object that is deleted before the commit arrives.
       const isRestored = unit.deployer !== undefined && isDeleted;
       const args = ["delete", formatResourceArgument({ live: decodeLiveObject(holder.live) })];

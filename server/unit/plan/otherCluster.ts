@@ -3,6 +3,7 @@ import { formatList } from "../../../shared/ownership/words.ts";
 import { buildFails } from "../../checks/rules/deployment/buildFails.ts";
 import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
 import { adviseOnOtherCluster, type OtherCluster } from "../../repository/deployers/destination.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../types/plan.ts";
 
 /** Removes all that was predicted for this cluster. With `keepsValidation`, the findings that need no cluster stay. */
@@ -42,7 +43,7 @@ export function describeOtherClusters(plans: readonly Plan[]): string | undefine
   if (first === undefined) return undefined;
   const advice = first.isChosenByUser ? "" : `. ${adviseOnOtherCluster(first)}`;
   if (units.length === 1) return `${first.reason}${advice}`;
-  const areOverlays = units.every(({ unit }) => unit.tool === "kubectl" && unit.source.kind === "kustomization");
+  const areOverlays = units.every(({ unit }) => getToolProfile(unit).isAssumed && unit.source.kind === "kustomization");
   const names = formatList([...new Set([first, ...units].map(({ unit }) => unit.name))]);
   return `${units.length} ${areOverlays ? "overlays" : "apply units"} are for other clusters (${names}): ${first.reason}${advice}`;
 }

@@ -9,6 +9,7 @@ import type { RenderedUnit } from "../../repository/catalog/renderings.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import type { UnitDecision } from "../../repository/deployers/deployer.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { Release } from "../../repository/render/helm/release.ts";
 import { findFieldSource, gapCauseByRefusalCode, type Rendering, type RenderProblem } from "../../repository/render/model.ts";
 import { toSourceLocation } from "../analysis/chartLines.ts";
@@ -116,7 +117,7 @@ function reportStoredHelmValues(
   hasDeletions: boolean,
 ): Required<Pick<Plan, "notes" | "gaps">> {
   const emptyReport = { notes: [], gaps: [] };
-  if (unit.tool !== "helm" || release === undefined || rendering.storedValues === undefined) return emptyReport;
+  if (!getToolProfile(unit).charts.reusesStoredValues || release === undefined || rendering.storedValues === undefined) return emptyReport;
   if (rendering.storedValues === "read") return { notes: [`checked with the stored values of release ${release.name}`], gaps: [] };
   if (!hasDeletions && !objects.some(({ readableRelease }) => readableRelease !== undefined)) return emptyReport;
   if (rendering.storedValues === "discarded") {

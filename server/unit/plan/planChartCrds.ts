@@ -5,6 +5,7 @@ import { isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { LiveObject } from "../../../shared/ownership/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import type { NotCheckedReason } from "../../repository/deployers/applyUnit.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { type ChartCrd, listChartCrds } from "../builds/chartCrds.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
@@ -21,7 +22,7 @@ export function planChartCrds(
   const isServerSide = objects.some(({ applier }) => applier?.decided && applier.with === "server-side");
   // Helm 3 skips a CRD that exists. Server-side, Helm 4 applies it on an install, and Flux forces it on an upgrade too.
   const appliesExistingCrds = unit.deployer === undefined && isServerSide;
-  const overwritesCrds = unit.tool === "flux" && (isServerSide || build.release?.upgradesCrds === "replace");
+  const overwritesCrds = getToolProfile(unit).charts.overwritesCrds === true && (isServerSide || build.release?.upgradesCrds === "replace");
 
   function planCrdWrite({ key, value }: ChartCrd, live?: LiveObject): PlannedObject {
     const { type } = sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind);

@@ -1,9 +1,10 @@
 /** Relates the objects of one unit to each other. It reports what the order of the apply breaks, and keeps the links for the commit. */
 
 import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { type ApplySequence, createArgoSequence, createHelmSequence } from "../../repository/deployers/applySequence.ts";
+import { type ApplySequence, createHelmSequence } from "../../repository/deployers/applySequence.ts";
 import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
 import { startsNothing } from "../../repository/deployers/deployer.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import type { Plan, PlannedObject, PredictedUnit } from "../types/plan.ts";
 import { findCollisions } from "./collisions.ts";
 import { findEarlyReferences } from "./earlyReferences.ts";
@@ -19,10 +20,9 @@ export async function relateObjects(
 ): Promise<PredictedUnit> {
   const build = objects.find((object) => object.build !== undefined)?.build;
   const config = build ? readDeployerConfig(live, build.file, build.deployer) : {};
-  const { tool } = plan.unit;
-  // Without a change of another object, Argo CD starts no sync that would run the hooks.
+  const { restsWhileUnchanged = false, createSequence } = getToolProfile(plan.unit);
   const isInSync =
-    tool === "argo" &&
+    restsWhileUnchanged &&
     objects.some(({ planned }) => planned.action === "unchanged") &&
     objects.every(({ planned }) => planned.action === "unchanged" || planned.unnamed !== undefined);
   const isAtRest =
@@ -32,7 +32,7 @@ export async function relateObjects(
   let sequence: ApplySequence | undefined;
   const listSteps = () => objects.map(({ getStep }) => getStep());
   const getSequence = (): ApplySequence | undefined =>
-    (sequence ??= tool === "argo" ? createArgoSequence(config, listSteps()) : build?.release && createHelmSequence(listSteps()));
+    (sequence ??= createSequence ? createSequence(config, listSteps()) : build?.release && createHelmSequence(listSteps()));
   // An uninstall deletes the predecessors first.
   const collisions = config.decision?.uninstall ? [] : await findCollisions(plan.unit, objects, getSequence, { live, objectLists });
   const findings = [

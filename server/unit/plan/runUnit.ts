@@ -7,7 +7,7 @@ import { deferredApply } from "../../checks/rules/deployment/deferredApply.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type DeployerConfig, startsNothing, type UnitDecision, type UnitRun } from "../../repository/deployers/deployer.ts";
 import { getObjectId } from "../../repository/deployers/objectId.ts";
-import { findDeployer, isApplication } from "../../repository/deployers/registry.ts";
+import { findDeployer } from "../../repository/deployers/registry.ts";
 import { type ApplyStep, stopByFailure, type UnitSteps } from "../../repository/deployers/unitRun.ts";
 import { leaveUnstarted } from "../../repository/deployers/unstartedUnit.ts";
 import { createUnitFinding } from "../builds/unitFindings.ts";
@@ -26,8 +26,8 @@ export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
   const { decision, deployment } = unit;
   const controller = unit.unit.deployer;
   if (unit.isSetAside) return unit;
-  const [run, isCompared] = [findDeployer({ controller })?.run, isApplication(controller?.value)];
-  // An Application has run with its prediction, if there was a rendering to compare.
+  const { run, decidesByComparison: isCompared } = findDeployer({ controller }) ?? {};
+  // A unit that is compared has run with its prediction, if there was a rendering to compare.
   if (isCompared && hold === undefined) return decision === undefined ? runFailedBuild(unit) : unit;
   const settings = hold?.settings ?? deployment?.settings;
   if (settings === undefined) return unit;
@@ -49,7 +49,7 @@ export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
 
 /** Whether one deployer applies the file, and decides by its comparison. */
 export function isDecidedByComparison({ deployers }: OpenFile): boolean {
-  return deployers.length === 1 && isApplication(deployers[0]?.value);
+  return deployers.length === 1 && findDeployer({ controller: deployers[0] })?.decidesByComparison === true;
 }
 
 /** What the plan does not show of its unit. `hasAllObjects`: whether it has every object that the unit sends. */

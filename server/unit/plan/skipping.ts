@@ -11,6 +11,7 @@ import { type ManifestDocument, type Range, shiftRange } from "../../../shared/m
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import type { FileRole } from "../../io/files/files.ts";
+import { getToolProfile } from "../../repository/deployers/tools.ts";
 import { explainUncompared, isHook } from "../analysis/hooks.ts";
 import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import { isLiveDumpWithoutFindings } from "../liveState/dumps.ts";
@@ -100,7 +101,8 @@ const gapCauseByDocumentKind: Readonly<Partial<Record<ManifestDocument["kind"], 
 
 function isBuiltByKustomize({ role, deployers }: OpenFile): boolean {
   return (
-    (role.kind === "manifest" && role.listedBy !== undefined) || (deployers.length > 0 && deployers.every(({ tool }) => tool === "flux"))
+    (role.kind === "manifest" && role.listedBy !== undefined) ||
+    (deployers.length > 0 && deployers.every((deployer) => getToolProfile(deployer).folders.alwaysUsesKustomize))
   );
 }
 

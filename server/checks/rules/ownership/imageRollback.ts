@@ -53,8 +53,7 @@ export const imageRollback: Rule = {
 /** Whether the applier's own image may have come from elsewhere than this file. A reconciler applies only what is in Git. */
 function mayBeSetByPipeline(snapshot: Snapshot, path: FieldPath, runningImage: string): boolean {
   const { applier, policy } = snapshot;
-  const isReconciler =
-    (policy !== undefined && policy.tool !== "Helm") || (applier.decided && forcesConflicts(applier.manager, "server-side"));
+  const isReconciler = (policy !== undefined && !policy.isCommand) || (applier.decided && forcesConflicts(applier.manager, "server-side"));
   // A partial manifest is completed elsewhere, and an overlay there usually sets the image.
   return !isReconciler && !isPartialManifest(snapshot) && !listEarlierValues(snapshot, path).includes(runningImage);
 }

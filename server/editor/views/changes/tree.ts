@@ -5,6 +5,7 @@ import { groupBy } from "../../../../shared/fieldpath/collections.ts";
 import { composeFindingHeadline, composeShortHeadline } from "../../../../shared/ownership/finding.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../../shared/ownership/words.ts";
 import type { ChangesTree, OwnershipTreeNode } from "../../../../shared/protocol/units.ts";
+import { getToolProfile } from "../../../repository/deployers/tools.ts";
 import { describeDataLoss, findDataLoss, losesData } from "../../../unit/plan/dataLoss.ts";
 import { isDeferred } from "../../../unit/plan/fate.ts";
 import { foldProblems } from "../../../unit/plan/foldProblems.ts";
@@ -19,8 +20,6 @@ import type { Plan, PlanFinding, PlannedObject, UnappliedChange } from "../../..
 import type { Changes } from "../../background/model.ts";
 import { buildNotCheckedNodes, createNote } from "../unitTree.ts";
 import { isHarm, listChangePlans } from "./filePlans.ts";
-
-const toolNames: Readonly<Record<string, string>> = { argo: "Argo CD", flux: "Flux", helm: "Helm" };
 
 export function buildChangesTree(changes: Changes): ChangesTree | undefined {
   const { comparisons, isOutdated } = changes;
@@ -141,7 +140,7 @@ function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {
       id: unit.id,
       kind: "unit",
       label: toSanitizedLine(unit.name),
-      description: [toolNames[unit.tool] ?? unit.tool, summary].join(" · "),
+      description: [getToolProfile(unit).displayName, summary].join(" · "),
       outcome,
       target: { uri: toUri(unit.declaredAt.file), unit: unit.id },
       runs: "preview",

@@ -25,9 +25,11 @@ import { handOverFromApplication } from "./fieldHandover.ts";
 import { adviseOnIgnoring, ignoreDifferences, readIgnoreDifferences } from "./ignoreDifferences.ts";
 import { getProjectName } from "./project.ts";
 import { listSettingsWarnings } from "./settings.ts";
+import { listApplicationSettlingEdits } from "./settlingEdits.ts";
 import { listSources } from "./sources/source.ts";
 import { findHelmValuesKeyPath } from "./sources/valuesKeys.ts";
 import { checkHookType, isIdleHook } from "./sync/hooks.ts";
+import { compareWithLastSync } from "./sync/lastSync.ts";
 import { getArgoPrunePolicy, hasAutomatedSync } from "./sync/pruneOptions.ts";
 import { runSync } from "./sync/syncDecision.ts";
 import {
@@ -51,6 +53,9 @@ export const argoApplicationDeployer: Deployer = {
   matchesApplier: ({ manager }) => manager === argoManager || manager === argoDefaultManager,
   hooks: { runs: () => true, drops: isIdleHook, predict: undefined },
   run: runSync,
+  decidesByComparison: true,
+  compareWithLastSync,
+  getSettingsObjectKeys,
   getOrdering: (controller) => ({
     dependencies: [],
     awaitedObjects: [],
@@ -66,6 +71,7 @@ export const argoApplicationDeployer: Deployer = {
   findHelmValuesKeyPath,
   ignoreList: ignoreDifferences,
   handOverField: handOverFromApplication,
+  listSettlingEdits: listApplicationSettlingEdits,
   // The tracking id names no namespace for an Application in Argo CD's own, which is usually this one.
   getControllerKey: ({ name, namespace = "argocd" }) => ({ apiVersion: "argoproj.io/v1alpha1", kind: "Application", namespace, name }),
   migrationAdvice: {
@@ -76,10 +82,10 @@ export const argoApplicationDeployer: Deployer = {
   },
 };
 
-/** The keys of the objects that hold the settings of an Application, such as argocd-cm. Empty for any other controller object. */
-export function getSettingsObjectKeys({ namespace, value }: ControllerObject): SettingsObjectKeys {
+/** The keys of the objects that hold the settings of an Application, such as argocd-cm. */
+function getSettingsObjectKeys({ namespace, value }: ControllerObject): SettingsObjectKeys {
   const toKey = (name: string): ObjectKey => ({ apiVersion: "v1", kind: "ConfigMap", namespace, name });
-  if (namespace === undefined || !isApplication(value)) return {};
+  if (namespace === undefined) return {};
   return {
     settings: toKey("argocd-cm"),
     parameters: toKey("argocd-cmd-params-cm"),
@@ -98,7 +104,7 @@ export function hasSameTarget(a: Value, b: Value): boolean {
   return isApplication(a) && describeTarget(a) === describeTarget(b);
 }
 
-export function isApplication(controller: Value | undefined): boolean {
+function isApplication(controller: Value | undefined): boolean {
   return stringAt(controller, "kind") === argoApplicationDeployer.kind;
 }
 

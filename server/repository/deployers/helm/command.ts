@@ -13,6 +13,7 @@ export const helmCliDeployer: Deployer = {
   manager: "helm",
   matchesApplier: ({ manager, with: method }) => method === "helm3" || isHelmManager(manager),
   preflight: runHelmPreflight,
+  failsOnPendingRelease: true,
   hooks: helmHooks,
   chooseApply: (request, inferredMethod) => ({
     method: chooseApplyMethod(request, inferredMethod),
@@ -55,11 +56,16 @@ function createApplyPolicy({ release, lastRelease, upgradeFlags, live }: ApplyRe
   const clientSideCause = upgradeFlags?.serverSide === false ? "with --server-side=false" : "if the release was last applied client-side";
   return {
     tool: "Helm",
+    isCommand: true,
     succeedsOtherDeployers: true,
     release: release && { ...release, storageNamespace: release.namespace, skipsOwnershipCheck: upgradeFlags?.takeOwnership === true },
     createdNamespace: upgradeFlags?.createNamespace ? release?.namespace : undefined,
     managerAdoption: migratesToServerSide && readReleaseAnnotations(live?.object) !== undefined ? serverSideMigration : undefined,
-    advice: { takeOwnership: "Pass --take-ownership", createNamespace: "Pass --create-namespace, or correct its name" },
+    advice: {
+      takeOwnership: "Pass --take-ownership",
+      createNamespace: "Pass --create-namespace, or correct its name",
+      dryRunCommand: "helm upgrade --dry-run=server",
+    },
     ...(method === "helm3" &&
       upgradeFlags?.passed?.some((flag) => /^--force(?:-replace)?$/.test(flag)) && { unmodelled: ["--force replaces the whole object"] }),
     ...(upgradeFlags?.forceConflicts && method === "helm3" && { unmodelled: [`Helm rejects --force-conflicts ${clientSideCause}`] }),

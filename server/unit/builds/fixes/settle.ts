@@ -14,7 +14,7 @@ import { hasPendingEdit } from "../../../checks/rules/advice/ignoreRule.ts";
 import { findDryRunOption } from "../../../checks/rules/deployment/staysOutOfSync.ts";
 import type { RenderedUnit } from "../../../repository/catalog/renderings.ts";
 import { resolveApplyPolicy } from "../../../repository/deployers/policy.ts";
-import { findDeployer, isApplication, listApplicationSettlingEdits } from "../../../repository/deployers/registry.ts";
+import { findDeployer } from "../../../repository/deployers/registry.ts";
 import type { TextsByPath } from "./leave/candidate.ts";
 import { addToController, setInController } from "./leave/controllerEdits.ts";
 
@@ -33,7 +33,7 @@ export async function listControllerFixes(
   field: UnsettledField,
   earlierTexts: TextsByPath,
 ): Promise<readonly ControllerFix[]> {
-  if (!isApplication(knownUnit.deployer?.value)) return [];
+  if (findDeployer({ controller: knownUnit.deployer })?.listSettlingEdits === undefined) return [];
   // The known rendering may hold only some objects.
   const unit = await knownUnit.renderEdited({ texts: earlierTexts, trace: "objects" });
   const fixes: ControllerFix[] = [];
@@ -59,9 +59,10 @@ function listProposals(unit: RenderedUnit, snapshot: Snapshot, { path, cause, di
   const fields = (cause === "rewritten" ? [{ path }] : differences).map((difference) => findKeys(snapshot, difference.path));
   const [keys] = fields;
   if (controller === undefined || keys === undefined || !fields.every((fieldKeys) => fieldKeys !== undefined)) return [];
-  const { dryRun, hide } = listApplicationSettlingEdits(controller.value, object, fields);
+  if (deployer?.listSettlingEdits === undefined) return [];
+  const { dryRun, hide } = deployer.listSettlingEdits(controller.value, object, fields);
   // Hiding the difference is not enough for a rewritten field, which every other sync would still reset.
-  const handover = hasPendingEdit(snapshot, path) ? undefined : deployer?.handOverField?.(controller.value, { object, keys });
+  const handover = hasPendingEdit(snapshot, path) ? undefined : deployer.handOverField?.(controller.value, { object, keys });
   const ignore = cause === "rewritten" ? handover?.ignore : hide;
   const dryRunOption = cause === "rewritten" ? undefined : findDryRunOption(snapshot);
   const isGenerated = unit.unit.deployer?.generatedBy !== undefined;

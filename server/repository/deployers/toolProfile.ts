@@ -1,0 +1,66 @@
+/**
+ * What follows from `ApplyUnit.tool` alone. A `Deployer` models one kind of controller object or command, so Flux has two, and kubectl and
+ * helmfile have none. A profile exists for every unit, also before it is rendered.
+ */
+
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import type { Release } from "../render/helm/release.ts";
+import type { ApplySequence, SequenceStep } from "./applySequence.ts";
+import type { ControllerObject, DeployerConfig } from "./deployer.ts";
+
+export interface ToolProfile {
+  readonly displayName: string;
+  /** Whether the tool is merely assumed, because nothing declares who applies the files. Such a unit is known only by its paths. */
+  readonly isAssumed: boolean;
+  /** Whether the tool records what it has applied, so that it can delete what leaves the unit. */
+  readonly keepsInventory: boolean;
+  /** Set if a person can ask for pruning in a single run, whatever the unit's settings say. */
+  readonly prunesOnRequest?: true;
+  /** What the tool calls every run. Absent if that is an apply, or the install or upgrade of a release. */
+  readonly operation?: "Sync";
+  /** Set if the tool starts no run, and so no hook, while all other objects are unchanged. */
+  readonly restsWhileUnchanged?: true;
+  /** Whether an object is a hook that the tool runs itself, from any source, and keeps out of its inventory. */
+  isSyncHook?(object: Value): boolean;
+  /** The tool's own order within one run. Absent if that is Helm's for a release, and otherwise none. */
+  createSequence?(config: DeployerConfig, steps: readonly SequenceStep[]): ApplySequence;
+  readonly folders: FolderHandling;
+  readonly charts: ChartHandling;
+  /** Absent if no controller object declares the tool's units. */
+  readonly records?: ControllerRecords;
+}
+
+/** How a tool builds a folder of manifests. */
+export interface FolderHandling {
+  /** Set if the tool builds every folder with kustomize, also one without a kustomization. */
+  readonly alwaysUsesKustomize?: true;
+  /** Set if a build never asks for the cluster's capabilities, as one that inflates charts does. */
+  readonly isClusterIndependent?: true;
+  /** Set if the tool never has a default namespace, so that an object which it applies without one is cluster-scoped. */
+  readonly lacksDefaultNamespace?: true;
+  readonly decryptsSops?: true;
+  readonly evaluatesJsonnet?: true;
+}
+
+/** How a tool installs a chart. */
+export interface ChartHandling {
+  /** Whether Helm stores a release. Otherwise the chart is only rendered. */
+  readonly storesRelease: boolean;
+  /** Set if the unit is one run of the user's own helm program. Its release identifies it, and no other unit is applied first. */
+  readonly isStandaloneRelease?: true;
+  /** Set if an upgrade can reuse the values of the last release. Otherwise the tool sends all of its own. */
+  readonly reusesStoredValues?: true;
+  /** Set if an upgrade overwrites the CRDs in `crds/`, when it applies server-side or is told to replace them. */
+  readonly overwritesCrds?: true;
+  /** How to change what a chart renders without editing it. Completes "set it …". */
+  readonly patchAdvice?: string;
+}
+
+/** What a tool's controller leaves in the cluster besides the manifests. */
+export interface ControllerRecords {
+  listTrackingLabels?(controller: ControllerObject): Readonly<Record<string, string>>;
+  listTrackingAnnotations?(controller: ControllerObject, key: ObjectKey): Readonly<Record<string, string>>;
+  /** Creates the status of a controller object that has applied these objects. */
+  createStatus(controller: ControllerObject, keys: readonly ObjectKey[], release: Release | undefined): Value;
+}
