@@ -10,7 +10,7 @@ import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
 import { describeController } from "../../repository/deployers/deployer.ts";
 import { isDeferred, isUncertain } from "../../unit/plan/fate.ts";
 import { withFinding } from "../../unit/plan/linkedObjects.ts";
-import { getTargetId, satisfies } from "../../unit/plan/unitLinks.ts";
+import { getReferentId, satisfies } from "../../unit/plan/unitLinks.ts";
 import type { PredictedUnit } from "../../unit/types/plan.ts";
 import { type BrokenReference, findNearestTarget, type Linked, toWrittenName, wordBrokenReferences } from "./referenceFindings.ts";
 
@@ -101,10 +101,10 @@ function mayBeNamedAfter({ name, namespace }: Target, object: ObjectKey): boolea
 
 function findBrokenReferences(linked: readonly Linked[], context: ReferenceContext): readonly BrokenReference[] {
   const offers = linked.flatMap((owner) => owner.links.offers.map((offer) => ({ ...owner, offer })));
-  const offersById = groupBy(offers, ({ offer }) => getTargetId(offer));
+  const offersById = groupBy(offers, ({ offer }) => getReferentId(offer));
   const losses = linked.flatMap(listLosses);
-  const lossesById = groupBy(losses, ({ offer }) => getTargetId(offer));
-  const lossesByWrittenId = groupBy(losses, ({ run, offer }) => getTargetId(toWrittenName(run, offer)));
+  const lossesById = groupBy(losses, ({ offer }) => getReferentId(offer));
+  const lossesByWrittenId = groupBy(losses, ({ run, offer }) => getReferentId(toWrittenName(run, offer)));
   const offersByKind = groupBy(offers, ({ offer }) => offer.kind);
   const renderedRuns = [...new Set(linked.map(({ run }) => run))].filter((run) => listsAll(run, "Service"));
   const renderedDeclarations = new Set(renderedRuns.map(({ unit }) => describeController(unit.deployer)));
@@ -121,13 +121,13 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
     return requesters.some(({ planned: { object }, links }) => {
       const isUser = object === user.planned.object || links.references.some((one) => one.isBuildInput && one.name === reference.name);
       // The original of a replicated object says nothing about its own keys.
-      const isTarget = links.offers.some((offer) => getTargetId(offer) === getTargetId(reference));
+      const isTarget = links.offers.some((offer) => getReferentId(offer) === getReferentId(reference));
       return !isUser && !isTarget && (links.requestedNames.includes(reference.name) || mayBeNamedAfter(reference, object));
     });
   }
 
   function resolve(user: Linked, reference: BrokenReference["reference"]): BrokenReference | undefined {
-    const id = getTargetId(reference);
+    const id = getReferentId(reference);
     const allOffers = (offersById.get(id) ?? []).filter(({ offer }) => offer.nonCreatingPolicy === undefined);
     const filler = offersById.get(id)?.find((other) => other.offer.nonCreatingPolicy !== undefined && sharesCluster(user, other));
     const ownOffers = allOffers.filter(({ run }) => run === user.run);

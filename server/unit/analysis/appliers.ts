@@ -12,6 +12,7 @@ import { type Applier, getUpToDateLiveObject, isSimulated, type LiveLookupResult
 import { type Derived, hasSameElements } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/index/gitOps.ts";
 import { findTrackingController, getControllerKey, readDeployerConfig, readLiveController } from "../../repository/deployers/deployedBy.ts";
+import type { VersionedId } from "../../repository/deployers/objectId.ts";
 import { adjustApplierForDeployer, findUnitApplier } from "../../repository/deployers/policy.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import { isComparedWithLive } from "../openFiles/documentCache.ts";
@@ -42,7 +43,7 @@ interface InferredApplier {
 
 export function createApplierResolver(sources: SessionSources, placements: PlacementResolver): ApplierResolver {
   const { graph, live, kinds, releases, documentCache } = sources;
-  const getInferenceCache = memoize((_: OpenFile) => new Map<string, Derived<InferredApplier>>());
+  const getInferenceCache = memoize((_: OpenFile) => new Map<VersionedId, Derived<InferredApplier>>());
   const voteStateByFolder = new Map<string, ReturnType<typeof createFolderVoteState>>();
   const closedFiles = new WeakSet<OpenFile>();
 

@@ -11,6 +11,7 @@ import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { readDeployerConfig } from "../../repository/deployers/deployedBy.ts";
 import type { DeployerConfig, TrackingOwner } from "../../repository/deployers/deployer.ts";
+import type { VersionedId } from "../../repository/deployers/objectId.ts";
 import { findLabelledHelmRelease, isStillUpgrading } from "../../repository/deployers/otherUnit.ts";
 import { belongsToRelease } from "../liveState/inventories.ts";
 import type { SessionSources } from "../liveState/sources.ts";
@@ -66,7 +67,7 @@ function findUpgradingHelmRelease(sources: SessionSources, { file, summary }: Lo
 
 /** An object of a release that has the labels of a HelmRelease. */
 interface HelmReleaseTrace {
-  readonly objectId: string;
+  readonly objectId: VersionedId;
   readonly release: TrackingOwner;
   readonly helmReleaseKey: ObjectKey;
 }

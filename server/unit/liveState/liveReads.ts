@@ -10,7 +10,7 @@ import { formatObjectKey } from "../../../shared/ownership/words.ts";
 import { computeBackoffMs } from "../../io/async/backoff.ts";
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
-import { type ClusterObjectKey, getClusterObjectId } from "../openFiles/targets.ts";
+import { type ClusterObjectId, type ClusterObjectKey, getClusterObjectId } from "../openFiles/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import type { KindSchemaResolver } from "./kinds.ts";
 import {
@@ -39,12 +39,12 @@ export interface LiveObjectCache {
   getPendingRead(target: ClusterTarget, key: ObjectKey): Promise<void> | undefined;
   /** Watches those of the given objects that have been read, and stops all other watches. */
   watchOnly(objects: readonly ClusterObjectKey[]): void;
-  /** Evicts all objects except those in `ids` (see `getClusterObjectId`), and cancels their reads. */
-  evictAllExcept(ids: ReadonlySet<string>): void;
+  /** Evicts all objects except those in `ids`, and cancels their reads. */
+  evictAllExcept(ids: ReadonlySet<ClusterObjectId>): void;
 }
 
 interface CachedObjectState extends ClusterObjectKey {
-  readonly id: string;
+  readonly id: ClusterObjectId;
   readonly abortController: AbortController;
   answer: LiveLookupResult;
   /** The time of the last answer, from `now()`. */
@@ -81,7 +81,7 @@ export function createLiveObjectCache(
   cluster: () => Promise<Cluster> | undefined,
   kinds: Pick<KindSchemaResolver, "request" | "getClusterKind">,
 ): LiveObjectCache {
-  const readsById = new Map<string, CachedObjectState>();
+  const readsById = new Map<ClusterObjectId, CachedObjectState>();
   const answersById = graph.createInputTable<LiveLookupResult>(isSameAnswer);
   /** When each object was last known to be current. */
   const readTimesById = graph.createInputTable<number | "watched">();

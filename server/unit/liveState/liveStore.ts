@@ -10,7 +10,7 @@ import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { Cluster, ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { SavedLiveObject } from "../../io/files/savedObjects.ts";
-import { getClusterObjectId } from "../openFiles/targets.ts";
+import { type ClusterObjectId, getClusterObjectId } from "../openFiles/targets.ts";
 import { connectOffMessage, untrustedMessage } from "./consent.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import type { KindSchemaResolver } from "./kinds.ts";
@@ -48,7 +48,7 @@ export function createLiveObjectStore(environment: SessionEnvironment, kinds: Ki
   let clusterPromise: Promise<Cluster> | undefined;
   const liveReads = createLiveObjectCache(environment, () => (clusterPromise ??= clusters.loadClient?.()), kinds);
   const diskDependency = graph.createExternalInput();
-  const entriesById = new Map<string, { saved: Derived<SavedLiveObject | undefined>; stored: Derived<SavedObjectOrLiveAnswer> }>();
+  const entriesById = new Map<ClusterObjectId, { saved: Derived<SavedLiveObject | undefined>; stored: Derived<SavedObjectOrLiveAnswer> }>();
   const savedObjectsByKind = new Map<string, Derived<readonly Value[]>>();
   const decodedAnswers = new LRUCache<SavedLiveObject, LiveLookupResult>({ max: maxDecodedObjects });
 

@@ -7,7 +7,7 @@
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type LiveLookupResult, type Snapshot } from "../../../shared/ownership/snapshot.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
-import { type ClusterObjectKey, getClusterObjectId } from "../openFiles/targets.ts";
+import { type ClusterObjectId, type ClusterObjectKey, getClusterObjectId } from "../openFiles/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import { createLiveObjectCache } from "./liveReads.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
@@ -37,8 +37,8 @@ export function createNamespaceChecker(
   scanWorkspace: () => Promise<void>,
 ): NamespaceChecker {
   const reads = createLiveObjectCache(environment, environment.clusters.loadAllowed, noopSchemaResolver);
-  const idsReadByName = new Set<string>();
-  const getId = ({ target, key }: ClusterObjectKey): string => getClusterObjectId(target, key);
+  const idsReadByName = new Set<ClusterObjectId>();
+  const getId = ({ target, key }: ClusterObjectKey): ClusterObjectId => getClusterObjectId(target, key);
   const getAnswer = ({ target, key }: ClusterObjectKey): LiveLookupResult => reads.answer(target, key) ?? { state: "pending" };
   const read = async ({ target, key }: ClusterObjectKey, maxAgeMs: number): Promise<void> =>
     reads.needsRead(target, key, maxAgeMs) ? reads.fetch(target, key) : reads.getPendingRead(target, key);

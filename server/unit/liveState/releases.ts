@@ -24,7 +24,7 @@ import { helmCliDeployer } from "../../repository/deployers/helm/command.ts";
 import { getObjectId, type ObjectId } from "../../repository/deployers/objectId.ts";
 import { findHelmStorageNamespace } from "../../repository/deployers/registry.ts";
 import { maskDocumentSecrets } from "../openFiles/documentCache.ts";
-import { type ClusterObjectKey, getClusterObjectId, getTargetId } from "../openFiles/targets.ts";
+import { type ClusterObjectId, type ClusterObjectKey, getClusterObjectId, getTargetId } from "../openFiles/targets.ts";
 import type { HelmReleaseStatus, ReadableHelmRelease } from "../types/plan.ts";
 import { connectOffMessage } from "./consent.ts";
 import type { SessionEnvironment } from "./environment.ts";
@@ -55,8 +55,8 @@ export interface HelmReleaseStore {
   findOtherListingRelease(release: TrackingOwner, object: ClusterObjectKey): HelmRelease | undefined;
   /** Lists the Helm releases in the target's cluster; empty unless the user has connected to it. */
   listClusterReleases(target: ClusterTarget): Promise<readonly DiscoveredRelease[]>;
-  /** Evicts the releases that contain none of the objects in `ids` (see `getClusterObjectId`). */
-  evictAllExcept(ids: ReadonlySet<string>): void;
+  /** Evicts the releases that contain none of the objects in `ids`. */
+  evictAllExcept(ids: ReadonlySet<ClusterObjectId>): void;
 }
 
 type ReleaseInCluster = HelmRelease & { readonly target: ClusterTarget };

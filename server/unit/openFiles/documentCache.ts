@@ -20,8 +20,8 @@ import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { FileRole } from "../../io/files/files.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { getVersionedId, type VersionedId } from "../../repository/deployers/objectId.ts";
 import type { DocumentSummary, LastValidParse, ObjectSummary, OpenFile, YamlDocument } from "./openFile.ts";
-import { getVersionedId } from "./targets.ts";
 import {
   findLastEditedLine,
   hasUnparsedRanges,
@@ -47,7 +47,7 @@ export interface DocumentCache {
   /** Returns the document to analyze: the given one, or its last valid version while it is half typed. */
   getDocumentToAnalyze(yamlDocument: YamlDocument): YamlDocument;
   /** Returns every declaration of the object `id` in these documents, in text order. */
-  findObjectValues(yamlDocuments: readonly YamlDocument[], id: string): readonly Value[];
+  findObjectValues(yamlDocuments: readonly YamlDocument[], id: VersionedId): readonly Value[];
   /** Call on every edit: only single edits reveal what is being typed. Long texts are skipped. */
   onEdit(file: OpenFile): void;
   /** Keeps analyzing the previous version of these half-typed documents until typing pauses. */

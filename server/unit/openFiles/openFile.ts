@@ -17,6 +17,7 @@ import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { FileRole } from "../../io/files/files.ts";
 import type { DeployerObject } from "../../io/files/index/gitOps.ts";
 import type { ApplyUnit } from "../../repository/deployers/applyUnit.ts";
+import type { VersionedId } from "../../repository/deployers/objectId.ts";
 import type { SourceFile } from "../types/session.ts";
 
 /** One YAML document of an open file. It keeps its identity across edits unless the content to analyze changes. */
@@ -64,7 +65,7 @@ export interface DocumentSummary {
 
 export interface ObjectSummary {
   readonly key: ObjectKey;
-  readonly id: string;
+  readonly id: VersionedId;
   readonly directives: ManifestObject["directives"];
   /** Why the object has no name by which to look up a live object; undefined if it has one. */
   readonly namelessReason: string | undefined;

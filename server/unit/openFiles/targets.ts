@@ -10,6 +10,7 @@ import type { IncrementalGraph } from "../../io/caching/graph.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import { isWithin } from "../../io/files/findFiles.ts";
 import type { ResolvedProjectConfig } from "../../io/files/projectConfig.ts";
+import { getVersionedId } from "../../repository/deployers/objectId.ts";
 import type { FolderSettings } from "../types/session.ts";
 
 /** An object key together with its target cluster. */
@@ -117,12 +118,9 @@ export function getTargetId({ kubeconfig, context, namespace, chosenBy, insteadO
   return [kubeconfig ?? "", context ?? "", namespace ?? "", choiceOrigin].join("\n");
 }
 
-/** Identifies an object across clusters. */
-export function getClusterObjectId(target: ClusterTarget, key: ObjectKey): string {
-  return `${getTargetId(target)}\n${getVersionedId(key)}`;
-}
+/** Identifies an object in one API version, across clusters. */
+export type ClusterObjectId = string & { readonly brand: "ClusterObjectId" };
 
-/** Identifies an object in one API version. Its fields differ between versions, so what is read or cached has this ID. */
-export function getVersionedId({ apiVersion, kind, namespace, name }: ObjectKey): string {
-  return [apiVersion, kind, namespace ?? "", name].join("\n");
+export function getClusterObjectId(target: ClusterTarget, key: ObjectKey): ClusterObjectId {
+  return `${getTargetId(target)}\n${getVersionedId(key)}` as ClusterObjectId;
 }

@@ -10,7 +10,7 @@ import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { LinkedReference, UnitLinks } from "../types/links.ts";
 import type { PlannedFinding } from "../types/plan.ts";
 import { createFindingAt, type LinkedObject } from "./linkedObjects.ts";
-import { fetchOnce, getTargetId, satisfies } from "./unitLinks.ts";
+import { fetchOnce, getReferentId, satisfies } from "./unitLinks.ts";
 
 export async function findEarlyReferences(
   objects: readonly LinkedObject[],
@@ -19,7 +19,7 @@ export async function findEarlyReferences(
   live: LiveObjectStore,
   unitName: string,
 ): Promise<readonly PlannedFinding[]> {
-  const providersById = groupByEachKey(objects, ({ planned }) => links.objects.get(planned.object)?.offers.map(getTargetId) ?? []);
+  const providersById = groupByEachKey(objects, ({ planned }) => links.objects.get(planned.object)?.offers.map(getReferentId) ?? []);
   const isFirstApply = objects.every(({ isAbsent }) => isAbsent);
 
   async function isMissingNow(reference: LinkedReference, { file, planned, key, getStep }: LinkedObject): Promise<boolean> {
@@ -32,7 +32,7 @@ export async function findEarlyReferences(
   }
 
   async function check({ planned, getStep }: LinkedObject, reference: LinkedReference): Promise<PlannedFinding | undefined> {
-    const [provider, otherProvider] = providersById.get(getTargetId(reference)) ?? [];
+    const [provider, otherProvider] = providersById.get(getReferentId(reference)) ?? [];
     const isProvided = provider && links.objects.get(provider.planned.object)?.offers.some((offer) => satisfies(offer, reference));
     if (!reference.isNew || reference.user !== "pod" || !isProvided || otherProvider || provider.planned.action === "unchanged") return;
     const sequence = getSequence();

@@ -26,10 +26,13 @@ import type { LinkedObject } from "./linkedObjects.ts";
 const maxTargetReads = 200;
 
 /** `flux bootstrap` and the Flux Operator create this source before anything else. */
-const bootstrapSourceId = getTargetId({ kind: "GitRepository", namespace: "flux-system", name: "flux-system" });
+const bootstrapSourceId = getReferentId({ kind: "GitRepository", namespace: "flux-system", name: "flux-system" });
 
-export function getTargetId({ kind, namespace, name }: Omit<Target, "pointer">): string {
-  return [kind, namespace, name].join("\n");
+/** Identifies an object as a reference names it, without an API group. */
+type ReferentId = string & { readonly brand: "ReferentId" };
+
+export function getReferentId({ kind, namespace, name }: Omit<Target, "pointer">): ReferentId {
+  return [kind, namespace, name].join("\n") as ReferentId;
 }
 
 export function satisfies({ parts }: Offer, { part }: Reference): boolean {
@@ -46,14 +49,14 @@ export async function readUnitLinks(objects: readonly LinkedObject[], live: Live
   const linked = objects.map((object) => ({ object, links: readObjectLinks(object, objects, isAtRest) }));
   const offersById = groupBy(
     linked.flatMap(({ links }) => links.offers),
-    getTargetId,
+    getReferentId,
   );
-  const readIds = new Set<string>();
+  const readIds = new Set<ReferentId>();
   let isOpen = linked.some(({ object, links }) => links.formerOffers.length > 0 && object.planned.removal === undefined);
 
   async function lookUp({ file }: LinkedObject, reference: LinkedReference): Promise<LinkedReference> {
     const { apiVersion, kind, namespace, name, isNew, user } = reference;
-    const [key, id] = [{ apiVersion, kind, namespace, name }, getTargetId(reference)];
+    const [key, id] = [{ apiVersion, kind, namespace, name }, getReferentId(reference)];
     const ownOffers = offersById.get(id);
     if (isNew && ownOffers?.some((offer) => satisfies(offer, reference)) === false) isOpen = true;
     const isCreatedHere = ownOffers?.some(({ nonCreatingPolicy }) => nonCreatingPolicy === undefined) === true;
@@ -97,7 +100,7 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
   const [manifest, liveObject] = [object.getManifest(), object.getLive()];
   const [writtenOffers, liveOffers] = [readOffers(manifest), readOffers(liveObject)];
   const isMissingFrom = (offers: readonly Offer[], former: Offer): boolean => {
-    const offer = offers.find((candidate) => getTargetId(candidate) === getTargetId(former));
+    const offer = offers.find((candidate) => getReferentId(candidate) === getReferentId(former));
     const names = new Set(offer?.parts?.names ?? former.parts?.names);
     return offer === undefined || former.parts?.names.some((name) => !names.has(name)) === true;
   };
@@ -109,7 +112,7 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
   );
   const formerOffers = liveOffers.filter((offer) => isKnown(offer.pointer) && isMissingFrom(offers, offer));
 
-  const identify = (reference: Reference): string => `${getTargetId(reference)}\n${reference.part?.name}`;
+  const identify = (reference: Reference): string => `${getReferentId(reference)}\n${reference.part?.name}`;
   const listNeeded = (value: Value | undefined): readonly Reference[] =>
     listReferences(value ?? null).flatMap((reference) => (reference.isOptional ? [] : inNamespace(reference)));
   const liveIds = new Set(listNeeded(liveObject).map(identify));
@@ -127,7 +130,7 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
     offers,
     formerOffers: formerOffers.map((offer) => ({
       ...offer,
-      site: locate(writtenOffers.find((one) => getTargetId(one) === getTargetId(offer))?.parts?.pointer ?? offer.pointer),
+      site: locate(writtenOffers.find((one) => getReferentId(one) === getReferentId(offer))?.parts?.pointer ?? offer.pointer),
     })),
     requestedNames: [...(isChanged ? listRequestedNames(manifest) : []), ...(isReplicated(manifest) ? offers.map(({ name }) => name) : [])],
   };

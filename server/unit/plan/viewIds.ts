@@ -11,8 +11,11 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { SourceLocation } from "../../repository/deployers/applyUnit.ts";
 import type { Plan } from "../types/plan.ts";
 
-export function getViewObjectId({ apiVersion, kind, namespace = "", name }: ObjectKey): string {
-  return [apiVersion, kind, namespace, name].join("/");
+/** Identifies an object in one API version, in the form that the views and their requests use. */
+export type ViewObjectId = string & { readonly brand: "ViewObjectId" };
+
+export function getViewObjectId({ apiVersion, kind, namespace = "", name }: ObjectKey): ViewObjectId {
+  return [apiVersion, kind, namespace, name].join("/") as ViewObjectId;
 }
 
 /** Returns an id for a finding that is unique within its object and stays the same when other text is edited. */
