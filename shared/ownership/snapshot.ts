@@ -54,8 +54,8 @@ export interface Snapshot {
   /** For a custom resource with managedFields entries at other versions: its CRD in the cluster, if that was read. */
   readonly liveCrd?: Value | undefined;
   /** The units of other tools that have deployed the object. */
-  readonly otherUnits?: readonly OtherDeployerUnit[] | undefined;
-  readonly sharedWith?: OtherUnit | undefined;
+  readonly otherUnits?: readonly RetirableUnit[] | undefined;
+  readonly sharedWith?: CompetingUnit | undefined;
   /** On one object of a release of the helm command: the Flux object that also upgrades that release, as in "HelmRelease shop/web". */
   readonly upgradingHelmRelease?: string | undefined;
   /** The name of another Helm release whose last manifest has the object, although the object's annotations may not show that. */
@@ -98,10 +98,22 @@ export interface Snapshot {
   readonly names: ManagerNameSettings;
 }
 
-/** A release, Kustomization, HelmRelease or Application that an object's tracking metadata names. */
-export interface OtherDeployerUnit {
+/** A release, Kustomization, HelmRelease or Application that has applied an object besides the object's own unit. */
+interface OtherUnit {
   /** "release shop", "Application shop" */
   readonly name: string;
+}
+
+/** Another unit that still applies the object, so that the two overwrite each other. */
+export interface CompetingUnit extends OtherUnit {
+  /** The annotation that stops it from deleting the object. */
+  readonly keepAnnotation: string;
+  /** Set if both units are Helm releases. `same`: the helm command has upgraded the release of this HelmRelease. */
+  readonly release?: "other" | "same";
+}
+
+/** A unit of another tool that has applied the object at some time, and must let go of it before that tool is retired. */
+export interface RetirableUnit extends OtherUnit {
   /** The names under which its tool has written the object. */
   readonly managers: readonly string[];
   /** `exists`: it is in the cluster, but which objects it lists was not read. */
@@ -113,16 +125,6 @@ export interface OtherDeployerUnit {
 export interface FailedRevision {
   readonly number: number;
   readonly deployedNumber: number;
-}
-
-/** Another unit that applies the same object. */
-export interface OtherUnit {
-  /** Such as "Application shop". */
-  readonly name: string;
-  /** The annotation that stops it from deleting the object. */
-  readonly keepAnnotation: string;
-  /** Set if both units are Helm releases. `same`: the helm command has upgraded the release of this HelmRelease. */
-  readonly release?: "other" | "same";
 }
 
 interface UninstalledObject {

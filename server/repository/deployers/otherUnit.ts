@@ -1,7 +1,10 @@
-/** Finds another unit that applies the same object, by the tracking labels and annotations of all deployers. */
+/** Finds the other units that have applied an object, by the tracking labels and annotations of all deployers. */
+
+import { groupBy } from "../../../shared/fieldpath/collections.ts";
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isHelmManager } from "../../../shared/manifest/helmMetadata.ts";
 import { getEntryTime } from "../../../shared/ownership/appliers/applierEvidence.ts";
-import type { LiveLookupResult, LiveObject, OtherUnit } from "../../../shared/ownership/snapshot.ts";
+import type { CompetingUnit, LiveLookupResult, LiveObject } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type Deployer, type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";
 import { fluxHelmRelease } from "./flux/helmRelease.ts";
@@ -9,8 +12,34 @@ import { composeReleaseName } from "./flux/helmReleaseDiscovery.ts";
 import { helmCliDeployer } from "./helm/command.ts";
 import { deployers, findDeployer } from "./registry.ts";
 
+export interface TrackingUnit {
+  readonly deployer: Deployer;
+  readonly owner: TrackingOwner;
+  readonly managers: readonly string[];
+}
+
+/** The units that the object's tracking metadata names, if their tool has an entry in it and is not `ownTool`. */
+export function listTrackingUnits(live: LiveObject, ownTool: Deployer | undefined): readonly TrackingUnit[] {
+  const managers = new Set(live.managedFields.flatMap(({ manager, subresource }) => (subresource === "" ? manager : [])));
+  return [...groupBy(managers, findTool)].flatMap(([deployer, toolManagers]) => {
+    // Helm's annotations name the release of the last tool that embeds Helm, which is the applier's own if it is one.
+    const isOwnRelease = deployer === helmCliDeployer && isHelmManager(ownTool?.manager ?? "");
+    const owner = deployer === undefined || deployer === ownTool || isOwnRelease ? undefined : deployer.findTrackingOwner(live.object, {});
+    return deployer === undefined || owner === undefined ? [] : { deployer, owner, managers: toolManagers };
+  });
+}
+
+function findTool(manager: string): Deployer | undefined {
+  return deployers.find((deployer) => deployer.matchesApplier({ manager, with: "server-side" }));
+}
+
+/** Names a unit as users know it, such as "Application shop" or "release shop". */
+export function nameUnit({ kind = "release" }: Deployer, name: string): string {
+  return `${kind} ${name}`;
+}
+
 /** Names the other unit, such as "Application shop"; undefined if no other unit tracks the object. */
-export function findOtherTrackingUnit(config: DeployerConfig, live: LiveObject): OtherUnit | undefined {
+export function findOtherTrackingUnit(config: DeployerConfig, live: LiveObject): CompetingUnit | undefined {
   const [unitDeployer, unitIdentity] = [findDeployer(config), config.controller ?? config.release];
   if (unitDeployer === undefined || unitIdentity === undefined) return undefined;
   // Flux's helm-controller and the helm command may act on one and the same release.
@@ -32,7 +61,7 @@ export function findOtherTrackingUnit(config: DeployerConfig, live: LiveObject):
     if (!isOtherUnit) continue;
     const { keepAnnotation } = deployer.getPrunePolicy({}, null);
     const areTwoReleases = isHelm && !isOwnRelease && isReleaseDeployer(unitDeployer);
-    const name = `${deployer.kind ?? "release"} ${namespacePrefix}${tracker.name}`;
+    const name = nameUnit(deployer, `${namespacePrefix}${tracker.name}`);
     return { name, keepAnnotation, ...(areTwoReleases && { release: "other" }) };
   }
   return isOwnRelease && unitDeployer === fluxHelmRelease ? findManualUpgrade(live) : undefined;
@@ -43,7 +72,7 @@ function isReleaseDeployer({ manager }: Deployer): boolean {
 }
 
 /** Without an earlier write of Flux, the helm command is a former deployer, whose release Flux is about to take over. */
-function findManualUpgrade(live: LiveObject): OtherUnit | undefined {
+function findManualUpgrade(live: LiveObject): CompetingUnit | undefined {
   const fluxTime = findLastWriteTime(fluxHelmRelease, live);
   if (fluxTime === 0 || findLastWriteTime(helmCliDeployer, live) <= fluxTime) return undefined;
   return { name: "the helm command", keepAnnotation: helmCliDeployer.getPrunePolicy({}, null).keepAnnotation, release: "same" };

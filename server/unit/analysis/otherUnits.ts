@@ -4,59 +4,32 @@
  * Invariant: a unit that is not found is `unknown`, never gone, because Flux and Argo CD can deploy from another cluster.
  */
 
-import { groupBy } from "../../../shared/fieldpath/collections.ts";
-import { type HelmRelease, isHelmManager } from "../../../shared/manifest/helmMetadata.ts";
-import { type Applier, getUpToDateLiveObject, type LiveObject, type OtherDeployerUnit } from "../../../shared/ownership/snapshot.ts";
+import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
+import { type Applier, getUpToDateLiveObject, type LiveObject, type RetirableUnit } from "../../../shared/ownership/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import type { Deployer, TrackingOwner } from "../../repository/deployers/deployer.ts";
-import { helmCliDeployer } from "../../repository/deployers/helm/command.ts";
 import { indexObjectKeys } from "../../repository/deployers/inventory.ts";
-import { deployers, findCascadingDeletion, findDeployer, findDeployerOfApplier } from "../../repository/deployers/registry.ts";
+import { listTrackingUnits, nameUnit, type TrackingUnit } from "../../repository/deployers/otherUnit.ts";
+import { findCascadingDeletion, findDeployer, findDeployerOfApplier } from "../../repository/deployers/registry.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import type { ApplierResolver } from "./appliers.ts";
-
-interface TrackingUnit {
-  readonly deployer: Deployer;
-  readonly owner: TrackingOwner;
-  readonly managers: readonly string[];
-}
-
-/** The units that the object's tracking metadata names, if their tool has an entry in it and is not `ownTool`. */
-function listTrackingUnits(live: LiveObject, ownTool: Deployer | undefined): readonly TrackingUnit[] {
-  const managers = new Set(live.managedFields.flatMap(({ manager, subresource }) => (subresource === "" ? manager : [])));
-  return [...groupBy(managers, findTool)].flatMap(([deployer, toolManagers]) => {
-    // Helm's annotations name the release of the last tool that embeds Helm, which is the applier's own if it is one.
-    const isOwnRelease = deployer === helmCliDeployer && isHelmManager(ownTool?.manager ?? "");
-    const owner = deployer === undefined || deployer === ownTool || isOwnRelease ? undefined : deployer.findTrackingOwner(live.object, {});
-    return deployer === undefined || owner === undefined ? [] : { deployer, owner, managers: toolManagers };
-  });
-}
-
-function findTool(manager: string): Deployer | undefined {
-  return deployers.find((deployer) => deployer.matchesApplier({ manager, with: "server-side" }));
-}
 
 export function findOtherUnits(
   sources: SessionSources,
   object: LocatedObject,
   live: LiveObject,
   applier: Applier,
-): readonly OtherDeployerUnit[] {
+): readonly RetirableUnit[] {
   if (!applier.decided) return [];
   return listTrackingUnits(live, findDeployerOfApplier(applier)).map((unit) => ({
-    name: `${unit.deployer.kind ?? "release"} ${unit.owner.name}`,
+    name: nameUnit(unit.deployer, unit.owner.name),
     managers: unit.managers,
     presence: findPresence(sources, object, unit),
     retirementStep: unit.deployer.migrationAdvice.retirementStep,
   }));
 }
 
-function findPresence(
-  { live, releases }: SessionSources,
-  { file, summary }: LocatedObject,
-  unit: TrackingUnit,
-): OtherDeployerUnit["presence"] {
+function findPresence({ live, releases }: SessionSources, { file, summary }: LocatedObject, unit: TrackingUnit): RetirableUnit["presence"] {
   const controllerKey = unit.deployer.getControllerKey?.(unit.owner);
   if (controllerKey === undefined) {
     const release = toRelease(unit);

@@ -1,6 +1,6 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { findHelmOwnershipMismatches } from "../../../../shared/ownership/releaseOwnership.ts";
-import { getUpToDateLiveObject, type OtherUnit, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import { type CompetingUnit, getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
@@ -49,7 +49,7 @@ export const sharedObject: Rule = {
   },
 };
 
-function findListingRelease({ otherListingRelease: name }: Snapshot): OtherUnit | undefined {
+function findListingRelease({ otherListingRelease: name }: Snapshot): CompetingUnit | undefined {
   return name === undefined ? undefined : { name: `release ${name}`, keepAnnotation: "helm.sh/resource-policy: keep", release: "other" };
 }
 

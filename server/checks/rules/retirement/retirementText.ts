@@ -7,7 +7,7 @@ import { describeRemovals, type RemovedField } from "../../../../shared/ownershi
 import type { Advice, AdvisedCommand } from "../../../../shared/ownership/finding.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/managers.ts";
 import { getManagerRole } from "../../../../shared/ownership/roles.ts";
-import type { OtherDeployerUnit, Snapshot } from "../../../../shared/ownership/snapshot.ts";
+import type { RetirableUnit, Snapshot } from "../../../../shared/ownership/snapshot.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/text/groupByAncestor.ts";
 import { buildPatchCommand } from "../../../../shared/ownership/text/kubectlCommands.ts";
 import { capitalize, formatCount, formatList, formatObjectKey, pluralize, truncate } from "../../../../shared/ownership/words.ts";
@@ -109,7 +109,7 @@ export function describeRetirement(snapshot: Snapshot, retirement: Retirement): 
 }
 
 /** The units that may still deploy the object. A tool that keeps its state outside the cluster always may. */
-function listOtherUnits(snapshot: Snapshot, { entries }: Retirement): readonly OtherDeployerUnit[] {
+function listOtherUnits(snapshot: Snapshot, { entries }: Retirement): readonly RetirableUnit[] {
   const managers = entries.filter((entry) => getManagerRole(snapshot, entry) === "deployer");
   const knownUnits = (snapshot.otherUnits ?? []).filter((unit) => managers.some(({ manager }) => unit.managers.includes(manager)));
   const statefulTools = [...new Set(managers.map((entry) => getManagerDisplayName(entry, { aliases: {} })))].flatMap((tool) => {
@@ -124,7 +124,7 @@ const retirementStepsByTool: ReadonlyMap<string, string> = new Map([
   ["Pulumi", 'run "pulumi state delete" for it before you remove it from the program'],
 ]);
 
-function describeFirstStep({ name, presence, retirementStep }: OtherDeployerUnit): string {
+function describeFirstStep({ name, presence, retirementStep }: RetirableUnit): string {
   const condition = {
     lists: `${capitalize(name)} still lists this object. First`,
     exists: `${capitalize(name)} is still installed. If it lists this object, first`,
