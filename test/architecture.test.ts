@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
+import { toolBranchesByReason } from "./support/toolBranches.ts";
 
 /** What every group above `checks` may import. Only the front ends see more of the cluster module than its ports. */
 const foundation = [
@@ -98,6 +99,29 @@ test("only server/repository/deployers imports from the folders of Flux, Argo CD
   expect(
     outsideImports.filter((entry) => entry !== "server/cli/subject.ts imports server/repository/deployers/helmfile/discovery.ts"),
   ).toEqual([]);
+});
+
+/** Matches code that tests for a tool, its kind of controller object or its field manager, or that uses what only one tool has. */
+function createToolBranchPattern(): RegExp {
+  const tools = "kubectl|helm|helmfile|flux|argo|argocd|Helm|Flux|Argo CD";
+  const name = `"(?:${tools}|Application|ApplicationSet|AppProject|HelmRelease|(?:helm|kustomize|argocd)-controller)"`;
+  const registry = readFileSync(path.join(root, "server/repository/deployers/registry.ts"), "utf8");
+  const singleToolExports = [...registry.matchAll(/^export \{([^}]+)\} from/gm)].flatMap(([, names = ""]) => names.match(/\w+/g) ?? []);
+  const identifiers = [...singleToolExports, "helmCliDeployer", "fluxManager", "argoManager", "argoDefaultManager"];
+  const branches = [
+    `(?:[!=]== |case |\\.(?:startsWith|includes)\\()${name}`,
+    `${name}[^[\\]\\n]*\\]\\.includes\\(`,
+    `\\b(?:flux|argo): `,
+    `\\b(?:${identifiers.join("|")})\\b`,
+  ];
+  return new RegExp(branches.join("|"));
+}
+
+test("only the listed files outside server/repository/deployers depend on a particular tool", () => {
+  const pattern = createToolBranchPattern();
+  const readCode = (file: string): string => readFileSync(path.join(root, file), "utf8").replace(/^\s*(?:\/\/|\/?\*).*$/gm, "");
+  const branching = sources.filter((file) => !file.startsWith("server/repository/deployers/") && pattern.test(readCode(file)));
+  expect(branching.toSorted()).toEqual([...new Set(Object.values(toolBranchesByReason).flat())].toSorted());
 });
 
 test("rules reach source text only through writtenText.ts, which withholds Secret values", () => {

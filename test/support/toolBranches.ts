@@ -1,0 +1,64 @@
+/**
+ * The code outside server/repository/deployers that may depend on a particular tool, by reason. architecture.test.ts fails for any other
+ * file that does, and for an entry that no longer does. Before adding one, try `ToolProfile`, `Deployer` or `ApplyPolicy`.
+ */
+export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> = {
+  "A field manager's name is data in the cluster, whichever tool applies the unit.": [
+    "server/checks/printers/applierText.ts",
+    "server/checks/rules/removals/leftBehind.ts",
+    "shared/ownership/appliers/inferApplier.ts",
+    "shared/ownership/fields/leftovers.ts",
+    "shared/ownership/managers.ts",
+    "shared/ownership/migration.ts",
+    "shared/ownership/predict.ts",
+  ],
+  "Advice or a printed command quotes a tool's own option.": [
+    "server/checks/fixes/force.ts",
+    "server/checks/rules/advice/immutable.ts",
+    "server/checks/rules/advice/tool.ts",
+    "server/commit/migrate/commands.ts",
+    "server/io/files/index/undeployedFiles.ts",
+    "server/unit/queries/leaveFields.ts",
+  ],
+  "A tool's error text is read or printed.": ["server/cli/textReport.ts", "server/commit/explain/conflictAdvice.ts"],
+  "A program is run with its own arguments.": [
+    "server/repository/render/kustomize/runKustomize.ts",
+    "server/repository/render/runIsolated.ts",
+  ],
+  "File names and version ranges are needed in server/io, which lies below the deployers.": [
+    "server/io/files/inputNames.ts",
+    "server/io/remoteSources/fetchGit.ts",
+    "server/io/remoteSources/gitTags.ts",
+  ],
+  "The user's setting of the apply method can mean the helm command.": ["server/unit/analysis/hooks.ts"],
+  "Helm's release Secrets have one format, whichever tool embeds Helm.": [
+    "server/unit/liveState/releases.ts",
+    "shared/manifest/helmMetadata.ts",
+  ],
+  "A tool's custom resource is the object that is checked, whichever tool applies it.": [
+    "server/checks/rules/deployment/references.ts",
+    "server/checks/rules/validity/nullValue.ts",
+    "server/commit/ordering/brokenReferences.ts",
+    "server/commit/ordering/referenceFindings.ts",
+    "server/unit/plan/unitLinks.ts",
+    "shared/ownership/comparison/settling.ts",
+    "shared/ownership/generatorTemplates.ts",
+    "shared/ownership/references.ts",
+  ],
+  "Only Argo CD generates units, with ApplicationSets, and has its Applications listed from the cluster.": [
+    "server/commit/changes/reach.ts",
+    "server/commit/planner/planGenerators.ts",
+    "server/commit/simulation/simulateBase.ts",
+    "server/repository/catalog/indirectUnits.ts",
+    "server/unit/analysis/cascade.ts",
+    "server/unit/queries/ungenerated.ts",
+  ],
+  "Only Flux takes values, variables and source artifacts from other objects of the cluster.": [
+    "server/commit/causes/findCause.ts",
+    "server/commit/ordering/commitView.ts",
+    "server/commit/ordering/deletedPrerequisites.ts",
+    "server/commit/ordering/mixedStates.ts",
+    "server/repository/catalog/requiredObjects.ts",
+    "server/unit/analysis/snapshots.ts",
+  ],
+};
